@@ -16,6 +16,7 @@ use crate::view::tools::TOOLS;
 use catalogue::{Card, LoadError, chunk};
 use page_core::importing::draft::{IMPORTER, Importer};
 use page_core::model::Model;
+use page_core::share::export_file::EXPORTER;
 use page_core::startup::update::StartupSources;
 use page_core::storage::file;
 use scenario::Scenario;
@@ -78,7 +79,7 @@ chunk! {
     pub fn share() -> Result<&'static Share, LoadError> {
         static SHARE: Share = Share {
             dialog: |page| dialog(&page.model.sharing, &page.pane().session, &page.send.run),
-            formats: export::FORMATS,
+            exporter: &EXPORTER,
             save_html: html_file::save,
         };
         Ok(&SHARE)

@@ -127,7 +127,7 @@ impl App {
             editor: editor.or(known.editor),
         };
         self.model.reviewer = self.chunks.tools.map(|tools| tools.reviewer);
-        self.model.sharing.formats = self.chunks.share.map_or(&[], |share| share.formats);
+        self.model.sharing.exporter = self.chunks.share.map(|share| share.exporter);
         let chunk =
             tools.map(|_| Chunk::Tools).or(share.map(|_| Chunk::Share)).unwrap_or(Chunk::Editor);
         self.model.notices.retain(|notice| !notice.text.starts_with(&chunk.not_loaded()));

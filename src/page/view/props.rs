@@ -5,11 +5,11 @@ use yew::prelude::*;
 
 use crate::view::panels::{Details, EditorView};
 use compare::Side;
-use export::Format;
 use page_core::command::Command;
 use page_core::model::{Model, Reviewer};
 use page_core::pane::Pane;
 use page_core::share::command::{HtmlRequest, HtmlStatus};
+use page_core::share::export_file::Exporter;
 use page_core::stage::pointer::PointerInput;
 
 #[derive(Clone, Copy)]
@@ -52,7 +52,7 @@ pub type CardsInSight = (Vec<&'static str>, f64);
 /// The dialog for sharing, and the formats that it exports.
 pub struct Share {
     pub dialog: View,
-    pub formats: &'static [Format],
+    pub exporter: &'static Exporter,
     pub save_html: fn(HtmlRequest, Callback<HtmlStatus>),
 }
 

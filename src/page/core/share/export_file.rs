@@ -114,6 +114,21 @@ fn recall(sim: &mut dyn Sim, format: &Format, [from, to]: [Time; 2]) -> Result<(
     }
 }
 
+/// What creates files. The page gets it with the chunk for sharing, and nothing else may call that code.
+pub struct Exporter {
+    /// All formats.
+    pub formats: &'static [Format],
+    pub(super) create: fn(Shown, &Format, &[String; 2], bool) -> Created,
+    pub(super) create_pair: fn([Shown; 2], &Format, bool) -> Created,
+}
+
+/// The only one.
+pub static EXPORTER: Exporter = Exporter { formats: export::FORMATS, create, create_pair };
+
+/// A session, and whether it is a story that was changed.
+type Shown<'a> = (&'a mut Session, bool);
+type Created = Result<ExportFile, String>;
+
 /// The picture that compares two sessions, the left one first.
 pub fn create_pair(
     sessions: [(&mut Session, bool); 2],

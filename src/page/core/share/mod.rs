@@ -13,9 +13,8 @@ pub mod update;
 
 use crate::session::Session;
 use crate::share::command::{CopyTarget, HtmlStatus, ShareTab};
-use crate::share::export_file::ExportFile;
+use crate::share::export_file::{ExportFile, Exporter};
 use crate::share::hosting::{Audience, Hosting};
-use export::Format;
 use kernel::time::Time;
 
 /// The id of the dialog.
@@ -36,8 +35,8 @@ pub fn title(session: &Session) -> String {
 /// The dialog's state.
 #[derive(Default)]
 pub struct Sharing {
-    /// The formats of exports. Their code is loaded with the dialog.
-    pub formats: &'static [Format],
+    /// What creates files, once it is loaded with the dialog.
+    pub exporter: Option<&'static Exporter>,
     /// Where the page runs.
     pub hosting: Hosting,
     /// What is being shared, while the dialog is open.
@@ -88,7 +87,7 @@ impl Sharing {
     /// Closes the dialog, and forgets what was chosen in it.
     pub fn reset(&mut self) {
         let hosting = std::mem::take(&mut self.hosting);
-        *self = Sharing { formats: self.formats, hosting, ..Sharing::default() };
+        *self = Sharing { exporter: self.exporter, hosting, ..Sharing::default() };
     }
 
     /// Whether the dialog is open.
@@ -98,7 +97,7 @@ impl Sharing {
 
     /// The index of the format that the open tab exports; `None` if it exports nothing.
     pub fn format(&self) -> Option<usize> {
-        let find = |id: &str| self.formats.iter().position(|format| format.id == id);
+        let find = |id: &str| self.exporter?.formats.iter().position(|format| format.id == id);
         match self.page {
             ShareTab::Link => None,
             ShareTab::Picture => find("svg"),

@@ -191,15 +191,16 @@ impl Model {
         // Frees the previous file first, because it can be large.
         shared.export_file = None;
         self.effects.push(Effect::WithdrawFile);
-        let Some(format) = format.and_then(|index| self.sharing.formats.get(index)) else { return };
+        let Some(exporter) = self.sharing.exporter else { return };
+        let Some(format) = format.and_then(|index| exporter.formats.get(index)) else { return };
         let export_file = match self.panes.both_mut() {
             Some(both) if page == ShareTab::Picture => {
                 let sessions = both.map(|pane| (&mut pane.session, pane.edited));
-                export_file::create_pair(sessions, format, shared.dark)
+                (exporter.create_pair)(sessions, format, shared.dark)
             }
             _ => {
                 let pane = self.panes.active_mut();
-                export_file::create(
+                (exporter.create)(
                     (&mut pane.session, pane.edited),
                     format,
                     &shared.time_range,

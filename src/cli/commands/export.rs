@@ -32,10 +32,13 @@ pub struct Args {
     /// --until`
     #[arg(long, value_name = "END")]
     to: Option<String>,
-    /// For svg, the time of the picture; default: the time in the link, or else the violation,
-    /// the worst moment of an outage, or the end
+    /// For svg, the time of the picture; default: the time in the link, or else the end of the run
     #[arg(long, value_name = "TIME", value_parser = flags::time)]
     at: Option<Time>,
+    /// For svg, shows the telling moment, as `faultline render` does: the violation, or the worst of
+    /// an outage
+    #[arg(long, conflicts_with = "at")]
+    telling: bool,
     /// Exports this branch instead of the trunk
     #[arg(long, value_name = "NAME")]
     branch: Option<String>,
@@ -80,6 +83,9 @@ fn description() -> String {
 pub fn export(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let argument = &args.scenario;
     let file = args.output.as_deref().map(|path| OutputFile::new(path, argument)).transpose()?;
+    if args.telling && args.format != "svg" {
+        return Err(format!("--telling chooses the time of svg, not of {}", args.format).into());
+    }
     let Some(format) = FORMATS.iter().find(|format| format.id == args.format) else {
         return export_html(args, file, cx);
     };
@@ -106,7 +112,7 @@ pub fn export(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         ),
         _ => Ok(()),
     };
-    let write_format = if window.is_summary { svg::write_summary } else { format.write };
+    let write_format = if args.telling { svg::write_summary } else { format.write };
     let write = |out: &mut dyn Write| {
         write_format(&mut excerpt, &mut Counted { out, left: BYTES_MAX, full: &mut warn })
     };
@@ -140,8 +146,6 @@ fn export_html(args: &Args, file: Option<OutputFile>, cx: &mut Context) -> Resul
 struct Window {
     from: Time,
     end: End,
-    /// Whether it is a picture for which the user has named no time.
-    is_summary: bool,
 }
 
 impl Window {
@@ -157,13 +161,10 @@ impl Window {
             if from.is_some() || args.to.is_some() {
                 return Err(format!("{} shows a single time: use --at", format.id).into());
             }
-            let at = at.or(source.moment.as_ref().map(|moment| moment.at));
+            let at =
+                at.or(source.moment.as_ref().map(|moment| moment.at)).filter(|_| !args.telling);
             let end = at.map_or(scenario.end(), |until| End { until, goal: None });
-            return Ok(Window {
-                from: Time::ZERO,
-                end,
-                is_summary: at.is_none() && format.id == "svg",
-            });
+            return Ok(Window { from: Time::ZERO, end });
         }
         if at.is_some() {
             return Err(
@@ -175,6 +176,6 @@ impl Window {
         if from > end.until {
             return Err(format!("{from} is after the end of the run at {}", end.until).into());
         }
-        Ok(Window { from, end, is_summary: false })
+        Ok(Window { from, end })
     }
 }

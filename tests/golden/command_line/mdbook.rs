@@ -49,7 +49,7 @@ fn a_block_is_shown_once_and_the_rest_of_the_book_passes_through() {
         let chapter = &mut book[key][2]["Chapter"]["sub_items"][0]["Chapter"]["content"];
         let html = to_html(std::mem::replace(chapter, json!(content)).as_str().expect("text"));
         assert_eq!(book, input[1]);
-        assert_eq!(pictures(&html)[0], out(&["export", "-", "--as", "svg"], BROKEN));
+        assert_eq!(pictures(&html)[0], out(&["export", "-", "--as", "svg", "--telling"], BROKEN));
         assert_eq!(
             [html.matches("<img").count(), html.matches("href=\"https://example.org/#").count()],
             [2, 1]

@@ -107,7 +107,7 @@ fn a_block_gets_two_pictures_its_verdict_and_a_link_to_itself() {
         fs::read_to_string(document.picture(&format!("a-forgotten-vote-{it}.svg")))
             .expect("a picture")
     });
-    assert!(light.starts_with(&out(&["export", "-", "--as", "svg"], BROKEN)));
+    assert!(light.starts_with(&out(&["export", "-", "--as", "svg", "--telling"], BROKEN)));
     assert_ne!(light.split("</svg>").next(), dark.split("</svg>").next());
     assert!(link(&text).starts_with("http://127.0.0.1:8357/#"));
     assert_eq!(out(&["digest", link(&text)], ""), out(&["digest", "-"], BROKEN));

@@ -43,7 +43,7 @@ fn opened_at(index: usize, lines: &[&str]) -> Option<Block> {
     let marker = |line: &str| line.find("``").or_else(|| line.find("~~"));
     let (before, opening) = lines[index].split_at(marker(lines[index])?);
     let info = opening.trim_start_matches(['`', '~']);
-    if !is_nearly_ours(info) {
+    if !is_nearly_ours(info) || is_example(before, &lines[..index]) {
         return None;
     }
     let content = lines[index + 1..].iter().take_while(|line| marker(line).is_none());
@@ -57,11 +57,19 @@ fn opened_at(index: usize, lines: &[&str]) -> Option<Block> {
     } else if lines[..index].last().is_some_and(|above| above.trim_end().ends_with('>')) {
         "put a blank line above it"
     } else {
-        "move it out of the indented code, HTML or directive around it"
+        "move it out of the HTML or directive around it"
     };
     let sentence =
         format!("Markdown does not read this as a block: {advice}, or add the attribute ignore");
     Some(Block::unreadable(index as u32 + 1, before, text, sentence))
+}
+
+/// Whether a fence is quoted as indented code below prose or a heading, and not indented inside some tool's container.
+fn is_example(before: &str, above: &[&str]) -> bool {
+    let is_code = |line: &str| line.starts_with("    ") || line.starts_with('\t');
+    let mut context = above.iter().rev().filter(|line| !line.trim().is_empty() && !is_code(line));
+    is_code(before)
+        && context.next().is_none_or(|line| !line.trim_start().starts_with(['<', ':', '{', '/']))
 }
 
 /// Whether a fence is a directive of MyST, such as `{tab-item}`, whose content is Markdown.

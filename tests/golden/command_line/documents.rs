@@ -97,7 +97,7 @@ fn a_block_is_the_same_in_every_container_and_encoding() {
 #[test]
 fn examples_of_blocks_are_not_blocks() {
     let block = fenced("", "nonsense\n");
-    let indented = format!("    {}", block.replace('\n', "\n    "));
+    let indented = format!("Write:\n\n    {}", fenced("", BROKEN).replace('\n', "\n    "));
     let others =
         format!("````md\n{block}````\n\n<!--\n{block}-->\n\n{indented}\n```faultlines\n```\n");
     let document = others + &fenced("ignore", "nonsense\n") + &fenced("", SOUND);

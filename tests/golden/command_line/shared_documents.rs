@@ -185,7 +185,7 @@ fn a_fence_that_is_nearly_ours_is_reported_unless_it_is_ignored() {
     for (text, advice) in [
         (format!("<details><summary>B</summary>\n{plain}</details>"), "put a blank line above it"),
         (format!("<details>{plain}</details>"), "on a line of its own"),
-        (format!("    {}", plain.replace('\n', "\n    ")), "move it out of"),
+        (format!("<Tab>\n\n    {}", plain.replace('\n', "\n    ")), "move it out of"),
         (format!("````{{tab-item}} A\n{plain}````"), "move it out of"),
         (plain.replace("```", "``"), "three backticks"),
         (plain.replace("`faultline", "`fualtline"), "did you mean “faultline”?"),

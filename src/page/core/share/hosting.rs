@@ -1,7 +1,5 @@
 //! Where the page runs, and so who can open its links.
 
-use crate::model::Model;
-
 /// What the document says about its host.
 #[derive(Clone, Debug, Default)]
 pub struct Hosting {
@@ -22,17 +20,12 @@ pub enum Audience {
     ThisFile,
 }
 
-impl Model {
-    /// The address that shared links begin with.
-    pub fn link_base(&self) -> &str {
-        self.sharing.hosting.site.as_deref().unwrap_or(&self.browser.address)
-    }
-
-    /// Who can open the links that this page shares.
-    pub fn audience(&self) -> Audience {
-        match self.sharing.hosting {
+impl Hosting {
+    /// Who can open the links that begin with this address.
+    pub fn audience(&self, link_base: &str) -> Audience {
+        match self {
             Hosting { site: None, standalone: true } => Audience::ThisFile,
-            _ if is_loopback(self.link_base()) => Audience::ThisComputer,
+            _ if is_loopback(link_base) => Audience::ThisComputer,
             _ => Audience::Everyone,
         }
     }

@@ -22,6 +22,11 @@ use scenario::checkpoints;
 use scenario::link::{ComparedScenario, LinkError};
 
 impl Model {
+    /// The address that shared links begin with.
+    pub fn link_base(&self) -> &str {
+        self.sharing.hosting.site.as_deref().unwrap_or(&self.browser.address)
+    }
+
     /// Completes the fragment of a link with the right pane of a comparison, and with the checkpoint
     /// digests. `now` says whether the link opens the current moment; then the digest of the right run
     /// is added.
@@ -78,7 +83,7 @@ impl Model {
         self.emit(Effect::SetFragment(Some(here.clone())));
         self.linked = true;
         let addresses = [here, start].map(|it| format!("{}{it}", self.link_base()));
-        let audience = self.audience();
+        let audience = self.sharing.hosting.audience(self.link_base());
         let noted = self.panes.iter().any(|pane| !pane.session.scenario().notes.is_empty());
         let pane = self.panes.active_mut();
         let time_range = time_range::around(&mut pane.session, pane.timeline.moments());

@@ -38,3 +38,8 @@ pub fn hosting() -> Hosting {
         document.and_then(|document| document.query_selector("meta[name=faultline-page]").ok()?);
     Hosting { site: meta.and_then(|meta| meta.get_attribute("content")), standalone: is_on() }
 }
+
+/// Whether links lead to a host, and not to a file on this computer.
+pub fn has_links() -> bool {
+    !is_on() || hosting().site.is_some()
+}

@@ -1,6 +1,7 @@
 //! The presentation: a large text below a large stage, a title over the whole page, and a row of
 //! buttons.
 
+use crate::dom::standalone;
 use crate::view::controls::{icon, icon_button};
 use crate::view::props::Page;
 use compare::Side;
@@ -185,9 +186,11 @@ impl Deck<'_> {
         html! {
             <div class="overview" role="dialog" aria-label="All slides">
                 <ol>{ for rows }</ol>
-                <button type="button" class="button" onclick={run.reform(|_| Command::Present(PresentCommand::CopyLink))}>
-                    { icon(icons::LINK) }{ copied }
-                </button>
+                if standalone::has_links() {
+                    <button type="button" class="button" onclick={run.reform(|_| Command::Present(PresentCommand::CopyLink))}>
+                        { icon(icons::LINK) }{ copied }
+                    </button>
+                }
             </div>
         }
     }

@@ -2,6 +2,7 @@
 //! result. It always exists, even while another tab is open, so that its announcements reach screen
 //! readers.
 
+use crate::dom::standalone;
 use crate::view::controls::{icon, value_of};
 use crate::view::reruns::questions;
 use page_core::command::Command;
@@ -242,13 +243,15 @@ fn counter_example(under: &Searching, example: &Example, act: &Callback<SearchCo
             <p class="help">{ result_text(count, *seed) }</p>
             <p class="row">
                 <button type="button" class="button primary" onclick={open}>{ "Open as a branch" }</button>
-                <button type="button" class="button" onclick={copy}>{
-                    match under.copied {
-                        Some(true) => "Link copied",
-                        Some(false) => "The browser blocked copying",
-                        None => "Copy link",
-                    }
-                }</button>
+                if standalone::has_links() {
+                    <button type="button" class="button" onclick={copy}>{
+                        match under.copied {
+                            Some(true) => "Link copied",
+                            Some(false) => "The browser blocked copying",
+                            None => "Copy link",
+                        }
+                    }</button>
+                }
             </p>
         </section>
     }

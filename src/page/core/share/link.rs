@@ -122,7 +122,7 @@ pub fn reach(address: &str) -> String {
     let [counted, safe, usual] =
         [length, SAFE_LENGTH, USUAL_LENGTH].map(|it| text::count(it as u64));
     if length <= SAFE_LENGTH {
-        format!("{counted} of {safe} characters: it can be pasted anywhere.")
+        format!("{counted} of {safe} characters: short enough for any tool.")
     } else if length <= USUAL_LENGTH {
         format!("{counted} of {usual} characters: some tools truncate links after {safe}.")
     } else {

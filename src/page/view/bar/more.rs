@@ -1,6 +1,7 @@
 //! The menu for rare commands: a button with three dots, and a list below it. To add an entry, add a
 //! row to [`rows`].
 
+use crate::dom::standalone;
 use crate::view::bar::VIEWS;
 use crate::view::bar::menu::{Menu, Row, menu};
 use crate::view::controls::icon;
@@ -26,7 +27,11 @@ fn rows(dark: bool) -> Vec<Row> {
         row(icons::PLUS, "New from a pattern…", Command::Gallery(true)),
         row(icons::DELAY, "Recent…", Command::Storage(StorageCommand::Recent(true))),
         row(icons::INPUT, "Open file…", Command::Storage(StorageCommand::ChooseFile)),
-        row(icons::GRID, "Import a system…", Command::Import(ImportCommand::Show(true))),
+    ]);
+    if !standalone::is_on() {
+        rows.push(row(icons::GRID, "Import a system…", Command::Import(ImportCommand::Show(true))));
+    }
+    rows.extend([
         row(icons::DOWNLOAD, "Download .faultline", Command::Storage(StorageCommand::Download)),
         Row { class: "apart", ..row(look, name, Command::ToggleTheme) },
         row(icons::FLAG, "Take the tour", Command::Tour(TourCommand::Start)),

@@ -2,6 +2,7 @@
 //!
 //! What there is to add and to set comes from the pattern's [`Editor`](pattern::editor::Editor).
 
+use crate::dom::standalone;
 use crate::view::controls::{checked_of, icon_button, open_list, set_text, typed, value_of};
 use crate::view::panels::lines::Lines;
 use crate::view::panels::services::in_words;
@@ -69,9 +70,13 @@ pub fn blocks(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                 <p class="help">
                     <button type="button" class="button" onclick={run.reform(|_: MouseEvent| Command::NewDesign)}>{ "New design" }</button>
                     { " " }
-                    <button type="button" class="button" onclick={run.reform(|_: MouseEvent| Command::Import(ImportCommand::Show(true)))}>{ "Import…" }</button>
+                    if !standalone::is_on() {
+                        <button type="button" class="button" onclick={run.reform(|_: MouseEvent| Command::Import(ImportCommand::Show(true)))}>{ "Import…" }</button>
+                    }
                 </p>
-                <p class="help">{ "Or drop or paste Compose files, Kubernetes manifests, Mermaid diagrams and traces anywhere on the page." }</p>
+                if !standalone::is_on() {
+                    <p class="help">{ "Or drop or paste Compose files, Kubernetes manifests, Mermaid diagrams and traces anywhere on the page." }</p>
+                }
             }
         </div>
     }

@@ -83,14 +83,17 @@ fn audience(shared: &ShareContent, address: &str) -> Html {
             </>
         },
         Audience::ThisComputer => html! {
-            <p class="local">
-                <strong>{ "This link works only on this computer." }</strong>
-                { " Send others the HTML file, or host the page for your team with " }
-                <code>{ "faultline site" }</code>{ "." }
-            </p>
+            <>
+                <p class="quiet">{ link::reach(address) }{ " " }if !shared.from_start { { stamp } }</p>
+                <p class="local">
+                    <strong>{ "This link works only on this computer." }</strong>
+                    { " Send others the HTML file, or host the page for your team with " }
+                    <code>{ "faultline site" }</code>{ "." }
+                </p>
+            </>
         },
         Audience::ThisFile => html! {
-            <p>{ "The file that you opened does not change. To send back your notes and changes, save a new one." }</p>
+            <p>{ "The file that you opened does not change. To send back this run with your notes, save a new one." }</p>
         },
     }
 }

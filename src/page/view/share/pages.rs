@@ -35,7 +35,7 @@ pub fn picture(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareCom
                 { for saved(shared, "Save SVG") }
                 <span class="quiet">{ size(shared) }</span>
             </div>
-            <p class="quiet">{ "The SVG contains the link to this moment, and needs no other files or fonts." }</p>
+            <p class="quiet">{ "The SVG contains the scenario and this moment, and needs no other files or fonts." }</p>
         </>
     }
 }

@@ -31,7 +31,8 @@ fn the_root_and_each_engine_have_their_newest_release_in_any_order_of_deployment
         let index: Value =
             serde_json::from_str(&fs::read_to_string(site.path().join(INDEX)).unwrap()).unwrap();
         let newest_first = releases.iter().rev();
-        let expected = newest_first.map(|it| json!({ "version": it.0, "engine": it.1 }));
+        let expected =
+            newest_first.map(|(version, engine)| json!({ "version": version, "engine": engine }));
         assert_eq!(index, Value::from_iter(expected));
     }
 }

@@ -19,7 +19,7 @@ impl OutputFile<'_> {
             && document::has_extension(document)
         {
             return Err(
-                format!("{path} is a block of a document: name a file as the output").into()
+                format!("{path} is a fence of a document: name a file as the output").into()
             );
         }
         let (input, _) = contents::split(input);

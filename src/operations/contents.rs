@@ -140,9 +140,9 @@ impl Contents {
     pub fn absence(&self) -> Option<String> {
         let file = &self.file;
         match self.parts.first() {
-            None => Some(format!("{file}:1: This document has no faultline block")),
+            None => Some(format!("{file}:1: This document has no faultline fence")),
             Some(Part::Block(first)) if self.parts.iter().all(Part::is_ignored) => Some(format!(
-                "{file}:{}: Every block of this document has the attribute ignore",
+                "{file}:{}: Every fence of this document has the attribute ignore",
                 first.line
             )),
             Some(_) => None,
@@ -163,7 +163,7 @@ impl Contents {
         // The names are of no use if two are the same, or if a fence hides some.
         blocks().try_for_each(|block| block.check_fence(file))?;
         let (count, names) = (self.parts.len(), names(blocks()));
-        let several = format!("{file} has {count} blocks, so name one as {file}#NAME: {names}");
+        let several = format!("{file} has {count} fences, so name one as {file}#NAME: {names}");
         Err(self.absence().filter(|_| count == 0).unwrap_or(several).into())
     }
 
@@ -188,7 +188,7 @@ fn select(file: &str, blocks: &[Block], name: &str) -> Result<Block, Problems> {
     let Some(block) = named().min_by_key(|block| block.attributes.ignore) else {
         // An error in a fence may be the reason.
         blocks.iter().try_for_each(|block| block.check_fence(file))?;
-        return Err(format!("{file} has no block “{name}”, only: {}", names(blocks.iter())).into());
+        return Err(format!("{file} has no fence “{name}”, only: {}", names(blocks.iter())).into());
     };
     let mut block = block.clone();
     block.attributes.ignore = false;

@@ -76,7 +76,7 @@ pub fn mdbook(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     });
     for name in incomplete {
         let advice = "add after = [\"links\"] to [preprocessor.faultline] in book.toml";
-        writeln!(cx.err, "{name}: The blocks of an included document get no pictures: {advice}")?;
+        writeln!(cx.err, "{name}: The fences of an included document get no pictures: {advice}")?;
     }
     if !errors.is_empty() {
         return Err(Problems(errors).into());

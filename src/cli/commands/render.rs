@@ -46,7 +46,7 @@ pub fn render(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     for Document { path, status, notes } in &report.documents {
         notes.iter().try_for_each(|note| writeln!(cx.err, "{}", shown(note)))?;
         let status = match status {
-            Status::NoBlocks => "no faultline block to render",
+            Status::NoBlocks => "no faultline fence to render",
             Status::UpToDate => "up to date",
             Status::Updated => "updated",
             Status::Outdated(places) => {

@@ -77,7 +77,7 @@ pub fn changed(repository: &Repository, paths: &[String]) -> Result<Vec<Pair>, S
         [before, after].map(|it| it.into_iter().partition(Version::is_ignored));
     for selection in selections.iter().filter(|it| it.block.is_some()) {
         if !before.iter().chain(&after).any(|it| selection.has(it)) {
-            return Err(format!("{}: there is no such block, now or in the base", selection.given));
+            return Err(format!("{}: there is no such fence, now or in the base", selection.given));
         }
     }
     let (gone, mut pairs): (Vec<Pair>, Vec<Pair>) =

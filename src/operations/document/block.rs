@@ -56,7 +56,7 @@ impl Block {
             Ok(expansion) => (self.text, self.sources) = (expansion.text, expansion.sources),
             Err(_) if self.attributes.ignore => {}
             Err(reason) => {
-                let sentence = format!("This block's include cannot be followed: {reason}");
+                let sentence = format!("This fence's include cannot be followed: {reason}");
                 self.error = Some((self.column, sentence));
             }
         }
@@ -83,7 +83,7 @@ impl Block {
         if first_statement(text).is_none_or(|line| !line.starts_with("faultline")) {
             let version = scenario::VERSION;
             let sentence = format!(
-                "This block lacks its version: begin it with the line “faultline {version}”"
+                "This fence lacks its version: begin it with the line “faultline {version}”"
             );
             return Err(self.error_at(file, self.column, &sentence));
         }

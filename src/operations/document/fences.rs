@@ -27,7 +27,7 @@ pub fn find(document: &str, limit: usize) -> Vec<Block> {
             .any(|conflict| conflict.lines.start <= closing && opening < conflict.lines.end)
         {
             block.error =
-                Some((block.column, "This block has a merge conflict: resolve it first".into()));
+                Some((block.column, "This fence has a merge conflict: resolve it first".into()));
         }
     }
     blocks
@@ -53,7 +53,7 @@ fn read(fence: Fence) -> Option<Block> {
     let (mut attributes, mut error) = Attributes::read(&words, column + offset);
     if !is_closed {
         attributes.ignore = false;
-        error = Some((column, format!("This block is not closed: end it with a line {marker}")));
+        error = Some((column, format!("This fence is not closed: end it with a line {marker}")));
     }
 
     Some(Block {

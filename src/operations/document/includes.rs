@@ -46,7 +46,7 @@ impl<'a> Includes<'a> {
     pub fn forbidden() -> Includes<'static> {
         Includes {
             document: Path::new(""),
-            read: &|path| Err(format!("put the text of {} into the block", path.display())),
+            read: &|path| Err(format!("put the text of {} into the fence", path.display())),
         }
     }
 

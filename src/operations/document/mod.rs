@@ -52,7 +52,7 @@ pub(crate) fn blocks(text: &str, includes: Includes) -> Vec<Block> {
         block.name = name.unwrap_or_else(|| number.to_string());
         if number > BLOCKS {
             block.attributes.ignore = false;
-            block.error = Some((block.column, "A document has at most 1,000 blocks".into()));
+            block.error = Some((block.column, "A document has at most 1,000 fences".into()));
         }
         if block.attributes.ignore {
             continue;
@@ -62,7 +62,7 @@ pub(crate) fn blocks(text: &str, includes: Includes) -> Vec<Block> {
         if first != block.line {
             let name = &block.name;
             let sentence = format!(
-                "The block on line {first} is also named “{name}”: give this one another name with id=NAME"
+                "The fence on line {first} is also named “{name}”: give this one another name with id=NAME"
             );
             block.error.get_or_insert((block.column, sentence));
         }

@@ -60,7 +60,7 @@ fn opened_at(index: usize, lines: &[&str]) -> Option<Block> {
         "move it out of the HTML or directive around it"
     };
     let sentence =
-        format!("Markdown does not read this as a block: {advice}, or add the attribute ignore");
+        format!("Markdown does not read this as a fence: {advice}, or add the attribute ignore");
     Some(Block::unreadable(index as u32 + 1, before, text, sentence))
 }
 

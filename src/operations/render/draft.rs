@@ -110,7 +110,7 @@ impl<'a> Draft<'a> {
             blocks.push((block, place));
         }
 
-        let task = environment.progress.bar("drawing", blocks.len() as u64, "blocks");
+        let task = environment.progress.bar("drawing", blocks.len() as u64, "fences");
         let draw = |index: u64| {
             let (block, place) = &blocks[index as usize];
             let position = format!("{name}:{}", block.line);

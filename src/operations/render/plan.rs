@@ -63,7 +63,7 @@ impl<'a> Plan<'a> {
             let position = format!("{name}:{}", exhibit.line);
             if edits.iter().any(|it| it.old == exhibit.place) {
                 let state = if exhibit.place.is_empty() { "missing" } else { "out of date" };
-                outdated.push(format!("{position}: the output of this block is {state}"));
+                outdated.push(format!("{position}: the output of this fence is {state}"));
             }
             for (index, (file, picture)) in
                 folder.pictures.iter().enumerate().skip(2 * number).take(2)
@@ -78,7 +78,7 @@ impl<'a> Plan<'a> {
                     _ => {
                         return Err(format!(
                             "{position}: {} was not written by Faultline: move it, or give this \
-                             block another id",
+                             fence another id",
                             path.display()
                         )
                         .into());
@@ -89,10 +89,10 @@ impl<'a> Plan<'a> {
             }
         }
         let orphans = draft.orphans.iter().map(|it| it.start + 1);
-        outdated.extend(orphans.map(|line| format!("{name}:{line}: this output follows no block")));
+        outdated.extend(orphans.map(|line| format!("{name}:{line}: this output follows no fence")));
         let stale = folder.stale();
         outdated
-            .extend(stale.iter().map(|it| format!("{}: no block has this picture", it.display())));
+            .extend(stale.iter().map(|it| format!("{}: no fence has this picture", it.display())));
         let new = lines.edited(&edits);
         Ok(Plan {
             name,

@@ -123,7 +123,7 @@ fn a_command_for_one_scenario_takes_the_only_block_or_a_named_one() {
     let folder = folder();
     let file = &save(&folder, "review.md", review());
     let vote = &format!("{file}#vote");
-    let several = format!("{file} has 2 blocks, so name one as {file}#NAME: whos-leading, vote");
+    let several = format!("{file} has 2 fences, so name one as {file}#NAME: whos-leading, vote");
     for command in ["run", "link", "why", "fix", "shrink", "search", "explore", "map"] {
         assert_eq!(refusal(&[command, file], ""), several);
     }
@@ -132,7 +132,7 @@ fn a_command_for_one_scenario_takes_the_only_block_or_a_named_one() {
     let with = out(&["link", "-", "--with", vote], SOUND);
     assert_eq!(out(&["unlink", with.trim_end(), "--with"], ""), BROKEN);
     let error = refusal(&["check", &format!("{file}#veto")], "");
-    assert_eq!(error, format!("{file} has no block “veto”, only: whos-leading, vote"));
+    assert_eq!(error, format!("{file} has no fence “veto”, only: whos-leading, vote"));
 }
 
 #[test]
@@ -144,7 +144,7 @@ fn compare_takes_the_two_blocks_of_a_document() {
         (Some(1), json!(["-:3", "-:15"]))
     );
     let error = refusal(&["compare", "-"], &(review() + &fenced("id=third", SOUND)));
-    assert_eq!(error, "- has 3 blocks, so name two of them as -#NAME: whos-leading, vote, third");
+    assert_eq!(error, "- has 3 fences, so name two of them as -#NAME: whos-leading, vote, third");
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn map_takes_a_template_that_check_ignores() {
     assert!(map("n=3").1.starts_with("n=3  stable"));
     assert!(map("n=x").2.starts_with("With n=x, -:3:20: "));
     let error = refusal(&["check", "-"], &template);
-    assert_eq!(error, "-:1: Every block of this document has the attribute ignore");
+    assert_eq!(error, "-:1: Every fence of this document has the attribute ignore");
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn an_output_never_replaces_the_document() {
         );
         assert_eq!(
             error(block),
-            format!("{block} is a block of a document: name a file as the output")
+            format!("{block} is a fence of a document: name a file as the output")
         );
     }
     assert_eq!(fs::read_to_string(file).expect("the document"), text);
@@ -222,7 +222,7 @@ fn a_branch_may_show_the_remedy_for_an_expected_violation() {
 #[test]
 fn errors_get_one_sentence_with_their_position() {
     let open = format!("```faultline\n{SOUND}");
-    let unclosed = "-:3:1: This block is not closed: end it with a line ```";
+    let unclosed = "-:3:1: This fence is not closed: end it with a line ```";
     let errors = [
         (
             fenced("expcet=violation", SOUND),
@@ -239,23 +239,23 @@ fn errors_get_one_sentence_with_their_position() {
         (fenced("id=../a", SOUND), "-:3:14: An id has at most 60 letters"),
         (fenced("at=soon", SOUND), "-:3:14: at: "),
         (fenced("at=1s animated", SOUND), "-:3:20: A picture is either"),
-        (fenced("", SOUND).repeat(2), "-:10:1: The block on line 3 is also named “whos-leading”"),
+        (fenced("", SOUND).repeat(2), "-:10:1: The fence on line 3 is also named “whos-leading”"),
         (
             fenced("id=a", SOUND) + &fenced("id=A", SOUND),
-            "-:10:1: The block on line 3 is also named",
+            "-:10:1: The fence on line 3 is also named",
         ),
         (open.clone(), unclosed),
         (open.clone() + "\nText\n\n" + &fenced("", BROKEN), unclosed),
         (format!("```sh\nls\n\n{}", fenced("", SOUND)), unclosed),
         (
             format!("> {}\n\n```", open.trim_end().replace('\n', "\n> ")),
-            "-:3:3: This block is not closed",
+            "-:3:3: This fence is not closed",
         ),
         (
             fenced("", ""),
-            "-:3:1: This block lacks its version: begin it with the line “faultline 3”",
+            "-:3:1: This fence lacks its version: begin it with the line “faultline 3”",
         ),
-        (fenced("", "pattern raft\n"), "-:3:1: This block lacks its version"),
+        (fenced("", "pattern raft\n"), "-:3:1: This fence lacks its version"),
         (fenced("", "faultline 1\n"), "-:3:1: The pattern is missing"),
         (fenced("", &format!("{SOUND}seed 2\n")), "-:9:1: “seed” already appears on line 7"),
     ];
@@ -278,7 +278,7 @@ fn the_other_blocks_are_checked_after_an_error() {
 fn a_document_without_blocks_is_an_error_only_if_nothing_else_is_checked() {
     let folder = folder();
     let prose = &save(&folder, "prose.md", "# Notes\n\nfaultline is a simulator.\n");
-    let sentence = format!("{prose}:1: This document has no faultline block");
+    let sentence = format!("{prose}:1: This document has no faultline fence");
     for command in ["check", "digest", "run", "compare"] {
         assert_eq!(refusal(&[command, prose], ""), sentence);
     }
@@ -295,7 +295,7 @@ fn a_document_has_its_own_limits() {
     let error = refusal(&["check", &file], "");
     assert_eq!(error, format!("{file} is longer than 8 MiB, the limit for documents"));
     let error = refusal(&["check", "-"], &fenced("ignore", "").repeat(1_100));
-    assert_eq!(error, "-:2001:1: A document has at most 1,000 blocks");
+    assert_eq!(error, "-:2001:1: A document has at most 1,000 fences");
 }
 
 #[test]

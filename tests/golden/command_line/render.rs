@@ -182,17 +182,17 @@ fn lists_and_quotations_keep_their_structure() {
 #[test]
 fn check_names_each_place_that_is_out_of_date() {
     let document = Document::new([block("id=a", QUIET), block("id=b", QUIET)].concat());
-    assert!(document.check().1.starts_with("doc.md:1: the output of this block is missing\n"));
+    assert!(document.check().1.starts_with("doc.md:1: the output of this fence is missing\n"));
     document.render();
     fs::write(document.picture("a-dark.svg"), "<svg").expect("a picture");
     document.replace("**No", "**One");
     document.replace("id=b", "id=b ignore");
     let expected = "\
-doc.md:1: the output of this block is out of date
+doc.md:1: the output of this fence is out of date
 doc.md:1: doc-pictures/a-dark.svg is out of date
-doc.md:20: this output follows no block
-doc-pictures/b-dark.svg: no block has this picture
-doc-pictures/b-light.svg: no block has this picture
+doc.md:20: this output follows no fence
+doc-pictures/b-dark.svg: no fence has this picture
+doc-pictures/b-light.svg: no fence has this picture
 doc.md: run `faultline render` to update it
 ";
     assert_eq!(document.check(), (Some(1), expected.into()));

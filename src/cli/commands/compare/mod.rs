@@ -160,7 +160,7 @@ fn read_scenarios(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 
 /// The error for a document with more than two blocks.
 fn needs_two_blocks(file: &str, sources: &[Source]) -> String {
     let names = contents::names(sources.iter().filter_map(|source| source.block.as_ref()));
-    format!("{file} has {} blocks, so name two of them as {file}#NAME: {names}", sources.len())
+    format!("{file} has {} fences, so name two of them as {file}#NAME: {names}", sources.len())
 }
 
 /// The error for a single scenario without branches.

@@ -36,7 +36,7 @@ pub fn picture(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let picture = || draw(&scenario, theme, shot, cx.catalogue.entries());
     Ok(match (format, scenario.architecture()) {
         ("text", Some(design)) => answer
-            .next("show the user the link, and the flowchart below in a mermaid block.")
+            .next("show the user the link, and the flowchart below in a mermaid fence.")
             .attach(Attachment::Text(flowchart(&scenario, &design, at)?)),
         ("text", None) => {
             answer.line(format!("\n{}", picture()?.description)).next("show the user the link.")

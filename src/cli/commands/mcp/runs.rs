@@ -48,7 +48,7 @@ pub fn check(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
         }
     }
     if names.len() > 1 {
-        answer = answer.line(format!("Blocks: {}.", names.join(", ")));
+        answer = answer.line(format!("Fences: {}.", names.join(", ")));
     }
     Ok(answer.next(match (passed, has_design) {
         (true, true) => "review, since this run had only the faults that are written in it; or picture.",

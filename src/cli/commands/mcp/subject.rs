@@ -35,7 +35,7 @@ impl Subject {
         let [source] = &sources[..] else {
             let names = contents::names(sources.iter().filter_map(|it| it.block.as_ref()));
             return Err(
-                format!("The document has several blocks, so pass one as block: {names}").into()
+                format!("The document has several fences, so pass one as block: {names}").into()
             );
         };
         let (_, scenario) = source::selected(source, call.arguments.text("branch"), cx)?;
@@ -76,7 +76,7 @@ pub fn sources(call: Call, cx: &mut Context) -> Result<Vec<Source>, Failure> {
     let text = encoding::normalise(call.arguments.text("scenario").unwrap_or_default().into());
     let (word, block) = (text.trim(), call.arguments.text("block"));
     if block.is_some() && !document::is_document(NAME, &text) {
-        return Err("block: the scenario is not a Markdown document with blocks"
+        return Err("block: the scenario is not a Markdown document with fences"
             .to_string()
             .into());
     } else if word.is_empty() || word.contains(char::is_whitespace) {

@@ -27,11 +27,11 @@ const SCENARIO: Parameter = required(
     "scenario",
     Text,
     "The text of a scenario (it begins with `faultline` and a version) or of a Markdown document with \
-     faultline blocks, a Faultline link, or a story's address such as raft/split-brain. Never a path. \
+     faultline fences, a Faultline link, or a story's address such as raft/split-brain. Never a path. \
      Other formats need import first.",
 );
 const BLOCK: Parameter =
-    optional("block", Text, "The name of a block, if the document has several.");
+    optional("block", Text, "The name of a fence, if the document has several.");
 const BRANCH: Parameter = optional("branch", Text, "A branch of the scenario; default: the trunk.");
 const FAULT: Parameter = optional(
     "fault",
@@ -89,7 +89,7 @@ pub const TOOLS: &[Tool] = &[
         name: "check",
         title: "Check a scenario",
         description: "Runs a scenario once as it is written, and says which promises or properties break. Of a \
-            document, it runs every block. Syntax errors have their line and column.",
+            document, it runs every fence. Syntax errors have their line and column.",
         parameters: &[SCENARIO, BLOCK, BRANCH, FAULT],
         less_work: SHORTER_RUN,
         run: runs::check,

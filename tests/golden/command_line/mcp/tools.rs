@@ -152,7 +152,7 @@ async fn a_document_has_its_own_lines_names_and_expectations() {
     let check = session.report("check", json!({"scenario": document})).await;
     starts(&check, "Passed.\n");
     has(&check, "scenario:15: as expected, violated at ");
-    has(&check, "Blocks: calm at scenario:3, crash at scenario:15.");
+    has(&check, "Fences: calm at scenario:3, crash at scenario:15.");
     has(
         &session.error("why", json!({"scenario": document})).await,
         "pass one as block: calm, crash",

@@ -60,7 +60,7 @@ def main() -> None:
     parser.add_argument("folder", type=Path, help="runs that it already has are not repeated")
     parser.add_argument("names", nargs="*", help="the experiments; by default, all")
     parser.add_argument("--runs", type=int, default=5, help="runs of each experiment")
-    parser.add_argument("--jobs", type=int, default=4, help="runs at the same time")
+    parser.add_argument("--jobs", type=int, default=6, help="runs at the same time")
     args = parser.parse_intermixed_args()
     if unknown := [name for name in args.names if name not in EXPERIMENTS]:
         parser.error(f"there is no experiment {unknown[0]}, only {', '.join(EXPERIMENTS)}")

@@ -15,7 +15,7 @@
 //!
 //! ```sh
 //! UPDATE_GOLDEN=1 cargo test -p faultline-design fidelity   # after a change to the engine: writes the page and its plots
-//! UPDATE_GOLDEN=1 cargo xtask soak fidelity                 # records new measurements: about 40 minutes, on a quiet machine
+//! UPDATE_GOLDEN=1 cargo xtask soak fidelity                 # records new measurements, on a quiet machine
 //! ```
 //!
 //! If a design differs from reality, correct the mechanism or document the difference. Never fit a design or a profile

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::page::{self, Build};
+use crate::page;
 use crate::sh::{self, Result};
 
 /// The project's files that go into the archive.
@@ -21,6 +21,14 @@ const COMPLETIONS: [(&str, &str); 4] = [
     ("fish", "faultline.fish"),
     ("powershell", "_faultline.ps1"),
 ];
+
+/// Cargo does not know about the code that mdBook puts into the manual.
+const MANUAL_NOTICE: &str = "
+==== mdBook
+
+The manual contains scripts and styles of mdBook, which are licensed under MPL-2.0; their source is at
+https://github.com/rust-lang/mdBook. The libraries that it bundles have their notices in their files.
+";
 
 /// How the archive is made.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -48,7 +56,7 @@ impl Options {
 
 /// Makes the archive and its checksum in `target/dist`, and returns the archive's path.
 pub fn build(options: &Options) -> Result<PathBuf> {
-    let page = options.page.clone().map_or_else(|| page::build(Build::Published), Ok)?;
+    let page = options.page.clone().map_or_else(|| page::build_with_manual(None), Ok)?;
     sh::say("Building the program with the page inside");
     let (profile, folder) = if options.dev { ("dev", "debug") } else { ("release", "release") };
     let mut cargo = sh::cargo();
@@ -63,7 +71,7 @@ pub fn build(options: &Options) -> Result<PathBuf> {
     let out = sh::target().join("dist");
     let contents = out.join(&name);
     let _ = fs::remove_dir_all(&contents);
-    assemble(&sh::target().join(folder).join(program_name()), &contents)?;
+    assemble(&sh::program(folder), &contents)?;
     let archive = pack(&out, &name)?;
     let _ = fs::remove_dir_all(&contents);
     println!("The archive is {}, and its checksum is beside it.", archive.display());
@@ -123,7 +131,7 @@ fn licences() -> Result<String> {
     let sections =
         by_text.iter().map(|(text, packages)| format!("\n==== {}\n\n{text}", packages.join(", ")));
     let introduction = "The licences of the packages that Faultline is built with or contains.\n";
-    Ok(introduction.to_string() + &sections.collect::<String>())
+    Ok(introduction.to_string() + MANUAL_NOTICE + &sections.collect::<String>())
 }
 
 /// The texts of the licences and notices in a package's folder.

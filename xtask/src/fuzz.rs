@@ -9,16 +9,13 @@ use std::{fs, io};
 use crate::sh::{self, Result};
 use crate::{docs, tools};
 
-/// The fuzz targets. Each has a check, a binary and a seed corpus.
-pub const TARGETS: [&str; 6] = ["link", "text", "run", "history", "import", "files"];
-
 /// How long each target is fuzzed.
 const SECONDS: u32 = 120;
 
 /// How long `run` is fuzzed. It begins by running all stories, which can take longer than `SECONDS`.
 const SECONDS_OF_RUN: u32 = 360;
 
-/// Fuzzes one target.
+/// Fuzzes one target. Each has a check, a binary and a seed corpus.
 pub fn run(target: &str) -> Result<()> {
     let home = sh::target().join("fuzz");
     let (learned, stories) = (home.join("corpus").join(target), home.join("stories"));

@@ -4,6 +4,8 @@
 //! It has few dependencies, because they are compiled before any command starts on a new machine.
 
 mod api;
+mod bench;
+mod book;
 mod browser;
 mod deny;
 mod dist;
@@ -19,15 +21,17 @@ mod manual;
 mod own_pattern;
 mod page;
 mod pattern;
-mod progress;
+mod policy;
 mod python;
 mod ratios;
 mod reencode;
 mod release;
+mod report;
 mod rustup;
 mod sh;
 mod site;
 mod sizes;
+mod soak;
 mod split;
 mod standalone;
 mod styles;
@@ -35,6 +39,7 @@ mod suites;
 mod tools;
 mod tree;
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 const USAGE: &str = "\
@@ -53,7 +58,13 @@ Usage: cargo xtask <command>
   advisories           look up known vulnerabilities of the dependencies; needs the network
   bench [--record]     run the benchmarks, and compare them with benches/ratios.toml, or record
                        them there
-  build [--quick]      build the page for publishing into dist/, or as `serve` builds it
+  build [--program FILE]
+                       build the page and its manual for publishing, into dist/; --program names
+                       a faultline to run the manual's examples, so that none is compiled
+  build --page-only | --quick
+                       build only the page: for publishing, or as `serve` builds it
+  book [--program FILE]
+                       build only the manual, and put it into the built and the served page
   serve --pattern FILE [...] | build --pattern FILE
                        the same with one more pattern, from outside the project
   check-own-pattern    build the page with examples/own-pattern, and test it; part of `soak`
@@ -70,7 +81,14 @@ Usage: cargo xtask <command>
 What is missing is fetched the first time, into the user's cache or FAULTLINE_TOOLS.";
 
 fn usage() -> String {
-    format!("{USAGE}\n\nThe parts of the soak:\n  {}", suites::part_names())
+    format!(
+        "{USAGE}\n\nThe parts of the soak; the name before a slash selects the whole group:\n  {}",
+        soak::part_names()
+    )
+}
+
+fn announce_page(dist: PathBuf) {
+    println!("The page is in {}.", dist.display());
 }
 
 fn main() -> ExitCode {
@@ -84,11 +102,14 @@ fn main() -> ExitCode {
         }
         ["check-own-pattern"] => own_pattern::check_page(),
         ["serve", rest @ ..] => page::serve(rest),
-        ["build", "--quick"] => page::build(page::Build::Quick)
-            .map(|dist| println!("The page is in {}.", dist.display())),
-        ["build"] => page::build(page::Build::Published).map(|dist| {
-            println!("The page is in {}: copy it to any web server.", dist.display());
-        }),
+        ["build"] => page::build_with_manual(None).map(announce_page),
+        ["build", "--program", file] => {
+            page::build_with_manual(Some(file.as_ref())).map(announce_page)
+        }
+        ["build", "--page-only"] => page::build(page::Build::Published).map(announce_page),
+        ["build", "--quick"] => page::build(page::Build::Quick).map(announce_page),
+        ["book"] => book::update(None),
+        ["book", "--program", file] => book::update(Some(file.as_ref())),
         ["new-pattern", name, "--family", family] => pattern::create(name, family),
         ["release", version] => release::run(version),
         ["dist", rest @ ..] => dist::Options::parse(rest).and_then(|it| dist::build(&it).map(drop)),
@@ -102,7 +123,7 @@ fn main() -> ExitCode {
         ["assets"] => page::add_assets(),
         ["test"] => return suites::test(suites::Extent::Everything),
         ["test", "--quick"] => return suites::test(suites::Extent::WithoutBrowser),
-        ["soak", parts @ ..] => match suites::soak(parts) {
+        ["soak", parts @ ..] => match soak::run(parts) {
             Ok(code) => return code,
             Err(sentence) => Err(sentence),
         },
@@ -112,8 +133,8 @@ fn main() -> ExitCode {
         ["api", "--record"] => api::check(&["--record"]),
         ["manual"] => manual::regenerate(),
         ["advisories"] => deny::advisories(),
-        ["bench"] => return suites::bench(suites::Ratios::Compare),
-        ["bench", "--record"] => return suites::bench(suites::Ratios::Record),
+        ["bench"] => return bench::run(bench::Ratios::Compare),
+        ["bench", "--record"] => return bench::run(bench::Ratios::Record),
         ["help" | "--help" | "-h"] => {
             println!("{}", usage());
             Ok(())

@@ -39,7 +39,7 @@ fn document_of(file: &Path) -> Result<(String, String)> {
 
 /// Builds the page with the example's pattern, and opens that in a browser.
 pub fn check_page() -> Result<()> {
-    build_with(&sh::root().join(EXAMPLE).join("src/pattern.rs"), &["build"])?;
+    build_with(&sh::root().join(EXAMPLE).join("src/pattern.rs"), &["build", "--page-only"])?;
     sh::run(&mut browser::script("own-pattern.mjs")?)
 }
 

@@ -11,18 +11,17 @@ use std::process::{Command, Output};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
+use crate::book;
 use crate::browser;
 use crate::docs;
 use crate::headers;
+use crate::policy::{self, POLICY};
 use crate::rustup;
 use crate::sh::{self, Result};
 use crate::split;
 use crate::standalone;
 use crate::styles;
 use crate::tools;
-
-/// The content security policy of the published page: it may only run its own code.
-const POLICY: &str = include_str!("../policy.txt");
 
 /// How the page is compiled.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -44,14 +43,30 @@ impl Build {
     }
 }
 
-/// Builds the page and returns its folder.
+/// The folder of the built page.
+pub fn dist() -> PathBuf {
+    sh::root().join("dist")
+}
+
+/// The folder of the page that `serve` serves.
+pub fn served() -> PathBuf {
+    sh::target().join("served")
+}
+
+/// Builds the page for publishing, with a current manual. See [`book::build`] for `program`.
+pub fn build_with_manual(program: Option<&Path>) -> Result<PathBuf> {
+    book::build(program)?;
+    build(Build::Published)
+}
+
+/// Builds the page and returns its folder. It gets the manual that was built last.
 pub fn build(build: Build) -> Result<PathBuf> {
     let mut trunk = trunk("build", build)?;
     sh::timed(build.announcement(), || sh::run(&mut trunk))?;
 
-    let dist = sh::root().join("dist");
+    let dist = dist();
     let index = dist.join("index.html");
-    let html = with_policy(&styles::bundle(&dist, &sh::read(&index)?)?)?;
+    let html = policy::declare(&styles::bundle(&dist, &sh::read(&index)?)?)?;
     sh::write(&index, html)?;
     headers::write(&dist, POLICY)?;
     if build == Build::Published {
@@ -72,14 +87,15 @@ fn compress(dist: &Path) -> Result<()> {
     sh::run(sh::command("node").arg("xtask/compress.mjs").arg(dist))
 }
 
-/// `cargo xtask build` in a child process, whose output is held back until [`Self::wait`].
+/// `cargo xtask build --page-only` in a child process, whose output is held back until [`Self::wait`].
 pub struct BackgroundBuild(JoinHandle<io::Result<Output>>);
 
 impl BackgroundBuild {
     /// Starts the build.
     pub fn start() -> Self {
         Self(thread::spawn(|| {
-            sh::command(sh::xtask().map_err(io::Error::other)?).arg("build").output()
+            let xtask = sh::xtask().map_err(io::Error::other)?;
+            sh::command(xtask).args(["build", "--page-only"]).output()
         }))
     }
 
@@ -101,10 +117,12 @@ pub fn add_assets() -> Result<()> {
     )?;
     docs::collect(&folder)?;
     split::collect(&folder)?;
-    standalone::collect(&folder)
+    standalone::collect(&folder)?;
+    book::collect(&folder)
 }
 
-/// Serves the page on this machine, and rebuilds it on every change until the program is stopped.
+/// Serves the page on this machine, and rebuilds it on every change until the program is stopped. A missing
+/// manual is built once the page runs.
 pub fn serve(args: &[&str]) -> Result<()> {
     let build = if args.contains(&"--release") { Build::Published } else { Build::Quick };
     let mut trunk = trunk("serve", build)?;
@@ -112,12 +130,19 @@ pub fn serve(args: &[&str]) -> Result<()> {
     trunk.args(args.iter().filter(|arg| !["--dev", "--release"].contains(arg)));
 
     let port = free_port(8080)?;
-    let dist = sh::target().join("served");
+    let dist = served();
     std::fs::create_dir_all(&dist).map_err(|error| format!("{}: {error}.", dist.display()))?;
     trunk.arg("--port").arg(port.to_string()).arg("--dist").arg(dist);
 
     sh::say(build.announcement());
-    thread::spawn(move || announce(port));
+    thread::spawn(move || {
+        announce(port);
+        if !book::is_built()
+            && let Err(sentence) = book::update(None)
+        {
+            println!("The page runs without its manual: {sentence}");
+        }
+    });
     sh::run(&mut trunk)
 }
 
@@ -145,16 +170,6 @@ fn trunk(command: &str, build: Build) -> Result<Command> {
         trunk.env("NO_COLOR", "true");
     }
     Ok(trunk)
-}
-
-/// Adds the policy to the page. It is not in `index.html` itself, because it would forbid the
-/// inline script with which `trunk serve` reloads the page.
-fn with_policy(html: &str) -> Result<String> {
-    let head = "<head>";
-    let at = html.find(head).ok_or("The built page has no <head>.")? + head.len();
-    let policy = POLICY.trim();
-    let meta = format!("<meta http-equiv=\"Content-Security-Policy\" content=\"{policy}\">");
-    Ok(format!("{}{meta}{}", &html[..at], &html[at..]))
 }
 
 fn free_port(first: u16) -> Result<u16> {
@@ -190,13 +205,6 @@ fn is_ready(port: u16) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_policy_precedes_everything_it_governs() {
-        let html = with_policy("<!doctype html><html><head><link href=a></head></html>").unwrap();
-        let policy = html.find("Content-Security-Policy").unwrap();
-        assert!(policy < html.find("<link").unwrap(), "{html}");
-    }
 
     #[test]
     fn a_port_in_use_is_skipped() {

@@ -28,6 +28,11 @@ pub fn target() -> PathBuf {
     }
 }
 
+/// The path of the native program in the folder of a build profile.
+pub fn program(profile: &str) -> PathBuf {
+    target().join(profile).join(format!("faultline{}", env::consts::EXE_SUFFIX))
+}
+
 /// The path of this program.
 pub fn xtask() -> Result<PathBuf> {
     env::current_exe().map_err(|error| format!("This program is not found: {error}."))

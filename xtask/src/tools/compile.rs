@@ -16,6 +16,12 @@ pub fn published(tool: &Tool, home: &Path) -> Result<()> {
     install(home, &[tool.name, "--version", tool.version, "--no-default-features"])
 }
 
+/// Compiles mdBook with its search, but without its server.
+pub fn mdbook(tool: &Tool, home: &Path) -> Result<()> {
+    let package = format!("{}@{}", tool.name, tool.version);
+    install(home, &[&package, "--no-default-features", "--features", "search"])
+}
+
 /// Compiles wasm-bindgen without its test runner.
 pub fn wasm_bindgen(tool: &Tool, home: &Path) -> Result<()> {
     let source = source(home, "wasm-bindgen-cli", tool.version)?;

@@ -81,5 +81,24 @@ pub const CARGO_DENY: Tool = Tool::new("cargo-deny", "0.20.2");
 
 pub const CARGO_FUZZ: Tool = Tool::new("cargo-fuzz", "0.13.2");
 
-/// The program for which `faultline mdbook` is a preprocessor.
-pub const MDBOOK: Tool = Tool { is_on_conda_forge: true, ..Tool::new("mdbook", "0.5.2") };
+/// Builds the manual.
+pub const MDBOOK: Tool = Tool {
+    is_on_conda_forge: true,
+    release: Some(Release {
+        url: "https://github.com/rust-lang/mdBook/releases/download/v0.5.2",
+        archives: &[
+            Archive {
+                host: "linux-x86_64",
+                file: "mdbook-v0.5.2-x86_64-unknown-linux-musl.tar.gz",
+                sha256: "8e9d802bbecea34380aabfc65bec4fdba23c07453ef2c7e06fa34c282082e2c4",
+            },
+            Archive {
+                host: "linux-aarch64",
+                file: "mdbook-v0.5.2-aarch64-unknown-linux-musl.tar.gz",
+                sha256: "fb229bfdc68dd6c93692e64c502a67a8d3d2fc35c37c61fc72768843e6476add",
+            },
+        ],
+    }),
+    compile: compile::mdbook,
+    ..Tool::new("mdbook", "0.5.2")
+};

@@ -1,0 +1,165 @@
+//! The parts of the soak. None depends on another, and one that takes over 30 minutes on two cores is split.
+
+use crate::bench::{self, Ratios};
+use crate::report::Report;
+use crate::suites::{
+    self, CAPACITY_TESTS, EVIDENCE_TEST, MDBOOK_TEST, MUTATIONS_TEST, POSTGRES_TESTS, REPAIRS_TESTS,
+};
+use crate::{browser, deny, dist, fidelity, fuzz, installs, own_pattern, rustup, sh, sizes, tools};
+
+/// How many seeds the soak tries, as a percentage of the default in `tests/common`, which is some
+/// thousands.
+const SOAK_SEEDS: &str = "400";
+
+/// Runs programs for 64-bit Arm processors on other machines.
+const EMULATOR: &str = "qemu-aarch64";
+
+/// The tests of `tests/catalogue` that every pattern must pass.
+const CONFORMANCE_TESTS: &str = "conformance::";
+
+pub struct Part {
+    /// A slash separates the name of a group from that of its member.
+    pub name: &'static str,
+    pub run: fn(&mut Report),
+}
+
+const fn part(name: &'static str, run: fn(&mut Report)) -> Part {
+    Part { name, run }
+}
+
+pub const ALL: &[Part] = &[
+    part("seeds/units", |report| more_seeds(report, "--lib", &[])),
+    part("seeds/golden", |report| more_seeds(report, "--test=golden", &[])),
+    part("seeds/reference", |report| more_seeds(report, "--test=reference", &[])),
+    part("seeds/conformance", |report| {
+        more_seeds(report, "--test=catalogue", &[CONFORMANCE_TESTS])
+    }),
+    part("seeds/catalogue", |report| {
+        more_seeds(report, "--test=catalogue", &["--skip", CONFORMANCE_TESTS])
+    }),
+    part("repairs", |report| slow_unit_tests(report, "Repairs of broken designs", &REPAIRS_TESTS)),
+    part("capacity", |report| slow_unit_tests(report, "Capacity against theory", &CAPACITY_TESTS)),
+    part("evidence", |report| slow_unit_tests(report, "Evidence for red cells", &[EVIDENCE_TEST])),
+    part("mutations", |report| {
+        let ignored =
+            ["test", "--workspace", "--test", "golden", "--", "--ignored", MUTATIONS_TEST];
+        report.tests("Reviews of mutated designs", sh::cargo().args(ignored));
+    }),
+    part("arm", runs_on_arm),
+    part("postgres", postgres),
+    part("fidelity", fidelity),
+    part("mdbook", mdbook),
+    part("fuzz/parsers", |report| {
+        fuzz_targets(report, &["link", "text", "history", "import", "files"])
+    }),
+    part("fuzz/runs", |report| fuzz_targets(report, &["run"])),
+    part("browser/chromium", |report| browser_tests(report, &["--project=chromium"])),
+    part("browser/firefox-1", |report| {
+        browser_tests(report, &["--project=firefox", "--shard=1/2"])
+    }),
+    part("browser/firefox-2", |report| {
+        browser_tests(report, &["--project=firefox", "--shard=2/2"])
+    }),
+    part("archive", |report| {
+        report.check("Installation from the archive", || {
+            installs::archive(&dist::Options::default())
+        });
+    }),
+    part("git", |report| _ = report.check("Installation from a git URL", installs::git)),
+    part("bench", |report| bench::benchmarks(report, Ratios::Compare)),
+    part("sizes", |report| _ = report.check("Sizes", sizes::print)),
+    part("deny", |report| _ = report.check("cargo-deny, without advisories", deny::thorough)),
+    part("package", |report| {
+        let package = ["package", "--workspace", "--exclude", "token-ring", "--allow-dirty"];
+        report.check("Packages", || sh::run(sh::cargo().args(package)));
+    }),
+    part("own-pattern", |report| {
+        report.check("The page with a pattern from outside", own_pattern::check_page);
+    }),
+];
+
+/// Runs the tests of a target of Cargo that match a filter, with more seeds.
+fn more_seeds(report: &mut Report, target: &str, filter: &[&str]) {
+    let mut tests = suites::native_tests(&[target]);
+    tests.args(filter).env("FAULTLINE_SEEDS", SOAK_SEEDS);
+    report.tests(&format!("More seeds: {target} {}", filter.join(" ")), &mut tests);
+}
+
+fn fuzz_targets(report: &mut Report, targets: &[&str]) {
+    for target in targets {
+        report.check(&format!("Any {target}"), || fuzz::run(target));
+    }
+}
+
+fn browser_tests(report: &mut Report, selection: &[&str]) {
+    // The program is built exactly as for the tests, so that it is compiled only once.
+    let build = ["test", "--workspace", "--test", "golden", "--no-run"];
+    let has_program = report.check("The native program", || sh::run(sh::cargo().args(build)));
+    if has_program && suites::build_page(report) {
+        suites::browser_tests(report, "soak", selection);
+    }
+}
+
+/// Runs the ignored unit tests with these names.
+fn slow_unit_tests(report: &mut Report, name: &str, tests: &[&str]) {
+    let ignored = ["test", "--workspace", "--lib", "--", "--ignored"];
+    report.tests(name, sh::cargo().args(ignored).args(tests));
+}
+
+/// Compares the golden runs with those of another architecture, in an emulator.
+fn runs_on_arm(report: &mut Report) {
+    const ARM: &str = "aarch64-unknown-linux-musl";
+    let name = "Golden runs on a 64-bit Arm processor";
+    if sh::on_path(EMULATOR).is_none() {
+        return report.skip(&format!(
+            "{name}: left out, because {EMULATOR} (of QEMU) is not on the search path."
+        ));
+    }
+    if let Err(sentence) = rustup::ensure_target(ARM) {
+        return report.fail(name, &sentence);
+    }
+    let mut cargo = sh::cargo();
+    cargo.args(["test", "--package", "faultline", "--test", "golden", "--target", ARM]);
+    // The emulated tests cannot start the program, as those of the command line do.
+    cargo.args(["--", "runs::", "--skip", "command_line::"]);
+    // Rust's own linker needs no C compiler for that processor.
+    cargo.env("CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_LINKER", "rust-lld");
+    report.tests(name, cargo.env("CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_RUNNER", EMULATOR));
+}
+
+/// Compares the isolation levels with those of a real PostgreSQL, which is installed if it is missing.
+fn postgres(report: &mut Report) {
+    let name = "Isolation levels in PostgreSQL";
+    if !cfg!(unix) {
+        return report.skip(&format!("{name}: left out, because the test needs a Unix system."));
+    }
+    let debian = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+    let mut servers = debian.map(|it| it.path().join("bin/initdb")).chain(sh::on_path("initdb"));
+    if !servers.any(|it| it.is_file()) && !browser::install_package("PostgreSQL", "postgresql") {
+        return report.fail(name, "`initdb` is not on the search path: install PostgreSQL.");
+    }
+    let mut cargo = sh::cargo();
+    cargo.args(["test", "--workspace", "--test", "reference", "--", "--ignored", POSTGRES_TESTS]);
+    report.tests(name, cargo.env("FAULTLINE_SEEDS", SOAK_SEEDS));
+}
+
+/// Compares designs with fresh measurements of real servers.
+fn fidelity(report: &mut Report) {
+    let name = "Designs against real servers";
+    if sh::on_path("apt-get").is_none() {
+        return report
+            .skip(&format!("{name}: left out, because the servers are Debian's packages."));
+    }
+    report.check(name, fidelity::check);
+}
+
+/// Builds a book with the real mdBook, which is fetched if it is missing.
+fn mdbook(report: &mut Report) {
+    let name = "The preprocessor in mdBook";
+    let mut cargo = sh::cargo();
+    cargo.args(["test", "--workspace", "--test", "golden", "--", "--ignored", MDBOOK_TEST]);
+    match tools::MDBOOK.ensure() {
+        Ok(mdbook) => report.tests(name, cargo.env("MDBOOK", mdbook)),
+        Err(sentence) => report.fail(name, &sentence),
+    }
+}

@@ -86,8 +86,8 @@ fn is_no_source(name: &str) -> bool {
 /// A hash of the files that the page depends on.
 #[allow(clippy::disallowed_types, reason = "another hash only causes another build")]
 fn hash(sources: &[Listed]) -> io::Result<u64> {
-    const INPUTS: [&str; 7] =
-        ["src/", "static/", "styles/", "xtask/", "Cargo.", "Trunk.toml", "index.html"];
+    const INPUTS: [&str; 8] =
+        ["docs/", "src/", "static/", "styles/", "xtask/", "Cargo.", "Trunk.toml", "index.html"];
     let mut hasher = std::hash::DefaultHasher::new();
     for (name, path) in sources {
         if INPUTS.iter().any(|input| name.starts_with(input)) {
@@ -119,6 +119,11 @@ fn copy(files: &[Listed], to: &Path) -> io::Result<()> {
 fn build(workspace: &Path) -> Result<(), Error> {
     let mut cargo = Command::new("cargo");
     cargo.args(["xtask", "build"]).current_dir(workspace).stdin(Stdio::null()).stdout(io::stderr());
+    // This program runs the manual's examples, which saves compiling another.
+    if let Ok(program) = std::env::current_exe() {
+        cargo.arg("--program").arg(program);
+    }
+
     let reason = match cargo.status() {
         Ok(status) if status.success() => return Ok(()),
         Ok(_) => "`cargo xtask build` failed as shown above".into(),

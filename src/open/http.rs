@@ -105,10 +105,9 @@ impl Server {
             return error(StatusCode::METHOD_NOT_ALLOWED, "Files can only be read.\n");
         }
 
-        let name = match request.uri().path() {
-            "/" => "index.html",
-            path => path.strip_prefix('/').unwrap_or_default(),
-        };
+        let path = request.uri().path();
+        let path = if path.ends_with('/') { &format!("{path}index.html") } else { path };
+        let name = path.strip_prefix('/').unwrap_or_default();
         match self.content(name) {
             Some(body) => self.response(StatusCode::OK, name, body),
             None => error(StatusCode::NOT_FOUND, "There is no such file.\n"),

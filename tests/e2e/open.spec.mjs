@@ -77,6 +77,15 @@ test("the program serves the page with its policy, and starts a browser", async 
   expect(errors).toEqual([]);
 });
 
+test("the program serves the manual, whose examples open although a file is watched", async ({ page, folder, start }) => {
+  await writeFile(join(folder, "a.faultline"), RAFT);
+  const { address } = await start("--no-browser", "a.faultline");
+  await page.goto(new URL("manual/", address).href);
+  await page.locator("main").getByRole("link", { name: "Guard a design" }).click();
+  await page.getByRole("link", { name: "Open in Faultline" }).click();
+  await expect(title(page)).toHaveValue("Checkout");
+});
+
 test("a link opens at its time", async ({ page, start }) => {
   const { address } = await start("--no-browser", `https://example.org/#${written(RAFT)}&t=1s`);
   const errors = await visit(page, address);

@@ -92,3 +92,5 @@ pub const ASIDE: &str = "M2.5 3h11v10h-11ZM10 3v10";
 pub const EXPAND: &str = "M9.5 3H13v3.5M13 3L9 7M6.5 13H3V9.5M3 13l4-4";
 /// Compare: two panes.
 pub const BESIDE: &str = "M2.5 3h11v10h-11ZM8 3v10";
+/// An open book.
+pub const BOOK: &str = "M8 4.5Q6 2.8 2 3v9q4-.2 6 1.5q2-1.7 6-1.5V3q-4-.2-6 1.5v9";

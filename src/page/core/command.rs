@@ -139,6 +139,8 @@ pub enum Command {
     Panels(PanelCommand),
     /// Switches between light and dark.
     ToggleTheme,
+    /// Opens the manual in a new tab.
+    OpenManual,
     /// Opens or closes the list of keyboard shortcuts.
     Help(bool),
     /// Switches the single-key shortcuts on or off.

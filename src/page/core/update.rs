@@ -257,6 +257,7 @@ impl Model {
             }
             Command::Panels(command) => return self.execute_panels(command),
             Command::Trace(trace) => self.panes.active_mut().trace = trace,
+            Command::OpenManual => self.emit(Effect::OpenTab("manual/index.html".into())),
             Command::ToggleTheme => {
                 self.browser.dark = !self.browser.dark;
                 self.emit(Effect::Theme(self.browser.dark));

@@ -36,8 +36,11 @@ fn rows(dark: bool) -> Vec<Row> {
         row(icons::DOWNLOAD, "Download .faultline", Command::Storage(StorageCommand::Download)),
         Row { class: "apart", ..row(look, name, Command::ToggleTheme) },
         row(icons::FLAG, "Take the tour", Command::Tour(TourCommand::Start)),
-        row(icons::HELP, "Keys and gestures", Command::Help(true)),
     ]);
+    if !standalone::is_on() {
+        rows.push(row(icons::BOOK, "Manual", Command::OpenManual));
+    }
+    rows.push(row(icons::HELP, "Keys and gestures", Command::Help(true)));
     rows
 }
 

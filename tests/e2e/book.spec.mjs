@@ -1,0 +1,86 @@
+// The manual that ships with the page: it complies with the page's policy, can be searched, and its examples run.
+
+import { readFileSync } from "node:fs";
+import { expect, open, running, test } from "./fixtures.mjs";
+import { moment } from "./page.mjs";
+
+const summary = readFileSync(new URL("../../docs/SUMMARY.md", import.meta.url), "utf8");
+const CHAPTERS = [...summary.matchAll(/\((.+)\.md\)/g)].map(([, name]) => `manual/${name}.html`);
+
+const exampleLinks = (page) => page.locator("main").getByRole("link", { name: "Open in Faultline" });
+const addresses = (links) => links.evaluateAll((all) => all.map((link) => link.href));
+
+test("the menu leads to the manual, and its toolbar back to the page", { tag: "@main" }, async ({ page, context, host }) => {
+  await open(page);
+  await page.getByRole("button", { name: "More", exact: true }).click();
+  const [manual] = await Promise.all([context.waitForEvent("page"), page.getByRole("menuitem", { name: "Manual" }).click()]);
+
+  await manual.locator("main").getByRole("link", { name: "Break Raft and share it" }).click();
+  await expect(manual.locator("main h1")).toHaveText("Break Raft and share it");
+  await expect(manual.getByRole("link", { name: "Open Faultline" })).toHaveAttribute("href", host.url);
+});
+
+test("a search leads to a section whose example runs", { tag: "@main" }, async ({ page }) => {
+  await page.goto("manual/");
+  await page.keyboard.press("/");
+  await page.getByRole("searchbox").pressSequentially("shop calls a bank");
+  await page.locator("#mdbook-searchresults").getByRole("link", { name: "Commit a design" }).click();
+  await exampleLinks(page).click();
+
+  await running(page);
+  await expect(page.getByLabel("Title", { exact: true })).toHaveValue("Checkout");
+});
+
+test("every chapter has its pictures, fits a phone, and links only to what exists", async ({ page, host }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  const targets = new Set([host.url]);
+  const links = [];
+  for (const chapter of CHAPTERS) {
+    await page.goto(chapter);
+    const { ids, brokenImages, overflow } = await page.locator("main").evaluate((main) => ({
+      ids: [...main.querySelectorAll("[id]")].map((element) => element.id),
+      brokenImages: [...document.images].filter((image) => !image.naturalWidth).map((image) => image.alt),
+      overflow: main.scrollWidth - main.clientWidth,
+    }));
+    expect.soft({ brokenImages, overflow }, chapter).toEqual({ brokenImages: [], overflow: 0 });
+    await expect(exampleLinks(page), chapter).toHaveCount(await page.locator("code.language-faultline").count());
+
+    for (const fragment of ["", ...ids.map((id) => `#${id}`)]) targets.add(page.url() + fragment);
+    links.push(...(await addresses(page.locator("main a"))));
+  }
+
+  const isExample = (link) => link.startsWith(`${host.url}#1`);
+  const others = links.filter((link) => link.startsWith(new URL(host.url).origin) && !targets.has(link) && !isExample(link));
+  for (const link of others) {
+    expect(new URL(link).hash, `${link} names no heading`).toBe("");
+    await expect(await page.request.get(link)).toBeOK();
+  }
+});
+
+test("an example's picture follows the theme", async ({ page }) => {
+  await page.goto("manual/guides/why.html");
+  await page.getByRole("button", { name: "Change theme" }).click();
+  for (const [theme, picture] of [["Coal", "faultline-dark"], ["Light", "faultline-light"]]) {
+    await page.getByRole("menuitem", { name: theme }).click();
+    await expect(page.locator("img[class^=faultline]:visible")).toHaveClass(picture);
+  }
+});
+
+test("every example opens without a warning, and runs @chromium", async ({ page }) => {
+  const examples = [];
+  for (const chapter of CHAPTERS) {
+    await page.goto(chapter);
+    examples.push(...(await addresses(exampleLinks(page))));
+  }
+  expect(examples.length).toBeGreaterThan(30);
+
+  for (const example of examples) {
+    await page.goto("about:blank");
+    await page.goto(example);
+    await running(page);
+    const start = (await moment(page)).now;
+    await page.keyboard.press(start === 0 ? "End" : "Home");
+    await expect.poll(async () => (await moment(page)).now, example).not.toBe(start);
+    await expect(page.locator(".banner p"), example).toHaveCount(0);
+  }
+});

@@ -23,6 +23,23 @@ async function handle(page) {
  */
 const arrival = (page, micros) => expect.poll(async () => (await moment(page)).now).toBe(micros);
 
+test("the stage comes to rest at every height, also where ten clients just fit", async ({ page }) => {
+  const sizesInSixFrames = async () => {
+    const sizes = new Set();
+    for (let frame = 0; frame < 6; frame += 1) {
+      await new Promise(requestAnimationFrame);
+      sizes.add(document.querySelector("#stage").getAttribute("viewBox"));
+    }
+    return sizes.size;
+  };
+
+  await open(page, "retry&t=3.5s");
+  for (let height = 1100; height >= 650; height -= 50) {
+    await page.setViewportSize({ width: 1440, height });
+    await expect.poll(() => page.evaluate(sizesInSixFrames), `at ${height} px`).toBe(1);
+  }
+});
+
 test("a thousand clients are a box with counts and a few of them", async ({ page }) => {
   await open(page, `${written(CROWD)}&t=1s`);
   await expect(box(page)).toHaveAttribute("aria-label", /^1,000 clients: /);

@@ -5,7 +5,7 @@ use crate::notes;
 use crate::notes::NoteShown;
 use crate::pane::{Charted, Pane, Rendered, figure, log, looks};
 use crate::shared::ByAddress;
-use crate::timeline::chart::{self, TimelineView};
+use crate::timeline::chart::{self, TimelineView, VisiblePart};
 use kernel::ids::NodeId;
 use kernel::limits::WINDOW;
 use kernel::narrate::Line;
@@ -112,7 +112,7 @@ impl Pane {
     /// moved back, or so far on that the history would grow with the run.
     fn read_timeline(&mut self) {
         let (edition, start) = (self.session.edition(), self.session.sim().records().start());
-        let grouped_roles = self.picture.grouped_roles();
+        let grouped_roles = self.grouped_lanes();
         let same = grouped_roles.iter().eq(self.timeline.state_counts().iter().map(|it| &it.role));
         let is_valid = |(begun, first): (u32, usize)| {
             begun == edition && (first..first + WINDOW as usize).contains(&start)
@@ -127,6 +127,24 @@ impl Pane {
             self.charted = self.charted.filter(|_| same);
         }
         self.timeline.extend(self.session.sim().records());
+    }
+
+    /// The roles whose nodes share a lane: those that the stage groups.
+    ///
+    /// Grouping open lanes leaves the stage more room, in which it may draw the nodes individually again. The lanes do not
+    /// follow it back during a run, or the two would alternate forever.
+    fn grouped_lanes(&self) -> Vec<u8> {
+        let on_stage = self.picture.grouped_roles();
+        let current = self.timeline.state_counts();
+        let is_same_run =
+            self.timeline_begun.is_some_and(|(begun, _)| begun == self.session.edition());
+        let is_open = !matches!(self.timeline_state.visible(), VisiblePart::Line(_));
+
+        if is_same_run && is_open && on_stage.len() < current.len() {
+            current.iter().map(|group| group.role).collect()
+        } else {
+            on_stage
+        }
     }
 
     /// The pattern's charts. They are only brought up to date if `visible`, because they are copied

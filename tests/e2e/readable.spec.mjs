@@ -1,10 +1,11 @@
-// The stage can be read: no text is smaller than 11 pixels, leaves the stage, or covers another.
+// The stage can be read: no text is too small, leaves the stage, or covers another.
 
 import { test, expect, open } from "./fixtures.mjs";
 import { written } from "./page.mjs";
 import { stories } from "./scenarios.mjs";
 
-const SMALLEST = 11;
+/** In pixels. A design's diagram shrinks a little before it drops details (`LEGIBLE` in `src/view/architecture`). */
+const SMALLEST = { cluster: 11, design: 10 };
 
 /** The first story of each pattern, with the time of its last note. */
 async function firstStories() {
@@ -46,7 +47,8 @@ async function expectReadable(page, chosen) {
   for (const [pattern, { text, at }] of chosen) {
     await page.goto("about:blank");
     await open(page, `${written(text)}&t=${at}`);
-    expect.soft(await page.evaluate(unreadable, SMALLEST), pattern).toEqual([]);
+    const isDesign = (await page.locator("#stage [data-block]").count()) > 0;
+    expect.soft(await page.evaluate(unreadable, isDesign ? SMALLEST.design : SMALLEST.cluster), pattern).toEqual([]);
   }
 }
 

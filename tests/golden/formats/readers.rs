@@ -1,6 +1,7 @@
 //! Pictures as the reader of a document sees them: their moment, their totals and the size of their text.
 
 use faultline::catalogue::ALL;
+use faultline::export::FORMATS;
 use faultline::kernel::time::Time;
 
 use super::played::Played;
@@ -100,6 +101,7 @@ fn a_story_without_a_violation_shows_its_conclusion() {
 
 #[test]
 fn the_text_of_every_pattern_and_design_is_legible_in_a_column() {
+    let animation = FORMATS.iter().find(|format| format.id == "animated-svg").expect("a format");
     for entry in ALL {
         for story in stories(entry).iter().take(if is_soak() { usize::MAX } else { 1 }) {
             let mut played = Played::of(&story.to_text());
@@ -107,8 +109,11 @@ fn the_text_of_every_pattern_and_design_is_legible_in_a_column() {
             let mut pictures = vec![still];
             played.scenario.until = Time(20_000);
             played.sim.seek(played.scenario.until).expect("it is short");
-            pictures
-                .extend(["animated-svg", "spacetime-svg"].map(|id| played.export(id, Time::ZERO)));
+            pictures.push(played.export("spacetime-svg", Time::ZERO));
+            // Users get no animation of thousands of messages, which would take minutes.
+            if played.excerpt(Time::ZERO).refusal(animation).is_none() {
+                pictures.push(played.export(animation.id, Time::ZERO));
+            }
 
             for picture in pictures {
                 let root = picture.lines().next().expect("a root element");

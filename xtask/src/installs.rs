@@ -29,6 +29,7 @@ pub fn git() -> Result<()> {
     cargo.args(["install", "--locked", "--git", &format!("file://{}", sh::root().display())]);
     // Optimising the program would take minutes, and changes nothing that is tested here.
     cargo.args(["--rev", &commit, "--debug", "faultline", "--root"]).arg(home.path());
+    cargo.envs(sh::UNOPTIMISED);
     sh::run(isolated(&mut cargo, home.path()).current_dir(home.path()))?;
     let program = home.path().join("bin").join(dist::program_name());
     first_use(&program, home.path())?;

@@ -71,7 +71,7 @@ pub const ALL: &[Part] = &[
     part("deny", |report| _ = report.check("cargo-deny, without advisories", deny::thorough)),
     part("package", |report| {
         let package = ["package", "--workspace", "--exclude", "token-ring", "--allow-dirty"];
-        report.check("Packages", || sh::run(sh::cargo().args(package)));
+        report.check("Packages", || sh::run(sh::cargo().args(package).envs(sh::UNOPTIMISED)));
     }),
     part("own-pattern", |report| {
         report.check("The page with a pattern from outside", own_pattern::check_page);

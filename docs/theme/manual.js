@@ -1,4 +1,4 @@
-// Adds a link to the page to the manual's toolbar, and highlights scenarios.
+// Adds a link to the page to the manual's toolbar, highlights scenarios, and copies only the commands of a transcript.
 
 {
   const link = document.createElement("a");
@@ -20,4 +20,16 @@
     ],
   }));
   for (const code of document.querySelectorAll("code.language-faultline")) hljs.highlightBlock(code);
+
+  for (const code of document.querySelectorAll("code.language-console")) {
+    const commands = (code.textContent ?? "").match(/(?<=^\$ ).*/gm) ?? [];
+    /** @param {ClipboardEvent} event */
+    const copyCommands = (event) => {
+      event.clipboardData?.setData("text/plain", commands.join("\n"));
+      event.preventDefault();
+    };
+    // mdBook starts copying when the click has bubbled up.
+    const button = code.parentElement?.querySelector(".clip-button");
+    button?.addEventListener("click", () => document.addEventListener("copy", copyCommands, { once: true }));
+  }
 }

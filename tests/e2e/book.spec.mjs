@@ -66,6 +66,20 @@ test("an example's picture follows the theme", async ({ page }) => {
   }
 });
 
+test("a transcript is copied as its commands, and a scenario whole @chromium", async ({ page, context }) => {
+  await context.grantPermissions(["clipboard-read"]);
+  await page.goto("manual/tutorials/guard-a-design.html");
+  const copy = async (text) => {
+    const fence = page.locator("pre", { hasText: text });
+    await fence.hover();
+    await fence.getByRole("button", { name: "Copy" }).click();
+    return page.evaluate(() => navigator.clipboard.readText());
+  };
+
+  expect(await copy("breaks 1 promise")).toBe("faultline review --base main\necho $?");
+  expect(await copy("title Checkout")).toMatch(/^faultline 3\n.*until 5s\n$/s);
+});
+
 test("every example opens without a warning, and runs @chromium", async ({ page }) => {
   const examples = [];
   for (const chapter of CHAPTERS) {

@@ -94,8 +94,10 @@ async function finished(page, name) {
 test("tutorial: draw a design, review it and fix it", async ({ page }) => {
   test.slow();
   const tutorial = new Tutorial(page, "draw-a-design");
-  await open(page);
-  await tutorial.press("Design a system");
+  // The reader comes from the first tutorial, so the page no longer welcomes them.
+  await open(page, "raft/sandbox");
+  await tutorial.press("More");
+  await tutorial.press("New design", "menuitem");
   await tutorial.press("Database");
   await tutorial.press("PostgreSQL", "menuitem");
   await connect(page, "api", "db");
@@ -142,6 +144,10 @@ test("tutorial: draw a design, review it and fix it", async ({ page }) => {
 
   await tutorial.press("Text");
   await expect(page.getByRole("textbox", { name: "Design", exact: true })).toHaveValue(/store db .*mode=sync.*db timeout=100ms/s);
+
+  await tutorial.press("More");
+  const [download] = await Promise.all([page.waitForEvent("download"), tutorial.press("Download .faultline", "menuitem")]);
+  expect(readFileSync(await download.path(), "utf8")).toMatch(/^faultline 3\n.*pattern design.*db timeout=100ms/s);
   expect(tutorial.remaining).toEqual([]);
 });
 

@@ -148,7 +148,7 @@ impl App {
             Effect::SetField(id, text) => browser::set_field(id, &text),
             Effect::SetFragment(fragment) => history::set_fragment(fragment),
             Effect::SetTitle(title) => browser::set_title(&title),
-            Effect::OpenTab(address) => browser::open_tab(&address),
+            Effect::OpenTab(address) => browser::open_tab(address, "noopener", drop),
             Effect::Copy(text, of) => browser::copy(&text, self.copied(of)),
             Effect::CopyPicture => {
                 let copied = self.copied(Copied::Shared(CopyTarget::Picture));

@@ -2,6 +2,7 @@
 //! address bar. Browsers can refuse some of them. Failures are ignored if nothing depends on the
 //! result, and otherwise returned.
 
+use gloo_timers::callback::Timeout;
 use js_sys::{Date, Reflect};
 use page_core::keys::press::KeyPress;
 use std::cell::Cell;
@@ -293,9 +294,16 @@ pub fn set_field(id: &str, text: &str) {
     }
 }
 
-/// Opens an address in a new tab.
-pub fn open_tab(address: &str) {
-    if let Some(window) = window() {
-        let _ = window.open_with_url_and_target_and_features(address, "_blank", "noopener");
-    }
+/// Opens an address in a new tab, and passes its window to `opened`, unless the browser refuses or `features` hide it.
+///
+/// Firefox runs other callbacks while it opens a tab, so this waits until the current update has ended.
+pub fn open_tab(
+    address: String,
+    features: &'static str,
+    opened: impl FnOnce(Option<Window>) + 'static,
+) {
+    let open = move || {
+        window()?.open_with_url_and_target_and_features(&address, "_blank", features).ok()?
+    };
+    Timeout::new(0, move || opened(open())).forget();
 }

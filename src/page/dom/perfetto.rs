@@ -10,7 +10,7 @@ use js_sys::{Object, Reflect, Uint8Array};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
-use web_sys::MessageEvent;
+use web_sys::{MessageEvent, Window};
 use yew::Callback;
 
 /// The address of the viewer.
@@ -27,13 +27,16 @@ type Waiting = Rc<RefCell<Option<(Interval, Listener)>>>;
 
 /// Opens a trace in the viewer. Calls `failed` if it does not answer.
 pub fn open(trace: &Rc<Vec<u8>>, title: &str, failed: Callback<()>) {
-    let Some(window) = browser::window() else { return };
-    let Ok(Some(there)) = window.open_with_url_and_target(PLACE, "_blank") else {
-        failed.emit(());
-        return;
-    };
-    let waiting: Waiting = Rc::default();
     let (trace, title) = (Rc::clone(trace), title.to_string());
+    browser::open_tab(PLACE.into(), "", move |viewer| match viewer {
+        Some(viewer) => send_when_ready(viewer, trace, title, failed),
+        None => failed.emit(()),
+    });
+}
+
+fn send_when_ready(there: Window, trace: Rc<Vec<u8>>, title: String, failed: Callback<()>) {
+    let Some(window) = browser::window() else { return };
+    let waiting: Waiting = Rc::default();
     let (asked, answered) = (there.clone(), Rc::clone(&waiting));
     let listener = Listener::on(&window, "message", move |event| {
         let Some(event) = event.dyn_ref::<MessageEvent>() else { return };

@@ -2,7 +2,7 @@
 //! The core decides what the text is; here only its size is limited.
 
 use import::limits::TRACE_BYTES;
-use js_sys::{Reflect, Uint8Array};
+use js_sys::{Array, Reflect, Uint8Array};
 use scenario::encoding;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -72,7 +72,9 @@ pub fn ask_before_leaving() -> Option<Listener> {
 /// Whether the dragged things are files.
 fn files(event: &web_sys::Event) -> bool {
     let data = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
-    data.is_some_and(|data| data.types().includes(&"Files".into(), 0))
+    // Firefox denies access to the data of some drags, and `DataTransfer::types` would not catch that.
+    let types = data.and_then(|data| Reflect::get(&data, &"types".into()).ok());
+    types.is_some_and(|types| Array::from(&types).includes(&"Files".into(), 0))
 }
 
 fn drop(event: &web_sys::Event, run: &Callback<Command>) {

@@ -3,6 +3,7 @@
 // host.
 
 import { test as base, expect } from "@playwright/test";
+import { interceptDownloads } from "./downloads.mjs";
 import { start } from "./server.mjs";
 
 export { expect };
@@ -40,6 +41,7 @@ export const test = base.extend({
     if (browserName === "firefox" && contextOptions.reducedMotion === "reduce") {
       await context.addInitScript(reduceMotion);
     }
+    if (browserName === "firefox") await context.addInitScript(interceptDownloads);
     await context.addInitScript((saveData) => {
       Object.defineProperty(navigator, "connection", { value: { saveData }, configurable: true });
     }, savesData);

@@ -1,7 +1,8 @@
 // Saving: every change is saved at once, whatever is opened later, in two tabs at a time, and in a
 // browser that refuses; and files with any content can be opened in every way.
 
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
+import { downloaded } from "./downloads.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { actions, moment, openPattern, openRecent, RAFT, seek, write, written } from "./page.mjs";
 
@@ -230,9 +231,8 @@ test("unreadable values are reported, shown and kept", async ({ page }) => {
     "A scenario that cannot be read", "Of old", "A scenario that cannot be read", "Older",
   ]);
   // It is not lost: it can be downloaded and opened by a version that can read it.
-  const downloaded = page.waitForEvent("download");
-  await list(page).locator("li").first().getByTitle("Download").click();
-  const file = await readFile(await (await downloaded).path(), "utf8");
+  const { bytes } = await downloaded(page, () => list(page).locator("li").first().getByTitle("Download").click());
+  const file = String(bytes);
   expect(file).toBe("faultline 9 from the future\n# kept 99999999999999");
   expect(await page.evaluate(() => localStorage["faultline.work.9-9"])).toBe(file);
 });
@@ -326,11 +326,9 @@ test("a browser without storage is reported once, and the page works", async ({ 
   await open(page);
   await name(page, "In vain");
   await expect(banner(page)).toHaveText(/does not save your work.* download/);
-  const download = page.waitForEvent("download");
-  await page.locator(".banner").getByRole("button", { name: "Download" }).click();
-  const file = await download;
-  expect(file.suggestedFilename()).toBe("in-vain.faultline");
-  expect(await readFile(await file.path(), "utf8")).toMatch(/^faultline 1\ntitle In vain\n/);
+  const file = await downloaded(page, () => page.locator(".banner").getByRole("button", { name: "Download" }).click());
+  expect(file.name).toBe("in-vain.faultline");
+  expect(String(file.bytes)).toMatch(/^faultline 1\ntitle In vain\n/);
   await page.getByRole("button", { name: "Dismiss" }).click();
   await name(page, "Again");
   await expect(banner(page)).toHaveCount(0);
@@ -347,9 +345,9 @@ test("a browser without storage is reported once, and the page works", async ({ 
 test("a downloaded file opens again with its branches and at its time", { tag: "@main" }, async ({ page }) => {
   await open(page, `${written(`${RAFT}branch What if from 1s\nat 1s crash n0\n`)}&b=1&t=1.5s`);
   const before = await moment(page);
-  const downloaded = page.waitForEvent("download");
-  await choose(page, "Download .faultline");
-  const path = await (await downloaded).path();
+  const file = await downloaded(page, () => choose(page, "Download .faultline"));
+  const path = test.info().outputPath(file.name);
+  await writeFile(path, file.bytes);
   const chosen = page.waitForEvent("filechooser");
   await openPattern(page, "saga-orchestration");
   await choose(page, "Open file…");

@@ -1,7 +1,7 @@
 // Sharing: the dialog with its links, pictures and exports; copying and saving.
 
-import { readFileSync } from "node:fs";
 import { inflateSync } from "node:zlib";
+import { downloaded } from "./downloads.mjs";
 import { tapOn } from "./fingers.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { moment, RAFT, seek, write, written } from "./page.mjs";
@@ -28,13 +28,7 @@ async function share(page, seconds = 1.4) {
 }
 
 /** The file that a click on a link saves: its name and its bytes. */
-async function saved(page, name) {
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    dialog(page).getByRole("link", { name }).click(),
-  ]);
-  return { name: download.suggestedFilename(), bytes: readFileSync(await download.path()) };
-}
+const saved = (page, name) => downloaded(page, () => dialog(page).getByRole("link", { name }).click());
 
 /** The scenario in a link. */
 const unpack = (address) => {
@@ -126,13 +120,9 @@ test("a link opens as slides if there are notes, in Markdown and in an embedded 
 
 test("the dialog saves the scenario as a file too", async ({ page }) => {
   await share(page);
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    page.getByRole("button", { name: "Save .faultline" }).click(),
-  ]);
-  expect(download.suggestedFilename()).toMatch(/\.faultline$/);
-  const text = readFileSync(await download.path(), "utf8");
-  expect(text).toContain("partition n0 n1 | n2 n3 n4");
+  const { name, bytes } = await downloaded(page, () => page.getByRole("button", { name: "Save .faultline" }).click());
+  expect(name).toMatch(/\.faultline$/);
+  expect(String(bytes)).toContain("partition n0 n1 | n2 n3 n4");
 });
 
 test("a picture is copied and saved, as PNG and as SVG", { tag: "@chromium" }, async ({ page }) => {

@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { downloaded, interceptDownloads } from "./downloads.mjs";
 import { test as base, expect, open, running } from "./fixtures.mjs";
 import { actions, drag, middle, moment, RAFT, seek, show, written } from "./page.mjs";
 import { DIST } from "./server.mjs";
@@ -30,12 +31,13 @@ const MARKUP = `</title></script><img id=bad src=x> "&amp;" <!--`;
 
 const test = base.extend({
   /** Opens a file in a fresh profile. The test fails if it reports an error or requests anything. */
-  receive: async ({ browser }, use) => {
+  receive: async ({ browser, browserName }, use) => {
     const contexts = [];
     const complaints = [];
     await use(async (file, options = {}) => {
       const context = await browser.newContext(options);
       contexts.push(context);
+      if (browserName === "firefox") await context.addInitScript(interceptDownloads);
       const address = pathToFileURL(file).href;
       context.on("console", (message) => message.type() === "error" && complaints.push(message.text()));
       context.on("weberror", (error) => complaints.push(error.error().message));
@@ -65,32 +67,12 @@ function exported(scenario, ...flags) {
   return file;
 }
 
-/** Firefox's driver does not report downloads. This promises the text of the next one as `window.downloaded`. */
-function interceptDownload() {
-  let offered;
-  const { createObjectURL } = URL;
-  URL.createObjectURL = (blob) => {
-    offered = blob;
-    return createObjectURL(blob);
-  };
-  window.downloaded = new Promise((resolve) => {
-    HTMLAnchorElement.prototype.click = () => resolve(offered.text());
-  });
-}
-
 /** Saves a file from the share dialog. */
 async function save(page, name) {
   await page.getByRole("button", { name: /^Share/ }).click();
   const file = test.info().outputPath(name);
-  const press = () => page.getByRole("button", { name: "Save HTML file" }).click();
-  if (test.info().project.name === "firefox") {
-    await page.evaluate(interceptDownload);
-    await press();
-    writeFileSync(file, await page.evaluate(() => window.downloaded));
-  } else {
-    const [download] = await Promise.all([page.waitForEvent("download"), press()]);
-    await download.saveAs(file);
-  }
+  const { bytes } = await downloaded(page, () => page.getByRole("button", { name: "Save HTML file" }).click());
+  writeFileSync(file, bytes);
   await expect(page.locator("#share-dialog")).toContainText(/\.html, [\d.]+ MB/);
   await page.keyboard.press("Escape");
   return file;

@@ -109,7 +109,11 @@ for (const [width, height] of [
     for (const text of [teams(1), SHOP.replace(/^until .*/m, "until 2s"), teams(13), teams(64)]) {
       await openAtEnd(page, text);
       const faults = await page.locator("#stage .architecture text").evaluateAll((texts) => {
-        const boxes = texts.map((it) => [it.textContent, it.getBoundingClientRect()]);
+        // In Firefox, the client rectangle of a text includes its halo and a margin.
+        const boxes = texts.map((text) => {
+          const [{ x, y, width, height }, { a, d, e, f }] = [text.getBBox(), text.getScreenCTM()];
+          return [text.textContent, new DOMRect(a * x + e, d * y + f, a * width, d * height)];
+        });
         const overlap = (a, b) =>
           Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
           Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 3;

@@ -55,8 +55,11 @@ test("there are charts for patterns that declare them, and only for those", asyn
     await expect(chart.locator(".now")).toHaveCount(1);
     const clipped = await chart.evaluate((svg) => {
       const { left, right } = svg.getBoundingClientRect();
-      const texts = [...svg.querySelectorAll("text")].map((it) => [it.textContent, it.getBoundingClientRect()]);
-      return texts.filter(([, it]) => it.left < left - 0.5 || it.right > right + 0.5).map(([words]) => words);
+      const isClipped = (text) => {
+        const [{ x, width }, { a, e }] = [text.getBBox(), text.getScreenCTM()];
+        return a * x + e < left - 0.5 || a * (x + width) + e > right + 0.5;
+      };
+      return [...svg.querySelectorAll("text")].filter(isClipped).map((text) => text.textContent);
     });
     expect(clipped).toEqual([]);
   }

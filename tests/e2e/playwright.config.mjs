@@ -3,6 +3,9 @@
 
 import { availableParallelism } from "node:os";
 
+// Tests expect an empty standard error from the native program, however long it runs.
+process.env.FAULTLINE_PROGRESS = "off";
+
 // Each variable is the path of a browser, or "own" for Playwright's own build; without FIREFOX,
 // only Chromium is used.
 const { CHROME = "own", FIREFOX, FAULTLINE_TIER } = process.env;

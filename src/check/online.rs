@@ -59,6 +59,8 @@ struct Object<S> {
     writes: VecMap<(Value, OpId), OpenOperation>,
     /// The writes without an outcome that were seen to take effect.
     seen: Vec<OpId>,
+    /// Whether an overdue operation has returned a result, too late to be checked.
+    has_unchecked_result: bool,
 }
 
 /// A set of configurations, each with its provenance.
@@ -167,6 +169,17 @@ impl<M: Model + Clone + Debug + 'static> HistoryChecker for OnlineChecker<M> {
         self.check_response(id, operation)
     }
 
+    fn undecided(&self) -> Option<String> {
+        self.objects.iter().find_map(|(key, object)| match object {
+            None => Some(format!("the operations on {key} have too many possible orders to check")),
+            Some(object) => object.has_unchecked_result.then(|| {
+                format!(
+                    "an operation on {key} was not checked, because it outlasted more than {MAX_WAITING_RETURNS} others"
+                )
+            }),
+        })
+    }
+
     fn another(&self) -> Box<dyn HistoryChecker> {
         Box::new(self.clone())
     }
@@ -184,6 +197,7 @@ impl<S: Clone + Ord> Object<S> {
             tentative: Vec::new(),
             writes: VecMap::default(),
             seen: Vec::new(),
+            has_unchecked_result: false,
         }
     }
 
@@ -211,6 +225,7 @@ impl<S: Clone + Ord> Object<S> {
                 self.configurations = Configurations::default();
                 return Err((id, Failure::Impossible));
             }
+            self.has_unchecked_result |= completed.is_read_only() && completed.matters();
             return Ok(());
         };
         if !completed.overwrites() {
@@ -224,7 +239,10 @@ impl<S: Clone + Ord> Object<S> {
         match outcome {
             // It had no effect, whether or not it is read-only.
             Outcome::Failed => return self.remove_failed(id),
-            Outcome::Refused if overdue => return self.remove_failed(id),
+            Outcome::Refused if overdue => {
+                self.has_unchecked_result = true;
+                return self.remove_failed(id);
+            }
             Outcome::Refused => {
                 asked.response = ResponseState::Outcome;
                 self.returned.push(id);

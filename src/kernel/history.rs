@@ -108,6 +108,11 @@ pub trait HistoryChecker {
     /// no correct system could have given this answer after all earlier ones.
     fn complete(&mut self, id: OpId, operation: &Operation) -> Result<(), CheckFailure>;
 
+    /// Why it has left a part of the history unchecked, if it has. Its property is then pending.
+    fn undecided(&self) -> Option<String> {
+        None
+    }
+
     /// A copy with the same memory.
     fn another(&self) -> Box<dyn HistoryChecker>;
 }

@@ -319,6 +319,12 @@ impl Verdicts {
         late.map(|wait| wait.since).min().filter(|_| self.awaits(index))
     }
 
+    /// Why the history checker of a property has no verdict, if it has none.
+    pub fn undecided(&self, index: usize) -> Option<String> {
+        let (_, checker) = self.checkers.iter().find(|(property, _)| *property == index)?;
+        checker.undecided()
+    }
+
     /// Passes the beginning of an operation to the history checkers.
     #[inline(never)]
     pub fn invoked(&mut self, id: OpId, operation: &Operation) {

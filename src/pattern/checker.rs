@@ -277,6 +277,7 @@ impl<P: Pattern> Checker<P> {
         }
         let (verdicts, cluster) = (&world.verdicts, members.at(world, now));
         let doubt = scope.undecided.and_then(|doubt| doubt(pattern, &self.audit, &cluster));
+        let doubt = doubt.or_else(|| verdicts.undecided(number));
         let is_in_doubt = doubt.is_some();
         if let Some(why) = doubt.filter(|_| scope.work.is_none()) {
             let failure = CheckFailure { why, blame: Vec::new() };

@@ -24,6 +24,7 @@ mod listings;
 mod released;
 mod states;
 mod template;
+mod undecided;
 
 use std::path::{Path, PathBuf};
 

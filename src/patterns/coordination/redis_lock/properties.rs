@@ -5,6 +5,7 @@ use super::worker::{Stage, Worker};
 use super::{Fence, Kind, Message, Node, RedisLock, Token, server};
 use crate::shared::lock::Holders;
 use common::lease::{Lease, LeaseExt};
+use common::unhashed::Unhashed;
 use kernel::ids::RecordId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
@@ -15,10 +16,27 @@ pub struct Audit {
     holders: Holders,
     /// How many increments were acknowledged, and the event that has last raised that number.
     increments: (u32, Option<RecordId>),
+    received: Unhashed<Acknowledgements>,
     /// The last write that the storage has accepted: its fencing token, its worker and its event.
     accepted: Option<(Fence, NodeId, RecordId)>,
     /// The lock of each server after its last event, and the event that has set it.
     locks: VecMap<NodeId, (Lease<Token>, RecordId)>,
+}
+
+/// The acknowledgements that workers have received, including those that they have forgotten with a disk.
+#[derive(Clone, Debug, Default)]
+struct Acknowledgements {
+    on_disks: u32,
+    total: u32,
+}
+
+impl Acknowledgements {
+    fn count(&mut self, all: &Cluster<RedisLock>) -> u32 {
+        let on_disks: u32 = all.ids().map(|id| all.disk(id).worker.done).sum();
+        self.total += on_disks.saturating_sub(self.on_disks);
+        self.on_disks = on_disks;
+        self.total
+    }
 }
 
 impl Audit {
@@ -108,8 +126,7 @@ fn no_lost_update(
 ) -> Verdict {
     let storage = &all.disk(it.storage()).storage;
     let (before, earlier) = audit.increments;
-    let done: u32 = all.ids().map(|id| all.disk(id).worker.done).sum();
-    let increments = before.max(storage.writes.count).max(done);
+    let increments = before.max(storage.writes.count).max(audit.received.0.count(all));
     if increments > before {
         audit.increments = (increments, Some(all.record));
     }

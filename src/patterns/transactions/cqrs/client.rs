@@ -127,8 +127,11 @@ impl Client {
             _ => return,
         };
         self.decided.0 = None;
-        // Otherwise the answer has come twice.
-        let waiting = self.requests.end_if(|it| it.request.id == id);
+        // Otherwise the answer has come twice, or is for a request from before the loss of the disk.
+        let is_row = matches!(message, Message::Row(..));
+        let waiting = self.requests.end_if(|Waiting { request, .. }| {
+            request.id == id && request.event.is_none() == is_row
+        });
         let Some(Waiting { request, since, .. }) = waiting else { return };
         let product = request.product;
         let (metric, outcome) = match message {

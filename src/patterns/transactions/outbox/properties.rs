@@ -5,7 +5,7 @@ use super::client::Client;
 use super::database::Database;
 use super::event::{Change, Command, Event, Step};
 use super::message::Kind;
-use super::{BATCH, MAX_CONSUMERS, Node, Outbox, Path};
+use super::{BATCH, MAX_CONSUMERS, Node, Outbox, Path, Timer};
 use common::allowance::{fails_over, is_stopped, milestones};
 use common::checked::Checked;
 use kernel::ids::{OpId, RecordId};
@@ -72,7 +72,7 @@ pub struct Audit {
     ghost: Option<Change>,
     /// How many of the commits, from the first one on, have taken effect at each consumer.
     settled: [u32; MAX_CONSUMERS as usize],
-    /// The changes that were confirmed to a client, by [`Change::id`].
+    /// The changes that were confirmed to a client, or to an import at the database, by [`Change::id`].
     confirmed: VecMap<u32, (Change, NodeId, RecordId)>,
     /// The command that each client waits for, and whether its order was ready when it was sent.
     commands: VecMap<NodeId, (Command, bool)>,
@@ -90,7 +90,11 @@ impl Audit {
         let (disk, tables) = (all.disk(id), &all.disk(p.database()).tables);
         self.appended.clear();
         if id == p.database() {
-            self.commits.extend(self.committed.new_items(&tables.commits.0));
+            let commits = self.committed.new_items(&tables.commits.0);
+            self.commits.extend(commits);
+            for &change in commits.iter().filter(|_| all.expired(Timer::Import)) {
+                self.confirmed.get_or_insert_with(change.id(), || (change, id, all.record));
+            }
             self.ghost.take_if(|change| tables.has(*change));
         } else if id == p.broker() {
             self.appended
@@ -169,14 +173,13 @@ fn confirmed_has_event(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId)
         let confirmed = client(all, id).and_then(|it| it.confirmed);
         let confirmed = confirmed.filter(|_| all.received(Kind::Accepted)).filter(is_lost);
         confirmed.map(|change| (change, id, None))
-    } else if id == p.broker() || id == p.database() {
+    } else {
         let mut confirmed = audit.confirmed.iter().map(|(_, it)| (it.0, it.1, Some(it.2)));
         confirmed.find(|(change, ..)| is_lost(change))
-    } else {
-        None
     };
     let Some((change, client, earlier)) = lost else { return Ok(()) };
-    let (client, (broker, database)) = (all.name(client), names(p, all));
+    let client = if client == p.database() { "its import" } else { all.name(client) };
+    let (broker, database) = names(p, all);
     let reason = format!(
         "“{change}” was confirmed to {client}, but neither {database} nor {broker} has its event"
     );

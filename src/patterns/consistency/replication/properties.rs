@@ -5,6 +5,7 @@ use super::client::Pending;
 use super::log::Write;
 use super::{Edition, Mode, Node, Replication, THE_MANAGER};
 use common::allowance::{fails_over, is_stopped};
+use common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
@@ -15,6 +16,18 @@ pub(super) struct Acknowledged {
     write: Write,
     index: u32,
     record: RecordId,
+    /// Whether its client had used the number before it lost its disk. No log stores a number twice.
+    is_reused: Unhashed<bool>,
+}
+
+impl Acknowledged {
+    fn name(&self) -> String {
+        format!(
+            "write “{}”{}",
+            self.write,
+            if self.is_reused.0 { " (a reused number)" } else { "" }
+        )
+    }
 }
 
 /// What the checks remember of the run.
@@ -23,6 +36,8 @@ pub struct Audit {
     pub(super) acknowledged: Vec<Acknowledged>,
     /// For each client, the number of its latest acknowledged write.
     latest: [u32; 4],
+    /// The highest such number, which differs after the loss of its disk.
+    highest: Unhashed<[u32; 4]>,
     pub(super) primary: Primary,
     /// The first acknowledged write that the primary lacks.
     lost: Option<Acknowledged>,
@@ -76,21 +91,34 @@ impl Primary {
 impl Audit {
     pub(super) fn observe(
         &mut self,
-        _rules: &Replication,
+        rules: &Replication,
         cluster: &Cluster<impl Edition>,
         id: NodeId,
     ) {
         let checked = if self.primary.observe(cluster, id) { 0 } else { self.acknowledged.len() };
-        if let Some((write, index)) = cluster.disk(id).client.acknowledged
-            && std::mem::replace(&mut self.latest[usize::from(write.client)], write.number)
-                != write.number
-        {
-            self.acknowledged.push(Acknowledged { write, index, record: cluster.record });
-        }
-        let is_lost = |it: &&Acknowledged| self.primary.lacks(cluster, it.write, it.index);
+        self.observe_writes(rules, cluster, id);
+        let is_lost = |due: &&Acknowledged| {
+            due.is_reused.0 || self.primary.lacks(cluster, due.write, due.index)
+        };
         self.lost =
             self.lost.or_else(|| self.acknowledged[checked..].iter().find(is_lost).copied());
         self.observe_reads(cluster, id);
+    }
+
+    fn observe_writes(&mut self, rules: &Replication, cluster: &Cluster<impl Edition>, id: NodeId) {
+        let Some(Node::Client(_)) = cluster.node(id) else { return };
+        let client = usize::from(rules.write(id, 0).client);
+        let acknowledged = cluster.disk(id).client.acknowledged;
+        let number = acknowledged.map_or(0, |(write, _)| write.number);
+        let is_new = std::mem::replace(&mut self.latest[client], number) != number;
+        let Some((write, index)) = acknowledged.filter(|_| is_new) else { return };
+
+        let highest = &mut self.highest.0[client];
+        let is_reused = Unhashed(
+            number <= *highest && self.acknowledged.iter().any(|earlier| earlier.write == write),
+        );
+        *highest = number.max(*highest);
+        self.acknowledged.push(Acknowledged { write, index, record: cluster.record, is_reused });
     }
 
     fn observe_reads(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) {
@@ -101,7 +129,7 @@ impl Audit {
             let before = self.acknowledged[..read.after].iter();
             for due in before.filter(|due| due.write.letter() == read.key.0) {
                 self.has_read_after_write = true;
-                if seen.binary_search(&due.write.number).is_err() {
+                if due.is_reused.0 || seen.binary_search(&due.write.number).is_err() {
                     self.stale.get_or_insert((id, *due));
                 }
             }
@@ -173,10 +201,11 @@ fn none_lost(
     _: NodeId,
 ) -> Verdict {
     let it = edition.rules();
-    let Some(Acknowledged { write, record, .. }) = audit.lost else { return Ok(()) };
+    let Some(lost @ Acknowledged { write, record, .. }) = audit.lost else { return Ok(()) };
     let (client, primary) = (cluster.name(it.writer(write)), cluster.name(audit.primary.id));
     let reason = format!(
-        "write “{write}” was acknowledged to {client}, but {primary}, the primary of epoch {}, does not have it",
+        "{} was acknowledged to {client}, but {primary}, the primary of epoch {}, does not have it",
+        lost.name(),
         audit.primary.epoch
     );
     cluster.violation_since(reason, Some(record))
@@ -188,12 +217,13 @@ fn is_fresh(
     cluster: &Cluster<impl Edition>,
     _: NodeId,
 ) -> Verdict {
-    let Some((reader, Acknowledged { write, record, .. })) = audit.stale else { return Ok(()) };
+    let Some((reader, missed)) = audit.stale else { return Ok(()) };
     let reason = format!(
-        "stale read: {} does not see the acknowledged write “{write}”",
-        cluster.name(reader)
+        "stale read: {} does not see the acknowledged {}",
+        cluster.name(reader),
+        missed.name()
     );
-    cluster.violation_since(reason, Some(record))
+    cluster.violation_since(reason, Some(missed.record))
 }
 
 /// The request that a client waits for.

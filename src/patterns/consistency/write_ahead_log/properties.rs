@@ -2,8 +2,11 @@
 //! cannot guarantee that a write survives a bit flip.
 
 use super::store::{Files, Store};
-use super::{Edition, Kind, Message, Node, State, THE_STORE, Write, WriteAheadLog, released};
+use super::{
+    Edition, Kind, Message, Node, Pending, State, THE_STORE, Write, WriteAheadLog, released,
+};
 use common::disk::Damage;
+use common::unhashed::Unhashed;
 use kernel::blocks::Blocks;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
@@ -23,6 +26,15 @@ pub struct Audit {
     unreadable: VecMap<u32, u32>,
     /// Whether a recovery has begun.
     has_restarted: bool,
+    /// The request that each client waits for.
+    waiting: Unhashed<VecMap<NodeId, Begun>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Begun {
+    request: Pending,
+    /// How many writes the store had numbered before.
+    after: u32,
 }
 
 impl Audit {
@@ -57,6 +69,36 @@ impl Audit {
                 self.unreadable.insert(first, files.writes);
             }
         }
+    }
+
+    /// The key and the value of a write that has just ended with the acknowledgement of an earlier one. That happens to a
+    /// client that reuses serial numbers after the loss of its disk.
+    fn taken_for_retry(
+        &mut self,
+        cluster: &Cluster<impl Edition>,
+        id: NodeId,
+    ) -> Option<(Key, u32)> {
+        let (waiting, writes) = (&mut self.waiting.0, files(cluster).writes);
+        // The store may have lost its disk too.
+        for client in cluster.ids().filter(|_| writes == 0) {
+            waiting.get_mut(&client).into_iter().for_each(|begun| begun.after = 0);
+        }
+
+        let Node::Client(client) = cluster.node(id)? else { return None };
+        let operation = client.waiting().map(|request| request.operation);
+        if waiting.get(&id).map(|begun| begun.request.operation) == operation {
+            return None;
+        }
+        let Begun { request, after } = match client.waiting() {
+            Some(&request) => waiting.insert(id, Begun { request, after: writes }),
+            None => waiting.remove(&id),
+        }?;
+
+        let (_, Message::Ack(_, write)) = cluster.message().and_then(released)? else {
+            return None;
+        };
+        let wanted = (request.key, request.value?);
+        (write.number <= after || (write.key, write.value) != wanted).then_some(wanted)
     }
 
     /// An acknowledged write that the store has lost, either to a bit flip or otherwise.
@@ -139,8 +181,12 @@ fn durable(
     _: &impl Edition,
     audit: &mut Audit,
     cluster: &Cluster<impl Edition>,
-    _: NodeId,
+    id: NodeId,
 ) -> Verdict {
+    cluster.violation_if(audit.taken_for_retry(cluster, id), |(key, value)| {
+        let [store, client] = [THE_STORE, id].map(|node| cluster.name(node));
+        format!("{client} takes {key}={value} for stored, but {store} acknowledged an earlier write with the same serial number")
+    })?;
     report_loss(cluster, audit.lost(cluster, false))
 }
 

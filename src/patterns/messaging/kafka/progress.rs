@@ -46,6 +46,17 @@ pub(super) fn unconsumed(
     collect(skipped.into_iter().chain(group).chain(leader).chain(reader))
 }
 
+/// A skipped record is no ordinary lag, so it takes the tick away at once.
+pub(super) fn skipped(
+    edition: &impl Edition,
+    audit: &Audit,
+    all: &All<impl Edition>,
+) -> Option<String> {
+    let mut behind = unconsumed(edition, audit, all).into_iter();
+    let record = behind.find(|(position, _)| matches!(position, Position::Skipped))?;
+    Some(awaited_consumer(edition, all, record))
+}
+
 pub(super) fn awaited_consumer(
     edition: &impl Edition,
     all: &All<impl Edition>,

@@ -4,7 +4,8 @@ use super::consumer::Consumer;
 use super::log::{Topic, Value};
 use super::progress::{self, brokers_fail_over, consumers_fail_over};
 use super::{
-    Acks, All, Edition, Kafka, Kind, Message, Node, Pipeline, THE_PRODUCER, Timer, released,
+    Acks, All, Edition, Kafka, Kind, Message, Node, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer,
+    released,
 };
 use common::checked::Checked;
 use common::unhashed::Unhashed;
@@ -65,7 +66,8 @@ common::edition_properties! {
         each(progress::unconsumed, progress::awaited_consumer, progress::rebalance, progress::working)
         .only_if(CONSUMERS, |it| it.consumers > 0)
         .assumes(progress::batches_fit)
-        .despite(consumers_fail_over);
+        .despite(consumers_fail_over)
+        .undecided(progress::skipped);
 
     /// With acks=0 or 1: the leader has every record that the producer is done with
     "weak-acks-lose" from "Apache Kafka: replication": each(missing, awaited_record, |it| it.timeout + it.session)
@@ -242,7 +244,10 @@ impl LeaderLog {
         let disk = all.disk(id);
         let (partition, replica) = (disk.metadata.of(Topic::Input), disk.replica(Topic::Input));
         let leadership = Some((partition.epoch, id));
-        if partition.leader != Some(id) || leadership < self.leadership {
+        // A controller that has lost its disk counts epochs from the start again.
+        let elected = all.disk(THE_CONTROLLER).metadata.of(Topic::Input);
+        let is_elected = (elected.epoch, elected.leader) == (partition.epoch, Some(id));
+        if partition.leader != Some(id) || leadership < self.leadership && !is_elected {
             return false;
         }
         let is_new = leadership != self.leadership || replica.end() < self.end;

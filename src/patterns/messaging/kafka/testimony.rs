@@ -102,7 +102,8 @@ fn item(value: Value) -> Item {
 fn leading_replica<'a>(evidence: &'a Evidence<Current>) -> Option<&'a Replica> {
     let (epoch, id) = evidence.audit.leader.leadership?;
     let disk = evidence.cluster.disk(id);
-    let leads =
-        evidence.cluster.node(id).is_some() && disk.metadata.of(Topic::Input).epoch == epoch;
+    let partition = disk.metadata.of(Topic::Input);
+    let leads = evidence.cluster.node(id).is_some()
+        && (partition.epoch, partition.leader) == (epoch, Some(id));
     leads.then(|| disk.replica(Topic::Input))
 }

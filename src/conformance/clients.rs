@@ -1,6 +1,7 @@
 //! The observer as a second opinion on the properties: no harm reaches clients while the properties that deny it hold.
 
 use crate::{Conformance, Failures};
+use kernel::action::Action;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
 
@@ -28,6 +29,15 @@ pub(crate) fn overlooked(sim: &dyn Sim, results: &[Assessment]) -> Option<String
         let holding = denying.clone().find(|found| found.result == PropertyResult::Holds)?;
         let is_noticed = denying
             .any(|found| found.result.is_broken() || found.result == PropertyResult::Pending);
-        (!is_noticed).then(|| format!("{harm}, but {} holds", holding.property.id))
+        let is_overlooked = !is_noticed && !has_lost_assumed_disk(sim, harm.properties);
+        is_overlooked.then(|| format!("{harm}, but {} holds", holding.property.id))
     })
+}
+
+/// Whether these properties deny their harm only while all disks are there, and one is not.
+fn has_lost_assumed_disk(sim: &dyn Sim, properties: &[&str]) -> bool {
+    let measures = sim.testimony().measures;
+    let mut past = sim.actions().iter().filter(|timed| timed.at <= sim.now());
+    measures.iter().any(|measure| measure.assumes_disks && measure.properties == properties)
+        && past.any(|timed| matches!(timed.action, Action::Wipe(_)))
 }

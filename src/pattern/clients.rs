@@ -216,6 +216,8 @@ pub struct Measure {
     pub verb: Option<&'static str>,
     /// The ids of the properties that deny the harm. If it occurs, they must not all hold.
     pub properties: &'static [&'static str],
+    /// Whether they deny it only as long as no node has lost its disk.
+    pub assumes_disks: bool,
     /// The setting with which the protocol accepts the harm: `acks=0`.
     pub allowed_by: Option<&'static str>,
 }
@@ -224,6 +226,12 @@ impl Measure {
     /// Sets [`Measure::verb`].
     pub fn verb(&mut self, verb: &'static str) -> &mut Measure {
         self.verb = Some(verb);
+        self
+    }
+
+    /// Sets [`Measure::assumes_disks`].
+    pub fn assumes_disks(&mut self) -> &mut Measure {
+        self.assumes_disks = true;
         self
     }
 
@@ -261,6 +269,13 @@ impl Testimony {
         rule: Rule,
         properties: &'static [&'static str],
     ) -> &mut Measure {
-        self.measures.push_mut(Measure { rule, noun, verb: None, properties, allowed_by: None })
+        self.measures.push_mut(Measure {
+            rule,
+            noun,
+            verb: None,
+            properties,
+            assumes_disks: false,
+            allowed_by: None,
+        })
     }
 }

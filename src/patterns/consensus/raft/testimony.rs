@@ -19,10 +19,9 @@ pub(super) fn give(evidence: &Evidence<Raft>, testimony: &mut Testimony) {
     let held =
         collect((b'a'..=b'z').map(Key).filter_map(|key| Some((key, leader?.machine.get(key)))));
 
-    testimony.count(
-        "write",
-        Rule::LostWrites(held),
-        &["leader-completeness", "state-machine-safety"],
-    );
+    // A client that has lost its disk reuses serial numbers. Its write is then in every log, but is taken for a retry.
+    testimony
+        .count("write", Rule::LostWrites(held), &["leader-completeness", "state-machine-safety"])
+        .assumes_disks();
     testimony.count("read", Rule::StaleValues { tombstone: None }, &["linearizable"]);
 }

@@ -21,6 +21,7 @@ mod gallery;
 mod ignored;
 mod limits;
 mod listings;
+mod lost_disks;
 mod released;
 mod states;
 mod template;

@@ -17,6 +17,9 @@ const EMULATOR: &str = "qemu-aarch64";
 /// The tests of `tests/catalogue` that every pattern must pass.
 const CONFORMANCE_TESTS: &str = "conformance::";
 
+/// The longest of them.
+const SETTINGS_TEST: &str = "conformance::random_settings";
+
 pub struct Part {
     /// A slash separates the name of a group from that of its member.
     pub name: &'static str,
@@ -32,8 +35,9 @@ pub const ALL: &[Part] = &[
     part("seeds/golden", |report| more_seeds(report, "--test=golden", &[])),
     part("seeds/reference", |report| more_seeds(report, "--test=reference", &[])),
     part("seeds/conformance", |report| {
-        more_seeds(report, "--test=catalogue", &[CONFORMANCE_TESTS])
+        more_seeds(report, "--test=catalogue", &[CONFORMANCE_TESTS, "--skip", SETTINGS_TEST])
     }),
+    part("seeds/settings", |report| more_seeds(report, "--test=catalogue", &[SETTINGS_TEST])),
     part("seeds/catalogue", |report| {
         more_seeds(report, "--test=catalogue", &["--skip", CONFORMANCE_TESTS])
     }),

@@ -21,7 +21,8 @@ function* numbers(seed) {
 
 test("the page withstands everything that a seed does to it", { tag: "@soak" }, async ({ page }) => {
   const seconds = Number(MONKEY_SECONDS);
-  test.setTimeout((seconds + 60) * 1_000);
+  // Undoing the gestures can take as long as making them.
+  test.setTimeout((2 * seconds + 60) * 1_000);
   test.info().annotations.push({ type: "measured", description: `MONKEY_SEED=${MONKEY_SEED}` });
   const end = Date.now() + seconds * 1_000;
   await withstands(page, Number(MONKEY_SEED), () => Date.now() < end);

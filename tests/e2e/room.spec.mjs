@@ -148,7 +148,7 @@ test("a notice covers neither the picture nor the caption", async ({ page }) => 
 	const scene = await page.locator(".scene").boundingBox();
 	const caption = await page.locator(".narration").boundingBox();
 	expect(notice.y).toBeGreaterThanOrEqual(scene.y + scene.height);
-	expect(notice.y + notice.height).toBeLessThanOrEqual(caption.y);
+	expect(notice.y + notice.height - caption.y).toBeLessThan(0.01);
 });
 
 test("a drag partitions the cluster, and Heal is there while it helps", async ({

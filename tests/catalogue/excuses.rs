@@ -1,6 +1,6 @@
 //! Faults excuse only what they cause, and a node that is cut off is judged as a crashed one is.
 
-use super::is_tested;
+use super::{assessment, is_tested};
 use crate::common::{run, scenario, stories};
 use faultline::catalogue::ALL;
 use faultline::kernel::action::Action;
@@ -16,10 +16,6 @@ use faultline::search::violation::{find_violations, run_until_decided};
 
 fn protocols() -> impl Iterator<Item = &'static Entry> {
     ALL.iter().copied().filter(|entry| is_tested(entry) && entry.editor.is_none())
-}
-
-fn assessment(sim: &dyn Sim, id: &str) -> Assessment {
-    sim.assess().into_iter().find(|found| found.property.id == id).expect("it is declared")
 }
 
 /// The results of a scenario with further actions.

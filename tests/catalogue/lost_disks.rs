@@ -1,15 +1,13 @@
 //! A node that has lost its disk uses numbers again. Properties must not take a new operation or epoch for an old one.
 
+use super::assessment;
 use crate::common::run;
 use faultline::kernel::history::{Call, Outcome};
 use faultline::run::assessment::PropertyResult::Holds;
 
 /// Expects a violation with this text, and none if the nodes crash with their disks.
 fn assert_lost_disk_breaks(property: &str, text: &str, lines: &str) {
-    let assess = |lines: &str| {
-        let results = run(lines).assess();
-        results.into_iter().find(|found| found.property.id == property).expect("it is declared")
-    };
+    let assess = |lines: &str| assessment(run(lines).as_ref(), property);
 
     let message = assess(lines).violation.expect("it is broken").message;
     assert!(message.contains(text), "{message}");

@@ -30,6 +30,8 @@ mod undecided;
 use std::path::{Path, PathBuf};
 
 use faultline::catalogue::{ALL, FAMILIES};
+use faultline::run::Sim;
+use faultline::run::assessment::Assessment;
 use faultline::run::entry::Entry;
 use faultline::run::frame::PropertyStatus;
 use faultline::scenario::Scenario;
@@ -60,6 +62,10 @@ fn is_variant(entry: &Entry) -> bool {
 /// Whether an entry is to be tested, by itself or with its pattern.
 fn is_tested(entry: &Entry) -> bool {
     is_asked(entry.info.id) || is_variant(entry) && is_asked("design")
+}
+
+fn assessment(sim: &dyn Sim, id: &str) -> Assessment {
+    sim.assess().into_iter().find(|found| found.property.id == id).expect("it is declared")
 }
 
 /// The ids of the properties that are violated or stuck at the end of a story, also outside the fault model.

@@ -1,12 +1,12 @@
 //! Linearizability is pending, and does not hold, when a history is beyond the limits of the checker.
 
+use super::assessment;
 use crate::common::run;
 use faultline::run::assessment::Assessment;
 use faultline::run::assessment::PropertyResult::{Holds, Pending};
 
 fn linearizability(lines: &str) -> Assessment {
-    let results = run(lines).assess();
-    results.into_iter().find(|found| found.property.id == "linearizable").expect("it is declared")
+    assessment(run(lines).as_ref(), "linearizable")
 }
 
 fn assert_pending(found: Assessment, reason: &str) {

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 
 use kernel::time::{Duration, Time};
 use language::assumptions::Aspect;
-use language::limits::COUNT;
+use language::limits::{COUNT, KEYS};
 use language::quantity::Rate;
 
 use super::assumptions::Marks;
 use super::costs::{Cost, Costs, WHOLE, consumers, part, policy, shares};
 use super::loads::spread;
+use super::steps::is_write;
 use crate::connection::{ArrowKind, Connection};
 use crate::gather::Gather;
 use crate::graph::{Act, Component, Graph, Policy, Step, Target};
@@ -33,6 +34,13 @@ const MAX_TIMEOUT: u64 = 50_000_000_000;
 /// The most statements at a time in a store that skewed keys allow. The hottest key of `zipf(1000)` has 13% of them, so its
 /// row is locked for at most 40% of the time.
 const MAX_BUSY_WITH_HOT_KEY: u64 = 3;
+/// Waiting for a request that locks a row for longer, in microseconds, can break a promise.
+const SLOW_WRITE: u64 = 20_000;
+/// The slow writes in progress, in thousandths, at which 0.03% of the writes find their row locked. Two requests have the
+/// same key with a probability of 3% for `zipf(1000)`.
+const MAX_SLOW_WRITES_WITH_HOT_KEY: u64 = 10;
+/// The same for the default keys, where that probability is 0.1%.
+const MAX_SLOW_WRITES_WITH_DEFAULT_KEYS: u64 = 300;
 /// The most partitions that are guessed.
 const MAX_PARTITIONS: u64 = 256;
 /// The connections that the profiles of stores allow at least.
@@ -151,18 +159,42 @@ fn limit_rates(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
     }
 }
 
-/// Skews the keys so that caches have hits, unless writes would then queue for the lock of the hottest row.
+/// Skews the keys so that caches have hits, or spreads them so that writes hardly ever wait for the lock of a row.
+/// A measured latency includes the real waits already, and the promises leave no room for more.
 fn choose_keys(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
     let busy = busy(graph, costs, loads);
     let is_contended = |store: &usize| busy[*store] > MAX_BUSY_WITH_HOT_KEY * 1_000;
-    if graph.of_kind(Kind::Cache).is_empty() || graph.of_kind(Kind::Store).iter().any(is_contended)
-    {
-        return;
-    }
+    let slow_writes =
+        loads.iter().map(|load| slow_writes(graph, costs, *load)).fold(0, u64::saturating_add);
+    let allows_skew = slow_writes <= MAX_SLOW_WRITES_WITH_HOT_KEY
+        && !graph.of_kind(Kind::Store).iter().any(is_contended);
 
+    let keys = if slow_writes > MAX_SLOW_WRITES_WITH_DEFAULT_KEYS {
+        KEYS.to_string()
+    } else if allows_skew && !graph.of_kind(Kind::Cache).is_empty() {
+        "zipf(1000)".into()
+    } else {
+        return;
+    };
     for load in loads {
-        graph.components[load.component].settings.push(("keys", "zipf(1000)".into()));
+        graph.components[load.component].settings.push(("keys", keys.clone()));
     }
+}
+
+/// The mean number of a load's slow writes in progress, in thousandths. Repeated writes add up, as they have one key.
+fn slow_writes(graph: &Graph, costs: &Costs, load: Target) -> u64 {
+    let rates = rates(graph, costs, &[load]);
+    let mut in_progress = 0_u64;
+    for (&target, &rate) in &rates {
+        let Cost { typical, longest, .. } = costs.of(target);
+        let locks_row =
+            graph.kind(target.component) == Kind::Store && is_write(&graph[target].name);
+        let per_request = rate.div_ceil(rates[&load].max(1));
+        if locks_row && longest.saturating_mul(per_request) > SLOW_WRITE {
+            in_progress = in_progress.saturating_add(part(rate, typical));
+        }
+    }
+    in_progress
 }
 
 /// Gives each block so many workers that requests hardly ever wait.

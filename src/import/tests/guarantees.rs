@@ -193,8 +193,16 @@ proptest! {
 }
 
 #[test]
-fn guessed_keys_do_not_saturate_the_lock_of_a_row() {
-    for (delay, has_hot_keys) in [("1ms", true), ("900ms", false)] {
+fn guessed_keys_do_not_make_slow_writes_wait_for_each_other() {
+    let spread = Some("1000000");
+    for (delay, times, expected) in [
+        ("1ms", 1, Some("zipf(1000)")),
+        ("25ms", 1, None),
+        ("5ms", 40, spread),
+        ("80ms", 1, spread),
+        ("900ms", 1, spread),
+        ("8s", 1, spread),
+    ] {
         let mut graph = Graph::default();
         for (name, kind) in [("api", Kind::Service), ("db", Kind::Store), ("memo", Kind::Cache)] {
             let guess = Guess { is_stated: true, ..Guess::new(kind, "") };
@@ -204,10 +212,14 @@ fn guessed_keys_do_not_saturate_the_lock_of_a_row() {
         let write = graph.operation(1, "write");
         graph[write].steps = vec![Act::Work(delay.parse().expect("a delay")).into()];
         graph[write].is_measured = true;
+        let handle = graph.operation(0, "handle");
+        graph[handle].steps = vec![Step { times, ..Act::Call(vec![write.into()]).into() }];
+        graph[handle].is_measured = true;
 
         let imported = report(graph, &Options::default()).expect("a design");
         assert_eq!(breach(&imported, &[(0, 1)]), None);
-        assert_eq!(imported.scenario.contains("zipf"), has_hot_keys, "{}", imported.scenario);
+        let keys = imported.scenario.split_whitespace().find_map(|word| word.strip_prefix("keys="));
+        assert_eq!(keys, expected, "{}", imported.scenario);
     }
 }
 

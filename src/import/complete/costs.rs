@@ -144,6 +144,12 @@ impl Costs {
         if graph.kind(at.component).is_passive() && !graph[at].is_measured {
             // No default of the language is longer.
             (cost.typical, cost.longest) = (5_000, 5_000);
+        } else if graph.kind(at.component) == Kind::Broker
+            && let Some(replicas @ 2..) = graph.components[at.component].replicas
+        {
+            // The leader waits for its followers before it acknowledges.
+            (cost.typical, cost.longest) = self.round_trip;
+            cost.calls = u64::from(replicas - 1) * WHOLE;
         }
         for nth in 0..graph[at].steps.len() {
             let mut step = graph[at].steps[nth].clone();

@@ -187,19 +187,34 @@ fn slow_writes(graph: &Graph, costs: &Costs, load: Target) -> u64 {
     let mut in_progress = 0_u64;
     for (&target, &rate) in &rates {
         let Cost { typical, longest, .. } = costs.of(target);
-        let locks_row =
-            graph.kind(target.component) == Kind::Store && is_write(&graph[target].name);
         let per_request = rate.div_ceil(rates[&load].max(1));
-        if locks_row && longest.saturating_mul(per_request) > SLOW_WRITE {
+        if locks_row(graph, target) && longest.saturating_mul(per_request) > SLOW_WRITE {
             in_progress = in_progress.saturating_add(part(rate, typical));
         }
     }
     in_progress
 }
 
+fn locks_row(graph: &Graph, target: Target) -> bool {
+    graph.kind(target.component) == Kind::Store && is_write(&graph[target].name)
+}
+
+/// The most writes that a step sends to a block at once. They have one key, and each waits for its lock with a worker.
+fn longest_lock_queue(graph: &Graph, block: usize) -> u64 {
+    let sends_write = |step: &&Step| match step.act {
+        Act::Send(call) => call.target.component == block && locks_row(graph, call.target),
+        _ => false,
+    };
+    let operations = graph.components.iter().flat_map(|component| &component.operations);
+    let steps = operations.flat_map(|operation| &operation.steps);
+    steps.filter(sends_write).map(|step| step.times.into()).max().unwrap_or(1)
+}
+
 /// Gives each block so many workers that requests hardly ever wait.
 fn add_workers(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
-    for (busy, component) in busy(graph, costs, loads).into_iter().zip(&mut graph.components) {
+    for (at, busy) in busy(graph, costs, loads).into_iter().enumerate() {
+        let busy = busy.saturating_mul(longest_lock_queue(graph, at));
+        let component = &mut graph.components[at];
         let (nodes, default) = match component.guess.kind {
             kind if kind.is_service() => (component.replicas.unwrap_or(1), 16),
             // The primary takes all requests.

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use scenario::Scenario;
 
-use crate::graph::{Act, Arrow, Component, Graph, Meaning, Step};
+use crate::graph::{Act, Arrow, Call, Component, Graph, Meaning, Step};
 use crate::kind::{Guess, Kind};
 use crate::{Connection, File, Options, Report, import_files, report};
 
@@ -192,6 +192,34 @@ proptest! {
     }
 }
 
+/// A cache, and a service that repeats a write with a measured latency to a block of some kind.
+fn writer(kind: Kind, delay: &str, times: u16, act: fn(Call) -> Act) -> Graph {
+    let mut graph = Graph::default();
+    for (name, kind) in [("api", Kind::Service), ("data", kind), ("memo", Kind::Cache)] {
+        let guess = Guess { is_stated: true, ..Guess::new(kind, "") };
+        graph.components.push(Component { guess, ..Component::new(name) });
+    }
+
+    let write = graph.operation(1, "write");
+    graph[write].steps = vec![Act::Work(delay.parse().expect("a delay")).into()];
+    graph[write].is_measured = true;
+    let handle = graph.operation(0, "handle");
+    graph[handle].steps = vec![Step { times, ..act(write.into()).into() }];
+    graph[handle].is_measured = true;
+    graph
+}
+
+fn awaited(call: Call) -> Act {
+    Act::Call(vec![call])
+}
+
+/// The design of a `writer`, which must meet the guarantees.
+fn checked_design(graph: Graph) -> String {
+    let imported = report(graph, &Options::default()).expect("a design");
+    assert_eq!(breach(&imported, &[(0, 1)]), None, "{}", imported.scenario);
+    imported.scenario
+}
+
 #[test]
 fn guessed_keys_do_not_make_slow_writes_wait_for_each_other() {
     let spread = Some("1000000");
@@ -203,23 +231,35 @@ fn guessed_keys_do_not_make_slow_writes_wait_for_each_other() {
         ("900ms", 1, spread),
         ("8s", 1, spread),
     ] {
-        let mut graph = Graph::default();
-        for (name, kind) in [("api", Kind::Service), ("db", Kind::Store), ("memo", Kind::Cache)] {
-            let guess = Guess { is_stated: true, ..Guess::new(kind, "") };
-            graph.components.push(Component { guess, ..Component::new(name) });
-        }
-        graph.connect(Arrow::new(0, 1, Meaning::Uses));
-        let write = graph.operation(1, "write");
-        graph[write].steps = vec![Act::Work(delay.parse().expect("a delay")).into()];
-        graph[write].is_measured = true;
-        let handle = graph.operation(0, "handle");
-        graph[handle].steps = vec![Step { times, ..Act::Call(vec![write.into()]).into() }];
-        graph[handle].is_measured = true;
+        let design = checked_design(writer(Kind::Store, delay, times, awaited));
+        let keys = design.split_whitespace().find_map(|word| word.strip_prefix("keys="));
+        assert_eq!(keys, expected, "{design}");
+    }
+}
 
-        let imported = report(graph, &Options::default()).expect("a design");
-        assert_eq!(breach(&imported, &[(0, 1)]), None);
-        let keys = imported.scenario.split_whitespace().find_map(|word| word.strip_prefix("keys="));
-        assert_eq!(keys, expected, "{}", imported.scenario);
+#[test]
+fn a_store_has_workers_for_writes_that_are_sent_at_once() {
+    assert!(checked_design(writer(Kind::Store, "5ms", 40, Act::Send)).contains("workers=256"));
+    assert!(!checked_design(writer(Kind::Store, "5ms", 40, awaited)).contains("workers="));
+}
+
+#[test]
+fn a_promise_allows_for_the_replication_of_events() {
+    for (replicas, promise) in [(1, "within 100ms"), (2, "within 200ms")] {
+        let mut graph = writer(Kind::Broker, "0ms", 40, awaited);
+        graph.components[1].replicas = Some(replicas);
+        let design = checked_design(graph);
+        assert!(design.contains(promise), "{design}");
+    }
+}
+
+#[test]
+fn the_replication_of_events_counts_against_the_rate_of_a_load() {
+    for (replicas, rate) in [(1, "open 10/s"), (9, "open 5/s")] {
+        let mut graph = writer(Kind::Broker, "0ms", 60, awaited);
+        graph.components[1].replicas = Some(replicas);
+        let design = checked_design(graph);
+        assert!(design.contains(rate), "{design}");
     }
 }
 

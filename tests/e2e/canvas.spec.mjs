@@ -3,7 +3,7 @@
 import AxeBuilder from "@axe-core/playwright";
 import { fingersOn, middleOf, tapOn } from "./fingers.mjs";
 import { expect, open, running, test } from "./fixtures.mjs";
-import { actions, connect, drag, middle, show } from "./page.mjs";
+import { actions, connect, drag, finished, middle, show } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
@@ -60,8 +60,9 @@ test("a URL shortener goes from the first screen to a shared finding in 25 gestu
   await person.press("More replicas");
   await expect(page.getByText("A primary and a standby")).toBeVisible();
 
-  await page.getByRole("button", { name: /^Show the run/ }).first().waitFor({ timeout: 300_000 });
-  await person.press(await page.getByRole("button", { name: /^Show the run/ }).first().getAttribute("aria-label"));
+  // While the review runs, a worse fault with the same cause can take a finding's place.
+  const review = await finished(page, "Review");
+  await person.press(await review.getByRole("button", { name: /^Show the run/ }).first().getAttribute("aria-label"));
   await expect(page.locator(".findings > [aria-current]")).toBeVisible();
   await person.press("Share this moment");
   test.info().annotations.push({ type: "measured", description: `${person}` });

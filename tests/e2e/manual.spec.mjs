@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { expect, open, running, test } from "./fixtures.mjs";
-import { connect, drag, log, middle, moment, servers, written } from "./page.mjs";
+import { connect, drag, finished, log, middle, moment, servers, written } from "./page.mjs";
 import { Film, picture, showPointer } from "./pictures.mjs";
 
 test.use({ actionTimeout: 60_000, unfolded: false, viewport: { width: 1366, height: 650 } });
@@ -83,13 +83,6 @@ test("tutorial: break Raft and share it", async ({ page, browser }) => {
   }
   expect(tutorial.remaining).toEqual([]);
 });
-
-/** Waits until a section of the review has all its results. */
-async function finished(page, name) {
-  const section = page.getByRole("region", { name, exact: true });
-  await expect(section).toHaveAttribute("data-status", "done", { timeout: 300_000 });
-  return section;
-}
 
 test("tutorial: draw a design, review it and fix it", async ({ page }) => {
   test.slow();

@@ -225,3 +225,10 @@ export async function hold(page, part) {
   await page.route(`**/parts/${part}-*`, (route) => released.then(() => route.continue()));
   return release;
 }
+
+/** Waits until a section of the review has all its results. */
+export async function finished(page, name) {
+  const section = page.getByRole("region", { name, exact: true });
+  await expect(section).toHaveAttribute("data-status", "done", { timeout: 300_000 });
+  return section;
+}

@@ -1,15 +1,13 @@
 //! `cargo xtask bench`: runs the benchmarks, natively and in the browser.
 
-use std::process::{Command, ExitCode};
+use std::process::ExitCode;
 
 use crate::ratios::Measured;
 use crate::report::Report;
-use crate::sh::{self, Result};
-use crate::{browser, suites};
+use crate::{browser, sh, suites};
 
 /// The benchmarks in `tests/e2e`.
-const SCRIPTS: [&str; 5] =
-    ["sight.mjs", "frames.mjs", "playback.mjs", "tasks.mjs", "schedules.mjs"];
+const SCRIPTS: [&str; 5] = ["sight", "frames", "playback", "tasks", "schedules"];
 
 /// What happens with the ratios of the benchmarks.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -22,30 +20,55 @@ pub enum Ratios {
 
 pub fn run(ratios: Ratios) -> ExitCode {
     let mut report = Report::default();
-    benchmarks(&mut report, ratios);
+    let mut measured = Measured::default();
+    measure_native(&mut report, &mut measured);
+    measure_page(&mut report, &mut measured);
+
+    report.check("Ratios", || match ratios {
+        Ratios::Compare => measured.compare(|_| true),
+        Ratios::Record => measured.record(),
+    });
     report.close()
 }
 
-/// Runs the benchmarks, and compares or records their ratios.
-pub fn benchmarks(report: &mut Report, ratios: Ratios) {
+/// Runs the benchmarks in `benches`, and compares their ratios.
+pub fn check_native(report: &mut Report) {
     let mut measured = Measured::default();
-    let mut measure = |command: &mut Command| -> Result<()> {
-        sh::run_with_lines(command, |line| measured.see(line))
-    };
+    measure_native(report, &mut measured);
+    report.check("Native ratios", || measured.compare(|ratio| !is_of_page(ratio)));
+}
 
-    let native = ["bench", "--package", "faultline", "--bench", "*"];
-    report.check("Benchmarks", || measure(sh::cargo().args(native)));
+/// Runs the benchmarks of the page, and compares their ratios.
+pub fn check_page(report: &mut Report) {
+    let mut measured = Measured::default();
+    measure_page(report, &mut measured);
+    report.check("Ratios of the page", || measured.compare(is_of_page));
+}
 
-    // `cargo bench` has built the program too, with which a script compares the page's worker.
-    let program = sh::program("release");
-    if suites::build_page(report) {
-        for script in SCRIPTS {
-            report.check(script, || measure(browser::script(script)?.env("FAULTLINE", &program)));
-        }
+/// The name of a ratio begins with that of its benchmark.
+fn is_of_page(ratio: &str) -> bool {
+    ratio.split_once('/').is_some_and(|(benchmark, _)| SCRIPTS.contains(&benchmark))
+}
+
+fn measure_native(report: &mut Report, measured: &mut Measured) {
+    let mut cargo = sh::cargo();
+    cargo.args(["bench", "--package", "faultline", "--bench", "*"]);
+    report.check("Benchmarks", || sh::run_with_lines(&mut cargo, |line| measured.see(line)));
+}
+
+fn measure_page(report: &mut Report, measured: &mut Measured) {
+    // A script compares the page's worker with the program. Building any benchmark builds that too, with the same features.
+    let build = ["bench", "--package", "faultline", "--bench", "review", "--no-run"];
+    let has_program = report.check("The native program", || sh::run(sh::cargo().args(build)));
+    if !has_program || !suites::build_page(report) {
+        return;
     }
 
-    report.check("Ratios", || match ratios {
-        Ratios::Compare => measured.compare(),
-        Ratios::Record => measured.record(),
-    });
+    for file in SCRIPTS.map(|name| format!("{name}.mjs")) {
+        report.check(&file, || {
+            let mut script = browser::script(&file)?;
+            script.env("FAULTLINE", sh::program("release"));
+            sh::run_with_lines(&mut script, |line| measured.see(line))
+        });
+    }
 }

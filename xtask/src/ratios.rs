@@ -44,9 +44,12 @@ impl Measured {
         *least = value.min(*least);
     }
 
-    /// Compares the ratios with their ceilings; the error lists all that are too high or missing.
-    pub fn compare(&self) -> Result<()> {
-        let complaints = complaints(&self.0, &read(&sh::read(&file())?)?);
+    /// Compares the ratios with their ceilings; the error lists all that are too high, or expected and missing.
+    pub fn compare(&self, is_expected: fn(&str) -> bool) -> Result<()> {
+        let mut recorded = read(&sh::read(&file())?)?;
+        recorded.retain(|name, _| is_expected(name));
+
+        let complaints = complaints(&self.0, &recorded);
         if complaints.is_empty() { Ok(()) } else { Err(complaints.join("\n")) }
     }
 

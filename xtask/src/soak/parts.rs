@@ -1,11 +1,12 @@
 //! The parts of the soak. None depends on another, and one that takes over 30 minutes on two cores is split.
 
-use crate::bench::{self, Ratios};
 use crate::report::Report;
 use crate::suites::{
     self, CAPACITY_TESTS, EVIDENCE_TEST, MDBOOK_TEST, MUTATIONS_TEST, POSTGRES_TESTS, REPAIRS_TESTS,
 };
-use crate::{browser, deny, dist, fidelity, fuzz, installs, own_pattern, rustup, sh, sizes, tools};
+use crate::{
+    bench, browser, deny, dist, fidelity, fuzz, installs, own_pattern, rustup, sh, sizes, tools,
+};
 
 /// How many seeds the soak tries, as a percentage of the default in `tests/common`, which is some
 /// thousands.
@@ -70,7 +71,8 @@ pub const ALL: &[Part] = &[
         });
     }),
     part("git", |report| _ = report.check("Installation from a git URL", installs::git)),
-    part("bench", |report| bench::benchmarks(report, Ratios::Compare)),
+    part("bench/native", bench::check_native),
+    part("bench/page", bench::check_page),
     part("sizes", |report| _ = report.check("Sizes", sizes::print)),
     part("deny", |report| _ = report.check("cargo-deny, without advisories", deny::thorough)),
     part("package", |report| {

@@ -4,15 +4,17 @@ use crate::sh::{self, Result};
 use crate::{browser, page};
 
 /// The arguments of `cargo test` for the settings, the experiments on real servers, and the outputs of commands.
-const GENERATORS: [&str; 3] = [
-    "-p faultline-language --lib reference",
-    "-p faultline-design --lib fidelity",
+const GENERATORS: [&str; 2] = [
+    "--lib -- text::tests::reference:: tests::fidelity::",
     "--test golden -- manual::transcripts manual::tables command_line::help command_line::example",
 ];
 
 pub fn regenerate() -> Result<()> {
     for arguments in GENERATORS {
-        sh::run(sh::cargo().arg("test").args(arguments.split(' ')).env("UPDATE_GOLDEN", "1"))?;
+        // A single package would get other features than in the suite, and be compiled again.
+        let mut tests = sh::cargo();
+        tests.args(["test", "--workspace"]).args(arguments.split(' '));
+        sh::run(tests.env("UPDATE_GOLDEN", "1"))?;
     }
 
     page::build(page::Build::Quick)?;

@@ -36,7 +36,7 @@ impl Build {
     fn announcement(self) -> &'static str {
         match self {
             Build::Quick => {
-                "Building the page (on two cores about 4 minutes at first, and half a minute after an edit)"
+                "Building the page (on two cores about 5 minutes at first, and half a minute after an edit)"
             }
             Build::Published => "Building the page for publishing (on two cores about 6 minutes)",
         }

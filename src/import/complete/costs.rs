@@ -9,8 +9,10 @@ use kernel::dist::Latency;
 use kernel::time::Duration;
 use language::quantity::Delay;
 
+use super::bursts::{Bursts, Resource};
 use super::plan::short_timeout;
-use super::steps::work;
+use super::steps::{locks_row, work};
+use crate::gather::Gather;
 use crate::graph::{Act, Call, Graph, Operation, Policy, Step, Target};
 use crate::kind::Kind;
 
@@ -46,6 +48,9 @@ pub struct Costs {
     stack: Vec<Target>,
     /// The typical and the longest time of a request's and a response's way.
     pub round_trip: (u64, u64),
+    pub bursts: Bursts,
+    /// How long a write to a store waits for the other writes of its request.
+    lock_waits: BTreeMap<usize, Cost>,
 }
 
 impl Cost {
@@ -116,7 +121,17 @@ impl Costs {
             graph.network.map_or(600, |it| it.0) + if graph.regions.is_empty() { 0 } else { 500 };
         let distance = if graph.regions.len() > 1 { 40_000 } else { 0 };
         let round_trip = (2 * (way + distance), 3 * (way + distance));
-        let mut costs = Costs { round_trip, ..Costs::default() };
+        let unhindered = Costs { round_trip, ..Costs::default() }.with_operations(graph);
+
+        // Bursts can only be counted once the cycles are cut.
+        let bursts = Bursts::of(graph, &unhindered.order);
+        let stores = graph.of_kind(Kind::Store).into_iter();
+        let lock_waits =
+            stores.map(|store| (store, unhindered.wait_in_burst(graph, &bursts, store))).gather();
+        Costs { round_trip, bursts, lock_waits, ..Costs::default() }.with_operations(graph)
+    }
+
+    fn with_operations(mut self, graph: &mut Graph) -> Costs {
         // Events come before their consumers, so that a cycle ends where its event is published again.
         let mut blocks = graph.blocks();
         kernel::order::by_key(&mut blocks, |it| match graph.kind(*it) {
@@ -125,14 +140,32 @@ impl Costs {
             _ => 2,
         });
         for block in blocks {
-            graph.targets(block).for_each(|target| _ = costs.operation(graph, target));
+            graph.targets(block).for_each(|target| _ = self.operation(graph, target));
         }
-        costs
+        self
+    }
+
+    /// The last write of a burst waits for all others, and a typical one for half of them.
+    fn wait_in_burst(&self, graph: &Graph, bursts: &Bursts, store: usize) -> Cost {
+        let others = bursts.at(Resource::RowLock(store)).saturating_sub(1);
+        let writes = graph.targets(store).filter(|target| locks_row(graph, *target));
+        let slowest = writes.map(|write| self.of(write)).fold(Cost::default(), Cost::beside);
+        Cost {
+            typical: slowest.typical.saturating_mul(others) / 2,
+            longest: slowest.longest.saturating_mul(others),
+            ..Cost::default()
+        }
     }
 
     /// The cost of an operation.
     pub fn of(&self, target: Target) -> Cost {
         self.known.get(&target).copied().unwrap_or_default()
+    }
+
+    /// The part of that cost which is spent waiting for a row lock.
+    pub fn lock_wait(&self, graph: &Graph, target: Target) -> Cost {
+        let wait = self.lock_waits.get(&target.component).filter(|_| locks_row(graph, target));
+        wait.copied().unwrap_or_default()
     }
 
     fn operation(&mut self, graph: &mut Graph, at: Target) -> Cost {
@@ -151,6 +184,7 @@ impl Costs {
             (cost.typical, cost.longest) = self.round_trip;
             cost.calls = u64::from(replicas - 1) * WHOLE;
         }
+        cost = cost.then(self.lock_wait(graph, at));
         for nth in 0..graph[at].steps.len() {
             let mut step = graph[at].steps[nth].clone();
             cost = cost.then(self.step(graph, at, &mut step, cost.calls));

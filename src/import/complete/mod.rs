@@ -10,7 +10,7 @@
 //! | who uses a store | The service whose name it has, or the only service; otherwise none, and a remark. |
 //! | where requests come from | A load of 10/s for each service that nothing calls, or container that only a scheduled job calls; more than four share one. |
 //! | how services call each other | The call that closes the cycle goes to an operation `callback`, which only works. The services are `async`, so they cannot deadlock. |
-//! | workers and timeouts | Twice what the load and the longest call need; timeouts are at least 1 s, except those of optional calls and of caches before a store. |
+//! | workers and timeouts | Twice what the load and the longest call need, with room for bursts; timeouts are at least 1 s, except those of optional calls and of caches before a store. |
 //! | promises | For up to eight loads: 99 % are answered within their longest time, or fewer if errors are known. |
 //!
 //! A name keeps its letters and digits. Where it has to change, or is in another script, the original becomes the
@@ -21,6 +21,7 @@
 mod account;
 mod arrows;
 mod assumptions;
+mod bursts;
 mod corrections;
 mod costs;
 mod kinds;

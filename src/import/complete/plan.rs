@@ -8,9 +8,10 @@ use language::limits::{COUNT, KEYS};
 use language::quantity::Rate;
 
 use super::assumptions::Marks;
+use super::bursts::Resource;
 use super::costs::{Cost, Costs, WHOLE, consumers, part, policy, shares};
 use super::loads::spread;
-use super::steps::is_write;
+use super::steps::locks_row;
 use crate::connection::{ArrowKind, Connection};
 use crate::gather::Gather;
 use crate::graph::{Act, Component, Graph, Policy, Step, Target};
@@ -41,6 +42,11 @@ const SLOW_WRITE: u64 = 20_000;
 const MAX_SLOW_WRITES_WITH_HOT_KEY: u64 = 10;
 /// The same for the default keys, where that probability is 0.1%.
 const MAX_SLOW_WRITES_WITH_DEFAULT_KEYS: u64 = 300;
+/// The fewest workers that a node has beyond what its load needs.
+const MIN_SPARE_WORKERS: u64 = 8;
+/// The bursts that a block has workers for, beyond twice their mean number. With Poisson arrivals, more are in
+/// progress for less than 0.1% of the time.
+const OVERLAPPING_BURSTS: u64 = 4;
 /// The most partitions that are guessed.
 const MAX_PARTITIONS: u64 = 256;
 /// The connections that the profiles of stores allow at least.
@@ -186,7 +192,11 @@ fn slow_writes(graph: &Graph, costs: &Costs, load: Target) -> u64 {
     let rates = rates(graph, costs, &[load]);
     let mut in_progress = 0_u64;
     for (&target, &rate) in &rates {
-        let Cost { typical, longest, .. } = costs.of(target);
+        // A write that waits does not hold the lock yet.
+        let wait = costs.lock_wait(graph, target);
+        let typical = costs.of(target).typical.saturating_sub(wait.typical);
+        let longest = costs.of(target).longest.saturating_sub(wait.longest);
+
         let per_request = rate.div_ceil(rates[&load].max(1));
         if locks_row(graph, target) && longest.saturating_mul(per_request) > SLOW_WRITE {
             in_progress = in_progress.saturating_add(part(rate, typical));
@@ -195,25 +205,9 @@ fn slow_writes(graph: &Graph, costs: &Costs, load: Target) -> u64 {
     in_progress
 }
 
-fn locks_row(graph: &Graph, target: Target) -> bool {
-    graph.kind(target.component) == Kind::Store && is_write(&graph[target].name)
-}
-
-/// The most writes that a step sends to a block at once. They have one key, and each waits for its lock with a worker.
-fn longest_lock_queue(graph: &Graph, block: usize) -> u64 {
-    let sends_write = |step: &&Step| match step.act {
-        Act::Send(call) => call.target.component == block && locks_row(graph, call.target),
-        _ => false,
-    };
-    let operations = graph.components.iter().flat_map(|component| &component.operations);
-    let steps = operations.flat_map(|operation| &operation.steps);
-    steps.filter(sends_write).map(|step| step.times.into()).max().unwrap_or(1)
-}
-
 /// Gives each block so many workers that requests hardly ever wait.
 fn add_workers(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
     for (at, busy) in busy(graph, costs, loads).into_iter().enumerate() {
-        let busy = busy.saturating_mul(longest_lock_queue(graph, at));
         let component = &mut graph.components[at];
         let (nodes, default) = match component.guess.kind {
             kind if kind.is_service() => (component.replicas.unwrap_or(1), 16),
@@ -221,7 +215,11 @@ fn add_workers(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
             Kind::Store => (1, 20),
             _ => continue,
         };
-        let needed = (2 * (busy / 1_000) / u64::from(nodes) + 8).min(COUNT.into());
+
+        let burst = costs.bursts.at(Resource::Workers(at)).min(COUNT.into());
+        let spare = (OVERLAPPING_BURSTS * burst / u64::from(nodes)).max(MIN_SPARE_WORKERS);
+        let needed = (2 * (busy / 1_000) / u64::from(nodes) + spare).min(COUNT.into());
+
         if component.guess.kind == Kind::Store && component.setting("like").is_some() {
             // Such a store has no queue, so it needs room for bursts too.
             let connections = (4 * needed).next_power_of_two().min(COUNT.into());

@@ -41,6 +41,11 @@ pub fn is_write(name: &str) -> bool {
     has_word_prefix(name, WRITES)
 }
 
+/// Whether an operation holds the lock of its request's row.
+pub fn locks_row(graph: &Graph, target: Target) -> bool {
+    graph.kind(target.component) == Kind::Store && is_write(&graph[target].name)
+}
+
 /// Removes from the operations that were read what the final kinds do not allow.
 pub fn fit_to_kinds(graph: &mut Graph) {
     let kinds: Vec<Kind> = graph

@@ -31,7 +31,7 @@ fn config() -> ProptestConfig {
 }
 
 /// Why an import breaks a guarantee, if it does. The arrows are pairs of indexes of parts.
-fn breach(report: &Report, arrows: &[(usize, usize)]) -> Option<String> {
+pub fn breach(report: &Report, arrows: &[(usize, usize)]) -> Option<String> {
     let scenario = match Scenario::parse(&report.scenario, catalogue::ALL) {
         Ok(scenario) if scenario.to_text() == report.scenario => scenario,
         Ok(scenario) => return Some(format!("it is not canonical: {}", scenario.to_text())),

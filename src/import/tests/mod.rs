@@ -2,6 +2,7 @@
 
 mod arrows;
 mod assumptions;
+mod bursts;
 mod completion;
 mod compose;
 mod compose_traffic;

@@ -21,6 +21,8 @@ use crate::kind::Kind;
 const DEFAULT_RATE: Rate = Rate(10_000);
 /// The calls per second of all loads together above which a run is too slow to watch.
 const MAX_CALLS: u64 = 5_000;
+/// The most calls of a whole run. A call takes about ten records, and a run stops at five million.
+const MAX_CALLS_OF_RUN: u64 = 200_000;
 /// The most requests at a time in one block.
 const MAX_BUSY: u64 = 2_000;
 /// The most loads with a promise.
@@ -45,7 +47,7 @@ const MAX_SLOW_WRITES_WITH_DEFAULT_KEYS: u64 = 300;
 /// The fewest workers that a node has beyond what its load needs.
 const MIN_SPARE_WORKERS: u64 = 8;
 /// The bursts that a block has workers for, beyond twice their mean number. With Poisson arrivals, more are in
-/// progress for less than 0.1% of the time.
+/// progress for at most about 0.1% of the time.
 const OVERLAPPING_BURSTS: u64 = 4;
 /// The most partitions that are guessed.
 const MAX_PARTITIONS: u64 = 256;
@@ -77,18 +79,13 @@ impl Plan {
         let loads = graph.blocks().into_iter().filter(|it| graph.kind(*it) == Kind::Load);
         let loads: Vec<Target> =
             loads.map(|component| Target { component, operation: 0 }).collect();
-        limit_rates(graph, costs, &loads);
-        choose_keys(graph, costs, &loads);
-        add_workers(graph, costs, &loads);
-        add_partitions(graph, costs, &loads);
-        prevent_deadlocks(graph);
         let mut plan = Plan {
             edges: edges(graph, costs),
             promises: Vec::new(),
             until: Time(20_000_000),
             arrows: Vec::new(),
         };
-        for load in loads {
+        for &load in &loads {
             let Cost { longest, failing, .. } = costs.of(load);
             let component = &mut graph.components[load.component];
             if component.period.is_some() {
@@ -106,6 +103,12 @@ impl Plan {
                 plan.until = plan.until.max(Time((2 * within.0).min(120_000_000)));
             }
         }
+
+        limit_rates(graph, costs, &loads, plan.until);
+        choose_keys(graph, costs, &loads);
+        add_workers(graph, costs, &loads);
+        add_partitions(graph, costs, &loads);
+        prevent_deadlocks(graph);
         plan
     }
 }
@@ -143,14 +146,15 @@ fn busy(graph: &Graph, costs: &Costs, loads: &[Target]) -> Vec<u64> {
 }
 
 /// Gives each load its rate, and reduces them all if they would cause too much.
-fn limit_rates(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
+fn limit_rates(graph: &mut Graph, costs: &Costs, loads: &[Target], until: Time) {
     let rate = |graph: &Graph, load: &Target| {
         graph.components[load.component].rate.unwrap_or(DEFAULT_RATE).0
     };
     let calls = loads.iter().map(|it| part(costs.of(*it).calls, rate(graph, it)) / 1_000);
     let calls = calls.fold(0, u64::saturating_add);
     let busiest = busy(graph, costs, loads).into_iter().max().unwrap_or(0) / 1_000;
-    let divisor = calls.div_ceil(MAX_CALLS).max(busiest.div_ceil(MAX_BUSY)).max(1);
+    let max_calls = MAX_CALLS.min(MAX_CALLS_OF_RUN * Duration::secs(1).0 / until.0);
+    let divisor = calls.div_ceil(max_calls).max(busiest.div_ceil(MAX_BUSY)).max(1);
     for load in loads {
         graph.components[load.component].rate = Some(Rate((rate(graph, load) / divisor).max(1)));
         let load = &mut graph.components[load.component];

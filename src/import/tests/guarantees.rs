@@ -263,6 +263,18 @@ fn the_replication_of_events_counts_against_the_rate_of_a_load() {
     }
 }
 
+#[test]
+fn a_long_run_has_a_lower_rate() {
+    for (delay, until, rate) in
+        [("1ms", "until 20s", "open 10/s"), ("900ms", "until 100s", "open 5/s")]
+    {
+        let mut graph = writer(Kind::Broker, delay, 40, awaited);
+        graph.components[1].replicas = Some(9);
+        let design = checked_design(graph);
+        assert!(design.contains(until) && design.contains(rate), "{design}");
+    }
+}
+
 /// Systems at and beyond the limits of designs.
 #[test]
 fn large_systems() {

@@ -1,5 +1,7 @@
 //! The parts of the soak. None depends on another, and one that takes over 30 minutes on two cores is split.
 
+use std::hash::{BuildHasher, RandomState};
+
 use crate::report::Report;
 use crate::suites::{
     self, CAPACITY_TESTS, EVIDENCE_TEST, MDBOOK_TEST, MUTATIONS_TEST, POSTGRES_TESTS, REPAIRS_TESTS,
@@ -84,10 +86,13 @@ pub const ALL: &[Part] = &[
     }),
 ];
 
-/// Runs the tests of a target of Cargo that match a filter, with more seeds.
+/// Runs the tests of a target of Cargo that match a filter, with more seeds, and with new cases for property tests.
 fn more_seeds(report: &mut Report, target: &str, filter: &[&str]) {
+    let seed = RandomState::new().hash_one(target).to_string();
+    println!("To repeat these cases, set FAULTLINE_SEEDS={SOAK_SEEDS} PROPTEST_RNG_SEED={seed}.");
+
     let mut tests = suites::native_tests(&[target]);
-    tests.args(filter).env("FAULTLINE_SEEDS", SOAK_SEEDS);
+    tests.args(filter).env("FAULTLINE_SEEDS", SOAK_SEEDS).env("PROPTEST_RNG_SEED", seed);
     report.tests(&format!("More seeds: {target} {}", filter.join(" ")), &mut tests);
 }
 

@@ -68,7 +68,7 @@
   }
 
   /**
-   * The fragment for a scenario, as in `src/scenario/link.rs`. The uncompressed form could not begin with a comment.
+   * The fragment for a scenario, as in `src/simulator/scenario/link.rs`. The uncompressed form could not begin with a comment.
    * @param {string} scenario
    */
   async function pack(scenario) {

@@ -40,8 +40,10 @@ use faultline::scenario::Scenario;
 fn folder(entry: &Entry) -> PathBuf {
     let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let families = std::fs::read_dir(sources.join("patterns")).expect("the patterns are there");
-    let parents =
-        families.flatten().map(|family| family.path()).chain([sources.join("design/gallery")]);
+    let parents = families
+        .flatten()
+        .map(|family| family.path())
+        .chain([sources.join("designs/engine/gallery")]);
 
     let mut folders = parents.map(|parent| parent.join(entry.info.id.replace('-', "_")));
     folders

@@ -130,7 +130,7 @@ promise users answered within 1s for 99%
   await expect(page.locator('[data-node="users"]')).toContainText(/1[2-6]\d\/s/);
 });
 
-const CHECKOUT = new URL("../../src/import/tests/examples/checkout.otlp.json", import.meta.url);
+const CHECKOUT = new URL("../../src/designs/import/tests/examples/checkout.otlp.json", import.meta.url);
 
 test("the times of a trace stay beside those of the run, and say where the design lacks something", async ({ page }) => {
   await open(page);

@@ -17,7 +17,7 @@ const COMPOSE = `services:
     profiles: [extra]
     depends_on: [data]
 `;
-const TRACE = readFileSync(new URL("../../src/import/tests/examples/checkout.otlp.json", import.meta.url));
+const TRACE = readFileSync(new URL("../../src/designs/import/tests/examples/checkout.otlp.json", import.meta.url));
 
 const dialog = (page) => page.getByRole("dialog", { name: "Import a system" });
 const button = (page, name) => dialog(page).getByRole("button", { name, exact: true });

@@ -45,7 +45,7 @@ test("the way to a late time can be stopped anywhere", async ({ page }) => {
 
 test("a link to a late time is compared when the run has reached it", async ({ page }) => {
   // Of the engine of this page.
-  const engine = (await readFile(join(import.meta.dirname, "../../src/kernel/lib.rs"), "utf8")).match(/REVISION: u32 = (\d+)/)[1];
+  const engine = (await readFile(join(import.meta.dirname, "../../src/simulator/kernel/lib.rs"), "utf8")).match(/REVISION: u32 = (\d+)/)[1];
   const stamped = (digest) => `${written(busy(90))}&t=60s&e=${engine}&d=${digest}`;
   await open(page, stamped("0123456789abcdef"));
   await expect.poll(async () => (await moment(page)).now, { timeout: 20_000 }).toBe(60e6);

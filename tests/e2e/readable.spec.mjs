@@ -4,7 +4,7 @@ import { test, expect, open } from "./fixtures.mjs";
 import { written } from "./page.mjs";
 import { stories } from "./scenarios.mjs";
 
-/** In pixels. A design's diagram shrinks a little before it drops details (`LEGIBLE` in `src/view/architecture`). */
+/** In pixels. A design's diagram shrinks a little before it drops details (`LEGIBLE` in `src/render/view/architecture`). */
 const SMALLEST = { cluster: 11, design: 10 };
 
 /** The first story of each pattern, with the time of its last note. */

@@ -2,7 +2,7 @@
 //! dropped or one node crashes, the other messages keep their latencies and losses, and the nodes
 //! keep their random election timeouts.
 //!
-//! `src/run/tests/whatif.rs` tests the same with the kernel's toy pattern.
+//! `src/simulator/run/tests/whatif.rs` tests the same with the kernel's toy pattern.
 
 use std::collections::BTreeMap;
 

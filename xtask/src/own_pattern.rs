@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::browser;
 use crate::sh::{self, Result};
 
-/// Names the source file of the pattern to `src/catalogue/build.rs`, and to [`document`].
+/// Names the source file of the pattern to `src/patterns/catalogue/build.rs`, and to [`document`].
 const VARIABLE: &str = "FAULTLINE_PATTERN";
 
 const EXAMPLE: &str = "examples/own-pattern";

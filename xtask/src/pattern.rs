@@ -38,7 +38,7 @@ pub const FAMILIES: [Family; 7] = [
 ];
 
 /// The file that lists the patterns.
-const CATALOGUE: &str = "src/catalogue/lib.rs";
+const CATALOGUE: &str = "src/patterns/catalogue/lib.rs";
 /// The test that lists the patterns' types, in the same order.
 const TYPES: &str = "tests/catalogue/conformance.rs";
 

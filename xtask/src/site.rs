@@ -23,7 +23,9 @@ pub fn run(folder: &Path, checkout: &Path) -> Result<()> {
 fn release_of(checkout: &Path) -> Result<Release> {
     let manifest = sh::read(&checkout.join("Cargo.toml"))?;
     let version = manifest[release::version_span(&manifest)?].to_string();
-    let file = checkout.join("src/kernel/lib.rs");
+    // The checkout may be an older release: up to 0.4.0, the kernel was directly in `src`.
+    let [file, older] = ["src/simulator/kernel/lib.rs", "src/kernel/lib.rs"];
+    let file = checkout.join(if checkout.join(older).is_file() { older } else { file });
     let kernel = sh::read(&file)?;
     let engine = kernel.split_once("pub const REVISION: u32 = ");
     let engine = engine.and_then(|(_, rest)| rest.split(';').next()?.parse().ok());

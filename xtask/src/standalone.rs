@@ -1,7 +1,7 @@
 //! Writes `standalone.json`, from which the page and the command line make standalone HTML files.
 //!
 //! It has the page's markup, styles and scripts in a form that needs no host, the content security
-//! policy with their hashes, and the list of the other files. `src/export/html` packs all that, and
+//! policy with their hashes, and the list of the other files. `src/render/export/html` packs all that, and
 //! `templates/standalone.js` unpacks it.
 
 use std::path::Path;

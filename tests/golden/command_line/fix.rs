@@ -83,7 +83,7 @@ fn mistakes_get_one_sentence() {
 
 #[test]
 fn the_faults_of_a_block_named_request_are_listed() {
-    let design = include_str!("../../../src/review/fix/broken/transfer.faultline");
+    let design = include_str!("../../../src/designs/review/fix/broken/transfer.faultline");
     let design = design.replace("savings", "request");
     let (_, report, _) = printed(&["fix", "-", "--seeds", "6", "--budget", "2"], &design);
     assert!(report.contains("crash request."), "{report}");

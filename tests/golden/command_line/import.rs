@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::common::program::{out, printed, refusal};
 
-const COMPOSE: &str = include_str!("../../../src/import/tests/examples/shop.yml");
+const COMPOSE: &str = include_str!("../../../src/designs/import/tests/examples/shop.yml");
 
 /// A shop that exports its own traces.
 const SHOP: &str = "\
@@ -106,7 +106,7 @@ fn arrows_are_listed_and_corrected() {
 #[test]
 fn a_folder_of_traces_is_read_as_if_its_files_were_named() {
     let (_, trace, _) = printed(&["export", "-", "--as", "otlp"], &SHOP.replace("240s", "1s"));
-    let other = include_str!("../../../src/import/tests/examples/trace.jaeger.json");
+    let other = include_str!("../../../src/designs/import/tests/examples/trace.jaeger.json");
     let folder = tempfile::tempdir().expect("a folder");
     let files = [("a.json", &*trace), ("monday/b.JSONL", other), ("package.json", "{\"a\": 1}")];
     write_all(folder.path(), &files);

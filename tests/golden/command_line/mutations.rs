@@ -27,7 +27,7 @@ enum Disguise {
 
 /// The first story of a combination, without its notes.
 fn story(folder: &str) -> String {
-    let path = format!("{}/src/design/gallery/{folder}/doc.md", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/src/designs/engine/gallery/{folder}/doc.md", env!("CARGO_MANIFEST_DIR"));
     let text = fs::read_to_string(path).expect("a document");
     let lines = text.lines().skip_while(|line| !line.starts_with("```faultline")).skip(1);
     let lines = lines.take_while(|line| *line != "```").filter(|line| !line.contains(" note "));

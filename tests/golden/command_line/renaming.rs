@@ -169,7 +169,8 @@ fn words_of(report: &str) -> Vec<String> {
 
 /// A small design for each mechanism that `why` knows, then the stories of the gallery.
 fn designs() -> impl Iterator<Item = Scenario> + Clone {
-    let sections = include_str!("../../../src/review/why/tests/designs.txt").split("\n== ").skip(1);
+    let sections =
+        include_str!("../../../src/designs/review/why/tests/designs.txt").split("\n== ").skip(1);
     let small = sections.map(|section| {
         let (_, lines) = section.split_once('\n').expect("a heading");
         scenario(&format!("faultline 3\npattern design\n{lines}\nseed 1\nuntil 8s"))

@@ -63,9 +63,9 @@ fn every_block_step_and_promise_has_an_example() {
     };
     let trees = format!("{:#?}", parsed(DESIGNS).iter().map(tree).collect::<Vec<_>>());
 
-    assert_shown(variants("src/language/text/tree.rs", "pub enum "), &trees);
-    assert_shown(clauses("src/language/text/tree.rs"), &trees);
-    assert_shown(variants("src/language/quantity.rs", "pub enum Delay "), &trees);
+    assert_shown(variants("src/designs/language/text/tree.rs", "pub enum "), &trees);
+    assert_shown(clauses("src/designs/language/text/tree.rs"), &trees);
+    assert_shown(variants("src/designs/language/quantity.rs", "pub enum Delay "), &trees);
 }
 
 #[test]
@@ -99,5 +99,8 @@ fn every_statement_action_and_condition_of_scenarios_has_an_example() {
     let branches = scenarios.iter().flat_map(|scenario| &scenario.branches);
     let runs = scenarios.iter().chain(branches.map(|branch| &branch.scenario));
     let goals: Vec<_> = runs.map(|scenario| scenario.goal).collect();
-    assert_shown(variants("src/run/condition.rs", "pub enum Condition "), &format!("{goals:#?}"));
+    assert_shown(
+        variants("src/simulator/run/condition.rs", "pub enum Condition "),
+        &format!("{goals:#?}"),
+    );
 }

@@ -1,4 +1,4 @@
-//! Dependencies between crates: the table in ARCHITECTURE.md agrees with the manifests, and only
+//! Dependencies between crates: the map in ARCHITECTURE.md agrees with the manifests, and only
 //! the page depends on the browser.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,43 +7,55 @@ use std::process::Command;
 
 use serde_json::Value;
 
-/// The header of the table.
-const HEAD: &str = "| crate | what it is | may use |";
+/// The header of each table.
+const HEAD: &str = "| crate | folder | what it is | may use |";
 
 /// Libraries for the browser, which only the page may depend on.
 const BROWSER: &[&str] = &["yew", "web-sys", "js-sys", "wasm-bindgen", "gloo"];
 
-/// For each crate, the project's other crates that it uses.
-type Arrows = BTreeMap<String, BTreeSet<String>>;
-
-/// The dependencies in the table: the crate in the first column may use those in the third; names
-/// are in backticks.
-fn table(document: &str) -> Option<Arrows> {
-    let (_, below) = document.split_once(HEAD)?;
-    let rows = below.lines().skip(2).take_while(|line| line.starts_with('|'));
-    let arrows = rows.map(|row| {
-        let columns: Vec<&str> = row.trim_matches('|').split('|').collect();
-        let names = |column: usize| -> BTreeSet<String> {
-            let column = columns.get(column).copied().unwrap_or_default();
-            column.split('`').skip(1).step_by(2).map(str::to_string).collect()
-        };
-        (names(0).pop_first().unwrap_or_else(|| panic!("no crate in {row}")), names(2))
-    });
-    Some(arrows.collect())
+/// A crate's place on the map.
+#[derive(Debug, PartialEq)]
+struct Row {
+    folder: String,
+    /// The project's other crates that it uses.
+    uses: BTreeSet<String>,
 }
 
-/// The dependencies in the manifests, without those for tests. The names lack the project's prefix:
-/// `kernel` for `faultline-kernel`.
-fn manifests(metadata: &Value) -> Arrows {
+/// The crates, by their names without the project's prefix: `kernel` for `faultline-kernel`.
+type Map = BTreeMap<String, Row>;
+
+/// The rows of all tables. Names are in backticks.
+fn documented(document: &str) -> Map {
+    let tables = document.split(HEAD).skip(1);
+    let rows = tables.flat_map(|rest| rest.lines().skip(2).take_while(|it| it.starts_with('|')));
+    let read = |row: &str| {
+        let columns: Vec<&str> = row.trim_matches('|').split('|').collect();
+        let names = |column: usize| -> BTreeSet<String> {
+            columns[column].split('`').skip(1).step_by(2).map(str::to_string).collect()
+        };
+        let name = |column| names(column).pop_first().unwrap_or_else(|| panic!("{row}"));
+        (name(0), Row { folder: name(1), uses: names(3) })
+    };
+    rows.map(read).collect()
+}
+
+/// What the manifests say, without the dependencies of tests.
+fn manifests(metadata: &Value) -> Map {
     let packages = metadata["packages"].as_array().expect("packages");
     let name = |package: &Value| package["name"].as_str().expect("a name").to_string();
     let own: BTreeSet<String> = packages.iter().map(name).collect();
     let short = |name: &str| name.strip_prefix("faultline-").unwrap_or(name).to_string();
-    let arrows = packages.iter().map(|package| {
-        let used = dependencies(package).filter(|used| own.contains(*used)).map(short);
-        (short(&name(package)), used.collect())
-    });
-    arrows.collect()
+    let root = metadata["workspace_root"].as_str().expect("a root");
+
+    let read = |package: &Value| {
+        let manifest = Path::new(package["manifest_path"].as_str().expect("a path"));
+        let folder = manifest.strip_prefix(root).expect("it is in the project").with_file_name("");
+        let parts: Vec<_> = folder.iter().map(|part| part.to_string_lossy()).collect();
+        let folder = if parts.is_empty() { ".".into() } else { parts.join("/") };
+        let uses = dependencies(package).filter(|used| own.contains(*used)).map(short).collect();
+        (short(&name(package)), Row { folder, uses })
+    };
+    packages.iter().map(read).collect()
 }
 
 /// The dependencies of a package, without those for tests.
@@ -64,21 +76,23 @@ fn metadata() -> Value {
     metadata
 }
 
-/// The rows of the table.
-fn rows(arrows: &Arrows) -> Vec<String> {
-    let row = |(name, used): (&String, &BTreeSet<String>)| {
-        let used: Vec<String> = used.iter().map(|it| format!("`{it}`")).collect();
-        format!("{name} may use {}", used.join(", "))
-    };
-    arrows.iter().map(row).collect()
+#[test]
+fn the_map_says_what_the_manifests_say() {
+    let documented = documented(include_str!("../../../ARCHITECTURE.md"));
+    let actual = manifests(&metadata());
+    assert_eq!(Vec::from_iter(documented.keys()), Vec::from_iter(actual.keys()));
+    for (name, row) in actual {
+        assert_eq!(documented[&name], row, "{name}");
+    }
 }
 
 #[test]
-fn the_table_of_crates_says_what_the_manifests_say() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("ARCHITECTURE.md");
-    let document = std::fs::read_to_string(path).expect("ARCHITECTURE.md is there");
-    let table = table(&document).unwrap_or_else(|| panic!("ARCHITECTURE.md has no table {HEAD}"));
-    assert_eq!(rows(&table), rows(&manifests(&metadata())));
+fn the_map_has_a_part_for_each_folder_of_the_sources() {
+    let sources = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/src")).expect("src");
+    for folder in sources.flatten().filter(|entry| entry.path().is_dir()) {
+        let heading = format!("\n### {}\n", folder.file_name().display());
+        assert!(include_str!("../../../ARCHITECTURE.md").contains(&heading), "{heading}");
+    }
 }
 
 #[test]
@@ -104,27 +118,34 @@ fn every_crate_has_the_lints_of_the_workspace() {
     }
 }
 
+fn row(name: &str, folder: &str, uses: &[&str]) -> (String, Row) {
+    let uses = uses.iter().map(|used| used.to_string()).collect();
+    (name.into(), Row { folder: folder.into(), uses })
+}
+
 #[test]
-fn the_table_is_read_with_its_names_and_without_its_prose() {
+fn the_tables_are_read_with_their_names_and_without_their_prose() {
     let document = format!(
-        "# Map\n\n{HEAD}\n|---|---|---|\n| `kernel` | time, `Rng` | |\n\
-         | `check` | judges | `kernel` |\n| `page` | it | `kernel`, `check` |\n\nText `after` it.\n"
+        "# Map\n\n{HEAD}\n|---|\n| `kernel` | `a/k` | time, `Rng` | |\n\nText `between`.\n\n\
+         {HEAD}\n|---|\n| `page` | `p` | draws | `kernel`, `check` |\n\n| `other` | table |\n"
     );
-    let expected = ["check may use `kernel`", "kernel may use ", "page may use `check`, `kernel`"];
-    assert_eq!(rows(&table(&document).expect("a table")), expected);
-    assert_eq!(table("| crate | what |\n"), None);
+    let expected = [row("kernel", "a/k", &[]), row("page", "p", &["check", "kernel"])];
+    assert_eq!(documented(&document), expected.into());
 }
 
 #[test]
 fn an_arrow_of_a_manifest_is_one_outside_of_tests_and_within_the_project() {
-    let metadata = serde_json::json!({ "packages": [
-        { "name": "faultline-kernel", "dependencies": [{ "name": "serde", "kind": null }] },
-        { "name": "faultline-check", "dependencies": [
+    let metadata = serde_json::json!({ "workspace_root": "/r", "packages": [
+        { "name": "faultline-kernel", "manifest_path": "/r/a/k/Cargo.toml", "dependencies": [
+            { "name": "serde", "kind": null },
+        ] },
+        { "name": "faultline", "manifest_path": "/r/Cargo.toml", "dependencies": [
             { "name": "faultline-kernel", "kind": null },
             { "name": "xtask", "kind": "dev" },
         ] },
-        { "name": "xtask", "dependencies": [] },
+        { "name": "xtask", "manifest_path": "/r/xtask/Cargo.toml", "dependencies": [] },
     ] });
-    let expected = ["check may use `kernel`", "kernel may use ", "xtask may use "];
-    assert_eq!(rows(&manifests(&metadata)), expected);
+    let expected =
+        [row("kernel", "a/k", &[]), row("faultline", ".", &["kernel"]), row("xtask", "xtask", &[])];
+    assert_eq!(manifests(&metadata), expected.into());
 }

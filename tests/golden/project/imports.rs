@@ -161,14 +161,14 @@ fn the_page_has_no_circle_of_imports() {
 
 #[test]
 fn the_command_line_has_no_circle_of_imports() {
-    let graph = with_children(graph(&modules("src/cli", &[])));
+    let graph = with_children(graph(&modules("src/cli", &["operations", "server", "site"])));
     assert!(graph["commands::check"].contains("context"), "{graph:?}");
     assert_eq!(in_circles(&graph), Vec::<String>::new());
 }
 
 #[test]
 fn the_operations_have_no_circle_of_imports() {
-    let graph = with_children(graph(&modules("src/operations", &[])));
+    let graph = with_children(graph(&modules("src/cli/operations", &[])));
     assert!(graph["change::judge"].contains("fix"), "{graph:?}");
     assert_eq!(in_circles(&graph), Vec::<String>::new());
 }

@@ -140,7 +140,7 @@ fn pictures_write_their_own_decimals() {
     };
     assert!(precise(r#"format!("{:.1} {x}", y)"#) && precise(r#""{far_x:.places$}""#));
     let mut complaints = Vec::new();
-    for file in files(&["src/view", "src/page"], &[".rs"]) {
+    for file in files(&["src/render/view", "src/page"], &[".rs"]) {
         let found = file.code().filter(|(_, line)| precise(line));
         complaints.extend(found.map(|(at, line)| format!("{}:{at}: {line}", file.path)));
     }
@@ -151,7 +151,7 @@ fn pictures_write_their_own_decimals() {
 #[test]
 fn documentation_is_taken_in_by_its_macro() {
     let mut complaints = Vec::new();
-    for file in files(&["src/patterns", "src/design/gallery"], &[".rs"]) {
+    for file in files(&["src/patterns", "src/designs/engine/gallery"], &[".rs"]) {
         let found = file.code().filter(|(_, line)| line.contains("include_str!"));
         let say = |(at, _)| format!("{}:{at}: write crate::doc!(\"doc.md\")", file.path);
         complaints.extend(found.map(say));

@@ -180,7 +180,7 @@ fn five_layers_have_full_cards_and_policies_on_a_laptop() {
 fn the_shared_designs_are_those_of_the_generator() {
     for blocks in [5, 15, 40, 200] {
         let path =
-            format!("{}/../../tests/designs/{blocks}-blocks.txt", env!("CARGO_MANIFEST_DIR"));
+            format!("{}/../../../tests/designs/{blocks}-blocks.txt", env!("CARGO_MANIFEST_DIR"));
         if std::env::var_os("UPDATE_GOLDEN").is_some() {
             std::fs::write(&path, design(blocks, 0, 1)).expect("the file can be written");
         }

@@ -20,7 +20,7 @@ pub fn page(err: &mut dyn Write) -> Result<PathBuf, Error> {
         Error(format!("There is no home folder to build the page in: {}", alternatives()))
     })?;
     let this_crate = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let sources = this_crate.ancestors().nth(2).unwrap_or(this_crate);
+    let sources = this_crate.ancestors().nth(3).unwrap_or(this_crate);
     page_in(&folders.cache_dir().join("faultline"), sources, err, build)
 }
 

@@ -76,7 +76,7 @@ fn table(name: &str) -> String {
 
 #[test]
 fn the_reference_has_the_tables_of_settings() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/design-language.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/design-language.md");
     let written = fs::read_to_string(path).expect("the reference is text");
     let mut parts = written.split(START);
     let (mut expected, mut names) = (parts.next().unwrap_or_default().to_string(), Vec::new());

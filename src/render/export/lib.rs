@@ -7,7 +7,7 @@
 //!
 //! # Adding a format
 //!
-//! Write a file in `src/export` with one function from an `Excerpt` of a run to bytes, and add a row to `FORMATS`.
+//! Write a file in `src/render/export` with one function from an `Excerpt` of a run to bytes, and add a row to `FORMATS`.
 //! `UPDATE_GOLDEN=1 cargo test --test golden` writes its golden file and `docs/reference/cli.md`. Titles and notes must
 //! stay text: add the format to `tests/golden/formats/hostile.rs`. If a program that reads the format is easy to get,
 //! let it read the output in `tests/e2e/readers.spec.mjs`. A format that samples or cuts reports that with

@@ -79,7 +79,7 @@ impl Comparison {
 }
 
 fn path(relative: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(relative)
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").join(relative)
 }
 
 fn read(file: &Path) -> String {

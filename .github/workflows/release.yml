@@ -56,10 +56,6 @@ jobs:
         run: |
           curl --fail --silent --show-error --proto =https --retry 3 https://sh.rustup.rs | sh -s -- -y --default-toolchain none
           echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
-      - name: Keep line endings and symbolic links, since the program contains text files
-        run: |
-          git config --global core.autocrlf false
-          git config --global core.symlinks true
       - uses: actions/checkout@v7
       - uses: ./.github/actions/rust
       - uses: actions/download-artifact@v8

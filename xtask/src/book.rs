@@ -39,6 +39,8 @@ pub fn build(program: Option<&Path>) -> Result<()> {
     sh::timed("Building the manual", || sh::run(&mut mdbook))?;
 
     let mut files = read(output.path())?;
+    // mdBook copies everything in `docs` that is not a chapter, including its crate.
+    files.retain(|name, _| !["Cargo.toml", "lib.rs"].contains(&name.as_str()));
     apply_policy(&mut files)?;
     replace(&folder(), &files)
 }

@@ -77,6 +77,14 @@ fn no_file_is_too_long_to_read() {
     none(long.map(|file| format!("{}: past 600 lines", file.path)).collect());
 }
 
+/// Git for Windows checks a link out as a file that contains the path of its target.
+#[test]
+fn no_file_is_a_symbolic_link() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let paths = texts().into_iter().map(|file| file.path);
+    none(paths.filter(|path| root.join(path).is_symlink()).collect());
+}
+
 /// What a test may need as its reason for being skipped.
 const NEEDS: [&str; 3] = ["the corpora", "PostgreSQL", "mdBook"];
 /// The reason of a test that is too slow for the gate. The soak has to name it.

@@ -1,6 +1,4 @@
 //! The tool `reference`: the manual by page and section, and the patterns with their stories.
-//!
-//! The files in `manual` are symbolic links to the pages in `docs`, which `cargo package` replaces with copies.
 
 use pulldown_cmark::{Event, HeadingLevel, Parser, Tag};
 
@@ -11,25 +9,10 @@ use crate::commands::show::declared::{self, Story};
 use crate::context::{Context, Failure};
 use crate::layout::Layout;
 use language::profiles;
+use manual::PAGES;
 use run::entry::Entry;
 use run::syntax::{nearest, quoted, unknown_name_error};
 use scenario::{address, stories};
-
-/// The name and the text of each page. A section without a page is looked up in this order.
-const PAGES: [(&str, &str); 12] = [
-    ("design-language", include_str!("manual/design-language.md")),
-    ("scenarios", include_str!("manual/scenarios.md")),
-    ("designs", include_str!("manual/designs.md")),
-    ("verdicts", include_str!("manual/verdicts.md")),
-    ("review", include_str!("manual/review.md")),
-    ("why", include_str!("manual/why.md")),
-    ("fix", include_str!("manual/fix.md")),
-    ("capacity", include_str!("manual/capacity.md")),
-    ("import", include_str!("manual/import.md")),
-    ("import-formats", include_str!("manual/import-formats.md")),
-    ("glossary", include_str!("manual/glossary.md")),
-    ("limits", include_str!("manual/limits.md")),
-];
 
 /// Sections that a release has listed as topics, and where their content is now.
 const MOVED: [(&str, &str); 13] = [
@@ -81,11 +64,6 @@ pub fn reference(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
             ("", false) => part(&prose(entry), heading),
             (story, _) => self::story(entry, story),
         };
-    }
-    // Without symbolic links, git writes the path of the target into the file.
-    if !PAGES.iter().all(|(_, page)| page.starts_with("# ")) {
-        let sentence = "This build lacks the manual: build it from a checkout with symbolic links";
-        return Err(sentence.to_string().into());
     }
     if topic.is_empty() {
         return Ok(index());

@@ -45,8 +45,10 @@ async fn the_reference_has_a_runnable_example_and_every_page_that_it_lists() {
     for (page, sections) in
         pages.into_iter().filter(|(page, _)| !["patterns", "like=PRODUCT"].contains(page))
     {
-        let file = format!("{}/src/cli/commands/mcp/manual/{page}.md", env!("CARGO_MANIFEST_DIR"));
-        assert_eq!(topic(page).await, fs::read_to_string(file).expect("a page"));
+        let read = |part| {
+            fs::read_to_string(format!("{}/docs/{part}/{page}.md", env!("CARGO_MANIFEST_DIR")))
+        };
+        assert_eq!(topic(page).await, read("guides").or(read("reference")).expect("a page"));
         let last = sections.rsplit(", ").next().expect("a section");
         starts(&topic(&format!("{page}.md#{last}")).await, "##");
     }

@@ -87,7 +87,7 @@ test("settings are completed with their defaults, help and choices, and that can
   await list(page).getByRole("option", { name: "majority" }).click();
   await expect(text(page)).toHaveValue(/catalogue mode=majority\n/);
   await expect(text(page)).toBeFocused();
-  await page.keyboard.press("Control+z");
+  await page.keyboard.press("ControlOrMeta+z");
   await expect(text(page)).not.toHaveValue(/majority/);
 });
 
@@ -128,7 +128,7 @@ test("the cursor selects its block or edge, and the stage moves the cursor", asy
   await openEditor(page);
   await putCursor(page, "work 3");
   await expect(selected(page)).toHaveAttribute("data-node", "web");
-  await page.keyboard.press("Control+End");
+  await page.keyboard.press(process.platform === "darwin" ? "Meta+ArrowDown" : "Control+End");
   await expect(selected(page)).toHaveAttribute("data-link", "users-web");
   await node(page, "catalogue").click();
   await expect(currentLine(page)).toHaveText("store catalogue");

@@ -399,12 +399,12 @@ test("text that is pasted into a field stays there", async ({ page, context }) =
   await open(page);
   await page.evaluate((text) => navigator.clipboard.writeText(text), RAFT.replace("A test", "Pasted"));
   await title(page).focus();
-  await page.keyboard.press("Control+a");
-  await page.keyboard.press("Control+v");
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.press("ControlOrMeta+v");
   await expect(title(page)).toHaveValue(/faultline 1.*title Pasted/);
   await page.keyboard.press("Escape");
   await page.evaluate(() => document.activeElement.blur());
-  await page.keyboard.press("Control+v");
+  await page.keyboard.press("ControlOrMeta+v");
   await expect(title(page)).toHaveValue("Pasted");
 });
 

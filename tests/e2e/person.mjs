@@ -65,7 +65,7 @@ export class Person {
   async write(field, text) {
     this.gestures += 1;
     await this.page.getByLabel(field, { exact: true }).last().click();
-    await this.page.keyboard.press("Control+A");
+    await this.page.keyboard.press("ControlOrMeta+A");
     await this.type(text);
     await this.page.keyboard.press("Tab");
   }

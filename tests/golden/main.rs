@@ -18,4 +18,5 @@ mod manual;
 mod project;
 mod runs;
 mod search;
+mod shell;
 mod whatif;

@@ -1,11 +1,8 @@
 //! Search and shrinking: the findings do not depend on the division of the seeds, shrunk scenarios
 //! still violate the same property, and the limits of both.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
-
 use crate::common::{self, pattern};
+use crate::shell::Shell;
 use faultline::catalogue::ALL;
 use faultline::kernel::action::{Action, Ppm};
 use faultline::kernel::time::Time;
@@ -211,73 +208,78 @@ fn what_makes_no_sense_is_said_in_a_sentence() {
     assert_eq!(search(nothing).as_deref(), Some(sentence));
 }
 
-/// Runs a shell script in a new folder, in which `faultline` is the built program.
-fn shell(script: &str, index: Option<u32>) -> (i32, String) {
-    let binary = Path::new(env!("CARGO_BIN_EXE_faultline"));
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let folders =
-        binary.parent().map(PathBuf::from).into_iter().chain(std::env::split_paths(&path));
-    let path = std::env::join_paths(folders).expect("folders without colons");
-    let place = Path::new(env!("CARGO_TARGET_TMPDIR")).join("search");
-    fs::create_dir_all(&place).expect("a folder for what the script writes");
-    let mut command = Command::new("sh");
-    command.args(["-c", script]).env("PATH", path).current_dir(place);
-    if let Some(index) = index {
-        command.env("JOB_COMPLETION_INDEX", index.to_string());
-    }
-    let output = command.output().expect("there is a shell");
-    let status = output.status.code().expect("it ends by itself");
-    (status, String::from_utf8(output.stdout).expect("text"))
+/// The exit status and the output of a command line.
+fn shell(line: &str) -> (i32, String) {
+    let (status, out, _) = Shell::new().run(line);
+    (status, out)
 }
 
 const WHOLE: &str = "faultline search raft --without majority --seeds 200 --all --json";
 
 #[test]
-fn the_documented_ways_to_divide_a_search_find_what_the_whole_finds() {
-    let manual = include_str!("../../docs/guides/search.md");
-    let (status, whole) = shell(&format!("{WHOLE} --threads 1"), None);
+fn threads_and_shards_find_what_the_whole_search_finds() {
+    let (status, whole) = shell(&format!("{WHOLE} --threads 1"));
     assert_eq!(status, 1);
     assert!(whole.lines().count() > 50, "{whole}");
-    assert_eq!(shell(&format!("{WHOLE} --threads 4"), None), (1, whole.clone()));
+
+    assert_eq!(shell(&format!("{WHOLE} --threads 4")), (1, whole.clone()));
+    let shards = (1..=4).map(|shard| shell(&format!("{WHOLE} --shard {shard}/4")).1);
+    assert_eq!(shards.collect::<String>(), whole);
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "needs sh"]
+fn the_documented_scripts_divide_a_search() {
+    use crate::command_line::repository::{command, printed};
+
+    let folder = tempfile::tempdir().expect("a folder");
+    let sh = |script: &str| {
+        let script = format!("faultline() {{ \"$0\" \"$@\"; }}\n{script}");
+        let mut sh = command("sh", folder.path());
+        let (status, out, err) = printed(sh.args(["-c", &script, env!("CARGO_BIN_EXE_faultline")]));
+        assert_eq!(status, Some(0), "{script}\n{err}");
+        out
+    };
+    let manual = include_str!("../../docs/guides/search.md");
+    let (_, whole) = shell(WHOLE);
 
     let script = manual.split("```sh\n").find(|block| block.starts_with("for shard in"));
     let script = script.and_then(|block| block.split_once("```")).expect("the loop").0;
-    assert_eq!(shell(&format!("{script}\ncat all.json"), None), (0, whole.clone()));
+    assert_eq!(sh(&format!("{script}\ncat all.json")), whole);
 
     let (_, job) = manual.split_once("- >-\n").expect("the job's command");
-    let command = job.split_once("```").expect("an end").0.replace('\n', " ");
-    let parts = (0..4).map(|index| shell(&command, Some(index)));
-    let parts: Vec<(i32, String)> = parts.collect();
-    assert!(parts.iter().all(|(status, _)| *status == 0), "{parts:?}");
-    assert_eq!(parts.into_iter().map(|(_, found)| found).collect::<String>(), whole);
+    let job = job.split_once("```").expect("an end").0.replace('\n', " ");
+    let parts = (0..4).map(|index| sh(&format!("JOB_COMPLETION_INDEX={index}\n{job}")));
+    assert_eq!(parts.collect::<String>(), whole);
 }
 
 #[test]
 fn what_is_found_is_printed_as_a_scenario_that_shows_it() {
     let search = "faultline search raft --without durable-vote --property election-safety";
-    let (status, found) = shell(search, None);
+    let (status, found) = shell(search);
     assert_eq!(status, 1, "{found}");
     let (comments, rest) = found.split_once("faultline 1\n").expect("a scenario");
     assert!(comments.lines().all(|line| line.starts_with("# ")), "{comments}");
     assert!(comments.lines().nth(2).is_some_and(|it| it.starts_with("# At ")), "{comments}");
     let link = rest.lines().last().expect("the link");
-    let (_, unlinked) = shell(&format!("faultline unlink '{link}'"), None);
+    let (_, unlinked) = shell(&format!("faultline unlink '{link}'"));
     assert_eq!(format!("{comments}{unlinked}{link}\n"), found);
-    let (status, printed) = shell(&format!("{search} | faultline check -"), None);
+    let (status, printed) = shell(&format!("{search} | faultline check -"));
     assert_eq!(status, 1);
     assert!(printed.contains("Election Safety: at most one leader per term"), "{printed}");
     let shrink = "faultline shrink - --property election-safety";
-    let raw = shell(&format!("{search} --no-shrink | {shrink}"), None);
+    let raw = shell(&format!("{search} --no-shrink | {shrink}"));
     let small = |text: &str| text[text.find("faultline 1").expect("a scenario")..].to_string();
     assert_eq!((raw.0, small(&raw.1)), (0, small(&found)));
 }
 
 #[test]
 fn a_search_that_finds_nothing_says_how_much_it_has_tried() {
-    let (status, printed) = shell("faultline search raft --seeds 1000..1050 --for 4s", None);
+    let (status, printed) = shell("faultline search raft --seeds 1000..1050 --for 4s");
     assert_eq!(status, 0, "{printed}");
     assert!(printed.starts_with("no violation in 50 schedules, 200 s simulated in "), "{printed}");
-    assert_eq!(shell("faultline search raft --seeds 20 --json", None), (0, String::new()));
+    assert_eq!(shell("faultline search raft --seeds 20 --json"), (0, String::new()));
 }
 
 #[test]
@@ -294,8 +296,8 @@ fn mistakes_on_the_command_line_have_status_2() {
         "raft --for 3601s",
         "raft --shrink-design --no-shrink",
     ] {
-        let (status, printed) = shell(&format!("faultline search {arguments} 2>&1"), None);
-        assert_eq!((status, printed.lines().count()), (2, 1), "{arguments}: {printed}");
+        let (status, out, err) = Shell::new().run(&format!("faultline search {arguments}"));
+        assert_eq!((status, out.as_str(), err.lines().count()), (2, "", 1), "{arguments}: {err}");
     }
 }
 

@@ -73,6 +73,7 @@ impl Project {
     }
 }
 
+#[rustversion::attr(not(stable(1.95)), ignore = "needs the rustdoc of `rust-version`")]
 #[test]
 fn a_break_fails_and_cannot_be_recorded() {
     let project = Project::released();
@@ -104,6 +105,7 @@ fn a_break_fails_and_cannot_be_recorded() {
     }
 }
 
+#[rustversion::attr(not(stable(1.95)), ignore = "needs the rustdoc of `rust-version`")]
 #[test]
 fn an_addition_fails_until_it_is_recorded() {
     let project = Project::released();
@@ -122,6 +124,7 @@ fn an_addition_fails_until_it_is_recorded() {
     }
 }
 
+#[rustversion::attr(not(stable(1.95)), ignore = "needs the rustdoc of `rust-version`")]
 #[test]
 fn internals_change_freely() {
     let project = Project::released();

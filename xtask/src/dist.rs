@@ -169,6 +169,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs tar"]
     fn an_archive_unpacks_to_one_folder_and_has_a_checksum() {
         let (out, unpacked) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         fs::create_dir(out.path().join("a-1.0")).unwrap();

@@ -22,6 +22,7 @@ mod own_pattern;
 mod page;
 mod pattern;
 mod policy;
+mod programs;
 mod python;
 mod ratios;
 mod reencode;

@@ -47,6 +47,7 @@ pub fn test(extent: Extent) -> ExitCode {
     documentation(&mut report);
     report.check("Licences and sources", deny::check);
     report.tests("Tests", &mut native_tests(&[]));
+    crate::programs::test(&mut report);
     if let Some(page) = page {
         report.check("JavaScript lints", javascript::lint);
         report.check("JavaScript types", javascript::check_types);

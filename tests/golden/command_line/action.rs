@@ -1,5 +1,5 @@
 //! The steps of the Action `.github/actions/review`, run as a runner would: on a local repository, with a local
-//! archive of the built program, and with a `gh` that keeps its comments in a file. That needs `jq`.
+//! archive of the built program, and with a `gh` that keeps its comments in a file.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -189,6 +189,7 @@ impl Runner {
 }
 
 #[test]
+#[ignore = "needs bash, jq and tar"]
 fn one_comment_is_created_and_then_updated() {
     let runner = Runner::new();
     let (status, log) =
@@ -210,6 +211,7 @@ fn one_comment_is_created_and_then_updated() {
 }
 
 #[test]
+#[ignore = "needs bash, jq and tar"]
 fn a_fork_gets_the_summary_and_the_annotations() {
     let runner = Runner::new();
     let (status, log) = runner.run(&[("token", "read")]);
@@ -220,6 +222,7 @@ fn a_fork_gets_the_summary_and_the_annotations() {
 }
 
 #[test]
+#[ignore = "needs bash, jq and tar"]
 fn there_is_no_comment_without_a_changed_design_or_if_it_is_switched_off() {
     let runner = Runner::new();
     assert_eq!(runner.run(&[("base", "HEAD")]), (Some(0), String::new()));
@@ -228,6 +231,7 @@ fn there_is_no_comment_without_a_changed_design_or_if_it_is_switched_off() {
 }
 
 #[test]
+#[ignore = "needs bash, jq and tar"]
 fn wrong_inputs_stop_it_with_a_sentence() {
     let runner = Runner::new();
     for (input, value, part) in [
@@ -250,6 +254,7 @@ fn wrong_inputs_stop_it_with_a_sentence() {
 }
 
 #[test]
+#[ignore = "needs bash, jq and tar"]
 fn each_leg_of_a_matrix_and_each_label_has_its_comment() {
     let mut runner = Runner::deleting();
     for (team, label) in [("a", ""), ("b", ""), ("a", ""), ("c", "`\n--> @x"), ("d", "`\n--> @x")] {
@@ -263,6 +268,7 @@ fn each_leg_of_a_matrix_and_each_label_has_its_comment() {
 }
 
 #[test]
+#[ignore = "needs bash, jq and tar"]
 fn a_failure_replaces_the_earlier_comment() {
     let runner = Runner::deleting();
     assert_eq!(runner.run(&[]).0, Some(0));
@@ -281,6 +287,7 @@ fn a_failure_replaces_the_earlier_comment() {
 }
 
 #[test]
+#[ignore = "needs bash, jq and tar"]
 fn an_outage_is_retried_and_not_blamed_on_permissions() {
     let runner = Runner::deleting();
     for error in ["gh: HTTP 502", "gh: API rate limit exceeded (HTTP 403)"] {
@@ -294,6 +301,7 @@ fn an_outage_is_retried_and_not_blamed_on_permissions() {
 }
 
 #[test]
+#[ignore = "needs bash, jq and tar"]
 fn a_private_release_is_downloaded_with_a_token() {
     let runner = Runner::deleting();
     for (source, token, status, part) in [

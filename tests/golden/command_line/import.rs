@@ -210,6 +210,7 @@ mod rendering {
     }
 
     #[test]
+    #[ignore = "needs sh"]
     fn a_chart_is_rendered_only_on_request() {
         let files = [("my charts; $x/helm/Chart.yaml", "name: shop"), ("live.yaml", "")];
         let project = Project::new(&files, &["helm"]);
@@ -229,6 +230,7 @@ mod rendering {
     }
 
     #[test]
+    #[ignore = "needs sh"]
     fn an_overlay_is_rendered_unless_it_would_fetch_something() {
         let project = |base: &str| {
             let files = [

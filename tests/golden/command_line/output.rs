@@ -1,13 +1,14 @@
 //! `--output` replaces a file in one step, and never the command's input.
-#![cfg(unix)]
 
-use std::fs;
-use std::os::unix::fs::{PermissionsExt, symlink};
+use std::fs::{self, File};
 use std::process::Command;
 
 use tempfile::TempDir;
 
+use super::repository::{command, printed};
 use crate::common::program::{BROKEN, out};
+
+const PROGRAM: &str = env!("CARGO_BIN_EXE_faultline");
 
 /// A folder with a scenario in `in.faultline`.
 struct Folder(TempDir);
@@ -27,14 +28,22 @@ impl Folder {
         fs::read_to_string(self.path(name)).expect("a file")
     }
 
-    /// Runs a line of the shell in which `jsonl` exports; returns the exit status and all that is printed.
-    fn shell(&self, line: &str) -> (Option<i32>, String) {
-        let script = format!("jsonl() {{ \"$0\" export --as jsonl \"$@\"; }}; {line}");
-        let mut shell = Command::new("sh");
-        shell.args(["-c", &script, env!("CARGO_BIN_EXE_faultline")]).current_dir(self.0.path());
-        let output = shell.output().expect("a shell");
-        let printed = String::from_utf8([output.stdout, output.stderr].concat()).expect("text");
-        (output.status.code(), printed)
+    fn export(&self, input: &str, output: &str) -> Command {
+        let mut export = command(PROGRAM, self.0.path());
+        export.args(["export", "--as", "jsonl", input, "--output", output]);
+        export
+    }
+
+    /// Exports with the scenario as the standard input, and expects a refusal to overwrite it.
+    #[track_caller]
+    fn assert_refused(&self, input: &str, output: &str) {
+        let scenario = File::open(self.path("in.faultline")).expect("a file");
+        let sentence = format!("{output} is the input of this command: name another output\n");
+        assert_eq!(
+            printed(self.export(input, output).stdin(scenario)),
+            (Some(2), String::new(), sentence)
+        );
+        assert_eq!(self.read("in.faultline"), BROKEN);
     }
 }
 
@@ -43,57 +52,98 @@ fn exported() -> String {
 }
 
 #[test]
+fn an_old_file_is_replaced() {
+    let folder = Folder::new();
+    fs::write(folder.path("out"), "old").expect("it can be written");
+    assert_eq!(printed(&mut folder.export("in.faultline", "out")).0, Some(0));
+    assert_eq!(folder.read("out"), exported());
+}
+
+#[test]
 fn the_input_is_refused_under_every_name() {
     let folder = Folder::new();
     fs::create_dir(folder.path("sub")).expect("a folder");
-    symlink("in.faultline", folder.path("soft")).expect("a link");
     fs::hard_link(folder.path("in.faultline"), folder.path("hard")).expect("a link");
-    for (input, output) in [
-        ("in.faultline", "in.faultline"),
-        ("in.faultline", "./sub/../in.faultline"),
-        ("in.faultline", "soft"),
-        ("soft", "in.faultline"),
-        ("in.faultline", "hard"),
-        ("- < in.faultline", "in.faultline"),
-    ] {
-        let sentence = format!("{output} is the input of this command: name another output\n");
-        assert_eq!(folder.shell(&format!("jsonl {input} --output {output}")), (Some(2), sentence));
-        assert_eq!(folder.read("in.faultline"), BROKEN);
+    for output in ["in.faultline", "./sub/../in.faultline", "hard"] {
+        folder.assert_refused("in.faultline", output);
     }
+    folder.assert_refused("-", "in.faultline");
 }
 
-#[test]
-fn a_write_that_fails_halfway_leaves_the_old_file_and_nothing_else() {
-    let folder = Folder::new();
-    fs::write(folder.path("out"), "old").expect("it can be written");
-    // Files may have one block at most.
-    let (status, printed) =
-        folder.shell("trap '' XFSZ; ulimit -f 1; jsonl in.faultline --output out");
-    assert_eq!(status, Some(2), "{printed}");
-    assert!(printed.starts_with("out cannot be written: "), "{printed}");
-    assert_eq!(folder.read("out"), "old");
-    assert_eq!(fs::read_dir(folder.0.path()).expect("a folder").count(), 2);
-}
+#[cfg(unix)]
+mod unix {
+    use std::os::unix::fs::{PermissionsExt, symlink};
 
-#[test]
-fn symbolic_links_and_permissions_stay() {
-    let folder = Folder::new();
-    let mode = || fs::metadata(folder.path("real")).expect("a file").permissions().mode() & 0o777;
-    symlink("real", folder.path("soft")).expect("a link");
-    assert_eq!(folder.shell("umask 022; jsonl in.faultline --output soft").0, Some(0));
-    assert_eq!((folder.read("real"), mode()), (exported(), 0o644));
-    let again = "echo old > real; chmod 640 real; jsonl in.faultline --output soft";
-    assert_eq!(folder.shell(again).0, Some(0));
-    assert_eq!((folder.read("real"), mode()), (exported(), 0o640));
-    assert!(folder.path("soft").is_symlink());
-}
+    use super::super::repository::Printed;
+    use super::*;
 
-#[test]
-fn streams_are_written_in_place() {
-    let folder = Folder::new();
-    assert_eq!(folder.shell("jsonl in.faultline --output /dev/stdout"), (Some(0), exported()));
-    let named = "mkfifo pipe; jsonl in.faultline --output pipe & cat pipe";
-    assert_eq!(folder.shell(named), (Some(0), exported()));
-    folder.shell("echo first > log; jsonl in.faultline --output /dev/stdout >> log");
-    assert_eq!(folder.read("log"), format!("first\n{}", exported()));
+    /// Runs a script in which `export_to FILE` exports the scenario.
+    fn sh(folder: &Folder, script: &str) -> Printed {
+        let function = r#"export_to() { "$0" export --as jsonl in.faultline --output "$1"; }"#;
+        printed(command("sh", folder.0.path()).args([
+            "-c",
+            &format!("{function}; {script}"),
+            PROGRAM,
+        ]))
+    }
+
+    #[test]
+    fn the_input_is_refused_behind_a_symbolic_link() {
+        let folder = Folder::new();
+        symlink("in.faultline", folder.path("soft")).expect("a link");
+        folder.assert_refused("in.faultline", "soft");
+        folder.assert_refused("soft", "in.faultline");
+    }
+
+    #[test]
+    fn symbolic_links_and_permissions_stay() {
+        let folder = Folder::new();
+        let mode =
+            |name| fs::metadata(folder.path(name)).expect("a file").permissions().mode() & 0o777;
+        let export = || assert_eq!(printed(&mut folder.export("in.faultline", "soft")).0, Some(0));
+        symlink("real", folder.path("soft")).expect("a link");
+
+        // A new file gets the mode that the umask gives to any other.
+        export();
+        assert_eq!((folder.read("real"), mode("real")), (exported(), mode("in.faultline")));
+
+        fs::write(folder.path("real"), "old").expect("it can be written");
+        fs::set_permissions(folder.path("real"), fs::Permissions::from_mode(0o640))
+            .expect("a mode");
+        export();
+        assert_eq!((folder.read("real"), mode("real")), (exported(), 0o640));
+        assert!(folder.path("soft").is_symlink());
+    }
+
+    #[test]
+    fn the_standard_output_is_written_in_place() {
+        let folder = Folder::new();
+        let export = || folder.export("in.faultline", "/dev/stdout");
+        assert_eq!(printed(&mut export()), (Some(0), exported(), String::new()));
+
+        fs::write(folder.path("log"), "first\n").expect("it can be written");
+        let log = File::options().append(true).open(folder.path("log")).expect("a file");
+        printed(export().stdout(log));
+        assert_eq!(folder.read("log"), format!("first\n{}", exported()));
+    }
+
+    #[test]
+    #[ignore = "needs sh"]
+    fn a_named_pipe_is_written_in_place() {
+        let printed = sh(&Folder::new(), "mkfifo pipe; export_to pipe & cat pipe");
+        assert_eq!(printed, (Some(0), exported(), String::new()));
+    }
+
+    #[test]
+    #[ignore = "needs sh"]
+    fn a_write_that_fails_halfway_leaves_the_old_file_and_nothing_else() {
+        let folder = Folder::new();
+        fs::write(folder.path("out"), "old").expect("it can be written");
+
+        // Files may have one block at most.
+        let (status, _, err) = sh(&folder, "trap '' XFSZ; ulimit -f 1; export_to out");
+        assert!(status == Some(2) && err.starts_with("out cannot be written: "), "{err}");
+        assert_eq!(folder.read("out"), "old");
+        assert_eq!(fs::read_dir(folder.0.path()).expect("a folder").count(), 2);
+    }
 }

@@ -413,9 +413,16 @@ fn mistakes_get_a_sentence() {
     let repository = changed(SHOP, &unsafe_shop());
     repository.commit();
     let elsewhere = tempfile::tempdir().expect("a folder");
-    let (url, shallow) =
-        (format!("file://{}", repository.path().display()), elsewhere.path().join("clone"));
-    repository.git(&["clone", "--depth=1", "--no-single-branch", &url, &shallow.to_string_lossy()]);
+    let shallow = elsewhere.path().join("clone");
+    // Git ignores the depth of a local clone.
+    repository.git(&[
+        "clone",
+        "--no-local",
+        "--depth=1",
+        "--no-single-branch",
+        ".",
+        &shallow.to_string_lossy(),
+    ]);
     let here = repository.path();
     for (folder, args, part) in [
         (elsewhere.path(), &["--base", "main"][..], "not in a git repository"),
@@ -493,6 +500,8 @@ fn names_stay_text() {
 #[test]
 fn a_large_change_fits_into_a_comment() {
     let repository = Repository::with(&[("README.md", "")]);
+    // Otherwise Git for Windows stops at paths of 260 characters.
+    repository.git(&["config", "core.longpaths", "true"]);
     let block =
         |number| document(&format!("id=n{number}"), "faultline 1\npattern bully\nuntil 1ms\n");
     repository

@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Output};
 
 use tempfile::TempDir;
 
@@ -85,17 +85,24 @@ pub fn review_in(folder: &Path, args: &[&str]) -> Printed {
     printed(command(env!("CARGO_BIN_EXE_faultline"), folder).arg("review").args(args))
 }
 
+/// The variables that programs need in order to start, and to find a temporary folder, on Linux, macOS and Windows.
+const INHERITED: [&str; 6] = ["PATH", "TMPDIR", "DEVELOPER_DIR", "SystemRoot", "TEMP", "TMP"];
+
 /// A command that sees neither the user's configuration of git, nor a repository around the temporary folder.
 pub fn command(program: &str, folder: &Path) -> Command {
     let mut command = Command::new(program);
-    command.current_dir(folder).env_clear().envs(std::env::var_os("PATH").map(|it| ("PATH", it)));
+    let inherited = INHERITED.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
+    command.current_dir(folder).env_clear().envs(inherited);
     command.env("GIT_CONFIG_NOSYSTEM", "1").env("GIT_CEILING_DIRECTORIES", std::env::temp_dir());
     command.env("FAULTLINE_PROGRESS", "off");
     command
 }
 
 pub fn printed(command: &mut Command) -> Printed {
-    let output = command.output().expect("the program starts");
+    decoded(command.output().expect("the program starts"))
+}
+
+pub fn decoded(output: Output) -> Printed {
     let text = |bytes| String::from_utf8(bytes).expect("text");
     (output.status.code(), text(output.stdout), text(output.stderr))
 }

@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::repository::{Repository, command};
 use crate::common::program::{BROKEN, printed, refusal};
+use crate::shell::Shell;
 
 /// Either provider is enough, but there is only one gateway.
 const DESIGN: &str = "\
@@ -63,15 +64,11 @@ fn the_command_of_each_finding_prints_a_run_that_breaks_its_promise() {
     let hanging = "faultline 3\npattern design\nload users every 50ms\n  do web.page
 service web workers=500\n  on page: fact shown; work 100ms\nedge users -> web retries=1
 promise users answered within 40s for 30%\npromise shown at most once\npromise p99 of users < 1ms\n";
-    let repository = Repository::with(&[("it's mine.faultline", hanging)]);
-    let run = |line: &str| {
-        let program = format!("faultline() {{ '{}' \"$@\"; }}", env!("CARGO_BIN_EXE_faultline"));
-        let output =
-            command("sh", repository.path()).args(["-c", &format!("{program}; {line}")]).output();
-        String::from_utf8(output.expect("a shell").stdout).expect("text")
-    };
+    let mut shell = Shell::new();
+    std::fs::write(shell.folder().join("it's mine.faultline"), hanging).expect("a file");
+    let mut run = |line: &str| shell.run(line).1;
 
-    let text = run("faultline review *.faultline --seeds 3..4 --for 4s --no-capacity");
+    let text = run("faultline review \"it's mine.faultline\" --seeds 3..4 --for 4s --no-capacity");
     let findings: Vec<&str> =
         text.split("\n\n").filter(|part| part.ends_with("| faultline fix -")).collect();
     assert!(findings.len() >= 3, "{text}");

@@ -3,7 +3,7 @@
 //! - A fence is saved as a file if the sentence above it ends with the file's name, in backticks,
 //!   and a colon.
 //! - A `diff` fence edits the file that was saved last.
-//! - In a `console` fence, each line after `$ ` runs in a shell, and the lines below it are its
+//! - In a `console` fence, each line after `$ ` runs in [`Shell`], and the lines below it are its
 //!   output: the standard output, or the standard error if there is none. A last line `…` omits
 //!   the rest. The scenarios inside links are omitted too.
 //! - An SVG file that a command writes is the picture of that name in `docs/pictures`.
@@ -14,10 +14,9 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use tempfile::TempDir;
-
 use super::pages::{self, Fence, assert_current, fences, path, read};
 use crate::command_line::repository::{command, printed};
+use crate::shell::Shell;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_faultline");
 const OMISSION: &str = "…\n";
@@ -73,7 +72,7 @@ fn follow(page: &Path) {
     }
     assert_current(page, &(expected + &text[copied..]));
 
-    for entry in fs::read_dir(reader.folder.path()).expect("a folder") {
+    for entry in fs::read_dir(reader.shell.folder()).expect("a folder") {
         let entry = entry.expect("an entry");
         if entry.path().extension().is_some_and(|extension| extension == "svg") {
             assert_current(&path("docs/pictures").join(entry.file_name()), &read(&entry.path()));
@@ -82,15 +81,13 @@ fn follow(page: &Path) {
 }
 
 struct Reader {
-    folder: TempDir,
+    shell: Shell,
     last_saved: Option<PathBuf>,
-    /// The exit status of the last command, for `echo $?`.
-    status: i32,
 }
 
 impl Reader {
     fn new() -> Reader {
-        Reader { folder: tempfile::tempdir().expect("a folder"), last_saved: None, status: 0 }
+        Reader { shell: Shell::new(), last_saved: None }
     }
 
     fn save(&mut self, fence: &Fence) {
@@ -98,7 +95,7 @@ impl Reader {
         let name = sentence.and_then(|sentence| sentence.rsplit('`').next());
         let Some(name) = name.filter(|name| name.contains('.')) else { return };
 
-        let file = self.folder.path().join(name);
+        let file = self.shell.folder().join(name);
         fs::create_dir_all(file.parent().expect("a folder")).expect("the folder can be made");
         fs::write(&file, fence.code).expect("the file can be written");
         self.last_saved = Some(file);
@@ -136,25 +133,23 @@ impl Reader {
     }
 
     fn run(&mut self, line: &str) -> String {
-        let program_folder = Path::new(PROGRAM).parent().expect("a folder");
-        let search_path = env::var("PATH").unwrap_or_default();
-        let mut shell = command("sh", self.folder.path());
-        shell.env("PATH", format!("{}:{search_path}", program_folder.display()));
+        self.shell.variables.clear();
+        let mut set =
+            |name: &str, value: &str| self.shell.variables.push((name.into(), value.into()));
         if !line.contains(['|', '>']) {
-            shell.env("FAULTLINE_LAYOUT", "terminal").env("NO_COLOR", "1");
+            set("FAULTLINE_LAYOUT", "terminal");
+            set("NO_COLOR", "1");
         }
         // Commits have the same hashes in every run.
         for role in ["AUTHOR", "COMMITTER"] {
-            shell.env(format!("GIT_{role}_NAME"), "A");
-            shell.env(format!("GIT_{role}_EMAIL"), "a@example.org");
-            shell.env(format!("GIT_{role}_DATE"), "2026-01-01T00:00:00Z");
+            set(&format!("GIT_{role}_NAME"), "A");
+            set(&format!("GIT_{role}_EMAIL"), "a@example.org");
+            set(&format!("GIT_{role}_DATE"), "2026-01-01T00:00:00Z");
         }
 
-        let script = format!("(exit {}); {line}", self.status);
-        let (status, out, err) = printed(shell.args(["-c", &script]));
-        self.status = status.expect("the command ends by itself");
+        let (status, out, err) = self.shell.run(line);
         // Status 1 is a finding, which many examples are about.
-        assert!(self.status <= 1, "{line}\n{out}{err}");
+        assert!((0..=1).contains(&status), "{line}\n{out}{err}");
         if out.is_empty() { err } else { out }
     }
 }
@@ -173,6 +168,8 @@ fn shorten_links(output: &str) -> String {
 
 #[test]
 fn a_transcript_gets_the_real_output_and_status() {
-    let stale = "$ seq 3\n7\n…\n$ false\nold\n$ echo $?\n0\n";
-    assert_eq!(Reader::new().transcript(stale), "$ seq 3\n1\n…\n$ false\n$ echo $?\n1\n");
+    let mut reader = Reader::new();
+    fs::write(reader.shell.folder().join("a"), "1\n2\n3\n").expect("a file");
+    let stale = "$ cat a\n7\n…\n$ grep 4 a\nold\n$ echo $?\n0\n";
+    assert_eq!(reader.transcript(stale), "$ cat a\n1\n…\n$ grep 4 a\n$ echo $?\n1\n");
 }

@@ -85,8 +85,9 @@ fn no_file_is_a_symbolic_link() {
     none(paths.filter(|path| root.join(path).is_symlink()).collect());
 }
 
-/// What a test may need as its reason for being skipped.
-const NEEDS: [&str; 3] = ["the corpora", "PostgreSQL", "mdBook"];
+/// What a test may need as its reason for being skipped. `xtask/src/programs.rs` checks that the gate or the soak runs it.
+const NEEDS: [&str; 7] =
+    ["the corpora", "PostgreSQL", "mdBook", "sh", "tar", "curl and tar", "bash, jq and tar"];
 /// The reason of a test that is too slow for the gate. The soak has to name it.
 const SLOW: &str = "\"takes minutes, so the soak runs it\"]";
 
@@ -106,7 +107,8 @@ fn nothing_is_unfinished_or_switched_off() {
     let mut found = containing(&marks);
     let has_reason =
         |place: &str| NEEDS.iter().any(|it| place.ends_with(&format!("\"needs {it}\"]")));
-    found.retain(|place| !(place.starts_with("tests/") && has_reason(place)));
+    let may_need = |place: &str| place.starts_with("tests/") || place.starts_with("xtask/");
+    found.retain(|place| !(may_need(place) && has_reason(place)));
     found.retain(|place| !place.ends_with(SLOW));
     none(found);
 }

@@ -86,15 +86,16 @@ mod tests {
             sha256: sha256.unwrap_or(&right),
         };
         let program = site.path().join("cache/bin/tool");
-        let outcome =
-            Release { url: &format!("file://{}", site.path().display()), archives: &[archive] }
-                .install(&program);
+        let folder = site.path().to_string_lossy().replace('\\', "/");
+        let url = format!("file:///{}", folder.trim_start_matches('/'));
+        let outcome = Release { url: &url, archives: &[archive] }.install(&program);
 
         assert_eq!(program.exists(), outcome.is_ok());
         outcome.and_then(|()| sh::read(&program))
     }
 
     #[test]
+    #[ignore = "needs curl and tar"]
     fn the_program_is_found_at_the_top_of_the_archive_or_in_a_folder() {
         assert_eq!(install("tool", None), Ok("the program".into()));
         assert_eq!(install("tool-1.0/tool", None), Ok("the program".into()));
@@ -102,6 +103,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs curl and tar"]
     fn an_archive_with_another_checksum_is_not_installed() {
         assert!(install("tool", Some("00")).unwrap_err().contains("is not used: its SHA-256"));
     }

@@ -59,9 +59,10 @@ fn the_server_ends_with_its_input_and_needs_its_own_process() {
 #[cfg(target_os = "linux")]
 mod processes {
     use std::fs;
-    use std::process::Command;
     use std::time::Duration;
 
+    use nix::sys::signal::{self, Signal};
+    use nix::unistd::Pid;
     use rmcp::model::{CallToolRequest, ClientRequest};
     use rmcp::service::PeerRequestOptions;
 
@@ -98,8 +99,8 @@ mod processes {
     }
 
     fn kill(id: u32) {
-        let status = Command::new("sh").args(["-c", &format!("kill -9 {id}")]).status();
-        assert!(status.expect("a shell").success());
+        let id = Pid::from_raw(id.try_into().expect("the id of a process"));
+        signal::kill(id, Signal::SIGKILL).expect("the process runs");
     }
 
     #[tokio::test]

@@ -6,17 +6,39 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::packages;
 use crate::sh::{self, Result};
 
 /// The oldest version of Node that Playwright supports.
 pub const NODE: u32 = 20;
+
+/// The name of its program and of Debian's package.
+const PLANTUML: &str = "plantuml";
+
+/// Debian's packages that [`playwright`] lacks.
+pub fn missing_packages() -> Vec<&'static str> {
+    let plantuml = sh::on_path(PLANTUML).is_none().then_some(PLANTUML);
+    [CHROMIUM.missing_package(), FIREFOX.missing_package(), plantuml]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+/// Debian's packages that [`script`] lacks.
+pub fn missing_for_scripts() -> Vec<&'static str> {
+    Vec::from_iter(CHROMIUM.missing_package())
+}
 
 /// Finds or fetches everything, and returns the command that runs the tests.
 pub fn playwright() -> Result<Command> {
     let node = ensure_node()?;
     let home = home();
     ensure_packages(&home)?;
-    ensure_plantuml();
+    packages::offer(missing_packages());
+    if sh::on_path(PLANTUML).is_none() {
+        println!("A test of the exports needs `plantuml` on the search path: install PlantUML.");
+    }
+
     let cli = home.join("node_modules/@playwright/test/cli.js");
     let mut playwright = sh::command(&node);
     playwright.arg(&cli).arg("test").current_dir(home);
@@ -32,6 +54,7 @@ pub fn script(name: &str) -> Result<Command> {
     let node = ensure_node()?;
     let home = home();
     ensure_packages(&home)?;
+    packages::offer(missing_for_scripts());
     let mut script = sh::command(&node);
     script.arg(name).current_dir(&home);
     if let Some(program) =
@@ -83,25 +106,6 @@ fn ensure_packages(home: &Path) -> Result<()> {
     sh::run(sh::command(npm).args(args).current_dir(home))
 }
 
-/// Installs PlantUML if it is missing. If that is impossible, only the test that needs it fails.
-fn ensure_plantuml() {
-    if sh::on_path("plantuml").is_none() && !install_package("PlantUML", "plantuml") {
-        println!("A test of the exports needs `plantuml` on the search path: install PlantUML.");
-    }
-}
-
-/// Installs a program from Debian's packages; returns whether that worked.
-pub fn install_package(name: &str, package: &str) -> bool {
-    if sh::on_path("apt-get").is_none() {
-        return false;
-    }
-    sh::say(&format!(
-        "Installing {name} from the system's packages (first time only, about 1 minute)"
-    ));
-    apt_get(&["update", "--quiet"]).is_ok()
-        && apt_get(&["install", "--quiet", "--yes", "--no-install-recommends", package]).is_ok()
-}
-
 /// A browser for the tests.
 struct Browser {
     /// Its name.
@@ -151,13 +155,8 @@ impl Browser {
     /// Its path; it is fetched if it is missing. `None` means the browser that Playwright manages
     /// itself.
     fn ensure(&self, node: &Path, cli: &Path) -> Result<Option<PathBuf>> {
-        let Browser { name, own, package, variable, .. } = self;
+        let Browser { name, own, variable, .. } = self;
         if let Some(found) = self.find() {
-            return Ok(Some(found));
-        }
-        if install_package(name, package)
-            && let Some(found) = self.find()
-        {
             return Ok(Some(found));
         }
         sh::say(&format!("Fetching Playwright's own {name} (first time only, about 1 minute)"));
@@ -171,6 +170,10 @@ impl Browser {
         Ok(None)
     }
 
+    fn missing_package(&self) -> Option<&'static str> {
+        self.find().is_none().then_some(self.package)
+    }
+
     /// The path of an installed one.
     fn find(&self) -> Option<PathBuf> {
         let configured = env::var_os(self.variable).map(PathBuf::from);
@@ -178,11 +181,6 @@ impl Browser {
         let applied = || self.applications.iter().map(PathBuf::from).find(|path| path.is_file());
         configured.or_else(named).or_else(applied)
     }
-}
-
-/// Debian's package manager.
-fn apt_get(args: &[&str]) -> Result<()> {
-    sh::run(sh::as_root("apt-get").args(args).env("DEBIAN_FRONTEND", "noninteractive"))
 }
 
 #[cfg(test)]

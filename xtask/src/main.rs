@@ -19,6 +19,7 @@ mod javascript;
 mod lock;
 mod manual;
 mod own_pattern;
+mod packages;
 mod page;
 mod pattern;
 mod policy;

@@ -14,6 +14,13 @@ const TESTS: [&str; 7] = [
     "tools::prebuilt::tests::",
 ];
 
+/// The programs that a Debian system may lack. Each is in the package of its name.
+const PROGRAMS: [&str; 2] = ["curl", "jq"];
+
+pub fn missing_packages() -> Vec<&'static str> {
+    PROGRAMS.into_iter().filter(|program| sh::on_path(program).is_none()).collect()
+}
+
 /// Runs the tests. No package is selected, so that the build of `cargo test` is reused.
 pub fn test(report: &mut Report) {
     let mut cargo = sh::cargo();

@@ -6,7 +6,7 @@
 
 use std::process::Command;
 
-use crate::browser;
+use crate::packages;
 use crate::sh::{self, Result};
 use crate::tools::Folder;
 
@@ -49,12 +49,24 @@ fn tool(name: &str) -> Result<Command> {
     Ok(module(name))
 }
 
-/// A Python that can create virtual environments, which Debian packages separately.
+/// Debian packages the module for virtual environments separately.
+pub fn missing_packages() -> Vec<&'static str> {
+    if has_venv() { Vec::new() } else { vec!["python3-venv"] }
+}
+
+/// A Python that can create virtual environments.
 fn ensure_python() -> Result<Command> {
-    let python = || sh::command(if cfg!(windows) { "python" } else { "python3" });
-    let has_pip = sh::answer(python().args(["-c", "import ensurepip"])).is_some();
-    if has_pip || browser::install_package("Python", "python3-venv") {
-        return Ok(python());
+    packages::offer(missing_packages());
+    if has_venv() {
+        return Ok(system_python());
     }
     Err("The checks of Python files need Python 3.11 or newer, with `venv`: install it.".into())
+}
+
+fn has_venv() -> bool {
+    sh::answer(system_python().args(["-c", "import ensurepip"])).is_some()
+}
+
+fn system_python() -> Command {
+    sh::command(if cfg!(windows) { "python" } else { "python3" })
 }

@@ -80,16 +80,6 @@ pub fn command(program: impl Into<OsString>) -> Command {
     command
 }
 
-/// A program that runs as root, with sudo if that is necessary and needs no password.
-pub fn as_root(program: &str) -> Command {
-    if answer(command("id").arg("-u")).as_deref() == Some("0") {
-        return command(program);
-    }
-    let mut sudo = command("sudo");
-    sudo.args(["--non-interactive", program]);
-    sudo
-}
-
 /// The Cargo that runs this tool.
 pub fn cargo() -> Command {
     command(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))

@@ -33,6 +33,7 @@ pub const MUTATIONS_TEST: &str = "every_mutation_of_the_combinations";
 
 /// Runs what every change must pass; the exit code says whether everything passed.
 pub fn test(extent: Extent) -> ExitCode {
+    crate::packages::offer_for_gate(extent == Extent::Everything);
     if let Err(sentence) = rustup::ensure_for_checks() {
         // The checks that need it will fail below, and are counted there.
         println!("{sentence}");

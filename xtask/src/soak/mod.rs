@@ -5,6 +5,7 @@ mod progress;
 
 use std::process::ExitCode;
 
+use crate::packages;
 use crate::report::Report;
 use crate::sh::{self, Result};
 use parts::Part;
@@ -20,8 +21,11 @@ pub fn run(args: &[&str]) -> Result<ExitCode> {
         );
     }
 
+    let selected = select(&names)?;
+    packages::offer(selected.iter().flat_map(|part| (part.missing_packages)()));
+
     let mut report = Report::default();
-    for Part { name, run } in select(&names)? {
+    for Part { name, run, .. } in selected {
         let progress = Progress::of_checkout();
         if resumes && progress.as_ref().is_some_and(|progress| progress.has_passed(name)) {
             report.skip(&format!("{name} has passed on this code."));

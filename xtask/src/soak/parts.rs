@@ -27,10 +27,18 @@ pub struct Part {
     /// A slash separates the name of a group from that of its member.
     pub name: &'static str,
     pub run: fn(&mut Report),
+    /// The system packages that it needs and this machine lacks.
+    pub missing_packages: fn() -> Vec<&'static str>,
+}
+
+impl Part {
+    const fn needing(self, missing_packages: fn() -> Vec<&'static str>) -> Part {
+        Part { missing_packages, ..self }
+    }
 }
 
 const fn part(name: &'static str, run: fn(&mut Report)) -> Part {
-    Part { name, run }
+    Part { name, run, missing_packages: Vec::new }
 }
 
 pub const ALL: &[Part] = &[
@@ -53,28 +61,33 @@ pub const ALL: &[Part] = &[
         report.tests("Reviews of mutated designs", sh::cargo().args(ignored));
     }),
     part("arm", runs_on_arm),
-    part("postgres", postgres),
-    part("fidelity", fidelity),
+    part("postgres", postgres).needing(missing_postgres),
+    part("fidelity", fidelity).needing(fidelity::missing_packages),
     part("mdbook", mdbook),
     part("fuzz/parsers", |report| {
         fuzz_targets(report, &["link", "text", "history", "import", "files"])
     }),
     part("fuzz/runs", |report| fuzz_targets(report, &["run"])),
-    part("browser/chromium", |report| browser_tests(report, &["--project=chromium"])),
+    part("browser/chromium", |report| browser_tests(report, &["--project=chromium"]))
+        .needing(browser::missing_packages),
     part("browser/firefox-1", |report| {
         browser_tests(report, &["--project=firefox", "--shard=1/2"])
-    }),
+    })
+    .needing(browser::missing_packages),
     part("browser/firefox-2", |report| {
         browser_tests(report, &["--project=firefox", "--shard=2/2"])
-    }),
+    })
+    .needing(browser::missing_packages),
     part("archive", |report| {
         report.check("Installation from the archive", || {
             installs::archive(&dist::Options::default())
         });
-    }),
-    part("git", |report| _ = report.check("Installation from a git URL", installs::git)),
+    })
+    .needing(browser::missing_packages),
+    part("git", |report| _ = report.check("Installation from a git URL", installs::git))
+        .needing(browser::missing_packages),
     part("bench/native", bench::check_native),
-    part("bench/page", bench::check_page),
+    part("bench/page", bench::check_page).needing(browser::missing_for_scripts),
     part("sizes", |report| _ = report.check("Sizes", sizes::print)),
     part("deny", |report| _ = report.check("cargo-deny, without advisories", deny::thorough)),
     part("package", |report| {
@@ -83,7 +96,8 @@ pub const ALL: &[Part] = &[
     }),
     part("own-pattern", |report| {
         report.check("The page with a pattern from outside", own_pattern::check_page);
-    }),
+    })
+    .needing(browser::missing_for_scripts),
 ];
 
 /// Runs the tests of a target of Cargo that match a filter, with more seeds, and with new cases for property tests.
@@ -138,15 +152,20 @@ fn runs_on_arm(report: &mut Report) {
     report.tests(name, cargo.env("CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_RUNNER", EMULATOR));
 }
 
-/// Compares the isolation levels with those of a real PostgreSQL, which is installed if it is missing.
+fn missing_postgres() -> Vec<&'static str> {
+    let debian = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+    let mut servers =
+        debian.map(|version| version.path().join("bin/initdb")).chain(sh::on_path("initdb"));
+    if servers.any(|program| program.is_file()) { Vec::new() } else { vec!["postgresql"] }
+}
+
+/// Compares the isolation levels with those of a real PostgreSQL.
 fn postgres(report: &mut Report) {
     let name = "Isolation levels in PostgreSQL";
     if !cfg!(unix) {
         return report.skip(&format!("{name}: left out, because the test needs a Unix system."));
     }
-    let debian = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
-    let mut servers = debian.map(|it| it.path().join("bin/initdb")).chain(sh::on_path("initdb"));
-    if !servers.any(|it| it.is_file()) && !browser::install_package("PostgreSQL", "postgresql") {
+    if !missing_postgres().is_empty() {
         return report.fail(name, "`initdb` is not on the search path: install PostgreSQL.");
     }
     let mut cargo = sh::cargo();

@@ -61,6 +61,7 @@ pub const ALL: &[Part] = &[
         report.tests("Reviews of mutated designs", sh::cargo().args(ignored));
     }),
     part("arm", runs_on_arm),
+    part("windows", |report| _ = report.check("Types and lints for Windows", check_for_windows)),
     part("postgres", postgres).needing(missing_postgres),
     part("fidelity", fidelity).needing(fidelity::missing_packages),
     part("mdbook", mdbook),
@@ -150,6 +151,20 @@ fn runs_on_arm(report: &mut Report) {
     // Rust's own linker needs no C compiler for that processor.
     cargo.env("CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_LINKER", "rust-lld");
     report.tests(name, cargo.env("CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_RUNNER", EMULATOR));
+}
+
+/// Clippy links nothing, so it needs only the standard library for Windows.
+fn check_for_windows() -> sh::Result<()> {
+    const WINDOWS: &str = "x86_64-pc-windows-msvc";
+    rustup::ensure_for_checks()?;
+    rustup::ensure_target(WINDOWS)?;
+
+    let mut clippy = sh::cargo();
+    clippy.args(["clippy", "--workspace", "--all-targets", "--keep-going", "--target", WINDOWS]);
+    if rustup::is_pinned() {
+        clippy.args(["--", "--deny", "warnings"]);
+    }
+    sh::run(&mut clippy)
 }
 
 fn missing_postgres() -> Vec<&'static str> {

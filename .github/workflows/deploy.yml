@@ -59,6 +59,8 @@ jobs:
       - uses: actions/upload-pages-artifact@v5
         with:
           path: ${{ runner.temp }}/site
+          # Deploys the branch as it is. The action still leaves out .git.
+          include-hidden-files: true
 
   deploy:
     needs: add

@@ -33,6 +33,8 @@ jobs:
         with:
           name: page
           path: dist
+          # .htaccess
+          include-hidden-files: true
 
   archive:
     needs: page

@@ -22,13 +22,19 @@ env:
   SOAK: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
 
 jobs:
+  # Linux runs the gate or the soak, and the other systems run the native tests.
   test:
-    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/rust
-      - uses: actions/setup-node@v7
+      - if: runner.os == 'Linux'
+        uses: actions/setup-node@v7
         with:
           node-version: 24
       - uses: actions/cache@v6
@@ -38,12 +44,14 @@ jobs:
             ~/.cargo/registry/cache
             ~/.cache/faultline/tools
             target
-          key: rust-${{ env.SOAK }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools/pinned.rs') }}
-          restore-keys: rust-${{ env.SOAK }}-
-      - if: env.SOAK == 'false'
+          key: rust-${{ runner.os }}-${{ env.SOAK }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools/pinned.rs') }}
+          restore-keys: rust-${{ runner.os }}-${{ env.SOAK }}-
+      - if: runner.os == 'Linux' && env.SOAK == 'false'
         run: .ci/run
-      - if: env.SOAK == 'true'
+      - if: runner.os == 'Linux' && env.SOAK == 'true'
         run: cargo xtask soak
+      - if: runner.os != 'Linux'
+        run: cargo test --locked --no-fail-fast
       - name: Known vulnerabilities of dependencies
-        if: env.SOAK == 'true' && !cancelled()
+        if: runner.os == 'Linux' && env.SOAK == 'true' && !cancelled()
         run: cargo xtask advisories

@@ -82,6 +82,7 @@ mod end;
 pub mod facts;
 mod fork;
 mod header;
+pub mod host;
 mod line;
 pub mod link;
 mod naming;

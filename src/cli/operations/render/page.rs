@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use scenario::host::is_loopback;
+
 use super::output::{LABEL, Output};
 use crate::address::{page_address, project_page};
 
@@ -34,9 +36,4 @@ fn remembered(outputs: &[Output]) -> Option<String> {
         pieces.filter(|piece| piece.text.ends_with(LABEL)).filter_map(|piece| piece.link.as_ref());
     let pages = links.filter_map(|link| checked(link.split('#').next()?).ok());
     pages.min_by_key(|page| is_loopback(page))
-}
-
-fn is_loopback(page: &str) -> bool {
-    let host = page.split_once("://").and_then(|(_, rest)| rest.split([':', '/']).next());
-    matches!(host, Some("127.0.0.1" | "localhost"))
 }

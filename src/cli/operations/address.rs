@@ -9,6 +9,8 @@
 use std::io;
 use std::path::{self, Path, PathBuf};
 
+use percent_encoding::{AsciiSet, utf8_percent_encode};
+use scenario::percent::ESCAPED;
 use toml::de::DeTable;
 
 use crate::files;
@@ -22,6 +24,19 @@ const PROJECT_BYTES: u64 = 64 * 1024;
 /// The address on which `faultline open` serves the page by default.
 pub const LOCAL_PAGE: &str = "http://127.0.0.1:8357/";
 
+/// An address keeps its delimiters, and the escapes that it already has.
+const ESCAPED_IN_ADDRESS: AsciiSet = ESCAPED
+    .remove(b'/')
+    .remove(b':')
+    .remove(b'?')
+    .remove(b'&')
+    .remove(b'=')
+    .remove(b'%')
+    .remove(b'+')
+    .remove(b',')
+    .remove(b';')
+    .remove(b'@');
+
 /// The given address of the page, or else [`LOCAL_PAGE`]. Characters that would end a link in Markdown or HTML are
 /// percent-encoded.
 pub fn page_address(given: Option<&str>) -> Result<String, String> {
@@ -34,7 +49,7 @@ pub fn page_address(given: Option<&str>) -> Result<String, String> {
     if address.is_empty() || scheme.is_some_and(|(scheme, _)| !is_web(scheme)) {
         return Err(format!("“{address}” is not the address of a page: start it with https://"));
     }
-    Ok(percent_encoded(address, "/:?&=%+,;@"))
+    Ok(utf8_percent_encode(address, &ESCAPED_IN_ADDRESS).collect())
 }
 
 /// The address in the nearest project file at or above `near`, or else at or above the working folder. `near` need not
@@ -96,11 +111,4 @@ fn is_whole_address(text: &str) -> bool {
     let host = text.split_once("://").and_then(|(_, rest)| rest.split(['/', '?']).next());
     host.is_some_and(|host| !host.is_empty() && !host.contains(' '))
         && !text.contains(|c: char| c == '#' || c.is_control())
-}
-
-/// A text in which all bytes but letters, digits, `-._~` and those in `kept` are percent-encoded.
-pub(crate) fn percent_encoded(text: &str, kept: &str) -> String {
-    let is_kept = |c: char| c.is_ascii_alphanumeric() || "-._~".contains(c) || kept.contains(c);
-    let encode = |c: char| if is_kept(c) { c.into() } else { format!("%{:02X}", u32::from(c)) };
-    text.bytes().map(char::from).map(encode).collect()
 }

@@ -88,7 +88,7 @@ pub mod link;
 mod naming;
 mod notes;
 pub mod opening;
-mod percent;
+pub mod percent;
 pub mod pins;
 mod print;
 pub mod requirements;

@@ -4,7 +4,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::address::percent_encoded;
+use percent_encoding::{AsciiSet, utf8_percent_encode};
+use scenario::percent::ESCAPED;
 
 /// The most bytes of a block's name in the name of a file.
 const NAME_BYTES: usize = 80;
@@ -46,7 +47,8 @@ impl Folder {
 
     /// The address of a file, relative to the document.
     pub fn address(&self, file: &str) -> String {
-        percent_encoded(&format!("{}/{file}", self.name), "/")
+        const ESCAPED_IN_PATH: AsciiSet = ESCAPED.remove(b'/');
+        utf8_percent_encode(&format!("{}/{file}", self.name), &ESCAPED_IN_PATH).collect()
     }
 
     fn has(&self, file: &str) -> bool {

@@ -1,8 +1,10 @@
-//! Parses the Markdown of the patterns' documentation: headings, paragraphs, lists, fenced blocks,
+//! Reads the Markdown of the patterns' documentation: headings, paragraphs, lists, fenced blocks,
 //! and strong, emphasized and literal text.
 //!
-//! Everything else is plain text. The result contains no HTML; the caller draws it as text.
+//! `pulldown-cmark` parses it. Everything else is kept as it is written, so the result contains no links
+//! and no HTML; the caller draws it as text.
 
+use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use scenario::stories::{Piece, pieces};
 
 pub use crate::compat::markdown::*;
@@ -46,13 +48,6 @@ pub enum InlineStyle {
     Literal,
 }
 
-/// The markers around text of another style, the longer ones first.
-const MARKS: [(&str, InlineStyle); 3] =
-    [("**", InlineStyle::Strong), ("*", InlineStyle::Emphasized), ("`", InlineStyle::Literal)];
-
-/// An escaped star.
-const STAR: &str = "\\*";
-
 /// Parses a document.
 pub fn read(document: &str) -> Vec<Block> {
     let mut blocks = Vec::new();
@@ -68,90 +63,75 @@ pub fn read(document: &str) -> Vec<Block> {
     blocks
 }
 
+/// Appends the blocks of a text without fences. Blocks do not nest, so the outermost one takes all text within it.
 fn prose(text: &str, blocks: &mut Vec<Block>) {
-    let mut lines = text.lines().peekable();
-    while let Some(line) = lines.next() {
-        let line = line.trim();
-        if line.is_empty() {
-            continue;
-        }
-        let words = line.trim_start_matches('#');
-        let depth = line.len() - words.len();
-        if depth > 0 && words.starts_with(' ') {
-            blocks.push(Block::Heading(depth, spans(words.trim())));
-            continue;
-        }
-        if let Some(words) = line.strip_prefix("> ") {
-            let mut whole: String = words.into();
-            while let Some(next) = lines.next_if(|next| next.starts_with("> ")) {
-                whole += &next[1..];
+    let mut events = Parser::new(text).into_offset_iter();
+    let mut spans = Vec::new();
+    let mut styles = Vec::new();
+    let mut depth = 0;
+
+    while let Some((event, range)) = events.next() {
+        let style = styles.last().copied().unwrap_or(InlineStyle::Plain);
+        match event {
+            Event::Text(words) => push(&mut spans, style, &words),
+            Event::Code(code) => push(&mut spans, InlineStyle::Literal, &code),
+            Event::SoftBreak | Event::HardBreak => push(&mut spans, style, " "),
+            Event::Start(Tag::Strong) => styles.push(InlineStyle::Strong),
+            Event::Start(Tag::Emphasis) => styles.push(InlineStyle::Emphasized),
+            Event::End(TagEnd::Strong | TagEnd::Emphasis) => _ = styles.pop(),
+            Event::Start(Tag::List(None)) if depth == 0 => blocks.push(Block::List(Vec::new())),
+            Event::Start(
+                Tag::Paragraph
+                | Tag::Heading { .. }
+                | Tag::BlockQuote(_)
+                | Tag::Item
+                | Tag::List(None),
+            ) => {
+                depth += 1;
+                if !spans.last().is_none_or(|span: &Inline| span.text.ends_with(' ')) {
+                    push(&mut spans, style, " ");
+                }
             }
-            blocks.push(Block::Lesson(spans(&whole)));
-            continue;
+            Event::End(_) if depth == 0 => {}
+            Event::End(_) if depth > 1 => depth -= 1,
+            Event::End(end) => {
+                depth = 0;
+                let spans = std::mem::take(&mut spans);
+                match (end, blocks.last_mut()) {
+                    (TagEnd::Item, Some(Block::List(items))) => items.push(spans),
+                    (TagEnd::Heading(level), _) => {
+                        blocks.push(Block::Heading(level as usize, spans))
+                    }
+                    (TagEnd::BlockQuote(_), _) => blocks.push(Block::Lesson(spans)),
+                    _ => blocks.push(Block::Paragraph(spans)),
+                }
+            }
+            unknown => {
+                // Its source stands for all events up to its end.
+                let mut open = usize::from(matches!(unknown, Event::Start(_)));
+                while open > 0
+                    && let Some((inner, _)) = events.next()
+                {
+                    open += usize::from(matches!(inner, Event::Start(_)));
+                    open -= usize::from(matches!(inner, Event::End(_)));
+                }
+                let lines: Vec<&str> = text[range].lines().map(str::trim).collect();
+                push(&mut spans, style, lines.join(" ").trim_end());
+            }
         }
-        let item = item(line);
-        // A paragraph or an item continues until another block begins.
-        let mut whole: String = item.unwrap_or(line).into();
-        while let Some(next) = lines.next_if(|next| goes_on(next)) {
-            whole.push(' ');
-            whole += next.trim();
-        }
-        let words = spans(&whole);
-        match (item, blocks.last_mut()) {
-            (Some(_), Some(Block::List(items))) => items.push(words),
-            (Some(_), _) => blocks.push(Block::List(vec![words])),
-            (None, _) => blocks.push(Block::Paragraph(words)),
+
+        // Only an unknown block leaves text outside the known ones.
+        if depth == 0 && !spans.is_empty() {
+            blocks.push(Block::Paragraph(std::mem::take(&mut spans)));
         }
     }
-}
-
-fn goes_on(line: &str) -> bool {
-    let line = line.trim();
-    !line.is_empty() && item(line).is_none() && !line.starts_with('#')
-}
-
-fn item(line: &str) -> Option<&str> {
-    line.strip_prefix("* ").or_else(|| line.strip_prefix("- "))
-}
-
-/// The styled parts of a line.
-fn spans(text: &str) -> Vec<Inline> {
-    let mut spans: Vec<Inline> = Vec::new();
-    let mut rest = text;
-    while let Some(first) = rest.chars().next() {
-        if let Some(after) = rest.strip_prefix(STAR) {
-            push(&mut spans, InlineStyle::Plain, "*");
-            rest = after;
-            continue;
-        }
-        let marked = MARKS.iter().find_map(|(mark, look)| Some((enclosed(rest, mark)?, *look)));
-        let (text, look, after) = match marked {
-            Some(((inside, after), look)) => (inside, look, after),
-            None => (&rest[..first.len_utf8()], InlineStyle::Plain, &rest[first.len_utf8()..]),
-        };
-        push(&mut spans, look, text);
-        rest = after;
-    }
-    spans
 }
 
 fn push(spans: &mut Vec<Inline>, look: InlineStyle, text: &str) {
     match spans.last_mut() {
-        Some(last) if look == InlineStyle::Plain && last.look == look => last.text += text,
-        _ if look == InlineStyle::Literal => spans.push(Inline { look, text: text.into() }),
-        _ => spans.push(Inline { look, text: text.replace(STAR, "*") }),
+        Some(last) if last.look == look => last.text += text,
+        _ => spans.push(Inline { look, text: text.into() }),
     }
-}
-
-/// The text between a marker at the start and the next such marker, and the rest. A marker next to
-/// a space is plain text.
-fn enclosed<'a>(text: &'a str, mark: &str) -> Option<(&'a str, &'a str)> {
-    let text = text.strip_prefix(mark)?;
-    let ends = text.match_indices(mark).map(|(at, _)| at);
-    let end = ends.into_iter().find(|at| !text[..*at].ends_with('\\'))?;
-    let (inside, after) = (&text[..end], &text[end + mark.len()..]);
-    let tight = !inside.is_empty() && inside.trim() == inside;
-    tight.then_some((inside, after))
 }
 
 #[cfg(test)]
@@ -160,6 +140,25 @@ mod tests {
 
     fn plain(text: &str) -> Inline {
         Inline { look: InlineStyle::Plain, text: text.into() }
+    }
+
+    fn spans(text: &str) -> Vec<Inline> {
+        match read(text).pop() {
+            Some(Block::Paragraph(spans)) => spans,
+            other => panic!("{other:?} is not a paragraph"),
+        }
+    }
+
+    #[test]
+    fn the_outermost_block_takes_the_text_of_those_within_it() {
+        assert_eq!(
+            read("> a\n> b\n>\n> c\n\n* d\n  * e\n\n* f\n\n1. g\n2. h"),
+            [
+                Block::Lesson(vec![plain("a b c")]),
+                Block::List(vec![vec![plain("d e")], vec![plain("f")]]),
+                Block::Paragraph(vec![plain("1. g 2. h")]),
+            ]
+        );
     }
 
     #[test]
@@ -242,7 +241,7 @@ mod tests {
                 stars += span.text.matches('*').count();
                 assert!(!marks, "{id}: a mark is shown as text: {:?}", span.text);
             }
-            assert_eq!(stars, doc.matches(STAR).count(), "{id}: a mark is shown as text");
+            assert_eq!(stars, doc.matches("\\*").count(), "{id}: a mark is shown as text");
             // All letters are kept in order; only the markers are removed.
             let letters = |text: &str| text.chars().filter(|it| it.is_alphanumeric()).count();
             let letters_in: usize = spans.iter().map(|it| letters(&it.text)).sum();

@@ -44,7 +44,10 @@ fn files(places: &[&str], endings: &[&str]) -> Vec<File> {
 }
 
 fn rust() -> Vec<File> {
-    files(&["src", "xtask/src", "xtask/api", "tests", "benches", "fuzz"], &[".rs"])
+    files(
+        &["src", "xtask/src", "xtask/api", "xtask/licences", "tests", "benches", "fuzz"],
+        &[".rs"],
+    )
 }
 
 /// All texts for people.

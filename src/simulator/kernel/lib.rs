@@ -64,6 +64,7 @@ pub mod liveness;
 mod messages;
 pub mod narrate;
 pub mod order;
+pub mod prose;
 pub mod protocol;
 pub mod quantity;
 pub mod queue;

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use indicatif::HumanCount;
+use kernel::prose;
 use kernel::time::Duration;
 use pattern::statistics::{Level, Statistics};
 
@@ -103,7 +103,7 @@ fn errors(part: &Statistics) -> Option<String> {
 fn outstanding(part: &Statistics) -> Option<String> {
     let left = part.requests.saturating_sub(part.successes + failures(part));
     let noun = if part.kind == "edge" { "calls" } else { "requests" };
-    let (name, count, all) = (&part.name, HumanCount(left), HumanCount(part.requests));
+    let (name, count, all) = (&part.name, prose::number(left), prose::number(part.requests));
     (left * 100 > part.requests)
         .then(|| format!("{name}: {count} of {all} {noun} still outstanding at the end"))
 }

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use crate::outage::Gap;
+use kernel::prose;
 use kernel::time::Time;
 use serde::{Deserialize, Serialize};
 
@@ -64,11 +65,11 @@ impl Count {
     /// `3 acknowledged records lost`.
     pub(crate) fn phrase(&self) -> String {
         let Count { count, ref noun, ref verb, .. } = *self;
-        let plural = plural(count.into());
+        let noun = prose::noun(count, noun);
         let what = match self.harm {
-            Harm::Lost => format!("acknowledged {noun}{plural} {verb}"),
-            Harm::Stale => format!("{verb} {noun}{plural}"),
-            Harm::Duplicated | Harm::Reordered | Harm::Skipped => format!("{noun}{plural} {verb}"),
+            Harm::Lost => format!("acknowledged {noun} {verb}"),
+            Harm::Stale => format!("{verb} {noun}"),
+            Harm::Duplicated | Harm::Reordered | Harm::Skipped => format!("{noun} {verb}"),
         };
         match (count, self.is_partial) {
             (0, true) => format!("{what}: unknown"),
@@ -89,10 +90,6 @@ impl fmt::Display for Count {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
         write!(f, "{}{}", self.phrase(), self.permission())
     }
-}
-
-pub(crate) fn plural(count: u64) -> &'static str {
-    if count == 1 { "" } else { "s" }
 }
 
 /// What the clients of a run have seen.
@@ -133,9 +130,9 @@ impl Report {
         if self.requests > 0 {
             let result = if self.served == Some(0) { " without a success" } else { "" };
             parts.push(format!(
-                "{} request{}{result}",
+                "{} {}{result}",
                 self.requests,
-                plural(self.requests.into())
+                prose::noun(self.requests, "request")
             ));
         }
         parts.extend(self.counts.iter().filter(|count| count.count == 0).map(Count::phrase));

@@ -3,7 +3,8 @@
 use std::cmp::Reverse;
 
 use crate::outage::Gap;
-use crate::report::{Count, Report, plural};
+use crate::report::{Count, Report};
+use kernel::prose::noun;
 use serde::{Deserialize, Serialize};
 
 /// What clients have seen in many schedules.
@@ -77,7 +78,7 @@ impl Totals {
 
     /// A line for each harm, and for the longest outage.
     pub fn lines(&self) -> Vec<String> {
-        let all = format!("{} schedule{}", self.schedules, plural(self.schedules));
+        let all = format!("{} {}", self.schedules, noun(self.schedules, "schedule"));
         let harm = |Total { sum, schedules, first_seed }: &Total| {
             format!(
                 "{} in {schedules} of {all} (first: seed {first_seed}){}",

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use indicatif::HumanCount;
+use kernel::prose;
 use serde::Serialize;
 
 use crate::context::{Context, Exit, Failure};
@@ -125,7 +125,7 @@ pub fn check_history(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let task = cx.progress.spinner("checking");
     let recorded = edn::recorded(&text).map_err(in_file)?;
     drop(text);
-    task.detail(|| format!("{} operations", HumanCount(recorded.len() as u64)));
+    task.detail(|| format!("{} operations", prose::number(recorded.len())));
     let summary = match checker {
         _ if recorded.is_empty() => {
             let unknown = Some("there is no operation of a client in the history".into());
@@ -261,7 +261,7 @@ impl CheckSummary {
 
 impl fmt::Display for CheckSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let operations = if self.operations == 1 { "operation" } else { "operations" };
+        let operations = prose::noun(self.operations, "operation");
         writeln!(f, "{}: {} {operations} checked", self.verdict, self.operations)?;
         if let Some(ModelResults { consistency_models, violated, unproven, .. }) = &self.models {
             for model in consistency_models {

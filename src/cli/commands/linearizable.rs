@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use kernel::prose::noun;
 use serde::Serialize;
 
 use crate::context::{Context, Exit, Failure};
@@ -305,7 +306,7 @@ fn value(text: &str) -> Value {
 /// How many operations were checked, and how many were skipped.
 fn describe_counts(history: &[Operation]) -> String {
     let judged = count_checked(history);
-    let some = if judged == 1 { "1 operation".into() } else { format!("{judged} operations") };
+    let some = format!("{judged} {}", noun(judged, "operation"));
     match history.len() - judged {
         0 => format!("{some} checked"),
         others => format!("{some} checked; {others} skipped: failed, or read without a response"),

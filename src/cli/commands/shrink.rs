@@ -4,7 +4,7 @@
 use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, BaseUrl, ShrinkDesign};
 use crate::source;
-use indicatif::HumanCount;
+use kernel::prose;
 use operations::{crash, link};
 use scenario::Scenario;
 use search::shrink::{RECORDS, Shrink};
@@ -95,7 +95,7 @@ impl Shrunk {
             "# Shrunk from {before} actions to {after} in {attempts} attempts{inputs}."
         )?;
         if self.is_out_of_records {
-            let records = HumanCount(RECORDS);
+            let records = prose::number(RECORDS);
             writeln!(
                 cx.out,
                 "# Stopped after {records} records; `faultline shrink --attempts N` continues."

@@ -2,6 +2,7 @@
 
 use crate::view::controls::{checked_of, icon, icon_button, value_of};
 use import::{ArrowKind, Connection, Kind, Part};
+use kernel::prose;
 use page_core::command::Command;
 use page_core::importing::command::ImportCommand;
 use page_core::importing::draft::{Change, Draft, Source};
@@ -158,7 +159,7 @@ fn remarks(remarks: &[String]) -> Html {
     html! {
         if !remarks.is_empty() {
             <details class="remarks" open={remarks.len() <= UNFOLDED_REMARKS}>
-                <summary>{ format!("{} on what was left out or changed", counted(remarks.len(), "remark")) }</summary>
+                <summary>{ format!("{} on what was left out or changed", prose::count(remarks.len(), "remark")) }</summary>
                 <ul>{ for remarks.iter().map(|it| html! { <li>{ sentence(it) }</li> }) }</ul>
             </details>
         }
@@ -289,13 +290,9 @@ fn summary(draft: &Draft) -> String {
     let parts = &draft.report.parts;
     match parts.iter().filter(|it| it.kind == Kind::Omitted).count() {
         _ if draft.scenario().is_none() => String::new(),
-        0 => counted(parts.len(), "part"),
-        omitted => format!("{}, {omitted} omitted", counted(parts.len(), "part")),
+        0 => prose::count(parts.len(), "part"),
+        omitted => format!("{}, {omitted} omitted", prose::count(parts.len(), "part")),
     }
-}
-
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Adds a full stop. It adds no capital letter, because the first word can be the name of a file.

@@ -2,6 +2,7 @@
 //! open, rename and delete them.
 
 use crate::view::controls::{icon, icon_button, value_of};
+use kernel::prose::agree;
 use page_core::command::Command;
 use page_core::gallery::thumbnails::Thumbnails;
 use page_core::storage::command::StorageCommand;
@@ -120,8 +121,7 @@ fn name_field(key: &str, title: &str, act: &Callback<StorageCommand>) -> Html {
 fn about(scenario: &Scenario, item: &Item, on_page: bool) -> String {
     let counted = |count: usize, one: &str, many: &str| match count {
         0 => String::new(),
-        1 => format!(" · 1 {one}"),
-        count => format!(" · {count} {many}"),
+        _ => format!(" · {count} {}", agree(count, one, many)),
     };
     let when = if on_page { "on the page now" } else { &item.ago };
     let (faults, branches) = (scenario.setup.actions.len(), scenario.branches.len());

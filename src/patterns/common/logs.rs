@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::quorum::NodeSet;
-use super::steps::{listed, stopped, subject};
+use super::steps::{stopped, subject};
+use kernel::prose::list;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Fill, Hue};
 use pattern::prelude::*;
@@ -526,7 +527,7 @@ pub fn leadership<P: Replicated>(
         format!("{leads}, and {commit}s each entry once a quorum has stored it")
     } else {
         let (names, count) =
-            (listed(&collect(missing.iter().map(|it| cluster.name(it)))), voters - missing.len());
+            (list(&collect(missing.iter().map(|it| cluster.name(it)))), voters - missing.len());
         format!("{leads} without {names}: {count} of {voters} are enough to {commit}")
     }
 }

@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 
+use kernel::prose::{agree, list_at_most};
 use pattern::figure::steps::Steps;
 use pattern::figure::{Chip, Content, Figure, Fill, Hue};
 use pattern::prelude::*;
@@ -135,22 +136,17 @@ pub fn with_cause(mut figure: Figure, cause: Option<String>) -> Figure {
     figure
 }
 
+/// The most terms in a list of nodes, of which a cluster can have thousands.
+const LISTED: usize = 100;
+
 /// The names of some nodes in a sentence.
 pub fn named<P: Pattern>(cluster: &Cluster<P>, nodes: impl IntoIterator<Item = NodeId>) -> String {
-    listed(&collect(nodes.into_iter().map(|id| cluster.name(id))))
-}
-
-/// Names in a sentence: `p0, p1 and p2`.
-pub fn listed(names: &[&str]) -> String {
-    match names {
-        [others @ .., last] if !others.is_empty() => format!("{} and {last}", join(others, ", ")),
-        _ => join(names, ""),
-    }
+    list_at_most(&collect(nodes.into_iter().map(|id| cluster.name(id))), LISTED)
 }
 
 /// The same with a verb in its form for one, or for several.
 pub fn subject(names: &[&str], one: &str, several: &str) -> String {
-    format!("{} {}", listed(names), if names.len() == 1 { one } else { several })
+    format!("{} {}", list_at_most(names, LISTED), agree(names.len(), one, several))
 }
 
 #[cfg(test)]

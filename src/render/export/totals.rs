@@ -4,6 +4,7 @@
 //! only the first few. The totals say how large the harm became.
 
 use kernel::order::by_key;
+use kernel::prose::{agree, noun};
 use kernel::time::Duration;
 use language::model::{Claim, Objective};
 use pattern::architecture::Kind;
@@ -112,7 +113,7 @@ impl Load {
     fn clause(&self, length: Duration) -> String {
         let Statistics { requests, successes, .. } = self.statistics;
         let (failed, rejected) = (self.failed(), self.errors(true));
-        let noun = if requests == 1 { "request" } else { "requests" };
+        let noun = noun(requests, "request");
         let mut parts = vec![format!(
             "{} of {} {noun} from {} failed",
             count(failed),
@@ -121,7 +122,7 @@ impl Load {
         )];
 
         if rejected > 0 {
-            let verb = if rejected == 1 { "was" } else { "were" };
+            let verb = agree(rejected, "was", "were");
             parts.push(format!("{} {verb} rejected", count(rejected)));
         }
         if let Some(deadline) = self.deadline.filter(|_| self.late() > 0) {

@@ -4,6 +4,7 @@ use std::io;
 use std::rc::Rc;
 
 use super::{Excerpt, moment, totals};
+use kernel::prose;
 use kernel::time::Time;
 use pattern::labels::Labels;
 use run::Sim;
@@ -144,8 +145,7 @@ pub fn outcome(assessment: &Assessment) -> String {
 /// guarantees is broken, and counts only the properties that were exercised.
 pub fn summary(assessments: &[Assessment], now: Time) -> String {
     let count = |result| count(assessments, result);
-    let properties =
-        |count| format!("{count} {}", if count == 1 { "property" } else { "properties" });
+    let properties = |count: usize| prose::count(count, "property");
     let holding = count(PropertyResult::Holds);
     let weak = assessments.iter().filter(|found| found.is_weak_configuration).count();
     let failures = [

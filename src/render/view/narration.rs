@@ -8,6 +8,7 @@ use crate::timeline::is_fault;
 use kernel::action::{Action, Link, LinkChange, Order, Timed};
 use kernel::clock::ClockChange;
 use kernel::ids::{MessageId, Names, NodeId};
+use kernel::prose::list_at_most;
 use kernel::time::{Duration, Time};
 use pattern::language::Group;
 use run::Sim;
@@ -251,13 +252,8 @@ impl<'a> Narrator<'a> {
 }
 
 /// `a, b and c`.
-fn joined(mut items: Vec<String>) -> String {
-    if items.len() > LISTED_MAX {
-        let rest = items.split_off(LISTED_MAX - 1);
-        items.push(format!("{} more", rest.len()));
-    }
-    let last = items.pop().unwrap_or_default();
-    if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
+fn joined(items: Vec<String>) -> String {
+    list_at_most(&items, LISTED_MAX)
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use super::text;
 use super::timeline::{Moment, MomentKind};
 use kernel::host::Status;
 use kernel::ids::{Names, NodeId};
+use kernel::prose;
 use kernel::time::Time;
 use pattern::declare::Info;
 use run::assessment::{Assessment, PropertyResult, count};
@@ -169,13 +170,10 @@ fn sentence(reason: &str) -> String {
 /// Lists nodes by name, or gives their number if there are many.
 fn list(names: &Names, nodes: &[NodeId], kind: &str) -> String {
     if nodes.len() > NAMED {
-        return format!("{} {kind}s", text::count(nodes.len() as u64));
+        return prose::count(nodes.len(), kind);
     }
     let names: Vec<&str> = nodes.iter().map(|id| names.of(*id)).collect();
-    match names.split_last() {
-        Some((last, rest)) if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
-        _ => names.concat(),
-    }
+    prose::list(&names)
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use kernel::action::{Action, Link, LinkSettings, Timed};
 use kernel::config::nodes as named;
 use kernel::ids::{Names, NodeId};
 use kernel::order::by_key;
+use kernel::prose::{agree, list};
 use kernel::time::{Duration, Time};
 use pattern::fault::Fault;
 
@@ -74,8 +75,7 @@ impl Past<'_> {
             true => format!("the link between {} and {}", name(&it.from), name(&it.to)),
             false => format!("the link from {} to {}", name(&it.from), name(&it.to)),
         };
-        let (who, was) =
-            (self.list(&named(action)), if action.named() == 1 { "was" } else { "were" });
+        let (who, was) = (self.list(&named(action)), agree(action.named(), "was", "were"));
         let message = |from, to| format!("a message from {} to {}", name(from), name(to));
         Some(match action {
             Action::Crash(_) => format!("{who} {was} down"),
@@ -110,11 +110,7 @@ impl Past<'_> {
     /// Nodes in a sentence: `n0, n1 and n2`.
     fn list(&self, nodes: &[NodeId]) -> String {
         let names: Vec<&str> = nodes.iter().take(NODES).map(|node| self.names.of(*node)).collect();
-        match names.as_slice() {
-            _ if nodes.len() > NODES => format!("{} nodes", nodes.len()),
-            [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
-            _ => names.concat(),
-        }
+        if nodes.len() > NODES { format!("{} nodes", nodes.len()) } else { list(&names) }
     }
 }
 

@@ -8,6 +8,7 @@ use super::Scenario;
 use super::requirements::{self, other_statements};
 use kernel::action::Action;
 use kernel::ids::Names;
+use kernel::prose::list;
 
 /// A setting in which two scenarios differ.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,9 +44,7 @@ pub fn changes(before: &Scenario, after: &Scenario) -> Vec<String> {
             [first, .., last] if nodes.len() > 4 => {
                 sentences.push(format!("{} nodes were {verb}, {first} to {last}.", nodes.len()));
             }
-            [others @ .., last] => {
-                sentences.push(format!("{} and {last} were {verb}.", others.join(", ")));
-            }
+            _ => sentences.push(format!("{} were {verb}.", list(&nodes))),
         }
     }
     if other_statements(before) != other_statements(after) {

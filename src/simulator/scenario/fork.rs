@@ -5,6 +5,7 @@
 use super::branch::{Branch, BranchId, shared_until};
 use super::{Scenario, limits};
 use kernel::action::Action;
+use kernel::prose::{agree, list};
 use kernel::time::Time;
 use run::syntax;
 
@@ -176,9 +177,8 @@ fn clause(written: &str) -> String {
         _ => return format!("we {written}"),
     };
     match nodes.as_slice() {
-        [node] => format!("{node} {singular}"),
-        [others @ .., last] => format!("{} and {last} {plural}", others.join(", ")),
         [] => format!("nobody {singular}"),
+        _ => format!("{} {}", list(&nodes), agree(nodes.len(), singular, plural)),
     }
 }
 

@@ -8,7 +8,7 @@ use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, BaseUrl, Threads};
 use crate::source;
 
-use indicatif::HumanCount;
+use kernel::prose;
 use omissions::Explored;
 use run::exploration::{
     Bounds, Budget, ErrorTrace, Exploration, ExplorationEnd, ExplorationOptions, Progress,
@@ -143,7 +143,7 @@ fn options(args: &Args, scenario: &Scenario) -> Result<ExplorationOptions, Failu
 
 /// The progress after a completed level.
 fn level(Progress { distinct, depth, waiting, .. }: Progress) -> String {
-    let (distinct, waiting) = (HumanCount(distinct), HumanCount(waiting));
+    let (distinct, waiting) = (prose::number(distinct), prose::number(waiting));
     format!("depth {depth}: {distinct} distinct states, {waiting} in the queue")
 }
 
@@ -180,7 +180,7 @@ fn report(
 
 fn counts(exploration: &Exploration) -> String {
     let Progress { distinct, generated, depth, .. } = exploration.progress;
-    let (distinct, generated) = (HumanCount(distinct), HumanCount(generated));
+    let (distinct, generated) = (prose::number(distinct), prose::number(generated));
     format!("{distinct} distinct states, {generated} generated, depth {depth}")
 }
 
@@ -199,7 +199,7 @@ fn summary_without_violation(explored: &Explored) -> String {
     };
     let odds = match exploration.odds {
         u64::MAX => "none".into(),
-        odds => format!("1 in {}", HumanCount(odds)),
+        odds => format!("1 in {}", prose::number(odds)),
     };
     let mut lines = vec![
         match explored.inconclusive() {

@@ -2,6 +2,7 @@
 
 use explore::coverage::{Coverage, Unchecked};
 use kernel::action::Action;
+use kernel::prose::{count, plural};
 use run::exploration::{Budget, Exploration, ExplorationEnd};
 use scenario::Scenario;
 use serde::Serialize;
@@ -80,13 +81,12 @@ fn time(coverage: &Coverage) -> String {
 }
 
 fn faults(scenario: &Scenario, budget: Budget) -> String {
-    let beyond = |limit, one: &str, many: &str| match limit {
-        0 => many.into(),
-        1 => format!("more than 1 {one}"),
-        _ => format!("more than {limit} {many}"),
+    let beyond = |limit, noun: &str| match limit {
+        0 => plural(noun),
+        _ => format!("more than {}", count(limit, noun)),
     };
-    let crashes = beyond(budget.crashes, "crash", "crashes");
-    let duplicates = beyond(budget.duplicates, "duplicated message", "duplicated messages");
+    let crashes = beyond(budget.crashes, "crash");
+    let duplicates = beyond(budget.duplicates, "duplicated message");
     let never_crash = scenario.info().roles.iter().filter(|role| !role.fails).map(|role| role.name);
     let never_crash = match never_crash.collect::<Vec<_>>().join(" or ") {
         roles if roles.is_empty() || budget.crashes == 0 => String::new(),
@@ -102,15 +102,11 @@ fn ignored(scenario: &Scenario) -> Option<String> {
     let actions = ignored_actions(scenario);
     let default_network = Scenario::new(scenario.pattern).setup.network;
     let parts = [
-        (actions > 0).then(|| format!("{} other than inputs", count(actions as u32, "action"))),
+        (actions > 0).then(|| format!("{} other than inputs", count(actions, "action"))),
         (scenario.setup.network != default_network).then(|| "network settings".into()),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     (!parts.is_empty()).then(|| format!("the scenario's {}", parts.join(" and ")))
-}
-
-fn count(number: u32, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
 /// The result of an exploration, and what it has left out.

@@ -12,7 +12,7 @@ use crate::runs::{end, limit_error, start};
 use crate::{metrics, pipe, source, verdict};
 pub use args::Args;
 use export::{Excerpt, jsonl};
-use indicatif::HumanCount;
+use kernel::prose;
 use kernel::time::Time;
 use operations::runs::{reach, refuse_if_too_long};
 use operations::verdicts::{self, Wording};
@@ -49,7 +49,7 @@ pub fn run(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         print_metrics(args, &sim.statistics(), cx.out)?;
     } else {
         let records = sim.position();
-        task.detail(|| format!("printing {} records", HumanCount(records.into())));
+        task.detail(|| format!("printing {} records", prose::number(records)));
         print_run(args, sim.as_mut(), scenario, &end, ending.as_ref().ok(), cx.layout, cx.out)?;
     }
     match ending.map_err(|reason| limit_error(&name, &reason))? {

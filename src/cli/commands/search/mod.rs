@@ -15,7 +15,7 @@ use operations::{crash, parallel};
 
 use ::run::entry::Entry;
 use ::run::syntax::shown;
-use indicatif::HumanCount;
+use kernel::prose;
 use kernel::time::Time;
 use pattern::fault::Fault;
 use scenario::Scenario;
@@ -212,7 +212,8 @@ fn report(
     let why = shown(&finding.why);
     if !args.json {
         let written = scenario.setup.seed;
-        let (trials, planned) = (HumanCount(totals.coverage.schedules), HumanCount(totals.planned));
+        let (trials, planned) =
+            (prose::number(totals.coverage.schedules), prose::number(totals.planned));
         writeln!(
             cx.out,
             "# {property} is violated under seed {seed}, which a scenario writes as `seed {written}`."
@@ -283,11 +284,10 @@ impl SearchTotals {
     fn summary(&self, began: Instant) -> String {
         let found = match self.findings {
             0 => self.coverage.verdict().into(),
-            1 => "1 violation".into(),
-            more => format!("{} violations", HumanCount(more)),
+            found => prose::count(found, "violation"),
         };
-        let schedules = HumanCount(self.coverage.schedules);
-        let simulated = HumanCount(self.simulated.0 / 1_000_000);
+        let schedules = prose::number(self.coverage.schedules);
+        let simulated = prose::number(self.simulated.0 / 1_000_000);
         let seconds = began.elapsed().as_secs_f64();
         format!("{found} in {schedules} schedules, {simulated} s simulated in {seconds:.1} s")
     }

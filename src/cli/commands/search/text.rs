@@ -1,6 +1,6 @@
 //! The coverage of a search as text, for the terminal and for assistants.
 
-use indicatif::HumanCount;
+use kernel::prose;
 use search::coverage::{Coverage, PropertyCoverage};
 use search::stretch::Stretch;
 
@@ -37,7 +37,7 @@ fn table(properties: &[PropertyCoverage]) -> String {
 
     let mut table = row(HEADING, PropertyCoverage::COLUMNS.map(String::from));
     for property in properties {
-        table += &row(&property.id, property.counts().map(|count| HumanCount(count).to_string()));
+        table += &row(&property.id, property.counts().map(prose::number));
     }
     table
 }

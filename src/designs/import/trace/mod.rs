@@ -62,6 +62,7 @@ mod zones;
 use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::order::{by_key, quantile};
+use kernel::prose;
 use kernel::time::Duration;
 
 use crate::Context;
@@ -100,13 +101,13 @@ pub fn read(documents: &[Document], _: Context) -> Result<Graph, String> {
     let unnamed = spans.names.of("");
     let mut tree = Tree::of(std::mem::take(&mut spans.all), &spans.links, unnamed, nameless);
     if tree.adopted > 0 {
-        let adopted = counted(tree.adopted);
+        let adopted = prose::count(tree.adopted, "span");
         graph.remark(format!(
             "The trace lacks the parents of {adopted}; these parents are guessed from the times"
         ));
     }
     if tree.orphans > 0 {
-        let orphans = counted(tree.orphans);
+        let orphans = prose::count(tree.orphans, "span");
         graph.remark(format!("The trace lacks the parents of {orphans}, so requests begin there"));
     }
     let mut components = Components::new(graph, &spans, &tree);
@@ -196,13 +197,12 @@ fn read_spans(documents: &[Document], graph: &mut Graph) -> Result<Spans, String
         );
     }
     if spans.timeless > 0 {
-        graph.remark(format!("Left out, because they have no times: {}", counted(spans.timeless)));
+        graph.remark(format!(
+            "Left out, because they have no times: {}",
+            prose::count(spans.timeless, "span")
+        ));
     }
     Ok(spans)
-}
-
-fn counted(spans: usize) -> String {
-    format!("{spans} span{}", if spans == 1 { "" } else { "s" })
 }
 
 /// Adds a remark that ends with the names of some components, if there are any.

@@ -9,6 +9,7 @@ use super::format;
 use super::saved::SavedScenario;
 
 use kernel::order::by_key;
+use kernel::prose;
 use scenario::Scenario;
 
 /// The prefix of the keys of saved scenarios.
@@ -102,8 +103,7 @@ pub fn ago(ms: u64) -> String {
     let (name, per) = NAMES[NAMES.iter().position(|(_, per)| minutes >= *per).unwrap_or(3)];
     match minutes.checked_div(per) {
         None => "just now".into(),
-        Some(1) => format!("1 {name} ago"),
-        Some(count) => format!("{count} {name}s ago"),
+        Some(count) => format!("{} ago", prose::count(count, name)),
     }
 }
 

@@ -8,6 +8,7 @@ use crate::timeline::highlighted;
 use crate::timeline::lanes::{lane_name, names_width};
 use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::ids::{Names, NodeId};
+use kernel::prose;
 use kernel::record::EventKind;
 use kernel::time::Time;
 use run::Sim;
@@ -272,8 +273,7 @@ fn before(session: &mut Session, names: &Names, cone: &Cone) -> String {
     let led = match cone.before {
         0 if cone.reaches_back => "its causes are earlier".to_string(),
         0 => "nothing led here".to_string(),
-        1 => format!("1 event led here{more}"),
-        n => format!("{} events led here{more}", text::count(n as u64)),
+        n => format!("{} led here{more}", prose::count(n, "event")),
     };
     let timers = session.info().timers;
     let records = session.sim().records();

@@ -7,6 +7,7 @@ use crate::view::memo::MemoView;
 use crate::view::props::CardsInSight;
 use catalogue::{CARDS, Card};
 use compare::measured::TABLES;
+use kernel::prose::count;
 use page_core::command::Command;
 use page_core::gallery::GALLERY;
 use page_core::gallery::advice;
@@ -82,7 +83,7 @@ impl MemoView for PatternCard {
                 </ol>
                 if !others.is_empty() {
                     <details>
-                        <summary>{ if others.len() == 1 { "1 more story".into() } else { format!("{} more stories", others.len()) } }</summary>
+                        <summary>{ count(others.len(), "more story") }</summary>
                         <ol aria-label={format!("More about {}", card.name)}>{ for others.iter().copied().map(row) }</ol>
                     </details>
                 }

@@ -6,6 +6,7 @@
 use crate::view::controls::{checked_of, icon_button, value_of};
 use crate::view::memo::memo_of;
 use kernel::ids::RecordId;
+use kernel::prose;
 use kernel::time::Time;
 use page_core::command::Command;
 use page_core::events::command::EventsCommand;
@@ -307,9 +308,8 @@ fn foot(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let listing = &snapshot.listing;
     let back = run.reform(|_: MouseEvent| act(EventsCommand::Follow));
     let rows = match listing.count {
-        1 => "1 row".into(),
         page_core::events::ROWS_MAX => "The first 650,000 rows; filter to see others".into(),
-        count => format!("{} rows", text::count(count as u64)),
+        count => prose::count(count, "row"),
     };
     html! {
         <p class="event-foot">

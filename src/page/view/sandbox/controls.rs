@@ -5,6 +5,7 @@ use crate::view::memo::{MemoView, memo};
 use crate::view::panels::setup;
 use crate::view::props::Page;
 use compare::Side;
+use kernel::prose;
 use kernel::time::Duration;
 use page_core::command::{Command, Edit};
 use page_core::sandbox::controls::{Button, Controls, Setting};
@@ -176,8 +177,7 @@ impl Row {
             (side_id("sandbox-safeguards", self.is_second), &self.scenario.setup.without);
         let label = match off.len() {
             0 => "All safeguards on".into(),
-            1 => "1 safeguard off".into(),
-            count => format!("{count} safeguards off"),
+            count => format!("{} off", prose::count(count, "safeguard")),
         };
         let switches = guards
             .iter()

@@ -11,8 +11,9 @@ use crate::leaderships::Leaderships;
 use common::disk::Damage;
 use common::logs::{Logs, Part, Replica, Replicated, Words, leadership, talk};
 use common::quorum::NodeSet;
-use common::steps::{listed, with_cause};
+use common::steps::with_cause;
 use kernel::history::Key;
+use kernel::prose::list;
 use pattern::figure::grid::{Cell, Grid};
 use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::handler::Event;
@@ -219,7 +220,7 @@ impl AlignedLogs {
                 "Index {commit} is committed, but only in page caches: a power failure would lose it"
             ))
         } else {
-            let names = listed(&stalled);
+            let names = list(&stalled);
             (!stalled.is_empty()).then(|| {
                 format!(
                     "No fsync returns on {names}, so a commit needs a quorum of the other servers"

@@ -4,6 +4,7 @@ use super::{Change, Disk, Eventual, Message, Title};
 use crate::shared::exchange::{broadcast, interruption};
 use crate::shared::gossip::OperationId;
 use crate::shared::versions::VersionVector;
+use kernel::prose::noun;
 use kernel::vec_map::VecMap;
 use pattern::figure::causality::{Causality, Lane};
 use pattern::figure::ledger::marked;
@@ -164,7 +165,7 @@ impl Spreading {
 
 /// What a replica shows, with a shorter form.
 fn shows(disk: &Disk) -> String {
-    let likes = format!("{} like{}", disk.likes, if disk.likes == 1 { "" } else { "s" });
+    let likes = format!("{} {}", disk.likes, noun(disk.likes, "like"));
     match (disk.likes, disk.title) {
         (count, None) => format!("{likes}|{count}"),
         (0, Some((.., letter))) => format!("title {letter}|{letter}"),

@@ -7,6 +7,7 @@ use crate::shared::lock::Holders;
 use common::lease::{Lease, LeaseExt};
 use common::unhashed::Unhashed;
 use kernel::ids::RecordId;
+use kernel::prose::count;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
@@ -134,10 +135,7 @@ fn no_lost_update(
         return Ok(());
     }
     let (name, counter) = (all.name(it.storage()), storage.counter);
-    let acknowledged = match increments {
-        1 => "1 increment".into(),
-        _ => format!("{increments} increments"),
-    };
+    let acknowledged = count(increments, "increment");
     all.violation_since(
         format!("{name} has acknowledged {acknowledged}, but its counter is {counter}"),
         earlier,

@@ -9,6 +9,7 @@ use super::{Node, Retry, THE_SERVER};
 use common::backoff::Strategy;
 use common::pool_figure::{AXIS_MAX, BIN, axis, silence, solid};
 use common::spans::SpanContextExt;
+use kernel::prose::noun;
 use pattern::figure::chart::{Arrivals, Chart, Curve};
 use pattern::figure::timeline::{Entry, Lane, LaneId, Shape, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
@@ -150,8 +151,7 @@ impl Attempts {
         let mut lanes = collect((0..options.hops).zip(&self.layers).map(|(layer, attempts)| {
             let id = NodeId(if layer == 0 { 1 } else { it.clients + layer });
             let name = if layer == 0 && it.clients > 1 { "clients" } else { cluster.name(id) };
-            let word =
-                if attempts.since(cluster.now - span)[0] == 1 { "attempt" } else { "attempts" };
+            let word = noun(attempts.since(cluster.now - span)[0], "attempt");
             let text = format!("{word} by {name}|by {name}");
             Lane::new(id, name).with(Chart::arrivals(vec![solid(text, Hue::Leading)], attempts))
         }));
@@ -397,7 +397,7 @@ impl Attempts {
             format!(
                 "In the last second, {name} got {} requests, including {retries} {}",
                 first + retries,
-                if retries == 1 { "retry" } else { "retries" }
+                noun(retries, "retry")
             )
         }
     }

@@ -34,6 +34,7 @@ use common::unhashed::Unhashed;
 use consumer::Consumer;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use kernel::prose;
 use kernel::vec_map::VecMap;
 use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
@@ -499,21 +500,12 @@ fn write(ctx: &mut Context<Delivery>, from: NodeId, message: Message) -> Option<
     Some(item.number)
 }
 
-/// A number of times in words.
-fn often(times: u8) -> String {
-    match times {
-        1 => "once".into(),
-        2 => "twice".into(),
-        more => format!("{more} times"),
-    }
-}
-
 fn view_effects(disk: &Disk, view: &mut NodeView) {
     let offsets = disk.offsets.iter();
     view.list("next offsets", offsets.map(|(part, next)| format!("partition {part}: {next}")));
     let latest = disk.effects.iter().skip(disk.effects.len().saturating_sub(8));
     view.list(
         "effects",
-        latest.map(|(number, times)| format!("message {number} {}", often(*times))),
+        latest.map(|(number, times)| format!("message {number} {}", prose::times(*times))),
     );
 }

@@ -1,10 +1,11 @@
 //! What each mode promises, and what it does not.
 
-use super::{Delivery, Item, Kind, Mode, Node, THE_BROKER, THE_PRODUCER, often};
+use super::{Delivery, Item, Kind, Mode, Node, THE_BROKER, THE_PRODUCER};
 use common::allowance::{fails_over, is_stopped, milestones};
 use common::checked::Checked;
 use common::unhashed::Unhashed;
 use kernel::ids::RecordId;
+use kernel::prose;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
@@ -159,7 +160,7 @@ fn once(_: &Delivery, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
     if earlier.is_none() && times < 2 {
         return Ok(());
     }
-    let (times, name) = (often(times.max(2)), all.name(id));
+    let (times, name) = (prose::times(times.max(2)), all.name(id));
     all.violation_since(format!("message {number} has taken effect {times} at {name}"), earlier)
 }
 

@@ -1,6 +1,7 @@
 //! The figure of a saga, whoever drives it: its steps, their compensations, and what others see meanwhile.
 
-use common::steps::{Picture, broken, idle, listed, pending, settled};
+use common::steps::{Picture, broken, idle, pending, settled};
+use kernel::prose::list;
 use pattern::figure::steps::Steps;
 use pattern::figure::{Chip, Fill, Hue};
 use pattern::prelude::*;
@@ -150,9 +151,7 @@ impl Past {
     /// The remark below the steps, and the sentence.
     fn summary(&self, saga: &str, legs: &[Leg], driver: &Driver, viewer: &str) -> (Chip, String) {
         let names = |is: &dyn Fn(usize, &Leg) -> bool| {
-            listed(&collect(
-                legs.iter().enumerate().filter(|it| is(it.0, it.1)).map(|it| it.1.name),
-            ))
+            list(&collect(legs.iter().enumerate().filter(|it| is(it.0, it.1)).map(|it| it.1.name)))
         };
         let (visible, missing) =
             (names(&|_, it| it.is_visible()), names(&|_, it| !it.is_visible()));

@@ -4,8 +4,9 @@
 use super::properties::services;
 use super::{Booking, Message, Node, Phase, Tcc};
 use common::quorum::NodeSet;
-use common::steps::{Picture, Recent, broken, idle, listed, obstacle, pending, settled};
+use common::steps::{Picture, Recent, broken, idle, obstacle, pending, settled};
 use common::transaction::Tid;
+use kernel::prose::list;
 use pattern::figure::steps::Steps;
 use pattern::figure::timeline::{Lane, Timeline};
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
@@ -185,7 +186,7 @@ impl Past {
         let those = |is: &dyn Fn(NodeId, Booking) -> bool| {
             let ids =
                 services(it).filter(|id| booking(all, *id, tid).is_some_and(|it| is(*id, it)));
-            listed(&collect(ids.map(|id| all.name(id))))
+            list(&collect(ids.map(|id| all.name(id))))
         };
         let is_held = |it| matches!(it, Booking::Reserved(_));
         let (held, booked) = (those(&|_, it| is_held(it)), those(&|_, it| it == Booking::Booked));

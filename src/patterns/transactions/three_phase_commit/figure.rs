@@ -3,8 +3,9 @@
 
 use super::{Message, State, THE_COORDINATOR, ThreePhaseCommit, Timer};
 use common::quorum::NodeSet;
-use common::steps::{Picture, Recent, broken, idle, listed, obstacle, pending, settled, subject};
+use common::steps::{Picture, Recent, broken, idle, obstacle, pending, settled, subject};
 use common::transaction::Tid;
+use kernel::prose::list;
 use pattern::figure::steps::Steps;
 use pattern::figure::{Chip, Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
@@ -139,13 +140,13 @@ impl Past {
         let recovering = those(&|id| waiting.contains(id) && is_recovering(all, id));
         let obstacle = all.ids().find_map(|id| obstacle(all, THE_COORDINATOR, id));
         let outcome = if committed.is_empty() { "aborted" } else { "committed" };
-        let undecided = listed(&names(all, waiting));
+        let undecided = list(&names(all, waiting));
         let remark = match self.without.iter().flatten().next() {
             _ if !waiting.is_empty() && committed.len() + aborted.len() == 0 => {
                 pending(&format!("Undecided: {undecided}|Undecided"))
             }
             Some((_, missing)) => {
-                let missing = listed(&names(all, *missing));
+                let missing = list(&names(all, *missing));
                 settled(
                     &format!(
                         "{tid} {outcome} without waiting for {missing}|{tid} {outcome} without {missing}|{tid} {outcome}"
@@ -161,11 +162,7 @@ impl Past {
                 broken(
                     "Not atomic: some committed, others aborted|Not atomic: committed and aborted",
                 ),
-                format!(
-                    "{} committed {tid}, but {} aborted it",
-                    listed(&committed),
-                    listed(&aborted)
-                ),
+                format!("{} committed {tid}, but {} aborted it", list(&committed), list(&aborted)),
             ),
             _ if !stuck.is_empty() => (
                 broken("Blocked: waiting for a decision|Blocked"),
@@ -176,10 +173,7 @@ impl Past {
             ),
             _ if !recovering.is_empty() => (
                 remark,
-                format!(
-                    "After a crash, {} must ask the others how {tid} ended",
-                    listed(&recovering)
-                ),
+                format!("After a crash, {} must ask the others how {tid} ended", list(&recovering)),
             ),
             Some(obstacle) if !waiting.is_empty() => (
                 remark,

@@ -8,9 +8,8 @@ use super::sets::Members;
 use super::wal::Record;
 use super::{Decision, RoleState, Tid, TwoPhaseCommit};
 use common::row_locks::Rows as _;
-use common::steps::{
-    Picture, Recent, broken, idle, listed, obstacle, pending, settled, stalled, subject,
-};
+use common::steps::{Picture, Recent, broken, idle, obstacle, pending, settled, stalled, subject};
+use kernel::prose::list;
 use pattern::figure::steps::Steps;
 use pattern::figure::{Chip, Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
@@ -243,13 +242,13 @@ impl Past {
                 && all.node(it.participant(index)).is_none()
         };
         let locking = names(&|index| has(index, Job::in_doubt) || is_absent(index));
-        let locks = pending(&format!("Locks held at {}|Locks held", listed(&locking)));
+        let locks = pending(&format!("Locks held at {}|Locks held", list(&locking)));
         let locks = if locking.is_empty() { idle("No locks held") } else { locks };
         match (self.decision, self.twin, deadlock, obstacle) {
             _ if self.request.is_none() => (locks, "No transaction has begun yet".into()),
             (Some(Decision::Commit), ..) if !aborted.is_empty() => (
                 broken("Not atomic: committed and aborted"),
-                format!("{name} committed {tid}, but {} aborted it", listed(&aborted)),
+                format!("{name} committed {tid}, but {} aborted it", list(&aborted)),
             ),
             (_, Some(twin), ..) => (
                 broken(&format!("Duplicate: same request as {twin}")),
@@ -263,7 +262,7 @@ impl Past {
                 broken("Blocked: no decision, and the locks stay held|Blocked, with locks held"),
                 format!(
                     "{} can neither commit nor abort {tid} without a decision from {name}",
-                    listed(&blocked)
+                    list(&blocked)
                 ),
             ),
             (_, _, Some(other), _) => (
@@ -304,7 +303,7 @@ impl Past {
             ),
             (.., obstacle) => {
                 let reason = match (names(&|it| self.no.has(it)), obstacle) {
-                    (no, _) if !no.is_empty() => format!("{} voted No", listed(&no)),
+                    (no, _) if !no.is_empty() => format!("{} voted No", list(&no)),
                     (_, Some(obstacle)) => obstacle,
                     _ if self.decision.is_none() => format!("{name} crashed before it decided"),
                     _ => "a vote did not arrive in time".into(),

@@ -3,6 +3,7 @@
 //! the model.
 
 use kernel::action::Ppm;
+use kernel::prose;
 use kernel::time::Duration;
 use language::assumptions::{Aspect, Aspects};
 use language::model::{self, Balance, CallMode, Claim, Kind, Model, Policy, RetryTo};
@@ -134,7 +135,7 @@ impl BlockDetails {
         };
         let value = |aspect| match aspect {
             Aspect::Kind => kind.into(),
-            Aspect::Replicas => counted(replicas, "replica", "replicas"),
+            Aspect::Replicas => prose::count(replicas, "replica"),
             other => other.word().into(),
         };
         let share = |(share, name): (Ppm, String)| format!("{share} {name}");
@@ -256,7 +257,7 @@ fn retries(policy: &Policy, replicas: u16) -> Option<Term> {
             (replicas > 1).then(|| Term { short: "retries".into(), ..term("tries each replica") })
         }
         _ if !policy.states_retries && policy.deadline.is_some() => Some(term("retries")),
-        most => Some(term(&counted(most, "retry", "retries"))),
+        most => Some(term(&prose::count(most, "retry"))),
     }
 }
 
@@ -270,8 +271,4 @@ fn balancing(balance: Balance) -> &'static str {
         Balance::Modulo => "hash modulo",
         Balance::Sticky => "sticky",
     }
-}
-
-fn counted(count: u16, one: &str, many: &str) -> String {
-    format!("{} {}", text::count(count.into()), if count == 1 { one } else { many })
 }

@@ -8,8 +8,9 @@ use crate::drawing::colours::{Owners, tone};
 use crate::drawing::{Colour, Element, Font, Item, Path, Text};
 use crate::geometry::{Point, Rect, point, polyline};
 use crate::shape::Anchor;
-use crate::text::{clock, count};
+use crate::text::clock;
 use kernel::host::Status;
+use kernel::prose;
 use pattern::declare::{Info, Role};
 use run::frame::{DETAILED, Frame, NodeFrame};
 
@@ -279,8 +280,7 @@ fn occupants(nodes: &[&NodeFrame], frame: &Frame) -> String {
     let named = |node: &&NodeFrame| format!("{}{}", frame.labels.of(node.id), remark(node.status));
     let counted = |status| match nodes.iter().filter(|node| node.status == status).count() {
         0 => None,
-        1 => Some(format!("1 node{}", remark(status))),
-        number => Some(format!("{} nodes{}", count(number as u64), remark(status))),
+        number => Some(format!("{}{}", prose::count(number, "node"), remark(status))),
     };
     let words: Vec<String> = match nodes.len() {
         0 => return "no node".into(),

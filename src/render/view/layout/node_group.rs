@@ -13,6 +13,7 @@ use crate::widgets::Piece;
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
+use kernel::prose;
 use kernel::time::Duration;
 use pattern::declare::{Info, Role, Tone};
 use run::frame::{DETAILED, Frame, NodeFrame};
@@ -324,20 +325,12 @@ fn name_width(role: &Role) -> f64 {
 
 /// The title of a box, such as `1,000 clients`.
 pub fn title(role: &Role, members: usize) -> String {
-    let name = role.name;
-    let plural = match name.strip_suffix('y') {
-        Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{stem}ies"),
-        _ => format!("{name}s"),
-    };
-    format!("{} {plural}", group_digits(members))
+    format!("{} {}", prose::number(members), prose::plural(role.name))
 }
 
 /// A number with separators, such as `1,000`.
 pub fn group_digits(number: usize) -> String {
-    match (number / 1_000, number % 1_000) {
-        (0, rest) => rest.to_string(),
-        (thousands, rest) => format!("{},{rest:03}", group_digits(thousands)),
-    }
+    prose::number(number)
 }
 
 /// The members of node groups that are preferred as examples: the selected one, then those in

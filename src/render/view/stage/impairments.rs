@@ -9,6 +9,7 @@ use crate::layout::formation::{Measures, NodeShape};
 use kernel::clock::{Drift, Offset};
 use kernel::flights::Flight;
 use kernel::ids::NodeId;
+use kernel::prose::noun;
 use kernel::time::Duration;
 use pattern::declare::Outline;
 use run::frame::{ClockFrame, Frame, NodeFrame};
@@ -68,7 +69,7 @@ fn held(flights: &[Flight], node: NodeId) -> usize {
 }
 
 fn clog(held: usize) -> Impairment {
-    let messages = if held == 1 { "message" } else { "messages" };
+    let messages = noun(held, "message");
     let meaning = format!("has {held} {messages} held");
     Impairment { kind: ImpairmentKind::Clogged, text: held.to_string(), meaning }
 }

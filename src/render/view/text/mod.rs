@@ -8,6 +8,7 @@ pub mod markdown;
 use decimal::decimal;
 use kernel::flights::Flight;
 use kernel::ids::{Names, NodeId};
+use kernel::prose;
 use kernel::record::Loss;
 use kernel::time::{Duration, Time};
 use pattern::declare::Info;
@@ -51,15 +52,7 @@ pub fn speed(times: f64) -> String {
 
 /// A number with separators: `12,345`.
 pub fn count(n: u64) -> String {
-    let digits = n.to_string();
-    let mut text = String::with_capacity(digits.len() * 4 / 3);
-    for (i, digit) in digits.chars().enumerate() {
-        if i > 0 && (digits.len() - i).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
+    prose::number(n)
 }
 
 /// An identifier as words: `BackingOff` becomes `backing off`.

@@ -1,6 +1,7 @@
 //! The content of a node's widgets as text: the entries of its log, of its queue and of its tables.
 //! The drawing often has space for a few cells only.
 
+use kernel::prose::noun;
 use pattern::widget::{Cell, Widget};
 
 /// The content of a widget.
@@ -58,7 +59,7 @@ pub fn contents(widget: &Widget) -> Option<Contents> {
                     row.lock.as_ref().map_or(String::new(), |by| format!(", locked by {by}"));
                 values.join(", ") + &lock
             };
-            let rows = if table.length == 1 { "row" } else { "rows" };
+            let rows = noun(table.length, "row");
             (
                 format!("{}: {} {rows}", table.name, table.length),
                 table.rows.iter().map(row).collect(),

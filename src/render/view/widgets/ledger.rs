@@ -1,14 +1,15 @@
 //! Draws a ledger: its balance, and below it the entries, the newest last.
 
-use super::{LINE, Piece, head, many};
+use super::{LINE, Piece, head};
 use crate::geometry::Rect;
 use crate::shape::{Anchor, Ink, Shape, cut, line, width};
+use kernel::prose;
 use pattern::declare::Tone;
 use pattern::widget::{LedgerEntry, LedgerView};
 
 /// Describes a ledger: `Alice: 3 entries, balance $ 100, which is wrong`.
 pub fn words(ledger: &LedgerView) -> String {
-    let entries = many(ledger.length, "entry", "entries");
+    let entries = prose::count(ledger.length, "entry");
     let wrong = if ledger.wrong { ", which is wrong" } else { "" };
     format!("{}: {entries}, balance {}{wrong}", ledger.name, ledger.balance)
 }

@@ -184,11 +184,5 @@ fn centred_text(text: &str, area: Rect, size: f64, ink: Ink) -> Option<Shape> {
     line(text, (area.left + 1.0, area.right - 1.0), foot, Anchor::Middle, size, ink)
 }
 
-/// A number with its noun: `1 entry`, `3 entries`.
-fn many(count: impl Into<u64>, one: &str, more: &str) -> String {
-    let count = count.into();
-    format!("{count} {}", if count == 1 { one } else { more })
-}
-
 #[cfg(test)]
 mod tests;

@@ -1,8 +1,9 @@
 //! Draws a queue: its name and length, and below them its entries, beginning with the head.
 
-use super::{Piece, head, many, row};
+use super::{Piece, head, row};
 use crate::geometry::Rect;
 use crate::shape::{Ink, Shape};
+use kernel::prose;
 use pattern::declare::Tone;
 use pattern::widget::QueueView;
 
@@ -37,7 +38,7 @@ pub fn draw(queue: &QueueView, room: Rect, cell: (f64, f64), out: &mut Vec<Piece
             shapes.push(Shape::Box(level, 1.5, Ink::Level(tone)));
         }
     }
-    let waiting = many(queue.length, "waits", "wait");
+    let waiting = format!("{} {}", queue.length, prose::agree(queue.length, "waits", "wait"));
     out.push(Piece { class: "queue", title: format!("{}: {waiting}", queue.name), shapes });
     if queue.cells.is_empty() && queue.capacity.is_some() {
         return;

@@ -3,10 +3,11 @@
 
 use std::f64::consts::TAU;
 
-use super::{Piece, many};
+use super::Piece;
 use crate::geometry::{Point, Rect, point, polar};
 use crate::shape::{Anchor, Ink, Shape, line, width};
 use crate::text::decimal::tenths;
+use kernel::prose;
 use pattern::declare::Tone;
 use pattern::widget::RingView;
 
@@ -15,7 +16,7 @@ pub fn words(ring: &RingView) -> String {
     let parts = (0..).zip(&ring.owners).map(|(owner, name)| {
         let keys = ring.keys.iter().filter(|key| key.owner == owner).count();
         let share = arcs(ring).filter(|arc| arc.owner == owner).map(|arc| arc.share).sum::<f64>();
-        let keys = many(keys as u64, "key", "keys");
+        let keys = prose::count(keys, "key");
         format!("{name} has {} % and {keys}", (share * 100.0).round() as u32)
     });
     format!("{}: {}", ring.name, parts.collect::<Vec<_>>().join(", "))

@@ -1,16 +1,17 @@
 //! Draws a table: the names of the columns, a line for each row, and a padlock with the holder of
 //! each lock.
 
-use super::{LINE, Piece, many};
+use super::{LINE, Piece};
 use crate::geometry::{Rect, point};
 use crate::shape::{Anchor, Ink, Shape, line, width};
 use crate::text::decimal::tenths;
+use kernel::prose;
 use pattern::declare::Tone;
 use pattern::widget::{Row, TableView};
 
 /// Describes a table: `accounts: 3 rows, a locked by T1`.
 pub fn words(table: &TableView) -> String {
-    let rows = many(table.length, "row", "rows");
+    let rows = prose::count(table.length, "row");
     let locked =
         table.rows.iter().filter_map(|row| Some((row.values.first()?, row.lock.as_ref()?)));
     let locked: String =

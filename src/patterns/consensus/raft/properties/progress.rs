@@ -10,6 +10,7 @@ use super::super::{Disk, Node, Raft};
 use super::{Audit, Cluster, Server, leader, servers};
 use common::quorum::NodeSet;
 use kernel::order::by_key;
+use kernel::prose;
 use pattern::prelude::*;
 
 /// Time for several elections, because votes may be split one time after the other.
@@ -164,9 +165,5 @@ fn acknowledgements(rules: &Raft, config: Config) -> String {
 /// Names in a sentence: `n2, n3 and n4`.
 fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
     let names = collect(names);
-    match names.as_slice() {
-        [] => "nobody".into(),
-        [one] => (*one).into(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
-    }
+    if names.is_empty() { "nobody".into() } else { prose::list(&names) }
 }

@@ -3,6 +3,7 @@
 use super::{Blocking, Circuit, FIRST, Job, Node, Service};
 use common::pool::PoolExt;
 use common::pool_figure::{BIN, RECENT, axis, idle, outage, row, silence, solid};
+use kernel::prose::noun;
 use pattern::figure::chart::{Arrivals, Chart};
 use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::timeline::{Lane, LaneId, Timeline};
@@ -145,8 +146,7 @@ impl ThreadPools {
         let stuck = pool.busy().filter(|busy| is_stuck(it, cluster, id, busy.1)).count();
         let text = if let Some(kind) = own.iter().find(|it| recent(it)[1] > 0) {
             let (count, name) = (recent(kind)[1], P::WANTED[usize::from(*kind)]);
-            let plural = if count == 1 { "" } else { "s" };
-            let rejected = format!("{count} {name}{plural} rejected");
+            let rejected = format!("{count} {} rejected", noun(count, name));
             match pool.is_exhausted() {
                 true => format!("no thread left: {rejected}|{rejected}|{name}s fail|rejecting"),
                 false => format!("{rejected} in the last {RECENT}|{rejected}|{count} rejected"),

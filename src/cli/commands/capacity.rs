@@ -6,13 +6,13 @@ use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, Threads};
 use crate::output::OutputFile;
 use crate::{json, source};
+use kernel::prose::duration;
 use operations::capacity::{self, Options, Request};
 use operations::crash;
 use operations::markdown::{escape, link};
 use review::capacity::{Report, measured_rate};
 use run::syntax::shown;
 use view::image::svg::{DARK, LIGHT};
-use view::text::span;
 
 /// Measures up to which load a design keeps its promises
 #[derive(clap::Args)]
@@ -143,7 +143,7 @@ fn table(report: &Report) -> Vec<[String; 4]> {
         let notes = [(point.load == report.today, "today"), (is_limit, "limit")];
         let notes: Vec<&str> =
             notes.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect();
-        let p99 = point.p99.map_or("none".into(), span);
+        let p99 = point.p99.map_or("none".into(), duration);
         [point.load.to_string(), measured_rate(point.goodput), p99, notes.join(", ")]
     });
     [["load", "goodput", "p99", ""].map(String::from)].into_iter().chain(rows).collect()

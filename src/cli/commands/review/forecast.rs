@@ -1,10 +1,9 @@
 //! The notice before a long review: how much work is ahead, and how to ask for less.
 
 use super::args::Args;
+use kernel::prose::{count, number};
 use review::faults::{Forecast, Traffic};
-use review::fix::counted;
 use run::syntax::shown;
-use view::text::count;
 
 /// The notice for the design with this name. It suggests only flags that go with those given.
 pub fn notice(name: &str, forecast: &Forecast, args: &Args) -> String {
@@ -18,9 +17,9 @@ pub fn notice(name: &str, forecast: &Forecast, args: &Args) -> String {
     let mut text = format!(
         "{}: this is a long review: {} under {}, roughly {} million events{scope}, judging by a run without faults.",
         shown(name),
-        counted(forecast.faults, "fault"),
-        counted(forecast.seeds, "seed"),
-        count(forecast.records / 10_000_000 * 10),
+        count(forecast.faults, "fault"),
+        count(forecast.seeds, "seed"),
+        number(forecast.records / 10_000_000 * 10),
     );
 
     text += " For less, shorten the faults with --for";
@@ -35,7 +34,7 @@ pub fn notice(name: &str, forecast: &Forecast, args: &Args) -> String {
     if let Some(Traffic { load, rate, is_closed }) = &forecast.busiest {
         let remedy =
             if *is_closed { "fewer users or more think time (think=)" } else { "a lower rate" };
-        let requests = counted(*rate, "request");
+        let requests = count(*rate, "request");
         text += &format!(" The load {load} sends {requests} a second; {remedy} would help too.");
     }
     text

@@ -1,8 +1,8 @@
 //! Chains of causes as plain text and as Markdown.
 
+use kernel::prose::{duration, time};
 use operations::markdown::escape;
 use operations::why::{Chain, Report, Span, Step, Trace};
-use review::why::words::{duration, time};
 use run::syntax::shown;
 
 /// The chains with aligned columns.

@@ -5,8 +5,9 @@ use super::noise::{Shift, Tally, Trend};
 use super::promises::Edit;
 use super::seeds::Metrics;
 use crate::problems::Problem;
+use kernel::action::Ppm;
+use kernel::prose::{count, duration, durations};
 use kernel::time::Duration;
-use review::why::words::{count, duration};
 use serde::Serialize;
 
 /// The most faults that a sentence names.
@@ -409,13 +410,16 @@ impl Metrics {
 
     /// The name of each metric, its shift, and its values before and after in words.
     pub fn shifts(&self) -> [(&'static str, Shift, [String; 2]); 2] {
-        // Rounding down keeps a few failures from showing as 100%.
-        let percent = |it: f64| format!("{}%", (it * 10_000.0 + 1e-6).floor() / 100.0);
-        let latency = |it: f64| duration(Duration(it as u64));
+        // Hundredths of a percent are rounded down, so that a few failures do not show as 100%.
+        let percent = |share: f64| match (share * 1e6 + 1e-4) as u32 {
+            few @ 0..100 => Ppm(few).to_string(),
+            ppm => Ppm(ppm / 100 * 100).to_string(),
+        };
         let (success, p99) = (self.success, self.p99);
+        let latencies = [p99.before, p99.after].map(|micros| Duration(micros as u64));
         [
             ("success rate", success, [success.before, success.after].map(percent)),
-            ("p99", p99, [p99.before, p99.after].map(latency)),
+            ("p99", p99, if p99.moved { durations(latencies) } else { latencies.map(duration) }),
         ]
     }
 }

@@ -8,8 +8,9 @@ use std::ops::ControlFlow;
 
 use crate::environment::Environment;
 use crate::parallel;
+use kernel::prose::count;
 pub use review::fix::Options;
-use review::fix::{Search, Trial, counted, perform};
+use review::fix::{Search, Trial, perform};
 use scenario::Scenario;
 use serde::{Serialize, Serializer};
 
@@ -71,7 +72,7 @@ pub fn watch(
         let take = |(id, result): (u64, String)| {
             search.take(id, &result);
             let progress = search.progress();
-            task.detail(|| format!("{}, {}", progress.stage, counted(progress.runs, "run")));
+            task.detail(|| format!("{}, {}", progress.stage, count(progress.runs, "run")));
             Ok::<_, Infallible>(ControlFlow::Continue(()))
         };
         let Ok(()) = parallel::for_each(0..round.len() as u64, environment.threads, run, take);

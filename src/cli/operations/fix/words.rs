@@ -1,6 +1,7 @@
 //! A violation and its repairs in plain sentences, which all formats share.
 
 use kernel::action::Action;
+use kernel::prose::time;
 use language::input::Input;
 use review::fix::{Broken, Figures, Repair, Report};
 use scenario::Scenario;
@@ -8,7 +9,7 @@ use scenario::Scenario;
 /// What is broken, and under which faults.
 pub fn violation(broken: &Broken, report: &Report) -> Vec<String> {
     let Broken { name, reason, at, scenario, .. } = broken;
-    let mut lines = vec![format!("“{name}” breaks at {at}: {reason}.")];
+    let mut lines = vec![format!("“{name}” breaks at {}: {reason}.", time(*at))];
     if !broken.is_as_written {
         let mut faults = scenario.setup.actions.clone();
         faults.retain(|timed| !is_request(&timed.action));

@@ -9,6 +9,7 @@
 //! | no repair, and a needed dependency that fails or is too slow | take it out of the request |
 //! | no repair, and calls in a row, a missing compensation or a `send` | run them in parallel; add the compensation; use an outbox |
 
+use kernel::prose::duration;
 use kernel::time::Duration;
 use language::edit::{Advice, Callee};
 use pattern::statistics::NodeStatus;
@@ -68,12 +69,6 @@ pub fn advise(survey: &Survey, is_about_load: bool) -> Vec<Advice> {
         .collect()
 }
 
-/// A time with two digits.
-fn about(time: Duration) -> Duration {
-    let unit = 10_u64.pow(time.0.max(10).ilog10() - 1);
-    Duration((time.0 + unit / 2) / unit * unit)
-}
-
 fn title(handler: Handler) -> String {
     format!("{}.{}", handler.part.name(), handler.operation.name.text)
 }
@@ -92,7 +87,7 @@ fn batches(survey: &Survey, handler: Handler) -> Vec<String> {
         (!body.iter().any(|step| matches!(step.act, Act::Return(_)))).then_some(())?;
         let request = body.iter().flat_map(|step| step.act.requests()).next()?;
 
-        let total = about(usual_time(survey, handler, request)? * u64::from(*times));
+        let total = duration(usual_time(survey, handler, request)? * u64::from(*times));
         let what = match request {
             Request::Operation(call) => format!("calls of {}", Callee::of(call)),
             _ => format!("queries of {}", request.block().text),
@@ -217,7 +212,7 @@ fn dependency(survey: &Survey, link: &Link) -> Option<String> {
     {
         return Some(format!(
             "Take {to} out of the request: cache its results, or call it from a queue. Without any fault its p99 is {}, more than the promise allows.",
-            about(usual)
+            duration(usual)
         ));
     }
     (link.to.is_faulty && link.from.is(Kind::Service) && !link.to.is(Kind::Broker)).then(|| {
@@ -245,7 +240,7 @@ fn in_a_row(survey: &Survey, handler: Handler) -> Option<String> {
     (longest < allowed && total * 4 > allowed * 3 && total * 2 > longest * 3).then(|| {
         format!(
             "Make the {} calls of {} at the same time, with “&”, if none depends on another. In a row they take about {}, and the slowest takes {}.",
-            times.len(), title(handler), about(total), about(longest)
+            times.len(), title(handler), duration(total), duration(longest)
         )
     })
 }

@@ -3,67 +3,27 @@
 use std::fmt;
 
 use kernel::ids::{Names, NodeId};
+use kernel::prose::{count, decimal, edge, either, exact_duration, rate, rounded};
 use language::assumptions::Aspect;
 use language::model::Model;
 
 use super::demand::Demand;
-use super::load::{Load, ONE};
+use super::load::Load;
 use super::report::{Breach, Burst, Degraded, Limit, Remark, Report, Resource};
 use super::resource::{Place, ResourceKind};
 use crate::guesses::words::{caveat, placeholders};
 
-/// The most names of a list. The rest are counted.
+/// The most terms in a list.
 const LISTED: usize = 6;
 
-/// So many requests in 1,000 s: `1,400/s`, `2.5/s`.
-fn rate(thousandths: u64) -> String {
-    format!("{}/s", number(thousandths))
-}
-
-/// The same for a measurement, with three digits.
+/// A measured rate, in thousandths a second, with three digits.
 pub fn measured_rate(thousandths: u64) -> String {
-    rate(with_digits(thousandths, 3))
-}
-
-fn with_digits(number: u64, digits: u32) -> u64 {
-    let unit = 10_u64.pow(number.max(1).ilog10().saturating_sub(digits - 1));
-    number.saturating_add(unit / 2) / unit * unit
-}
-
-/// So many thousandths: `1,400`, `2.5`.
-fn number(thousandths: u64) -> String {
-    let decimals = format!(".{:03}", thousandths % ONE);
-    grouped(thousandths / ONE) + decimals.trim_end_matches('0').trim_end_matches('.')
-}
-
-fn grouped(number: u64) -> String {
-    match number {
-        0..1_000 => number.to_string(),
-        _ => format!("{},{:03}", grouped(number / 1_000), number % 1_000),
-    }
-}
-
-/// `a`, `a or b`, `a, b or c`.
-fn either(names: &[String]) -> String {
-    match names {
-        [] => String::new(),
-        [only] => only.clone(),
-        _ if names.len() > LISTED => {
-            format!(
-                "{} or one of {} more",
-                names[..LISTED - 1].join(", "),
-                names.len() + 1 - LISTED
-            )
-        }
-        [most @ .., last] => format!("{} or {last}", most.join(", ")),
-    }
+    rate(rounded(thousandths, 3))
 }
 
 impl fmt::Display for Load {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let users = self
-            .users
-            .map(|users| format!("{} user{}", grouped(users), if users == 1 { "" } else { "s" }));
+        let users = self.users.map(|users| count(users, "user"));
         let parts: Vec<String> = self.rate.map(rate).into_iter().chain(users).collect();
         f.write_str(&parts.join(" and "))
     }
@@ -73,9 +33,9 @@ impl fmt::Display for Breach {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Breach::Promise { name, .. } => write!(f, "“{name}” breaks"),
-            Breach::Failures(load) => write!(f, "more than 1 % of the requests from {load} fail"),
-            Breach::Backlog(part) => write!(f, "the backlog of {part} keeps growing"),
-            Breach::Saturation(part) => write!(f, "{part} is saturated"),
+            Breach::Failures(load) => write!(f, "more than 1% of the requests from {load} fail"),
+            Breach::Backlog(part) => write!(f, "the backlog of {} keeps growing", edge(part)),
+            Breach::Saturation(part) => write!(f, "{} is saturated", edge(part)),
         }
     }
 }
@@ -90,8 +50,8 @@ impl fmt::Display for Remark {
             ),
             Remark::Scaled(service, replicas) => write!(
                 f,
-                "At the limit, {service} is autoscaled to {replicas} replica{}. The time that scaling takes is left out.",
-                if *replicas == 1 { "" } else { "s" }
+                "At the limit, {service} is autoscaled to {}. The time that scaling takes is left out.",
+                count(*replicas, "replica")
             ),
             Remark::Unseen(load) => {
                 write!(
@@ -142,15 +102,15 @@ impl Report {
     /// What limits it: `Limited by the connections of links; next, the workers of api, at about 2,500/s.`
     pub fn limited_by(&self) -> Option<String> {
         let limit = self.limit.as_ref()?;
-        let about = |resource: &Resource| rate(with_digits(resource.ceiling, 2));
+        let about = |resource: &Resource| rate(rounded(resource.ceiling, 2));
         let next = limit.next.as_ref().map(|next| match next.utilisation {
-            ..100 => format!("{}, at about {}", next.name, about(next)),
-            _ => format!("{}, at about the same load", next.name),
+            ..100 => format!("{}, at about {}", edge(&next.name), about(next)),
+            _ => format!("{}, at about the same load", edge(&next.name)),
         });
         let first = limit.bottleneck.as_ref().map(|first| match first.utilisation {
             // A promise can break long before, and users who wait can be far more.
-            90..=110 if self.today.rate.is_some() => first.name.clone(),
-            _ => format!("{} (saturated at about {})", first.name, about(first)),
+            90..=110 if self.today.rate.is_some() => edge(&first.name),
+            _ => format!("{} (saturated at about {})", edge(&first.name), about(first)),
         });
 
         limit.holds?;
@@ -215,10 +175,10 @@ impl Report {
         let (today, whose) = (self.today, self.whose_load());
         match load.permille {
             _ if load == today => format!("which is {whose} load"),
-            0..10 => format!("less than 1 % of {whose} {today}"),
-            10..1_000 => format!("only {} % of {whose} {today}", load.permille / 10),
+            0..10 => format!("less than 1% of {whose} {today}"),
+            10..1_000 => format!("only {}% of {whose} {today}", load.permille / 10),
             1_000..1_100 => format!("just above {whose} {today}"),
-            permille => format!("{} times {whose} {today}", number(with_digits(permille, 2))),
+            permille => format!("{} times {whose} {today}", decimal(rounded(permille, 2))),
         }
     }
 
@@ -240,7 +200,7 @@ impl Report {
         if !found.fatal.is_empty() {
             sentences.push(format!(
                 "With {} down, not even {} holds.",
-                either(&found.fatal),
+                either(&found.fatal, LISTED),
                 found.lightest
             ));
         }
@@ -248,13 +208,15 @@ impl Report {
         let which = match (found.fatal.is_empty(), found.untried.is_empty()) {
             (true, true) => format!("one {unit}"),
             (false, true) => format!("another {unit}"),
-            (_, false) => either(&found.survived),
+            (_, false) => either(&found.survived, LISTED),
         };
         let worst =
             found.worst.as_ref().and_then(|(name, limit)| Some((name, limit, limit.holds?)));
         if let Some((name, limit, holds)) = worst {
-            let reason =
-                limit.bottleneck.as_ref().map(|resource| format!(", limited by {}", resource.name));
+            let reason = limit
+                .bottleneck
+                .as_ref()
+                .map(|resource| format!(", limited by {}", edge(&resource.name)));
             let (shortfall, reason) = (self.shortfall(holds), reason.unwrap_or_default());
             sentences
                 .push(format!("With {which} down: {holds}{shortfall} (without {name}{reason})."));
@@ -265,16 +227,17 @@ impl Report {
         if !found.untried.is_empty() {
             sentences.push(format!(
                 "The search ended before it had taken {} down.",
-                either(&found.untried)
+                either(&found.untried, LISTED)
             ));
         }
         sentences.join(" ")
     }
 
     fn burst_sentence(&self, burst: &Burst) -> String {
-        let cause = format!("After a burst of {} for {}", burst.peak, burst.length);
-        let within =
-            burst.allowance.map_or(String::new(), |allowance| format!(" within {allowance}"));
+        let cause = format!("After a burst of {} for {}", burst.peak, exact_duration(burst.length));
+        let within = burst
+            .allowance
+            .map_or(String::new(), |allowance| format!(" within {}", exact_duration(allowance)));
         let otherwise =
             if burst.allowance.is_some() { "it does not" } else { "it stays overloaded" };
         match (burst.recovers, burst.stuck) {

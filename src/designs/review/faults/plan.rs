@@ -25,6 +25,7 @@ use std::sync::Arc;
 use kernel::action::{Action, Timed};
 use kernel::ids::{Names, Seed};
 use kernel::order::by_key;
+use kernel::prose::{count, duration, exact_duration};
 use kernel::time::{Duration, Time};
 use language::assumptions::Aspects;
 use language::model::{Claim, Model};
@@ -146,7 +147,7 @@ impl Plan {
         } else if self.faults.is_empty() {
             Some("Nothing ran: the design has no part that could fail.".into())
         } else {
-            let end = Time(self.baseline()[0].end);
+            let end = duration(Duration(self.baseline()[0].end));
             Some(format!(
                 "Nothing ran: in {end}, no request reached a block that could fail. Add a load, or raise its rate."
             ))
@@ -173,9 +174,10 @@ impl Plan {
     pub fn remarks(&self) -> Vec<String> {
         let seeds = self.baseline().len();
         let mut remarks = vec![format!(
-            "Each fault lasts {} (a restart {RESTART}), is then repaired, and runs under {seeds} {}.",
-            Duration(self.survey.outage),
-            if seeds == 1 { "seed" } else { "seeds" },
+            "Each fault lasts {} (a restart {}), is then repaired, and runs under {}.",
+            exact_duration(Duration(self.survey.outage)),
+            exact_duration(RESTART),
+            count(seeds, "seed"),
         )];
         match self.omitted {
             0 => {}

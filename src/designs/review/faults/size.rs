@@ -7,6 +7,7 @@
 
 use std::fmt;
 
+use kernel::prose::{self, agree, count};
 use kernel::time::Duration;
 use language::model::{Claim, Facts, Kind, Model};
 use language::promises::PromiseId;
@@ -16,8 +17,6 @@ use super::plan::Plan;
 use super::run::Run;
 use super::survey::POLL;
 use super::toll::{Lapse, Toll};
-use crate::fix::counted;
-use crate::why::words;
 
 /// The requests of one run that break a promise. It is displayed as a clause: `212 requests from users fail, over 5 s`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,12 +47,12 @@ impl Size {
 
     pub(crate) fn of_impact(model: &Model, impact: &Impact) -> Size {
         let Impact { requests, hanging, first, last, .. } = *impact;
-        let verb = |singular, plural| if requests == 1 { singular } else { plural };
+        let verb = |singular, plural| agree(requests, singular, plural);
         let fate = match impact.limit {
             Some(limit) => format!(
                 "{} longer than {}",
                 verb("takes", "take"),
-                words::duration(Duration(limit))
+                prose::exact_duration(Duration(limit))
             ),
             None if hanging == 0 => verb("fails", "fail").into(),
             None if hanging == requests => format!("{} no response", verb("gets", "get")),
@@ -66,12 +65,12 @@ impl Size {
             // Requests are dated by the middle of their poll.
             duration: (requests - hanging > 1).then(|| seconds(last - first + POLL.0 / 2)),
             is_ongoing: false,
-            clause: format!("{} from {load} {fate}", counted(requests, "request")),
+            clause: format!("{} from {load} {fate}", count(requests, "request")),
         }
     }
 
     fn of_toll(model: &Model, claim: &Claim, toll: &Toll) -> Option<Size> {
-        let verb = |singular, plural| if toll.requests == 1 { singular } else { plural };
+        let verb = |singular, plural| agree(toll.requests, singular, plural);
         let (are, fact) = (verb("is", "are"), |id: u16| &model.facts[usize::from(id)]);
         let fate = match (claim, toll.lapse) {
             (
@@ -85,7 +84,11 @@ impl Size {
                 lapse,
             ) => match lapse {
                 Lapse::Late => {
-                    format!("{are} {} only after more than {}", fact(*id), words::duration(*within))
+                    format!(
+                        "{are} {} only after more than {}",
+                        fact(*id),
+                        prose::exact_duration(*within)
+                    )
                 }
                 _ => format!("{are} not {} at all", fact(*id)),
             },
@@ -117,7 +120,7 @@ impl Size {
             requests: toll.requests,
             duration: (toll.requests > 1).then(|| seconds(toll.last - toll.first)),
             is_ongoing: false,
-            clause: format!("{} {fate}", counted(toll.requests, "request")),
+            clause: format!("{} {fate}", count(toll.requests, "request")),
         })
     }
 
@@ -140,7 +143,7 @@ impl fmt::Display for Size {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.clause)?;
         if let Some(duration) = self.duration {
-            write!(f, ", over {}", words::duration(duration))?;
+            write!(f, ", over {}", prose::duration(duration))?;
         }
         f.write_str(if self.is_ongoing { ", until the run ends" } else { "" })
     }

@@ -1,6 +1,7 @@
 //! The results of a review: for each fault and promise, in how many seeds the promise broke.
 
 use kernel::order::by_key;
+use kernel::prose::{agree, count, number};
 use kernel::time::Time;
 use scenario::{Scenario, drain};
 
@@ -264,9 +265,8 @@ impl Table {
             experiments.filter_map(|index| self.cell(Some(index), None)).collect();
         let broken = cells.iter().filter(|cell| cell.broken > 0).count();
 
-        let plural = if cells.len() == 1 { "" } else { "s" };
-        let verb = if broken == 1 { "breaks" } else { "break" };
-        let clause = format!("{broken} of {} {noun}{plural} {verb} a promise", cells.len());
+        let verb = agree(broken, "breaks", "break");
+        let clause = format!("{} of {} {verb} a promise", number(broken), count(cells.len(), noun));
         match cells.iter().filter(|cell| cell.outcome() == Outcome::Undecided).count() {
             0 => clause,
             1 => format!("{clause}, and 1 leaves one undecided"),

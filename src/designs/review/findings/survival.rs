@@ -2,12 +2,12 @@
 //!
 //! A fault is survived if every promise has held in every run, and no load without a promise of its own has lost requests.
 
+use kernel::prose::{count, either};
 use language::model::{Claim, Kind};
 
 use super::Folded;
-use super::words::{faults, list};
+use super::words::{LISTED, faults};
 use crate::faults::{Cell, Impact, Mode, Outcome, Plan, Row, Scope, Size, Table};
-use crate::fix::counted;
 use crate::guesses::words::proviso;
 
 pub struct Survival {
@@ -38,7 +38,7 @@ pub fn of(table: &Table) -> Survival {
             let cells: Vec<Cell> = lossy().map(|(cell, _)| cell).collect();
             let sentence = format!(
                 "Requests that no promise covers fail under {}{}. With {}, {}.",
-                counted(cells.len() as u64, "other fault"),
+                count(cells.len(), "other fault"),
                 proviso(plan),
                 faults(table, &[worst]),
                 Size::of_impact(&plan.model, impact),
@@ -110,9 +110,9 @@ fn sentences(table: &Table) -> Vec<String> {
             (!listed.is_empty()).then(|| match extent {
                 Extent::Region if is_all => "any one region".into(),
                 Extent::Zone if is_all => "any one zone".into(),
-                Extent::OneNode => format!("one node of {}", list(&listed, "or")),
-                Extent::Whole => format!("{} as a whole", list(&listed, "or")),
-                Extent::Zone | Extent::Region => list(&listed, "or"),
+                Extent::OneNode => format!("one node of {}", either(&listed, LISTED)),
+                Extent::Whole => format!("{} as a whole", either(&listed, LISTED)),
+                Extent::Zone | Extent::Region => either(&listed, LISTED),
             })
         };
         [Extent::OneNode, Extent::Zone, Extent::Region, Extent::Whole]

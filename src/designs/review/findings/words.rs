@@ -1,6 +1,7 @@
 //! The sentences of findings. Each figure in them was measured in the run of the finding's cell, and each setting is the
 //! design's.
 
+use kernel::prose::{agree, count, duration, either, list_at_most, time};
 use kernel::time::{Duration, Time};
 use language::assumptions::Aspect;
 use language::model::{Claim, Facts, Kind, Policy, Promote};
@@ -9,25 +10,10 @@ use pattern::architecture;
 use super::cause::{Cause, Diagnosis, edge_of};
 use super::{Basis, Finding, Folded, Harm};
 use crate::faults::{Cell, Fault, Lapse, Mode, Plan, Scope, Table};
-use crate::fix::counted;
 use crate::guesses::words::{placeholders, proviso};
-use crate::why::words::{duration, time};
 
-/// The most names in a list. One more is still written, since “and 1 more” is no shorter.
-const LISTED: usize = 4;
-
-/// `a, b and c`, or with another conjunction; of a long list only the first ones.
-pub fn list(items: &[impl AsRef<str>], conjunction: &str) -> String {
-    let items: Vec<&str> = items.iter().map(AsRef::as_ref).collect();
-    match &items[..] {
-        [] => String::new(),
-        [only] => (*only).into(),
-        _ if items.len() > LISTED + 1 => {
-            format!("{} {conjunction} {} more", items[..LISTED].join(", "), items.len() - LISTED)
-        }
-        [most @ .., last] => format!("{} {conjunction} {last}", most.join(", ")),
-    }
-}
+/// The most terms in a list.
+pub(crate) const LISTED: usize = 5;
 
 pub fn headline(table: &Table, findings: &[Finding]) -> String {
     if let Some(sentence) = table.plan.nothing_ran() {
@@ -48,7 +34,7 @@ pub fn headline(table: &Table, findings: &[Finding]) -> String {
             count => Some(format!("{count} {several}")),
         }
     });
-    match list(&shares.collect::<Vec<_>>(), "and").as_str() {
+    match list_at_most(&shares.collect::<Vec<_>>(), LISTED).as_str() {
         "" => verdict(table, findings),
         shares => format!("{} {shares}.", verdict(table, findings)),
     }
@@ -58,27 +44,26 @@ fn verdict(table: &Table, findings: &[Finding]) -> String {
     let has_run = |experiment: &usize| table.runs(Some(*experiment)).is_some();
     let tried = (0..table.singles()).filter(has_run).count();
     let faults = match table.singles() {
-        all if all == tried => counted(all as u64, "single fault"),
-        all => format!("{tried} of the {}", counted(all as u64, "single fault")),
+        all if all == tried => count(all, "single fault"),
+        all => format!("{tried} of the {}", count(all, "single fault")),
     };
 
     let plan = &table.plan;
     let anyway = (0..plan.properties.len()).filter(|property| !plan.counts(*property)).count();
-    let others =
-        findings.iter().filter(|finding| finding.harm != Harm::WithoutFault).count() as u64;
+    let others = findings.iter().filter(|finding| finding.harm != Harm::WithoutFault).count();
     let proviso = proviso(plan);
     let verdict = match anyway {
         0 if others == 0 && plan.model.promises.is_empty() => {
             return format!("No findings from {faults}, but the design only promises to recover.");
         }
         0 if others == 0 => return format!("No findings from {faults}{proviso}."),
-        0 => return format!("{} from {faults}.", counted(others, "finding")),
+        0 => return format!("{} from {faults}.", count(others, "finding")),
         1 => format!("A promise breaks without any fault{proviso}."),
         count => format!("{count} promises break without any fault{proviso}."),
     };
     match others {
         0 => verdict,
-        _ => format!("{verdict} {} from {faults}.", counted(others, "more finding")),
+        _ => format!("{verdict} {} from {faults}.", count(others, "more finding")),
     }
 }
 
@@ -106,7 +91,7 @@ pub fn expected(table: &Table, cells: Vec<Cell>) -> Option<Folded> {
     }
 
     let whole =
-        format!("a needed part fails or is out of reach as a whole ({})", list(&names, "or"));
+        format!("a needed part fails or is out of reach as a whole ({})", either(&names, LISTED));
     let primary = "a primary is slow or failing, which no failover mends";
     let reasons = match (names.is_empty(), gray) {
         (_, 0) => whole,
@@ -114,7 +99,7 @@ pub fn expected(table: &Table, cells: Vec<Cell>) -> Option<Folded> {
         (false, _) => format!("{whole}, or {primary}"),
     };
     let sentence =
-        format!("{}{}: {reasons}.", counted(cells.len() as u64, "expected outage"), proviso(plan));
+        format!("{}{}: {reasons}.", count(cells.len(), "expected outage"), proviso(plan));
     (!cells.is_empty()).then_some(Folded { sentence, cells })
 }
 
@@ -134,7 +119,7 @@ pub fn evidence(table: &Table, finding: &Finding) -> String {
     let quoted = |property: &usize| format!("“{}”", table.plan.properties[*property].1);
     let others: Vec<String> = finding.other_properties.iter().map(quoted).collect();
     if !others.is_empty() && !is_placeholder {
-        text += &format!(" The same cause breaks {}.", list(&others, "and"));
+        text += &format!(" The same cause breaks {}.", list_at_most(&others, LISTED));
     }
     text
 }
@@ -158,7 +143,7 @@ pub fn faults(table: &Table, cells: &[Cell]) -> String {
         pair @ [_, _] if cells.len() > 1 => format!("({})", table.plan.describe(pair)),
         faults => table.plan.describe(faults),
     };
-    list(&cells.iter().map(name).collect::<Vec<_>>(), "and")
+    list_at_most(&cells.iter().map(name).collect::<Vec<_>>(), LISTED)
 }
 
 pub fn extent(diagnosis: &Diagnosis) -> String {
@@ -191,7 +176,7 @@ pub fn title(diagnosis: &Diagnosis, blocks: &[usize], basis: Basis) -> String {
                 (1, false) => "may be a single point",
                 (_, false) => "may be single points",
             };
-            return format!("{} {verdict} of failure", list(&names, "and"));
+            return format!("{} {verdict} of failure", list_at_most(&names, LISTED));
         }
         (_, Harm::WithoutFault) => format!("{consequence} without any fault"),
         (_, Harm::NoRecovery) => {
@@ -300,7 +285,7 @@ fn consequence(diagnosis: &Diagnosis) -> String {
         Claim::ConstantSum(stores, _) => {
             format!(
                 "The sum of {} changes",
-                list(&stores.iter().map(block).collect::<Vec<_>>(), "and")
+                list_at_most(&stores.iter().map(block).collect::<Vec<_>>(), LISTED)
             )
         }
         Claim::Staleness(store, _) => format!("Reads from {} are stale", block(store)),
@@ -410,19 +395,17 @@ fn route(diagnosis: &Diagnosis) -> Option<String> {
 /// What became of the calls to the failed block, and which defences their edge lacks, as a clause.
 fn calls(diagnosis: &Diagnosis) -> Option<String> {
     let strain = diagnosis.edge?;
-    let (count, fate) = match (strain.failed, strain.slow) {
-        (failed, slow) if failed >= slow => {
-            (failed, if failed == 1 { "fails" } else { "fail" }.into())
-        }
+    let (calls, fate) = match (strain.failed, strain.slow) {
+        (failed, slow) if failed >= slow => (failed, agree(failed, "fails", "fail").into()),
         (_, 1) => (1, format!("takes {}", duration(Duration(strain.slowest)))),
         (_, slow) => (slow, format!("are slow, up to {}", duration(Duration(strain.slowest)))),
     };
     let lacking = missing_defences(diagnosis.policy()?, diagnosis.cause);
     let remark = match lacking.is_empty() {
         true => String::new(),
-        false => format!(", and that edge sets no {}", list(&lacking, "or")),
+        false => format!(", and that edge sets no {}", either(&lacking, LISTED)),
     };
-    Some(format!("{} {} {fate}{remark}", counted(count, "call"), route(diagnosis)?))
+    Some(format!("{} {} {fate}{remark}", count(calls, "call"), route(diagnosis)?))
 }
 
 fn missing_defences(policy: &Policy, cause: Cause) -> Vec<&'static str> {

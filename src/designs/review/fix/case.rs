@@ -4,6 +4,7 @@ use kernel::action::{Action, Ppm, Timed};
 use kernel::dist::Latency;
 use kernel::ids::{NodeId, Seed};
 use kernel::order::by_key;
+use kernel::prose;
 use kernel::time::{Duration, Time};
 use language::input::{Fault, Input};
 use language::model::{Arrivals, Kind, Model};
@@ -137,14 +138,14 @@ impl Variation {
         Ok(varied)
     }
 
-    /// What it comes to in a scenario: `8s`, `latency 6s`, or `1.5` for the load.
+    /// What it comes to in a scenario: `8 s`, `latency 6s`, or `1.5` for the load.
     pub fn amount(self, scenario: &Scenario) -> Result<String, String> {
         let varied = self.of(scenario)?;
         Ok(match self.axis {
             Axis::Length => {
                 let times: Vec<Time> = faults(&varied).map(|timed| timed.at).collect();
                 let ends = times.first().zip(times.last());
-                ends.map_or(Duration::ZERO, |(first, last)| last.since(*first)).to_string()
+                prose::duration(ends.map_or(Duration::ZERO, |(first, last)| last.since(*first)))
             }
             Axis::Strength => {
                 let weaker = Variation { percent: 50, ..self }.of(scenario)?;
@@ -156,10 +157,7 @@ impl Variation {
                 amounts.join(" and ")
             }
             Axis::Effect => "errors before the effect".into(),
-            Axis::Load => {
-                let decimal = format!("{}.{:02}", self.percent / 100, self.percent % 100);
-                decimal.trim_end_matches('0').trim_end_matches('.').into()
-            }
+            Axis::Load => prose::decimal(self.percent * 10),
         })
     }
 }
@@ -243,11 +241,6 @@ fn rate_input(thousandths: u64) -> String {
     format!("rate {}", Rate(thousandths.min(Rate::MAX.0)))
 }
 
-fn percentage(share: Ppm) -> String {
-    let decimal = format!("{}.{:04}", share.0 / 10_000, share.0 % 10_000);
-    format!("{}%", decimal.trim_end_matches('0').trim_end_matches('.'))
-}
-
 /// How strong a fault is, in the words of its action.
 fn strength(action: &Action) -> Option<String> {
     match action {
@@ -256,7 +249,7 @@ fn strength(action: &Action) -> Option<String> {
         Action::Shape(_, change) => {
             let latency =
                 change.latency.map(|latency| format!("latency={}", Delay::Latency(latency)));
-            let loss = change.loss.map(|loss| format!("loss={}", percentage(loss)));
+            let loss = change.loss.map(|loss| format!("loss={loss}"));
             Some(latency.into_iter().chain(loss).collect::<Vec<_>>().join(" "))
         }
         _ => None,
@@ -291,9 +284,9 @@ fn scale_strength(action: &mut Action, scenario: &Scenario, model: &Model, perce
             Some(Input::Fault(fault, operation)) => {
                 let amount = match fault {
                     Fault::Latency(own) => format!("latency {}", delay(own)),
-                    Fault::Errors(own, None) => format!("errors {}", percentage(share(own))),
+                    Fault::Errors(own, None) => format!("errors {}", share(own)),
                     Fault::Errors(own, Some(fails)) => {
-                        format!("errors {} {}", percentage(share(own)), fails.word())
+                        format!("errors {} {}", share(own), fails.word())
                     }
                     Fault::Limit(own) => {
                         format!("limit {}", Rate((own.0 * 100 / percent).clamp(1, Rate::MAX.0)))

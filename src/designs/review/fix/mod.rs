@@ -43,7 +43,7 @@ mod tests;
 
 pub use price::{Figures, Load};
 pub use repair::Repair;
-pub use report::{Attempt, Broken, Report, counted};
+pub use report::{Attempt, Broken, Report};
 pub use restate::restate;
 pub use search::Search;
 pub use worker::perform;

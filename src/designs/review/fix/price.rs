@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use kernel::prose;
 use kernel::time::Duration;
 use pattern::architecture::{Architecture, Kind};
 use pattern::statistics::{Phase, Statistics};
@@ -73,24 +74,23 @@ impl Load {
 
     /// The success rate in words: `99.6%`.
     pub fn success_rate(&self) -> String {
-        percent(self.success())
+        prose::share(self.succeeded, self.ended)
     }
 
-    /// The p99 with two digits: `120ms`.
+    /// The failure rate in words.
+    pub(super) fn failure_rate(&self) -> String {
+        failure_rate(self.success(), self.succeeded)
+    }
+
+    /// The p99 in words: `120 ms`.
     pub fn latency(&self) -> String {
-        self.p99.map_or("none".into(), |micros| {
-            let unit = 10_u64.pow(micros.max(10).ilog10() - 1);
-            Duration((micros + unit / 2) / unit * unit).to_string()
-        })
+        self.p99.map_or("none".into(), |micros| prose::duration(Duration(micros)))
     }
 }
 
-/// Thousandths as a percentage. Tenths are shown near both ends.
-pub fn percent(thousandths: u64) -> String {
-    match (thousandths / 10, thousandths % 10) {
-        (whole @ (0..5 | 95..), tenths @ 1..) => format!("{whole}.{tenths}%"),
-        _ => format!("{}%", (thousandths + 5) / 10),
-    }
+/// The complement of a success rate in thousandths, in words. It is only 100% if no request has succeeded.
+fn failure_rate(success: u64, succeeded: u64) -> String {
+    prose::share(1_000 - success.max(succeeded.min(1)), 1_000)
 }
 
 impl Figures {
@@ -195,7 +195,7 @@ impl Figures {
             let only_begins_less =
                 begins_less && now.p99 <= before.p99 && now.success() >= before.success();
             if is_less(rate, old_rate) && !only_begins_less {
-                let share = percent(1_000 * rate / old_rate);
+                let share = prose::share(rate, old_rate);
                 return Some(format!(
                     "it stops useful work: {} get {share} of their responses",
                     now.name
@@ -205,7 +205,7 @@ impl Figures {
                 && now.ended - now.succeeded >= FAILURES_MIN
                 && now.success() + CALM_FAILURES < before.success()
             {
-                let share = percent(1_000 - now.success());
+                let share = now.failure_rate();
                 return Some(format!("{share} of {} fail without the fault", now.name));
             }
         }
@@ -219,7 +219,8 @@ impl Figures {
         });
         // One load may give way to another.
         if success(self) + SHED_MAX < success(original) && !has_bystanders {
-            return Some(format!("{} of all requests fail", percent(1_000 - success(self))));
+            let share = failure_rate(success(self), self.total(|load| load.succeeded));
+            return Some(format!("{share} of all requests fail"));
         }
 
         if self.leaves_waiting(original) {
@@ -234,7 +235,7 @@ impl Figures {
                 format!(
                     "it stops useful work: {} of the calls {} succeed",
                     now.success_rate(),
-                    now.name
+                    prose::edge(&now.name)
                 )
             })
         })

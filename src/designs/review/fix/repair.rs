@@ -1,14 +1,15 @@
 //! A repair, with its price, its evidence and its assumptions, as data and in words.
 
+use kernel::prose::{self, count, duration, number};
 use language::edit::Target;
 use pattern::tactics::Edit;
 use scenario::Scenario;
 
 use super::candidate::{Candidate, Dossier, distinct};
 use super::case::DELAY_MAX;
-use super::price::{Figures, Load, Measurement, percent};
+use super::price::{Figures, Load, Measurement};
 use super::range::{Limit, Range};
-use super::report::{Broken, counted, grouped, lines};
+use super::report::{Broken, lines};
 use super::restate::restate;
 use super::side_effects::{NewFinding, SideEffects};
 
@@ -100,8 +101,7 @@ impl Repair {
 
     /// The replicas, workers, connections and shards that it adds, a phrase each.
     pub fn resources(&self) -> Vec<String> {
-        let replicas =
-            (self.more_replicas > 0).then(|| counted(self.more_replicas, "more replica"));
+        let replicas = (self.more_replicas > 0).then(|| count(self.more_replicas, "more replica"));
         replicas.into_iter().chain(self.prices.iter().cloned()).collect()
     }
 
@@ -129,16 +129,16 @@ impl Repair {
     pub(super) fn support_after(&self, opening: &str) -> String {
         let kind = match self.faulty {
             Some(_) if self.has_random_faults => "random faults".into(),
-            Some(_) => format!("fresh seeds and the fault up to {DELAY_MAX} later"),
+            Some(_) => format!("fresh seeds and the fault up to {} later", duration(DELAY_MAX)),
             None => "fresh seeds".into(),
         };
-        let (held, runs) = (grouped(self.runs - self.undecided), counted(self.runs, "run"));
+        let (held, runs) = (number(self.runs - self.undecided), count(self.runs, "run"));
         match self.undecided {
             0 => format!("{opening} in {held} of {runs} with {kind}."),
             undecided => {
                 format!(
                     "{opening} in {held} of {runs} with {kind}; {} ended undecided.",
-                    grouped(undecided)
+                    number(undecided)
                 )
             }
         }
@@ -165,7 +165,7 @@ impl Repair {
         (*faults > 0 && findings.is_empty()).then(|| {
             format!(
                 "Broke nothing new under {} of the parts that it changes.",
-                counted(*faults, "single fault")
+                count(*faults, "single fault")
             )
         })
     }
@@ -177,7 +177,7 @@ fn losses(now: &Measurement, before: &Measurement) -> Vec<String> {
     let mut all = Vec::new();
     for (now, before) in now.calm.loads.iter().zip(&before.calm.loads) {
         if now.success() + CALM_LOSS <= before.success() {
-            all.push(format!("{} of {} fail{when}", percent(1_000 - now.success()), now.name));
+            all.push(format!("{} of {} fail{when}", now.failure_rate(), now.name));
         }
         if now.p99.zip(before.p99).is_some_and(|(now, before)| now > 2 * before + 1_000) {
             let (old, new) = (before.latency(), now.latency());
@@ -208,26 +208,26 @@ fn hidden_costs(candidate: &Candidate, now: &Measurement, before: &Measurement) 
             && part.edit.key == "fallback"
             && let Some(calls) = edge(faulty, &format!("{from} -> {to}"))
         {
-            let share = percent(1_000 - calls.success());
-            all.push(format!("{share} of the calls {} are skipped", calls.name));
+            let share = calls.failure_rate();
+            all.push(format!("{share} of the calls {} are skipped", prose::edge(&calls.name)));
         }
         if let Some(calls) =
             part.appraisal.locks_across.as_ref().and_then(|name| edge(&now.calm, name))
         {
             let each_minute = 60_000_000 / calls.p99.unwrap_or_default().max(1);
             let rate = match each_minute {
-                ..90 => format!("{} a minute", counted(each_minute, "request")),
-                _ => format!("{} a second", counted((each_minute + 30) / 60, "request")),
+                ..90 => format!("{} a minute", count(each_minute, "request")),
+                _ => format!("{} a second", count((each_minute + 30) / 60, "request")),
             };
             all.push(format!(
                 "it holds row locks during the calls {}, and at their p99 of {} a row serves about {rate}",
-                calls.name,
+                prose::edge(&calls.name),
                 calls.latency()
             ));
         }
     }
     if faulty.dead_letters > faulty_before.dead_letters {
-        all.push(format!("{} in a run", counted(faulty.dead_letters, "dead letter")));
+        all.push(format!("{} in a run", count(faulty.dead_letters, "dead letter")));
     }
     all
 }

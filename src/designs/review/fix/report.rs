@@ -1,5 +1,6 @@
 //! What a search for repairs has found, as data and in words.
 
+use kernel::prose::{count, duration, number};
 use kernel::time::Time;
 use language::edit::{Target, changes_steps};
 use pattern::tactics::Edit;
@@ -92,19 +93,6 @@ pub(super) fn lines(edits: &[Edit]) -> Vec<String> {
     lines.into_iter().map(|it| it.1).collect()
 }
 
-/// A number with its noun: `2,000 runs`.
-pub fn counted(count: u64, noun: &str) -> String {
-    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
-}
-
-pub(super) fn grouped(count: u64) -> String {
-    if count < 1_000 {
-        count.to_string()
-    } else {
-        format!("{},{:03}", grouped(count / 1_000), count % 1_000)
-    }
-}
-
 impl Figures {
     /// The success rate and p99 of each load. Of many, only those with the lowest success rates are named.
     pub fn sentence(&self) -> String {
@@ -117,7 +105,7 @@ impl Figures {
             .map(|it| format!("{} {}, p99 {}", it.name, it.success_rate(), it.latency()))
             .collect();
         if loads.len() > LOADS {
-            parts.push(counted((loads.len() - LOADS) as u64, "more load"));
+            parts.push(count(loads.len() - LOADS, "more load"));
         }
         parts.join(" · ")
     }
@@ -126,19 +114,19 @@ impl Figures {
 impl Report {
     /// The result in a sentence or two.
     pub fn summary(&self) -> String {
-        let tried = format!("{} in {}", counted(self.changes, "change"), counted(self.runs, "run"));
+        let tried = format!("{} in {}", count(self.changes, "change"), count(self.runs, "run"));
         match (&self.error, &self.broken, self.repairs.len() as u64) {
             (Some(error), ..) => format!("{error}."),
             (_, None, _) => format!(
                 "Nothing to repair: no promise broke in {} as written, or in {} with random faults, which test correctness and recovery.",
-                counted(self.seeds, "run"),
-                grouped(self.schedules)
+                count(self.seeds, "run"),
+                number(self.schedules)
             ),
             (_, Some(broken), 0) if !broken.is_as_written => format!(
                 "No repair found among {tried}. Random faults last up to half of the run, which can make a shorter deadline impossible to keep."
             ),
             (.., 0) => format!("No repair found among {tried}."),
-            (.., found) => format!("{} found among {tried}.", counted(found, "repair")),
+            (.., found) => format!("{} found among {tried}.", count(found, "repair")),
         }
     }
 
@@ -168,7 +156,7 @@ pub(super) fn questions(candidates: &[Candidate]) -> Vec<String> {
         Some(format!(
             "Can {from} respond without {to}? If so, write “{edge} optional”: with “{}” the promises held in {}.",
             lines(&candidate.edits()).join("” and “"),
-            counted(candidate.passed - candidate.undecided, "run")
+            count(candidate.passed - candidate.undecided, "run")
         ))
     };
 
@@ -185,8 +173,9 @@ fn objection(candidate: &Candidate, broken: &Broken) -> Option<String> {
         State::Refused(reason) => return Some(reason.clone()),
         _ => return candidate.dossier()?.range.as_ref()?.damage().map(Limit::clause),
     };
-    let (delay, runs) = (failure.case.delay(), counted(candidate.passed, "run"));
+    let (delay, runs) = (failure.case.delay(), count(candidate.passed, "run"));
     let is_delayed = delay.0 > 0 && faults(&broken.scenario).next().is_some();
+    let delay = duration(delay);
     Some(if failure.property != broken.property {
         format!("“{}” breaks", failure.name)
     } else if is_delayed && candidate.passed > 0 {

@@ -1,5 +1,6 @@
 //! Guesses in words: as clauses, as questions, and as the caveat of a whole review.
 
+use kernel::prose::{count, exact_duration, list_at_most};
 use language::assumptions::{Answer, Aspect, Aspects};
 use language::model::{CallMode, Instruction, Kind, Model, Operation};
 use language::quantity::Span;
@@ -8,10 +9,8 @@ use super::case::{Case, Standing};
 use super::guess::Guess;
 use super::questions::Choice;
 use crate::faults::Plan;
-use crate::findings::words::list;
+use crate::findings::words::LISTED;
 use crate::findings::{Basis, Finding};
-use crate::fix::counted;
-use crate::why::words::duration;
 
 /// The most guesses that a sentence names.
 const NAMED: usize = 3;
@@ -27,7 +26,7 @@ pub fn placeholders(assumed: Aspects) -> Option<String> {
     ];
     let nouns: Vec<&str> =
         nouns.into_iter().filter_map(|(is_assumed, noun)| is_assumed.then_some(noun)).collect();
-    (!nouns.is_empty()).then(|| list(&nouns, "and"))
+    (!nouns.is_empty()).then(|| list_at_most(&nouns, LISTED))
 }
 
 /// What a reader has to know about all results of a design that assumes these aspects.
@@ -99,7 +98,7 @@ impl Callers {
                     if model.loads.len() > 1 { format!(" ({})", names[0]) } else { String::new() };
                 Callers { names: format!("clients{which}"), s: "", does: "Do" }
             }
-            _ => Callers { names: list(&names, "and"), s, does },
+            _ => Callers { names: list_at_most(&names, LISTED), s, does },
         }
     }
 }
@@ -131,7 +130,7 @@ pub fn clause(plan: &Plan, guess: Guess) -> String {
             Some(CallMode::Async) | None => format!("{names} never wait{s} for {block}"),
         },
         Aspect::Timeout => {
-            format!("{names} wait{s} up to {} for {block}", duration(edge().policy.timeout))
+            format!("{names} wait{s} up to {} for {block}", exact_duration(edge().policy.timeout))
         }
         Aspect::Retries if edge().policy.retries == 0 => {
             format!("calls from {names} to {block} are not retried")
@@ -142,7 +141,7 @@ pub fn clause(plan: &Plan, guess: Guess) -> String {
             "external" => format!("{block} is external"),
             keyword => format!("{block} is a {keyword}"),
         },
-        Aspect::Replicas => format!("{block} has {}", counted(guess.replicas(plan) as u64, "node")),
+        Aspect::Replicas => format!("{block} has {}", count(guess.replicas(plan), "node")),
         Aspect::Failover if guess.fails_over(model) => format!("{block} fails over automatically"),
         Aspect::Failover => format!("{block} has no automatic failover"),
         Aspect::Zones => format!("{block} runs in the assumed zones"),
@@ -151,7 +150,7 @@ pub fn clause(plan: &Plan, guess: Guess) -> String {
         Aspect::Defaults => format!("{block} runs with default settings"),
         Aspect::Rate => format!("requests from {block} come at the placeholder rate"),
         Aspect::Promise => match guess.latency_bound(model) {
-            Some(bound) => format!("requests from {block} may take only {}", duration(bound)),
+            Some(bound) => format!("requests from {block} may take only {}", exact_duration(bound)),
             None => format!("the placeholder promise applies to {block}"),
         },
     }
@@ -294,13 +293,13 @@ pub fn effect(
         [(finding, number)] if finding.blocks.len() > 1 => {
             let blocks = cases.iter().filter_map(|case| case.cause.and(case.block));
             let names: Vec<&str> = blocks.map(|block| plan.block_name(block)).collect();
-            format!("Finding {number} {depends} on it, for {}.", list(&names, "and"))
+            format!("Finding {number} {depends} on it, for {}.", list_at_most(&names, LISTED))
         }
         [(_, number)] => format!("Finding {number} {depends} on it."),
         _ => {
             let numbers: Vec<String> =
                 decided.iter().map(|(_, number)| number.to_string()).collect();
-            format!("Findings {} {depend} on it.", list(&numbers, "and"))
+            format!("Findings {} {depend} on it.", list_at_most(&numbers, LISTED))
         }
     }
 }

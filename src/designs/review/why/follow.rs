@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use kernel::ids::NodeId;
 use kernel::order::by_key;
+use kernel::prose;
 use kernel::time::{Duration, Time};
 use pattern::telemetry::{Event, Reason, Witness};
 use pattern::tracing::{Change, Effect, Source, Subject};
@@ -15,7 +16,6 @@ use super::symptom::Symptom;
 use super::system::System;
 use super::traces::{Trace, Traces};
 use super::waterfall::Waterfall;
-use super::words;
 
 /// How far from a moment requests are looked for: at first, and at most. Each search goes four times as far.
 const REACH: (Duration, Duration) = (Duration::secs(1), Duration::secs(64));
@@ -217,7 +217,7 @@ impl Follower {
             let time = if is_whole {
                 "so far".into()
             } else {
-                format!("within {}", words::duration(reach))
+                format!("within {}", prose::duration(reach))
             };
             return Err(match self.choice {
                 Choice::Culprit => "No single request broke this promise.".into(),

@@ -1,6 +1,7 @@
 //! The calls of one request as the rows of a waterfall, and its path through the design.
 
 use kernel::ids::NodeId;
+use kernel::prose::duration;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Kind as Block;
 use pattern::telemetry::Reason;
@@ -9,7 +10,6 @@ use pattern::tracing::{Activity, Effect, Pool};
 use super::follow::Request;
 use super::system::System;
 use super::traces::{Kind, SpanRef, Trace};
-use super::words::duration;
 
 /// The most rows. A request can make thousands of calls.
 const ROWS: usize = 200;

@@ -1,11 +1,11 @@
 //! What the panel and the diagram show of the findings of a review.
 
 use crate::review::fixes::Fixes;
+use kernel::prose;
 use pattern::architecture::Architecture;
 use pattern::editor::Part;
 use review::faults::{Cell, Table};
 use review::findings::{Basis, Finding, Findings, Harm};
-use review::fix::counted;
 use view::architecture::marks::{Badge, Marks};
 
 /// About three lines of a card.
@@ -149,9 +149,9 @@ fn tally(findings: &Findings) -> String {
     let questions = findings.questions.len();
 
     let parts = [
-        (established > 0).then(|| counted(established as u64, "finding")),
+        (established > 0).then(|| prose::count(established, "finding")),
         (possible > 0).then(|| format!("{possible} possible")),
-        (questions > 0).then(|| counted(questions as u64, "question")),
+        (questions > 0).then(|| prose::count(questions, "question")),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }

@@ -2,6 +2,7 @@
 
 use crate::view::controls::icon_button;
 use crate::view::panels::waterfall;
+use kernel::prose::{duration, time};
 use kernel::time::Time;
 use page_core::command::Command;
 use page_core::request::command::{Kind, RequestCommand};
@@ -10,7 +11,6 @@ use page_core::snapshot::Snapshot;
 use pattern::figure::waterfall::{self as figure, Part, Span};
 use pattern::figure::{Chip, Fill, Hue};
 use review::why::waterfall::Waterfall;
-use review::why::words::{duration, time};
 use yew::prelude::*;
 
 /// The kinds of request, each with the name and the tooltip of its button.

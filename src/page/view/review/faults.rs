@@ -3,13 +3,13 @@
 use crate::view::controls::value_of;
 use crate::view::review::findings::{back, findings, typeset};
 use crate::view::review::job::{job, word};
+use kernel::prose;
 use page_core::review::command::ReviewCommand;
 use page_core::review::crew::Status;
 use page_core::review::findings::FindingList;
 use page_core::review::shown::{CellButton, FaultTable, HEADING, OPEN_CELL, ReviewPanel};
 use page_core::workers::pool::Job;
 use review::faults::{Mode, Outcome};
-use review::fix::counted;
 use view::charts::plot::brief;
 use yew::prelude::*;
 
@@ -83,10 +83,10 @@ fn verdict(table: &FaultTable, has_other_traffic: bool, act: &Callback<ReviewCom
 fn folded(table: &FaultTable, has_open_finding: bool, act: &Callback<ReviewCommand>) -> Html {
     let is_shown = table.is_shown;
     let toggle = act.reform(move |_| ReviewCommand::Table(!is_shown));
-    let faults = counted(table.singles as u64, "fault");
+    let faults = prose::count(table.singles, "fault");
     let label = match table.findings.expected {
         0 => format!("All {faults}"),
-        expected => format!("{} · all {faults}", counted(expected as u64, "expected outage")),
+        expected => format!("{} · all {faults}", prose::count(expected, "expected outage")),
     };
 
     html! {

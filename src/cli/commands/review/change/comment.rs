@@ -8,11 +8,11 @@
 //! An invisible word joiner (U+2060) follows the `@` of a mention and the `#` of a reference, so that nobody is
 //! notified.
 
+use kernel::prose::{count, time};
 use kernel::time::Time;
 use operations::change::findings::{Chain, Design, FaultChange, Label, Level, Status, share};
 use operations::change::{Edit, Metrics, Shift, Tally, Trend};
 use operations::markdown::{escape, fenced, link};
-use review::why::words::{count, time};
 
 /// GitHub takes 65,536 characters. This leaves room for the last lines, and for what an Action adds.
 const BYTES: usize = 64_000;

@@ -82,7 +82,7 @@ fn the_range_is_stated_and_a_change_that_a_stronger_fault_defeats_is_rejected() 
     assert_eq!(
         report.repairs[0].range().as_deref(),
         Some(
-            "Also held with the fault 400ms to 8s long, from latency 80ms to latency 1.6s, and with up to 2 times the load."
+            "Also held with the fault 400 ms to 8 s long, from latency 80ms to latency 1.6s, and with up to 2 times the load."
         )
     );
     assert!(changes(&report).iter().all(|change| change != "edge api -> cards timeout=1.5s"));

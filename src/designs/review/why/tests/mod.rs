@@ -6,7 +6,7 @@ mod following;
 use kernel::time::Time;
 use scenario::Scenario;
 
-use super::{Explanation, Mechanism, broken, explain, explanation, quick_explanation, words};
+use super::{Explanation, Mechanism, broken, explain, explanation, quick_explanation};
 
 fn parse(design: &str) -> Scenario {
     let text = match design.starts_with("faultline") {
@@ -300,14 +300,4 @@ fn only_a_broken_promise_of_a_design_is_explained() {
     assert_eq!(explain(&parse(PAIR), Some(99)), Ok(None));
     let raft = Scenario::parse("faultline 1\npattern raft", catalogue::ALL).unwrap();
     assert!(explain(&raft, None).unwrap_err().starts_with("Only designs"));
-}
-
-#[test]
-fn durations_have_two_or_three_digits() {
-    let texts = [0, 430, 2_140, 80_400, 133_400, 999_700, 1_254_000, 57_230_000, 3_600_000_000];
-    let texts = texts.map(|it| words::duration(kernel::time::Duration(it)));
-    assert_eq!(
-        texts,
-        ["0 ms", "0.43 ms", "2.1 ms", "80 ms", "133 ms", "1 s", "1.25 s", "57.2 s", "3600 s"]
-    );
 }

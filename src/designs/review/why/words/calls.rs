@@ -1,12 +1,12 @@
 //! Says why a call is slow or fails.
 
 use kernel::ids::NodeId;
+use kernel::prose::{agree, count, duration, number, time};
 use language::model::{Balance, Promote};
 use pattern::architecture::Kind as Block;
 use pattern::telemetry::{Operation, Reason};
 
 use super::clause::{Clause, clause};
-use super::figures::{count, duration, time};
 use super::{Phrase, Writer, say};
 use crate::why::evidence::{BlockId, Calls, Edge, Impairment, Leg, Outage, Pace, Share, Slowness};
 
@@ -44,10 +44,10 @@ impl Writer<'_> {
             }
             Calls::Failed { edge, failed } => {
                 let (caller, callee) = self.ends(edge);
-                let verb = if failed.part == 1 { "fails" } else { "fail" };
+                let verb = agree(failed.part, "fails", "fail");
                 say!(
                     "{} of {} from {caller} to {callee} {verb} until {}",
-                    failed.part,
+                    number(failed.part),
                     count(failed.whole, "call"),
                     time(failed.window.to)
                 )
@@ -61,7 +61,7 @@ impl Writer<'_> {
                 let share = declared.map(|declared| declared.errors).filter(|share| share.0 > 0);
                 say!(
                     "{name} fails {} of {} until {}",
-                    failed.part,
+                    number(failed.part),
                     count(failed.whole, "request"),
                     time(failed.window.to)
                 )
@@ -241,7 +241,7 @@ impl Writer<'_> {
             Outage::NoMajority { up, .. } => {
                 let (block, replicas) = (self.block(edge.to), self.system.peers(node).count());
                 let role = if self.system.store(edge.to).is_some() { "primary" } else { "leader" };
-                let verb = if up == 1 { "is" } else { "are" };
+                let verb = agree(up, "is", "are");
                 let has_pair =
                     self.system.store(edge.to).is_some_and(|store| store.lacks_majority());
                 let votes = match has_pair {
@@ -372,8 +372,7 @@ impl Writer<'_> {
     pub(super) fn retry_limit(&self, edge: Edge) -> Option<Clause> {
         match self.system.policy(edge)?.retries {
             0 => self.no_retries(edge),
-            1 => Some(clause!("{} allows 1 retry", self.edge(edge))),
-            retries => Some(clause!("{} allows {retries} retries", self.edge(edge))),
+            retries => Some(clause!("{} allows {}", self.edge(edge), count(retries, "retry"))),
         }
     }
 

@@ -1,10 +1,11 @@
 //! Says why a request reads or writes the wrong value.
 
 use kernel::ids::NodeId;
+use kernel::prose::{count, duration, time};
 use language::model::{Mode, Shipping};
 
 use super::clause::{Clause, clause};
-use super::figures::{count, delay, duration, time};
+use super::figures::delay;
 use super::{Phrase, Writer, say};
 use crate::why::evidence::{BlockId, Branch, Data, Missed, Overwrite, Staleness};
 

@@ -1,7 +1,9 @@
 //! Says why a block gets so many requests.
 
+use kernel::prose::{agree, count, time, times};
+
 use super::clause::{Clause, clause};
-use super::figures::{count, delay, during, rate, time, times};
+use super::figures::{delay, during, rate};
 use super::{Phrase, Writer, say};
 use crate::why::evidence::{BlockId, Demand, HotSpot, Misses, Repeats, Share};
 
@@ -141,7 +143,7 @@ impl Writer<'_> {
         match spot {
             HotSpot::Partition { consumer, idle, seen } => {
                 let (partitions, consumer) = (self.system.partitions(block).unwrap_or(1), self.block(consumer));
-                let verb = if idle == 1 { "is" } else { "are" };
+                let verb = agree(idle, "is", "are");
                 let idle = (idle > 0).then(|| clause!("at {}, {} of {consumer} {verb} idle", time(seen), count(idle, "replica")));
                 say!("key {key} has {share}% of the events in {name} until {until}, and all of those go to one of its {partitions} partitions")
                     .note(clause!("a partition is processed one event at a time"))

@@ -1,11 +1,11 @@
 //! Says why a request has an effect twice, or lacks one.
 
 use kernel::ids::NodeId;
+use kernel::prose::{count, duration, time};
 use pattern::telemetry::{Operation, OperationKind};
 use pattern::tracing::Effect;
 
 use super::clause::{Clause, clause};
-use super::figures::{count, duration, time};
 use super::{Phrase, Writer, say};
 use crate::why::evidence::{Edge, Effects, Goal, InDoubt, Interruption, Repetition};
 

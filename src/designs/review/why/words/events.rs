@@ -1,10 +1,11 @@
 //! Says what becomes of events.
 
 use kernel::ids::NodeId;
+use kernel::prose::{count, duration, time, times};
 use language::model::Polling;
 
 use super::clause::{Clause, clause};
-use super::figures::{count, duration, during, rate, time, times};
+use super::figures::{during, rate};
 use super::{Phrase, Writer, say};
 use crate::why::evidence::{Consumers, Delivery, Edge, Events, Fate};
 

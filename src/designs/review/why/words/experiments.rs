@@ -1,10 +1,11 @@
 //! Says how a run without a suspected cause differs from the design, and what it shows.
 
+use kernel::prose::time;
 use pattern::tracing::Pool;
 
 use super::Writer;
 use super::clause::{Clause, clause};
-use super::figures::{list, time};
+use super::figures::list;
 use crate::why::diagnosis::Experiment;
 use crate::why::experiments::Outcome;
 use crate::why::removal::{Owner, Premise, Removal, Setting};
@@ -67,11 +68,7 @@ impl Writer<'_> {
         let parts = settings.chunk_by(|a, b| (a.key, &a.value) == (b.key, &b.value)).map(|group| {
             let owners: Vec<String> = group.iter().map(owner).collect();
             let at = if matches!(group[0].owner, Owner::Edge(_)) { "on" } else { "at" };
-            format!(
-                "{} {at} {}",
-                written(&group[0]),
-                list(&owners.iter().map(String::as_str).collect::<Vec<_>>())
-            )
+            format!("{} {at} {}", written(&group[0]), list(&owners))
         });
         Clause::new(parts.collect::<Vec<_>>().join(" and "), false)
     }

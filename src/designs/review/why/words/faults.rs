@@ -3,6 +3,7 @@
 use kernel::action::{Action, LinkChange};
 use kernel::dist::Latency;
 use kernel::ids::NodeId;
+use kernel::prose::{count, duration};
 use kernel::time::Duration;
 use language::input::{self, Input};
 use language::model::{Arrivals, Instruction};
@@ -11,7 +12,7 @@ use pattern::architecture::Kind as Block;
 use scenario::Scenario;
 
 use super::clause::{Clause, clause};
-use super::figures::{count, delay, duration, list};
+use super::figures::{delay, list};
 use super::{Phrase, Writer};
 use crate::why::faults::Fault;
 

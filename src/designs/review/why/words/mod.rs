@@ -18,7 +18,6 @@ use kernel::ids::NodeId;
 use super::evidence::{BlockId, Edge, Evidence};
 use super::system::System;
 use clause::{Clause, clause};
-pub use figures::{count, duration, list, time, times};
 pub(super) use verdicts::{Aftermath, Left, Origin};
 
 /// What is said about a step.

@@ -1,10 +1,11 @@
 //! Says why requests wait for a pool or a lock.
 
+use kernel::prose::{agree, count, duration, time};
 use pattern::architecture::Kind as Block;
 use pattern::tracing::Pool;
 
 use super::clause::{Clause, clause};
-use super::figures::{count, duration, during, rate, time};
+use super::figures::{during, rate};
 use super::{Phrase, Writer, say};
 use crate::why::evidence::{
     Detection, Edge, Flow, FullPool, Holders, Holding, LockWait, Locks, Members, Occupant, Pools,
@@ -91,7 +92,7 @@ impl Writer<'_> {
 
     /// The same with a verb, given in the plural and in the singular.
     fn members_that(&self, members: Members, [many, one]: [&str; 2]) -> Clause {
-        clause!(self.members(members) => " {}", if members.count == 1 { one } else { many })
+        clause!(self.members(members) => " {}", agree(members.count, one, many))
     }
 
     pub(super) fn too_small(&self, members: Members) -> Clause {

@@ -1,9 +1,10 @@
 //! Says why replicas do not serve.
 
+use kernel::prose::{agree, count, duration, exact_duration, time, times};
 use language::model::{AllUnhealthy, Signal};
 
 use super::clause::{Clause, clause};
-use super::figures::{count, delay, duration, list, time, times};
+use super::figures::{delay, list};
 use super::{Phrase, Writer, say};
 use crate::why::evidence::{BlockId, Edge, Probe, Processes};
 
@@ -90,7 +91,8 @@ impl Writer<'_> {
                     return say!("the liveness probe restarts {name} before it is ready");
                 };
                 let operation = &declared.operations[usize::from(index)].name;
-                let slow = clause!("{operation} takes longer than {}", duration(settings.timeout));
+                let slow =
+                    clause!("{operation} takes longer than {}", exact_duration(settings.timeout));
                 say!(
                     "the liveness probe restarts {name} after {}",
                     count(settings.failures, "failure")
@@ -136,7 +138,7 @@ impl Writer<'_> {
             Processes::Missing { block, ref nodes, left, .. } => {
                 let names: Vec<&str> = nodes.iter().map(|node| self.node(*node)).collect();
                 let (name, lost, all) = (self.block(block), names.len(), left + names.len());
-                let verb = if lost == 1 { "serves" } else { "serve" };
+                let verb = agree(lost, "serves", "serve");
                 say!("{} no longer {verb}, which leaves {left} of the {all} replicas of {name} that were in use", list(&names))
                     .cause(clause!("{name} has lost {lost} of its {all} replicas in use, and the rest cannot take the load"))
             }

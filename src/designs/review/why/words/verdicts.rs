@@ -1,11 +1,12 @@
 //! The headline, the violation, and what the runs without a fault show.
 
+use kernel::prose::{count, duration, time};
 use kernel::time::Time;
 use language::model::{Claim, Facts};
 use language::promises::PromiseId;
 
 use super::clause::{Clause, clause};
-use super::figures::{count, duration, list, time};
+use super::figures::list;
 use super::{Phrase, Writer};
 use crate::why::Test;
 use crate::why::case::Case;

@@ -1,22 +1,34 @@
-// Prints one line per test, the details of failures, and at the end their names and the totals in the
-// format of Rust's tests, so that one function reads both.
+// Prints one line per test and the details of failures. At the end it prints where the time went, the names
+// of the failures, and the totals in the format of Rust's tests, so that one function reads both.
 
 import { relative } from "node:path";
 
 const here = import.meta.dirname;
+
+/** How many of the slowest tests are listed. */
+const SLOWEST = 20;
 
 export default class Reporter {
   passed = 0;
   skipped = 0;
   /** The names of the tests that failed. */
   failures = [];
+  /** The milliseconds that each file has taken, by its name and browser. */
+  fileTimes = new Map();
+  /** The same for each test. */
+  testTimes = new Map();
 
   onBegin(_config, suite) {
     console.log(`\nrunning ${suite.allTests().length} tests`);
   }
 
   onTestEnd(test, result) {
-    const name = [relative(here, test.location.file), ...test.titlePath().slice(3)].join(" > ");
+    const file = relative(here, test.location.file);
+    const name = [file, ...test.titlePath().slice(3)].join(" > ");
+    const browser = test.parent.project().name;
+    add(this.fileTimes, `${file} (${browser})`, result.duration);
+    add(this.testTimes, `${name} (${browser})`, result.duration);
+
     const seconds = (result.duration / 1000).toFixed(1);
     if (result.status === "skipped") {
       this.skipped += 1;
@@ -51,6 +63,8 @@ export default class Reporter {
   }
 
   onEnd() {
+    printTimes("Time of each file, without starting the browser:", this.fileTimes);
+    printTimes("Slowest tests:", this.testTimes, SLOWEST);
     console.log();
     for (const name of this.failures) console.log(`Failed: ${name}`);
     const failed = this.failures.length;
@@ -60,6 +74,19 @@ export default class Reporter {
 
   printsToStdio() {
     return true;
+  }
+}
+
+function add(times, name, milliseconds) {
+  times.set(name, (times.get(name) ?? 0) + milliseconds);
+}
+
+/** Prints the longest times first. */
+function printTimes(heading, times, limit = times.size) {
+  if (times.size === 0) return;
+  console.log(`\n${heading}`);
+  for (const [name, milliseconds] of [...times].sort(([, a], [, b]) => b - a).slice(0, limit)) {
+    console.log(`${(milliseconds / 1000).toFixed(1).padStart(8)} s  ${name}`);
   }
 }
 

@@ -15,8 +15,12 @@ const HEADROOM: f64 = 2.0;
 /// The beginning of the file.
 const HEAD: &str = "\
 # How many times as long something takes as something else in the same run. Less is better.
-# `cargo xtask bench` fails if a ratio is above its ceiling, which catches accidents and has room to
-# spare. `cargo xtask bench --record` writes the measured ratios and keeps the ceilings.
+# `cargo xtask bench` fails if a ratio is above its ceiling. `cargo xtask bench --record` writes the
+# measured ratios and keeps the ceilings.
+#
+# A ceiling is at most about a third above its ratio. Where docs/reference/performance.md has a higher
+# figure from another run of the same code, it is at most a third above that one. The ceiling of a
+# fork is wider, because so short a time is noisy: its ratio has been 0.015 and 0.021.
 
 ";
 

@@ -1,6 +1,6 @@
 // The address bar and the title of the tab describe what is open, and stories have short addresses.
 
-import { test, expect, open, running } from "./fixtures.mjs";
+import { test, expect, open } from "./fixtures.mjs";
 import { moment, openPattern, write } from "./page.mjs";
 
 const STORY = "github-2018/regional-failover";
@@ -35,29 +35,6 @@ test("a short address takes the parameters of a link", async ({ page }) => {
   await open(page, `${STORY}&t=2s&embed=1`);
   await expect(page.locator(".app.embed")).toContainText("Regional failover");
   await expect.poll(async () => (await moment(page)).now).toBe(2e6);
-});
-
-test("after an edit, the address opens the edited scenario in another browser", async ({ page, browser }) => {
-  await open(page, STORY);
-  await write(title(page), "Our failover");
-  await title(page).press("Enter");
-  await expect(page).toHaveURL(/#1[\w-]+z/);
-  await expect(page).toHaveTitle(/^Our failover/);
-  const other = await browser.newPage();
-  await other.goto(page.url());
-  await running(other);
-  await expect(title(other)).toHaveValue("Our failover");
-  await other.close();
-  await page.getByRole("button", { name: "Undo" }).click();
-  await expect(page).toHaveURL(new RegExp(`#${STORY}$`));
-});
-
-test("an unknown story gets one sentence, and the address can be corrected", async ({ page }) => {
-  await open(page, "github-2018/lost-write");
-  await expect(page.locator(".banner")).toContainText("did you mean “lost-writes”?");
-  await page.evaluate(() => (location.hash += "s"));
-  await expect(title(page)).toHaveValue(/^Cross-region failover/);
-  await expect(page.locator(".banner")).toHaveCount(0);
 });
 
 test("after more edits than a browser lets the address follow, it has the last one", async ({ page }) => {

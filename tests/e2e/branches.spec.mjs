@@ -31,18 +31,6 @@ test("acting in the past creates a branch, and a click on the other's line retur
   await expect(page.locator('[data-node="n1"]')).toHaveAttribute("data-status", "up");
 });
 
-test("a second node at the same time, or an undo, creates no more branches", async ({ page }) => {
-  await whatIf(page, "n1", 1.2);
-  await menu(page, "n2");
-  await page.getByRole("button", { name: "Crash", exact: true }).click();
-  await expect(ghosts(page)).toHaveCount(1);
-  expect(await actions(page)).toEqual(["crash n1", "crash n2"]);
-  await page.keyboard.press("Control+z");
-  await page.keyboard.press("Control+z");
-  await expect(ghosts(page)).toHaveCount(0);
-  await expect(chosen(page)).toHaveCount(0);
-});
-
 test("branches are switched, renamed, promoted and removed with the keyboard", async ({ page }) => {
   await page.getByRole("tab", { name: "Edit" }).focus();
   await page.keyboard.press("Enter");

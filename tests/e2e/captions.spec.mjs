@@ -3,7 +3,7 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, open, test } from "./fixtures.mjs";
-import { drag, middle, show, write, written } from "./page.mjs";
+import { drag, middle, written } from "./page.mjs";
 
 /** The text of the first story of a coordination pattern whose fence and text match. */
 async function story(folder, wanted) {
@@ -138,29 +138,4 @@ test("slides have a timeline, and their verdict covers no settings", async ({
 	for (const [index, box] of boxes.slice(1).entries()) {
 		expect(box.y).toBeGreaterThanOrEqual(boxes[index].y + boxes[index].height);
 	}
-});
-
-test("an edited and retitled story reaches its recipient without the overtaken captions", async ({
-	page,
-	browser,
-}) => {
-	await open(page, "two-phase-commit&t=0.14s");
-	const stage = await page.locator("#stage").boundingBox();
-	const { x } = await middle(page, "p1");
-	await drag(page, "p1", { x, y: stage.y + stage.height - 5 });
-	await expect(words(page)).toHaveClass("live");
-	await write(page.getByLabel("Title"), "For the review");
-	await page.locator("#share").click();
-	const link = page.getByRole("textbox", { name: "Link", exact: true });
-
-	const recipient = await browser.newPage();
-	await recipient.goto(await link.inputValue());
-	await expect(recipient.getByLabel("Title")).toHaveValue("For the review");
-	await expect(words(recipient)).toHaveText(await words(page).textContent());
-	await show(recipient, "Faults");
-	await expect(recipient.locator("[data-action]").nth(1)).toHaveText(
-		"participant 1 is cut off",
-	);
-	await expect(recipient.locator("[data-note]")).toHaveCount(2);
-	await recipient.close();
 });

@@ -59,29 +59,6 @@ test("a design is edited as text: a mistake is told with its line, and changes n
   await expect(text(page)).toHaveValue(SHOP.trim());
 });
 
-test("a design can be pasted, and is shared like every scenario", async ({ page }) => {
-  const scenario = `faultline 3\ntitle A shop\npattern design\n${SHOP}seed 1\nat 1s crash catalogue\nuntil 8s\n`;
-  await open(page, encodeURIComponent(scenario));
-  await expect(page.getByLabel("Title")).toHaveValue("A shop");
-  const link = await page.evaluate((text) => window.faultline.link(text), scenario);
-  expect(await page.evaluate((it) => window.faultline.unlink(it), link)).toBe(scenario);
-  expect(link.length).toBeLessThan(400);
-});
-
-test("a comment survives the editor and a link", async ({ page }) => {
-  await openDesign(page, SHOP.replace("workers=4", "workers=4  # two for each core"));
-  await advanced(page, "web");
-  await page.getByRole("slider", { name: "workers" }).focus();
-  await page.keyboard.press("ArrowRight");
-  await expect(text(page)).toHaveValue(/service web workers=5 +# two for each core/);
-  const design = await text(page).inputValue();
-  const link = await page.evaluate((it) => window.faultline.link(it), `faultline 3\ntitle Linked\npattern design\n${design}\n`);
-  await open(page, link.slice(link.indexOf("#") + 1));
-  await expect(page.getByLabel("Title")).toHaveValue("Linked");
-  await show(page, "Design");
-  await expect(text(page)).toHaveValue(design);
-});
-
 test("an incident opens from the gallery as its first story, and can be edited", async ({ page }) => {
   await openDesign(page);
   await page.locator(".bar .pattern").click();
@@ -192,13 +169,4 @@ test("after a change of a setting, the timeline shows from when on the run diffe
   await expect(differs).toBeVisible();
   await page.locator(".bar").getByRole("button", { name: /^Undo/ }).click();
   await expect(effect).toHaveCount(0);
-});
-
-test("a pattern shows it too", async ({ page }) => {
-  await open(page, encodeURIComponent("faultline 1\npattern raft\nseed k3f9\nat 1s crash n0\nuntil 3s\n"));
-  await page.locator("#stage").focus();
-  await page.keyboard.press("End");
-  await show(page, "Faults");
-  await page.getByRole("button", { name: /^Remove/ }).first().click();
-  await expect(page.getByRole("button", { name: "changed from 1.000 s on" })).toBeVisible();
 });

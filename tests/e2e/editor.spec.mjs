@@ -2,7 +2,7 @@
 
 import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open, running } from "./fixtures.mjs";
-import { actions, show, written } from "./page.mjs";
+import { show, written } from "./page.mjs";
 
 const SHOP = `load users open 60/s
   do web.show
@@ -92,7 +92,7 @@ test("settings are completed with their defaults, help and choices, and that can
 });
 
 test("errors stand at their words, and an invalid text is kept while the last valid one runs", { tag: "@main" }, async ({ page }) => {
-  await openEditor(page);
+  await openEditor(page, "at 1s crash web1\n");
   const wrong = SHOP.replace("60/s", "often").replace("read catalogue", "read catalog");
   await text(page).fill(wrong);
   await expect(page.locator(".code-line span.is-error")).toHaveText(["often", "catalog"]);
@@ -113,15 +113,8 @@ test("errors stand at their words, and an invalid text is kept while the last va
   await expect(page.locator(".code-line span.is-warning")).toHaveText("paid");
   await text(page).fill(`${SHOP} # \u202e`);
   await expect(page.locator("#design-status")).toContainText("U+202E is not allowed");
-});
-
-test("a fault outlives a text in between that lacks its node", async ({ page }) => {
-  await openEditor(page, "at 1s crash web1\n");
   await text(page).fill(SHOP.replace("replicas=2", "replicas=1"));
   await expect(page.locator("#design-status")).toContainText("was removed with its node");
-  await text(page).fill(SHOP.replace("replicas=2", "replicas=12"));
-  await expect(page.locator("#design-status")).not.toContainText("removed");
-  expect(await actions(page)).toEqual(["crash web1"]);
 });
 
 test("the cursor selects its block or edge, and the stage moves the cursor", async ({ page }) => {

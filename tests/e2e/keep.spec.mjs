@@ -100,40 +100,6 @@ test("changes are saved at once, and opening a pattern, a link or a file does no
   expect(await kept(page)).toEqual(["First work", "Second work"]);
 });
 
-/** Ways to replace a document. */
-const OPENINGS = {
-  "a pattern": (page) => openPattern(page, "saga-orchestration"),
-  "what was pasted": (page) => paste(page, RAFT),
-  "a link": (page) => page.evaluate((fragment) => (location.hash = fragment), written(RAFT)),
-  "a file": (page) =>
-    page.locator("#open-file").setInputFiles({ name: "a.faultline", mimeType: "", buffer: Buffer.from(RAFT) }),
-};
-
-for (const [what, opens] of Object.entries(OPENINGS)) {
-  test(`opening ${what} can be undone`, async ({ page }) => {
-    await open(page);
-    await seek(page, 1);
-    await name(page, "Mine");
-    const before = await moment(page);
-    const address = page.url();
-    await opens(page);
-    await expect(title(page)).not.toHaveValue("Mine");
-    await page.evaluate(() => document.activeElement.blur());
-    await page.keyboard.press("Control+z");
-    await expect(title(page)).toHaveValue("Mine");
-    expect(await moment(page)).toEqual(before);
-    await expect(page).toHaveURL(address);
-    // There is nothing to return to.
-    await expect(banner(page)).toHaveCount(0);
-    await page.keyboard.press("Control+Shift+Z");
-    await expect(title(page)).not.toHaveValue("Mine");
-    await page.keyboard.press("Control+z");
-    await expect(title(page)).toHaveValue("Mine");
-    // All of it belongs to one saved scenario.
-    expect(await kept(page)).toEqual(["Mine"]);
-  });
-}
-
 test("a reload shows the same scenario at the same time", { tag: "@main" }, async ({ page }) => {
   await open(page);
   await openPattern(page, "saga-orchestration");
@@ -218,6 +184,7 @@ test("unreadable values are reported, shown and kept", async ({ page }) => {
     localStorage["faultline.work.1-1"] = "\u0000 nonsense\n# kept 99";
     localStorage["faultline.work.2-2"] = "faultline 1\ntitle Older\npattern raft\nuntil 3s\n# kept 98\n";
     localStorage["faultline.work"] = "faultline 1\ntitle Of old\npattern raft\nuntil 3s\n# at 1.5s\n";
+    localStorage["faultline.work.8-8"] = '{"faultline_saved":3,"edited_ms":99999999999998,"panes":{"grid":[]}}';
     localStorage["faultline.work.9-9"] = "faultline 9 from the future\n# kept 99999999999999";
   });
   await open(page);
@@ -228,8 +195,9 @@ test("unreadable values are reported, shown and kept", async ({ page }) => {
   expect((await moment(page)).now).toBe(1_500_000);
   await page.getByRole("button", { name: "Show", exact: true }).click();
   await expect(rows(page)).toHaveText([
-    "A scenario that cannot be read", "Of old", "A scenario that cannot be read", "Older",
+    "A scenario that cannot be read", "A scenario that cannot be read", "Of old", "A scenario that cannot be read", "Older",
   ]);
+  await expect(list(page)).toContainText("It was saved by a newer version of this page, in format 3");
   // It is not lost: it can be downloaded and opened by a version that can read it.
   const { bytes } = await downloaded(page, () => list(page).locator("li").first().getByTitle("Download").click());
   const file = String(bytes);
@@ -278,45 +246,6 @@ test("values of an earlier version are opened, and saved in the current format",
   expect(await actions(page)).toContain("crash n0");
 });
 
-test("work that another engine ran differently opens with a warning", async ({ page }) => {
-  await open(page, written(RAFT));
-  await name(page, "Mine");
-  const [[key, value]] = Object.entries(await saved(page));
-  value.panes[0].stamp = { engine: value.panes[0].stamp.engine - 1, digest: 1 };
-  await page.evaluate(([key, value]) => localStorage.setItem(key, value), [key, JSON.stringify(value)]);
-  const later = await page.context().newPage();
-  await open(later);
-  await expect(title(later)).toHaveValue("Mine");
-  await expect(banner(later)).toHaveText(/saved with engine \d+, .* the run comes out differently/);
-});
-
-test("values of a newer version are reported and not changed", async ({ page }) => {
-  const newer = '{"faultline_saved":3,"edited_ms":99999999999999,"panes":{"grid":[]}}';
-  await prefill(page, { "faultline.work.9-9": newer });
-  await open(page);
-  await expect(banner(page)).toHaveText(/cannot be read/);
-  await page.getByRole("button", { name: "Show", exact: true }).click();
-  await expect(list(page)).toContainText("It was saved by a newer version of this page, in format 3");
-  await page.keyboard.press("Escape");
-  await name(page, "Mine");
-  await page.reload();
-  await running(page);
-  await expect(title(page)).toHaveValue("Mine");
-  expect(await page.evaluate(() => localStorage["faultline.work.9-9"])).toBe(newer);
-});
-
-test("a comparison with a damaged pane stays as it was saved", async ({ page }) => {
-  const comparison = (await old("comparison")).replace("#1", "#1A");
-  await prefill(page, { "faultline.work.3-3": comparison });
-  await open(page);
-  await expect(banner(page)).toHaveText(/The second scenario cannot be opened/);
-  await name(page, "The left one");
-  const values = await page.evaluate(() => ({ ...localStorage }));
-  expect(values["faultline.work.3-3"]).toBe(comparison);
-  const own = Object.keys(values).filter((key) => key.startsWith("faultline.work."));
-  expect(own.length).toBe(2);
-});
-
 test("a browser without storage is reported once, and the page works", async ({ page }) => {
   await page.addInitScript(() => {
     Storage.prototype.setItem = () => {
@@ -358,25 +287,20 @@ test("a downloaded file opens again with its branches and at its time", { tag: "
   expect(await actions(page)).toEqual(["crash n0"]);
 });
 
-const HOSTILE = {
-  "bytes that are no text": [Buffer.from([0x89, 0x50, 0x4e, 0x47, 0, 255, 254, 0xc3]), /it is not text/],
-  "nothing at all": [Buffer.alloc(0), /There is no scenario here/],
-  "more than a scenario may have": [Buffer.from(RAFT + "# more\n".repeat(50_000)), /256 kB/],
-  "a scenario with a mistake": [Buffer.from(RAFT.replace("seed", "sed")), /Line 4, column 1/],
-  markup: [Buffer.from("<script>alert(1)</script>"), /“faultline 1”/],
-};
-
-for (const [what, [bytes, says]] of Object.entries(HOSTILE)) {
-  test(`a file with ${what} gives one message and replaces nothing`, async ({ page }) => {
-    await open(page);
-    await name(page, "Mine");
+test("a file that is not text or is too large gives one message and replaces nothing", async ({ page }) => {
+  await open(page);
+  await name(page, "Mine");
+  for (const [bytes, says] of [
+    [Buffer.from([0x89, 0x50, 0x4e, 0x47, 0, 255, 254, 0xc3]), /it is not text/],
+    [Buffer.from(RAFT + "# more\n".repeat(50_000)), /256 kB/],
+  ]) {
     await drop(page, "<b>bad</b>.faultline", bytes);
     await expect(banner(page)).toHaveCount(1);
     await expect(banner(page)).toHaveText(says);
     await expect(banner(page)).toHaveText(/^“<b>bad<\/b>\.faultline” cannot be opened: .{10,200}[.?]$/s);
     await expect(title(page)).toHaveValue("Mine");
-  });
-}
+  }
+});
 
 test("a scenario, a link or a document is opened by pasting it onto the page", async ({ page }) => {
   await open(page);

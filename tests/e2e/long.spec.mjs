@@ -1,22 +1,10 @@
-// Runs that take seconds to compute: the page stays usable, shows its progress, can be stopped, and
-// compares the link's digest at the end.
+// Runs that take seconds to compute: the page stays usable, shows its progress, and can be stopped.
 
-import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { test, expect, open } from "./fixtures.mjs";
 import { busy, noteMemory } from "./large.mjs";
 import { moment, written } from "./page.mjs";
 
 const note = (page) => page.locator(".banner").filter({ hasText: "Simulating up to" });
-
-test("a late time in a busy run is reached in portions, without blocking the page", async ({ page }) => {
-  await open(page, written(busy(600)));
-  await toTheEnd(page);
-  // The page answers between two portions.
-  await expect.poll(async () => (await moment(page)).now % 600e6).toBeGreaterThan(0);
-  await expect.poll(async () => (await moment(page)).now, { timeout: 60_000 }).toBe(600e6);
-  await expect(note(page)).toHaveCount(0);
-});
 
 test("a run of millions of records fits into the memory of the page", { tag: "@soak" }, async ({ page }) => {
   test.slow();
@@ -41,21 +29,6 @@ test("the way to a late time can be stopped anywhere", async ({ page }) => {
   // The computed part can be viewed.
   await page.keyboard.press("Home");
   await expect.poll(async () => (await moment(page)).now).toBe(0);
-});
-
-test("a link to a late time is compared when the run has reached it", async ({ page }) => {
-  // Of the engine of this page.
-  const engine = (await readFile(join(import.meta.dirname, "../../src/simulator/kernel/lib.rs"), "utf8")).match(/REVISION: u32 = (\d+)/)[1];
-  const stamped = (digest) => `${written(busy(90))}&t=60s&e=${engine}&d=${digest}`;
-  await open(page, stamped("0123456789abcdef"));
-  await expect.poll(async () => (await moment(page)).now, { timeout: 20_000 }).toBe(60e6);
-  await expect(page.locator(".banner.alert")).toContainText("differs from the one that was shared");
-
-  const { digest } = await moment(page);
-  await page.goto("about:blank");
-  await open(page, stamped(digest));
-  await expect.poll(async () => (await moment(page)).now, { timeout: 20_000 }).toBe(60e6);
-  await expect(page.locator(".banner.alert")).toHaveCount(0);
 });
 
 /** Goes to the end of the run. */

@@ -78,17 +78,6 @@ test("a refused text stays in the form, with the reason", async ({ page }) => {
   await expect(page.locator("#note-text")).toHaveValue("Kept");
 });
 
-test("a note at a shared time is changed in every branch", async ({ page }) => {
-  const branch = "branch Later from 2s\nat 2s crash n0\nuntil 3s\n";
-  await open(page, `${written(RAFT + branch)}&t=1s`);
-  await page.keyboard.press("t");
-  await expect(page.locator("#note-text")).toBeFocused();
-  await page.keyboard.type("Everybody hears the leader");
-  await page.keyboard.press("Enter");
-  await page.getByLabel("Branch").selectOption("Later");
-  await expect(bubble(page, "Everybody hears the leader")).toBeVisible();
-});
-
 const STORY = `${RAFT.replace("until 3s\n", "")}at 1.2s partition n0 n1 | n2 n3 n4
 at 1.3s note n0 Pneumonoultramicroscopicsilicovolcanoconiosis and other words that are long
 at 1.3s note n2 Hears nothing of it

@@ -4,7 +4,7 @@
 import AxeBuilder from "@axe-core/playwright";
 import { fingersOn, tapOn } from "./fingers.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
-import { middle, moment, RAFT, written } from "./page.mjs";
+import { middle, moment, written } from "./page.mjs";
 
 const TALK = `faultline 1
 title A talk in three notes
@@ -79,25 +79,12 @@ test("a click on the background goes to the next slide, one on a node belongs to
   await page.keyboard.press("Escape");
   await expect(page.getByRole("dialog", { name: "Node n3" })).toHaveCount(0);
   await expect(deck(page)).toBeVisible();
-});
 
-test("a fault during the presentation creates a branch, and leaving it returns to the slide", async ({ page }) => {
-  await present(page, "&t=0.4s");
-  const before = await moment(page);
-  const { x, y } = await middle(page, "n3");
   await page.mouse.click(x, y);
   await page.getByRole("button", { name: "Crash" }).click();
   await expect(words(page)).toContainText("What if n3 crashes at 0.4s");
-  await expect(page.locator('[data-node="n3"]')).toHaveAttribute("data-status", "down");
   await page.keyboard.press("Escape");
   await expect(words(page)).toHaveText("n3:One leads");
-  expect(await moment(page)).toEqual(before);
-  // The other slides have not changed.
-  await page.keyboard.press("End");
-  await expect(words(page)).toHaveText("n0:A minority cannot elect");
-  await expect(page.locator('[data-node="n3"]')).toHaveAttribute("data-status", "up");
-  await page.keyboard.press("Escape");
-  await expect(page.getByLabel("Branch").locator("option")).toHaveText(["trunk", "What if n3 crashes at 0.4s"]);
 });
 
 test("a link opens as slides, at the slide of its time, and can be copied", async ({ page, context }) => {
@@ -113,13 +100,6 @@ test("a link opens as slides, at the slide of its time, and can be copied", asyn
   await page.goto(link);
   await running(page);
   await expect(words(page)).toHaveText("Nothing crosses the line");
-});
-
-test("a run without notes is presented by its key moments", async ({ page }) => {
-  await open(page, `${written(RAFT.replace("title A test\n", ""))}&present=1`);
-  await expect(words(page)).toContainText("Raft");
-  await page.keyboard.press("ArrowRight");
-  await expect(words(page)).toHaveText(/n\d becomes leader/);
 });
 
 test("axe finds nothing on a slide, on the title and in the overview", async ({ page }) => {

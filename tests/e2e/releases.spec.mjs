@@ -63,23 +63,6 @@ test("a link says from when its run differs, and flags the notes after that", as
   await expect(page.locator(".notes .words")).toHaveText(["Early", "May no longer be true: Late"]);
 });
 
-test("a link whose run is the same says nothing, and fetches nothing", async ({ page }) => {
-  const requested = await serveList(page, { json: RELEASES });
-  await open(page, await linkOfEngineOne(page, STORY));
-  await show(page, "Faults");
-  await expect(page.locator(".notes .words")).toHaveText(["Early", "Late"]);
-  await expect(page.locator(".banner")).toHaveCount(0);
-  expect(requested).toEqual([]);
-});
-
-test("an older link says only what its one digest shows", async ({ page }) => {
-  await serveList(page, { json: RELEASES });
-  const link = await linkOfEngineOne(page, OTHER_RUN);
-  await open(page, link.replace(/&k=[^&]+/, ""));
-  await expect(banner(page)).toContainText("diverges at some point in the first 3s");
-  await expect(offer(page)).toBeVisible();
-});
-
 test.describe("on a site without releases", () => {
   // The browser reports the missing file on its console.
   test.use({ tolerant: true });

@@ -98,6 +98,9 @@ test("a finding of the command line opens its run, and is repaired from its card
   await expect(card).toContainText(title);
 
   await card.getByRole("button", { name: /^Show the run/ }).press("Enter");
+  await page.getByRole("button", { name: "Share this moment" }).click();
+  await expect(page).toHaveURL(/&finding=/);
+  await page.keyboard.press("Escape");
   await done(why(card));
   await done(fixes(card));
   await expect(fixes(card)).toContainText("Assumes:");
@@ -105,24 +108,6 @@ test("a finding of the command line opens its run, and is repaired from its card
   await expect(why(page)).toHaveCount(0);
   await done(table(page));
   await expect(table(page)).not.toContainText(title);
-});
-
-test("one press shows a finding, and its link shows it to the recipient", async ({ page, context }) => {
-  await review(page, SOUND);
-  await done(table(page));
-  const card = page.locator(".findings > li").first();
-  const title = await card.locator(".title").innerText();
-  await card.click();
-  await page.getByRole("button", { name: "Share this moment" }).click();
-  await expect(page).toHaveURL(/&finding=/);
-
-  const recipient = await context.newPage();
-  await recipient.goto(page.url());
-  await page.close();
-  await done(table(recipient));
-  await expect(recipient.locator(".findings > [aria-current]")).toContainText(title);
-  await recipient.getByRole("button", { name: "Back to the design" }).click();
-  await expect(why(recipient)).toHaveCount(0);
 });
 
 test("a question is answered in one press", async ({ page }) => {

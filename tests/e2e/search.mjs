@@ -9,11 +9,10 @@ export const BREAKABLE = "faultline 1\npattern raft\nwithout majority\nseed k3f9
 export const state = (page) => page.locator("[data-search]");
 
 /** Fills in the form and starts the search. */
-export async function begin(page, { schedules, lasts, property }) {
+export async function begin(page, { schedules, lasts }) {
   await page.getByRole("tab", { name: "Break" }).click();
   await page.getByLabel("Schedules", { exact: true }).fill(String(schedules));
   if (lasts) await page.getByLabel("Each lasts").fill(lasts);
-  if (property) await page.getByLabel("Looking for").selectOption(property);
   await page.getByRole("button", { name: "Search" }).click();
 }
 

@@ -53,19 +53,6 @@ test("the page finds exactly the same as the command line", async ({ page, conte
   expect(text).toBe(native.smallest);
 });
 
-test("a link to the counter-example can be copied", async ({ page, context }) => {
-  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
-  await open(page, written(BREAKABLE));
-  await begin(page, { schedules: 50 });
-  await ended(page, "broken");
-  await example(page).getByRole("button", { name: "Copy link" }).click();
-  await expect(example(page).getByRole("button", { name: "Link copied" })).toBeVisible();
-  const link = await page.evaluate(() => navigator.clipboard.readText());
-  await page.goto("about:blank");
-  await page.goto(link);
-  await expect(page.getByLabel("Title")).toHaveValue(/Without majority, violated/);
-});
-
 test("a cluster with all its safeguards has no violation, and the search can continue", async ({ page }) => {
   await open(page, written(RAFT));
   await begin(page, { schedules: 40, lasts: "4s" });
@@ -75,13 +62,6 @@ test("a cluster with all its safeguards has no violation, and the search can con
   await page.getByRole("button", { name: "Try 40 more" }).click();
   await ended(page, "clear");
   await expect(page.locator("#search-figures")).toContainText("40 schedules tried");
-});
-
-test("a single property can be searched for among several that are violated", async ({ page }) => {
-  await open(page, written(BREAKABLE));
-  await begin(page, { schedules: 500, property: "state-machine-safety" });
-  await ended(page, "broken");
-  await expect(example(page)).toContainText("State Machine Safety: all servers apply the same commands");
 });
 
 test("typed text stays, while the run plays and when the search begins", async ({ page }) => {
@@ -103,10 +83,6 @@ test("an invalid search is refused with one message", async ({ page }) => {
   await begin(page, { schedules: "none" });
   const alert = page.locator("#tab-search").getByRole("alert");
   await expect(alert).toHaveText("A search tries between 1 and 1,000,000 schedules.");
-  await begin(page, { schedules: 10, lasts: "soon" });
-  await expect(alert).toContainText("“soon” is not a time");
-  await begin(page, { schedules: 10, lasts: "4s" });
-  await expect(alert).toContainText("longer than the scenario's actions: 4s.");
   await expect(state(page)).toHaveCount(0);
 });
 

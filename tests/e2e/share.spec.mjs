@@ -227,15 +227,6 @@ test("the selected part is exported for other tools", { tag: "@chromium" }, asyn
   expect((await served.json()).title).toContain("Faultline");
 });
 
-test("before the first request there are no operations, and the dialog says so", async ({ page }) => {
-  await share(page, 0.05);
-  await page.getByRole("tab", { name: "Export" }).click();
-  await page.getByRole("radio", { name: "Jepsen history" }).check();
-  await write(page.getByLabel("to", { exact: true }), "1ms");
-  await page.keyboard.press("Tab");
-  await expect(dialog(page).getByRole("alert")).toHaveText(/^The run records no operation of a client from 0s to 0\.001s\.$/);
-});
-
 test.describe("with Perfetto in another tab", () => {
   test.use({ tolerant: true });
 

@@ -32,19 +32,6 @@ test("by mouse: a state of the selected node is chosen from a list", async ({ pa
   await expect.poll(async () => (await moment(page)).now).toBeGreaterThan(1_000_000);
 });
 
-test("a condition that is never true gives a message, and the cursor does not move", async ({ page }) => {
-  await open(page, `${written(RAFT)}&t=1s`);
-  const before = await moment(page);
-  await runUntil(page, "anything is broken or 2s");
-  await expect(box(page).getByRole("status")).toHaveText("“anything is broken” does not become true by 2.000 s.");
-  expect(await moment(page)).toEqual(before);
-  await box(page).getByRole("textbox").fill("n9 is Leader");
-  await page.keyboard.press("Enter");
-  await expect(box(page).getByRole("status")).toContainText("There is no node “n9”");
-  await page.keyboard.press("Escape");
-  await expect(box(page)).toHaveCount(0);
-});
-
 test("a time can be entered, and a scenario's own ending is shown and offered", async ({ page }) => {
   await open(page, written(RAFT.replace("until 3s", "until any is Leader or 4s")));
   await expect(page.locator(".ends")).toHaveText("until any is Leader or 4s");

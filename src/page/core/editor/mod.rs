@@ -9,6 +9,8 @@
 pub mod command;
 mod drafts;
 pub mod kept;
+#[cfg(test)]
+mod tests;
 pub mod typing;
 pub mod update;
 

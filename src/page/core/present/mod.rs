@@ -5,6 +5,8 @@ pub mod keys;
 mod own_run;
 pub mod pictures;
 pub mod slides;
+#[cfg(test)]
+mod tests;
 pub mod update;
 
 use crate::present::pictures::SlidePictures;
@@ -78,22 +80,3 @@ pub const DECK_CURRENT: &str = "deck-current";
 
 /// The id of the button that starts a presentation. It gets the focus back at the end.
 pub const PRESENT_BUTTON: &str = "Present";
-
-#[cfg(test)]
-mod tests {
-    use scenario::link;
-    use scenario::link::Link;
-
-    #[test]
-    fn a_link_that_opens_as_slides_is_the_same_link() {
-        let text = "faultline 1\npattern raft\nseed 1\nuntil 3s\n";
-        let plain = Link { text: text.into(), moment: None }.encode().expect("short");
-        let slides = link::presented(&plain);
-        assert!(link::is_presented(&slides) && !link::is_presented(&plain));
-        assert!(!link::is_embedded(&slides));
-        assert_eq!(Link::decode(&slides), Link::decode(&plain));
-        // A fragment that another tool has percent-encoded.
-        let encoded = slides.replace('&', "%26").replace('=', "%3D");
-        assert!(link::is_presented(&encoded));
-    }
-}

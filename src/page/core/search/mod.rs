@@ -4,4 +4,6 @@ pub mod command;
 pub mod panel;
 pub mod seed_queue;
 pub mod state;
+#[cfg(test)]
+mod tests;
 pub mod update;

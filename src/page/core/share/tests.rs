@@ -1,11 +1,13 @@
 //! A link of another engine says from when its run differs, flags its notes, and offers the release
-//! that made it.
+//! that made it. An export without content is refused.
 
 use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::{Browser, Model};
 use crate::notes::outdated::Outdated;
 use crate::present::command::PresentCommand;
+use crate::share::command::{ShareCommand, ShareTab};
+use crate::share::export_file::EXPORTER;
 use crate::share::releases::ReleaseOffer;
 use crate::stage::picture::USUAL_SIZE;
 use crate::startup::update::StartupSources;
@@ -148,4 +150,22 @@ fn the_flags_stay_with_their_scenario_and_appear_on_slides() {
     let slides = model.present.expect("a presentation").slides;
     let texts: Vec<&str> = slides.iter().map(|slide| slide.words.as_str()).collect();
     assert_eq!(texts, ["Mine", "Early", "May no longer be true: Late"]);
+}
+
+#[test]
+fn before_the_first_request_there_is_no_history_to_export() {
+    let (mut model, _) = open(&format!("{}&t=0.05s", link(STORY)));
+    model.sharing.exporter = Some(&EXPORTER);
+    let jepsen = EXPORTER.formats.iter().position(|format| format.id == "jepsen");
+    update(&mut model, Command::Share);
+    for command in [
+        ShareCommand::Turn(ShareTab::Export),
+        ShareCommand::Format(jepsen.expect("a format")),
+        ShareCommand::TimeRange(1, "1ms".into()),
+    ] {
+        update(&mut model, Command::Sharing(command));
+    }
+    let file = model.sharing.shared.expect("the dialog").export_file;
+    let refusal = file.and_then(Result::err).expect("a refusal");
+    assert!(refusal.starts_with("The run records no operation of a client"), "{refusal}");
 }

@@ -3,6 +3,8 @@
 pub mod first_drag;
 pub mod first_visit;
 pub mod opening;
+#[cfg(test)]
+mod tests;
 pub mod update;
 
 use crate::command::Selection;

@@ -4,6 +4,8 @@
 //! and the cursor does not move if the condition never becomes true. [`run::condition`] defines the
 //! conditions and their syntax.
 
+#[cfg(test)]
+mod tests;
 pub mod update;
 
 use crate::comparison::divergence::word;

@@ -2,6 +2,7 @@
 //! only.
 
 mod drafts;
+mod openings;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -74,6 +75,8 @@ struct Tab {
     visits: Vec<String>,
     /// Whether the browser asks the user before closing the tab.
     asks: bool,
+    /// The fragment that the page has last written to the address bar.
+    fragment: Option<String>,
 }
 
 impl Tab {
@@ -93,8 +96,14 @@ impl Tab {
         let mut model = Model::open(&found, browser);
         model.finish_opening();
         let effects = std::mem::take(&mut model.effects);
-        let mut tab =
-            Tab { model, storage: storage.clone(), remembered, visits: Vec::new(), asks: false };
+        let mut tab = Tab {
+            model,
+            storage: storage.clone(),
+            remembered,
+            visits: Vec::new(),
+            asks: false,
+            fragment: None,
+        };
         tab.carry_out(effects);
         tab
     }
@@ -125,6 +134,7 @@ impl Tab {
                 Effect::Store(key, text) => drop(self.storage.write(key, &text)),
                 Effect::RemoveStored(key) => drop(self.storage.values.borrow_mut().remove(&key)),
                 Effect::RememberTab(text) => self.remembered = Some(text),
+                Effect::SetFragment(fragment) => self.fragment = fragment,
                 Effect::PushHistory => self.visits.extend(self.remembered.clone()),
                 Effect::AskBeforeLeaving(asks) => self.asks = asks,
                 // Effects for rendering are ignored.

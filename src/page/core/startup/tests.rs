@@ -1,0 +1,74 @@
+//! Opens the page with links that are invalid, or whose run has another digest.
+
+use crate::command::Command;
+use crate::effect::Effect;
+use crate::model::{Browser, Model};
+use crate::startup::opening::TITLE;
+use crate::startup::update::StartupSources;
+use crate::update::update;
+use kernel::time::Time;
+use scenario::link::Link;
+
+const RAFT: &str = "faultline 1\ntitle A test\npattern raft\nseed k3f9\nuntil 3s\n";
+
+fn open(fragment: &str) -> Model {
+    let sources = StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: None };
+    let mut model = Model::open(&sources, Browser::still());
+    model.finish_opening();
+    model
+}
+
+fn link(text: &str) -> String {
+    Link { text: text.into(), moment: None }.encode().expect("short")
+}
+
+#[test]
+fn an_invalid_link_gives_one_message_and_stays_in_the_address_bar() {
+    let valid = link(RAFT);
+    let middle = valid.find('&').expect("a checksum") / 2;
+    let mut damaged = valid.clone();
+    damaged.replace_range(middle..=middle, if &valid[middle..=middle] == "A" { "B" } else { "A" });
+
+    for (fragment, reason) in [
+        ("#lorem-ipsum".into(), "not a link"),
+        (valid.replacen("#1", "#2", 1), "newer"),
+        (valid[..valid.len() - 4].into(), "cut off"),
+        (damaged, "damaged"),
+        (link(&RAFT.replace("raft", "raft nodes=4000")), "4000"),
+        (link(&RAFT.replace("A test", "A \u{202e}test")), "U+202E"),
+    ] {
+        let model = open(&fragment);
+        let [notice] = &model.notices[..] else { panic!("{fragment}: {:?}", model.notices) };
+        assert!(notice.alert && notice.text.contains(reason), "{}", notice.text);
+        assert!(notice.text.ends_with('.') && notice.text.chars().count() <= 220, "{notice:?}");
+        assert_eq!(model.panes.active().session.document().title, TITLE);
+        assert!(!model.effects.iter().any(|effect| matches!(effect, Effect::SetFragment(_))));
+    }
+}
+
+#[test]
+fn the_message_about_an_address_goes_when_it_is_corrected() {
+    let mut model = open("#fencing-token/x");
+    assert_eq!(model.notices.len(), 1);
+    update(&mut model, Command::FragmentChanged("#fencing".into()));
+    assert_eq!(model.panes.active().session.info().id, "fencing");
+    assert_eq!(model.notices, []);
+}
+
+#[test]
+fn the_digest_of_a_late_time_is_compared_when_the_run_has_reached_it() {
+    let arrive = |digest: u64| {
+        let mut model =
+            open(&format!("{}&t=100s&e={}&d={digest:016x}", link(RAFT), kernel::REVISION));
+        assert!(model.is_seeking() && model.notices.is_empty());
+        while model.is_seeking() {
+            update(&mut model, Command::Frame(0.0));
+        }
+        assert_eq!(model.panes.active().session.now(), Time(100_000_000));
+        model
+    };
+
+    let differing = arrive(1);
+    assert!(differing.notices[0].text.contains("differs from the one that was shared"));
+    assert_eq!(arrive(differing.panes.active().session.frame().digest).notices, []);
+}

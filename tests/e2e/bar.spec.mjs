@@ -1,7 +1,6 @@
 // The bar at every width, with any names, and its menu, by mouse and by keyboard.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { openPattern } from "./page.mjs";
 
 /** The name of the focused element. */
 const focused = (page) =>
@@ -15,8 +14,7 @@ const menu = (page) => page.getByRole("menu", { name: "More", exact: true });
 for (const [width, rows] of [[1440, 1], [1024, 1], [800, 1], [390, 2], [320, 2]]) {
   test(`the bar ${width} wide keeps its layout`, async ({ page }) => {
     await page.setViewportSize({ width, height: 844 });
-    await open(page);
-    await openPattern(page, "saga-orchestration");
+    await open(page, "saga-orchestration");
     await page.getByLabel("Title").fill("A title that is far longer than any bar has ever had room for, at any width");
     const parts = await page.locator(".bar").evaluate((bar) => {
       const shown = [...bar.querySelectorAll("button, input, select")].filter((it) => it.offsetWidth > 0);

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { expect, open, running, test } from "./fixtures.mjs";
-import { moment } from "./page.mjs";
+import { moment, written } from "./page.mjs";
 
 const summary = readFileSync(new URL("../../docs/SUMMARY.md", import.meta.url), "utf8");
 const CHAPTERS = [...summary.matchAll(/\((.+)\.md\)/g)].map(([, name]) => `manual/${name}.html`);
@@ -31,10 +31,33 @@ test("a search leads to a section whose example runs", { tag: "@main" }, async (
   await expect(page.getByLabel("Title", { exact: true })).toHaveValue("Checkout");
 });
 
-test("every chapter has its pictures, fits a phone, and links only to what exists", async ({ page, host }) => {
+/** Opens each example in one page, which is far quicker than loading the page for each. */
+async function expectExamplesToRun(page, examples) {
+  const title = page.getByLabel("Title", { exact: true });
+  const follow = (fragment) => page.evaluate((hash) => location.assign(hash), fragment);
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await open(page);
+  for (const example of examples) {
+    // Examples can have the same title, so another scenario in between shows when the next one has opened.
+    await follow(`#${written("faultline 1\ntitle Between\npattern raft nodes=3 clients=0\nuntil 1s\n")}`);
+    await expect(title).toHaveValue("Between");
+    await follow(new URL(example).hash);
+    await expect(title, example).not.toHaveValue("Between");
+    await running(page);
+
+    const start = (await moment(page)).now;
+    await page.keyboard.press(start === 0 ? "End" : "Home");
+    await expect.poll(async () => (await moment(page)).now, example).not.toBe(start);
+    await expect(page.locator(".banner p"), example).toHaveCount(0);
+  }
+}
+
+test("every chapter has its pictures, fits a phone, and has working links and examples", async ({ page, host, browserName }) => {
+  test.slow();
   await page.setViewportSize({ width: 390, height: 844 });
   const targets = new Set([host.url]);
   const links = [];
+  const examples = [];
   for (const chapter of CHAPTERS) {
     await page.goto(chapter);
     const { ids, brokenImages, overflow } = await page.locator("main").evaluate((main) => ({
@@ -47,6 +70,7 @@ test("every chapter has its pictures, fits a phone, and links only to what exist
 
     for (const fragment of ["", ...ids.map((id) => `#${id}`)]) targets.add(page.url() + fragment);
     links.push(...(await addresses(page.locator("main a"))));
+    examples.push(...(await addresses(exampleLinks(page))));
   }
 
   const isExample = (link) => link.startsWith(`${host.url}#1`);
@@ -55,6 +79,9 @@ test("every chapter has its pictures, fits a phone, and links only to what exist
     expect(new URL(link).hash, `${link} names no heading`).toBe("");
     await expect(await page.request.get(link)).toBeOK();
   }
+
+  expect(examples.length).toBeGreaterThan(30);
+  if (browserName === "chromium") await expectExamplesToRun(page, examples);
 });
 
 test("an example's picture follows the theme", async ({ page }) => {
@@ -78,23 +105,4 @@ test("a transcript is copied as its commands, and a scenario whole @chromium", a
 
   expect(await copy("breaks 1 promise")).toBe("faultline review --base main\necho $?");
   expect(await copy("title Checkout")).toMatch(/^faultline 3\n.*until 5s\n$/s);
-});
-
-test("every example opens without a warning, and runs @chromium", async ({ page }) => {
-  const examples = [];
-  for (const chapter of CHAPTERS) {
-    await page.goto(chapter);
-    examples.push(...(await addresses(exampleLinks(page))));
-  }
-  expect(examples.length).toBeGreaterThan(30);
-
-  for (const example of examples) {
-    await page.goto("about:blank");
-    await page.goto(example);
-    await running(page);
-    const start = (await moment(page)).now;
-    await page.keyboard.press(start === 0 ? "End" : "Home");
-    await expect.poll(async () => (await moment(page)).now, example).not.toBe(start);
-    await expect(page.locator(".banner p"), example).toHaveCount(0);
-  }
 });

@@ -107,13 +107,7 @@ test("the first drag takes the opening's caption away, and gets a sentence", asy
 test("an embedded story has captions that can be stepped through", async ({
 	page,
 }) => {
-	await open(page, written(await story("fencing", BROKEN)));
-	const link = await page.evaluate(
-		(text) => window.faultline.link(text),
-		await story("fencing", BROKEN),
-	);
-	await page.goto("about:blank");
-	await open(page, `${link.replace(/^#/, "")}&embed=1`);
+	await open(page, `${written(await story("fencing", BROKEN))}&embed=1`);
 	await readThrough(page);
 	await expect(page.getByRole("button", { name: "Run the fix" })).toHaveCount(
 		0,

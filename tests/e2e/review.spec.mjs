@@ -40,36 +40,36 @@ async function review(page, text) {
 
 test.slow();
 
-test("two presses apply a fix to a broken design, and one undoes it", { tag: "@main" }, async ({ page }) => {
-  await review(page, BROKEN);
-  await done(fixes(page));
-  await expect(fixes(page)).toContainText(/eld in [\d,]+ of [\d,]+ runs/);
-  const first = fixes(page).getByRole("button", { name: /^Apply/ });
-  await first.first().click();
-  await expect(why(page)).toHaveCount(0);
-  await done(table(page));
-  await expect(why(page)).toHaveCount(0);
-  await page.getByRole("button", { name: "Undo", exact: true }).click();
-  await done(why(page));
-});
-
-test("a step of the chain moves to its time, and a fix opens beside the run", async ({ page }) => {
+test("a broken design is explained, and a fix is compared, applied and undone", { tag: "@main" }, async ({ page }) => {
   await review(page, BROKEN);
   await done(why(page));
   await why(page).getByRole("button").first().press("Enter");
   await expect.poll(async () => (await moment(page)).now).toBe(1_000_000);
+
   await done(fixes(page));
+  await expect(fixes(page)).toContainText(/eld in [\d,]+ of [\d,]+ runs/);
   const compare = fixes(page).getByRole("button", { name: /^Compare/ });
   await compare.first().click();
   await expect(page.locator(".stage")).toHaveCount(2);
   const apply = fixes(page).getByRole("button", { name: /^Apply/ });
   await apply.first().click();
   await expect(page.locator(".stage")).toHaveCount(1);
+  await expect(why(page)).toHaveCount(0);
+  await done(table(page));
+  await expect(why(page)).toHaveCount(0);
+
+  await page.getByRole("button", { name: "Undo", exact: true }).click();
+  await done(why(page));
 });
 
-test("the table is that of the command line, and stays while its cells open their runs", async ({ page }) => {
+test("the table and the capacity are those of the command line, and cells open their runs", async ({ page }) => {
   const native = spawnSync(PROGRAM, ["review", "-"], { input: SOUND, encoding: "utf8" });
+  const nativeCapacity = spawnSync(PROGRAM, ["capacity", "-"], { input: SOUND, encoding: "utf8" });
   await review(page, SOUND);
+  await done(capacity(page));
+  await expect(capacity(page).getByRole("heading")).toHaveText(nativeCapacity.stdout.split("\n")[0]);
+  await expect(capacity(page).getByRole("img")).toContainText("goodput");
+
   await done(table(page));
   await expect(why(page)).toHaveCount(0);
   await table(page).getByRole("button", { name: /all \d+ faults/i }).click();
@@ -137,14 +137,6 @@ test("keys change the traffic, and the slider has the capacity", async ({ page }
   await reads("2× · 10/s");
   await page.getByRole("button", { name: "Find capacity" }).click();
   await expect(slider).toHaveAccessibleDescription(/^holds up to [\d,]+\/s$/, { timeout: 60_000 });
-});
-
-test("the capacity is that of the command line, with a plot", async ({ page }) => {
-  const native = spawnSync(PROGRAM, ["capacity", "-"], { input: SOUND, encoding: "utf8" });
-  await review(page, SOUND);
-  await done(capacity(page));
-  await expect(capacity(page).getByRole("heading")).toHaveText(native.stdout.split("\n")[0]);
-  await expect(capacity(page).getByRole("img")).toContainText("goodput");
 });
 
 test("a long review can be stopped, and the search is still there", async ({ page }) => {

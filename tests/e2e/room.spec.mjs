@@ -42,7 +42,9 @@ function measure(page) {
 }
 
 async function expectRoom(page, name) {
-	for (const size of WINDOWS) {
+	// The window's present size comes first, which saves a layout.
+	const isPresent = WINDOWS[0].width === page.viewportSize().width;
+	for (const size of isPresent ? WINDOWS : WINDOWS.toReversed()) {
 		await page.setViewportSize(size);
 		await expect(async () => {
 			const { share, controls, cut } = await measure(page);

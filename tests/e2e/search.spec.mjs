@@ -16,16 +16,28 @@ const steps = (page) => page.getByRole("list", { name: "Steps" }).getByRole("lis
 /** The name of the selected branch, if there are several. */
 const branch = (page) => page.getByLabel("Branch", { exact: true }).locator("option:checked");
 
-test("a cluster without a safeguard violates a property in a few steps, and the page opens them", { tag: "@main" }, async ({
+test("the page finds the same few steps as the command line, and copies and opens them", { tag: "@main" }, async ({
   page,
+  context,
 }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  const native = searchNatively(MATCHLESS, ["--seeds", "500", "--for", "10s"]);
   await open(page, written(MATCHLESS));
-  await begin(page, { schedules: 500 });
+  await begin(page, { schedules: 500, lasts: "10s" });
   await ended(page, "broken");
+  await expect(example(page)).toContainText(`from the schedule of seed ${native.seed}.`);
   const broken = await example(page).locator(".property span").first().innerText();
   const count = await steps(page).count();
   expect(count).toBeGreaterThan(0);
   expect(count).toBeLessThanOrEqual(8);
+
+  await example(page).getByRole("button", { name: "Copy link" }).click();
+  await expect(example(page).getByRole("button", { name: "Link copied" })).toBeVisible();
+  const text = await page.evaluate(async () => {
+    const link = await navigator.clipboard.readText();
+    return window.faultline.unlink(link.slice(link.indexOf("#")));
+  });
+  expect(text).toBe(native.smallest);
 
   await example(page).getByRole("button", { name: "Open as a branch" }).click();
   await expect(page.getByRole("tab", { name: "Watch" })).toHaveAttribute("aria-selected", "true");
@@ -37,22 +49,6 @@ test("a cluster without a safeguard violates a property in a few steps, and the 
   await expect(branch(page)).toHaveCount(0);
 });
 
-test("the page finds exactly the same as the command line", async ({ page, context }) => {
-  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
-  const native = searchNatively(MATCHLESS, ["--seeds", "500", "--for", "10s"]);
-  await open(page, written(MATCHLESS));
-  await begin(page, { schedules: 500, lasts: "10s" });
-  await ended(page, "broken");
-  await expect(example(page)).toContainText(`from the schedule of seed ${native.seed}.`);
-  await example(page).getByRole("button", { name: "Copy link" }).click();
-  await expect(example(page).getByRole("button", { name: "Link copied" })).toBeVisible();
-  const text = await page.evaluate(async () => {
-    const link = await navigator.clipboard.readText();
-    return window.faultline.unlink(link.slice(link.indexOf("#")));
-  });
-  expect(text).toBe(native.smallest);
-});
-
 test("a cluster with all its safeguards has no violation, and the search can continue", async ({ page }) => {
   await open(page, written(RAFT));
   await begin(page, { schedules: 40, lasts: "4s" });
@@ -60,6 +56,10 @@ test("a cluster with all its safeguards has no violation, and the search can con
   await expect(state(page)).toContainText("No violation in 40 schedules");
   await expect(page.locator("#search-figures")).toContainText("40 schedules tried, 160 s simulated");
   await page.getByRole("button", { name: "Try 40 more" }).click();
+  // It goes on while another panel is open.
+  await show(page, "Watch");
+  await expect(state(page)).toBeHidden();
+  await show(page, "Break");
   await ended(page, "clear");
   await expect(page.locator("#search-figures")).toContainText("40 schedules tried");
 });
@@ -101,15 +101,6 @@ test("with the keyboard only, with announcements", async ({ page }) => {
   await expect(example(page).getByRole("button", { name: "Open as a branch" })).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(branch(page)).toHaveText("Counter-example");
-});
-
-test("a search continues while another panel is open", async ({ page }) => {
-  await open(page, written(RAFT));
-  await begin(page, { schedules: 100, lasts: "4s" });
-  await show(page, "Watch");
-  await expect(state(page)).toBeHidden();
-  await page.getByRole("tab", { name: "Break" }).click();
-  await ended(page, "clear");
 });
 
 for (const place of ["in workers", "on the page itself"]) {

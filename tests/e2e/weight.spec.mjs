@@ -1,5 +1,5 @@
-// The download size of the page without a cache, in kB after gzip. The limits are ceilings that catch
-// accidents, with room to spare: raise one if a feature needs it, and never bend code to stay below.
+// The download size of the page without a cache, in kB after gzip. A ceiling is at most about a third above
+// its figure: raise one if a feature needs it, and never bend code to stay below.
 
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -18,9 +18,9 @@ const INTERACTIVE = 1_500;
 
 /**
  * The parts of the program, each fetched when it is needed. A pattern that is not listed has the
- * limit `pattern`; `drag`, `shared` and `rest` count toward `INTERACTIVE`.
+ * limit `pattern`, which fits the largest one; `drag`, `shared` and `rest` count toward `INTERACTIVE`.
  */
-const PARTS = { tools: 350, share: 300, search: 370, design: 650, import: 400, editor: 300, pattern: 90 };
+const PARTS = { tools: 350, share: 300, search: 370, design: 650, import: 400, editor: 25, pattern: 90 };
 const UNTIL_INTERACTIVE = ["drag", "shared", "rest"];
 
 const kilobytes = async (file) => gzipSync(await readFile(join(DIST, file)), { level: 9 }).length / 1000;

@@ -7,6 +7,8 @@ import { test, expect, open } from "./fixtures.mjs";
 import { moment, RAFT, show, written } from "./page.mjs";
 import { DIST } from "./server.mjs";
 
+test.use({ unfolded: true });
+
 const about = (page) => page.getByRole("article", { name: /^About/ });
 
 /** Turns to the documentation and waits until it is there. */

@@ -5,6 +5,8 @@ import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open } from "./fixtures.mjs";
 import { menu, runUntil, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const LOOKS = [
   { colorScheme: "light", viewport: { width: 1440, height: 900 } },
   { colorScheme: "dark", viewport: { width: 1440, height: 900 } },

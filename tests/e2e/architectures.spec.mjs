@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { Person } from "./person.mjs";
 
+test.use({ unfolded: true });
+
 /** Somebody with a new design: users send one kind of request to a service, and the text is open. */
 async function begin(page) {
   await open(page);

@@ -2,6 +2,8 @@
 
 import { test, expect, open } from "./fixtures.mjs";
 
+test.use({ unfolded: true });
+
 /** The name of the focused element. */
 const focused = (page) =>
   page.evaluate(() => {

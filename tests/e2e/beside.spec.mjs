@@ -6,6 +6,8 @@ import { tapOn } from "./fingers.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { actions, moment, openPattern, openRecent, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const PARTED = `faultline 1
 title Majorities
 pattern raft

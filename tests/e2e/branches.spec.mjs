@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { actions, menu, moment, RAFT, seek, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const chosen = (page) => page.getByLabel("Branch", { exact: true });
 const ghosts = (page) => page.locator("[data-course]");
 

@@ -8,7 +8,7 @@ import { Person } from "./person.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
 
-test.use({ unfolded: false, viewport: LAPTOP });
+test.use({ viewport: LAPTOP });
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const card = (page, name) => page.locator(`.block[data-node="${name}"]`);

@@ -3,6 +3,8 @@
 import { expect, open, test } from "./fixtures.mjs";
 import { moment, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const scenario = (lines) => written(`faultline 1\n${lines}\n`);
 
 /** The texts of the nodes and of the legend that leave their area or cross the text of another node. */

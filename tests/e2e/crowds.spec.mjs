@@ -4,6 +4,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { actions, drag, menu, moment, seek, show, write, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const CROWD = "faultline 1\npattern retry clients=1000\nseed k3f9\nuntil 3s\n";
 const HOST = "faultline 1\npattern heartbeat workers=10000\nseed k3f9\nuntil 3s\n";
 const FLOW = "faultline 1\npattern tracing\nseed k3f9\nuntil 3s\n";

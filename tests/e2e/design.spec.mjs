@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 import { test, expect, open } from "./fixtures.mjs";
 import { advanced, moment, openPattern, show } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const SHOP = `load users open 60/s
   do web.show
 service web workers=4

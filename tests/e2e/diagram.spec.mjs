@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 import { expect, open, test } from "./fixtures.mjs";
 import { actions, drag, middle } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const SHOP = readFileSync(new URL("../../benches/shop.faultline", import.meta.url), "utf8");
 
 const card = (page, name) => page.locator(`.block[data-node="${name}"]`);

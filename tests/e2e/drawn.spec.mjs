@@ -4,6 +4,8 @@ import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open } from "./fixtures.mjs";
 import { each, moment, openPattern, RAFT, show, view, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** Clients that retry while their server restarts. */
 const RETRY = `faultline 1
 pattern retry

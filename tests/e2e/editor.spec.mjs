@@ -4,6 +4,8 @@ import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const SHOP = `load users open 60/s
   do web.show
 service web replicas=2

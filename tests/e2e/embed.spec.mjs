@@ -29,8 +29,6 @@ async function embed(page, [width, height] = [480, 320], link = FRAGMENT) {
   return there;
 }
 
-test.use({ unfolded: false });
-
 test("shows the run at the link's time, plays it and steps", { tag: "@main" }, async ({ page }) => {
   const frame = await embed(page);
   await expect(frame.getByRole("heading", { level: 1 })).toHaveText(/^Split brain/);

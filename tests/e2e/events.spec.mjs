@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { each, moment, RAFT, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const rows = (page) => page.locator("[data-record]");
 const ids = (page) => rows(page).evaluateAll((all) => all.map((it) => Number(it.dataset.record)));
 const table = (page) => page.getByRole("grid", { name: "Events" });

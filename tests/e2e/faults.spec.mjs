@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { actions, draw, log, menu, middle, moment, RAFT, seek, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const node = (page, name) => page.locator(`[data-node="${name}"]`);
 const link = (page, ends) => page.locator(`[data-link="${ends}"]`);
 

@@ -3,6 +3,8 @@
 import { expect, open, test } from "./fixtures.mjs";
 import { drag, middle, moment, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const LATE_WRITE = `faultline 1
 pattern fencing workers=2 every=0ms
 without token-check

@@ -4,8 +4,6 @@
 import { test, expect, open, running } from "./fixtures.mjs";
 import { drag, hold, moment, noteStageSizes, RAFT, written } from "./page.mjs";
 
-test.use({ unfolded: false });
-
 const LINK = `${written(RAFT)}&t=1s`;
 const NOTED = RAFT.replace("until", "at 0.5s note n0 Something happens\nuntil");
 

@@ -19,10 +19,10 @@ export const test = base.extend({
   savesData: [true, { option: true }],
 
   /**
-   * Whether the user has unfolded the side panel, the lanes and the legend on an earlier visit. Most tests are about
-   * what is in them.
+   * Whether the user has unfolded the side panel, the lanes and the legend on an earlier visit. A new visitor has
+   * not, so the tests of the main flows leave this off.
    */
-  unfolded: [true, { option: true }],
+  unfolded: [false, { option: true }],
 
   /** The host of the page; one for a worker. */
   host: [

@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { RAFT, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** Three notes, and a partitioned cluster. */
 const NOTED = `${RAFT}at 0.5s note - First
 at 0.6s note - Second

@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { moment, RAFT, runUntil, show, view, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** A write, and a read from a replica that does not have it. */
 const FORGETFUL = `faultline 1
 pattern session clients=1 lag=600ms request_every=0ms

@@ -6,6 +6,8 @@ import { downloaded } from "./downloads.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { actions, moment, openPattern, openRecent, RAFT, seek, write, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const banner = (page) => page.locator(".banner p");
 const title = (page) => page.getByLabel("Title", { exact: true });
 const list = (page) => page.getByRole("dialog", { name: "Recent scenarios" });

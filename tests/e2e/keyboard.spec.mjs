@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { actions, log, moment, RAFT, servers, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** Types an action on the cluster. */
 async function type(page, action) {
   await page.locator("#new-action").focus();

@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { menu, moment, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const COMMIT = "faultline 1\ntitle A payment\npattern two-phase-commit clients=1 coordinators=1\nseed 1\nuntil 1s\n";
 
 /** The label of a node on the stage. */

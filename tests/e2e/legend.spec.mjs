@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** No message is lost, and clients make no requests. */
 const QUIET = "faultline 1\npattern raft nodes=3 clients=0\nseed 1\nuntil 2s\n";
 

@@ -4,6 +4,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { actions, each, menu, middle, moment, RAFT, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** The scale and the shift of the stage. */
 async function look(page) {
   return page.locator("#world").evaluate((world) => {

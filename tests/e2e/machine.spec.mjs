@@ -6,7 +6,7 @@ import { each, moment, RAFT, written } from "./page.mjs";
 const machine = (page) => page.getByRole("region", { name: "State machine on the stage" });
 const transition = (page, name) => machine(page).getByRole("button", { name });
 
-test.use({ unfolded: false, viewport: { width: 1366, height: 650 } });
+test.use({ viewport: { width: 1366, height: 650 } });
 
 test("a press on a transition goes to its next occurrence, or says that there is none", async ({ page }) => {
 	await open(page, `${written(RAFT)}&t=2s`);

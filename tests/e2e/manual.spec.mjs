@@ -6,7 +6,7 @@ import { expect, open, running, test } from "./fixtures.mjs";
 import { connect, drag, finished, log, middle, moment, servers, written } from "./page.mjs";
 import { Film, picture, showPointer } from "./pictures.mjs";
 
-test.use({ actionTimeout: 60_000, unfolded: false, viewport: { width: 1366, height: 650 } });
+test.use({ actionTimeout: 60_000, viewport: { width: 1366, height: 650 } });
 
 const read = (path) => readFileSync(new URL(`../../docs/${path}`, import.meta.url), "utf8");
 const caption = (page) => page.getByRole("group", { name: "Caption" });

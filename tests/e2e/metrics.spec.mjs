@@ -5,6 +5,8 @@ import { expect, open, test } from "./fixtures.mjs";
 import { fortyBlocks } from "./large.mjs";
 import { moment, seek, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const SHOP = `faultline 3
 pattern design
 load users open 200/s

@@ -6,6 +6,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { moment, RAFT, seek, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const { MONKEY_SEED = String(Date.now() % 1e6), MONKEY_SECONDS = "180" } = process.env;
 
 /** The keys that act on the run, its scenario and the view of it. */

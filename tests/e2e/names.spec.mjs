@@ -4,6 +4,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { each, eachView, menu, RAFT, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const STORY = RAFT.replace("until 3s\n", `at 1.2s partition n0 n1 | n2 n3 n4
 at 1.3s note n0 Hears nothing
 at 1.4s slow n3 by 5ms

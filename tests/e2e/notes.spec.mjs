@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { menu, moment, RAFT, seek, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const form = (page, name = "New note") => page.getByRole("dialog", { name });
 const bubble = (page, words) => page.locator("g.bubble").filter({ hasText: words });
 

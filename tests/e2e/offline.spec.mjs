@@ -8,6 +8,8 @@ import { test, expect, open, running } from "./fixtures.mjs";
 import { moment, RAFT, seek, show, written } from "./page.mjs";
 import { DIST, start } from "./server.mjs";
 
+test.use({ unfolded: true });
+
 /** Waits until the page works offline. */
 const ready = (page) => expect(page.locator("html")).toHaveAttribute("data-offline", "ready");
 

@@ -5,6 +5,8 @@ import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { moment, RAFT, show, view, write, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const side = (page) => page.locator(".side");
 const panel = (page, id) => page.locator(`[data-panel="${id}"]`);
 const watch = (page) => page.locator("#tab-body > [data-panel]").evaluateAll((all) => all.map((it) => it.dataset.panel));

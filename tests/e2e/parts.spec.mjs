@@ -4,6 +4,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { hold, openPattern, RAFT, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const OUTBOX = "faultline 1\ntitle An outbox\npattern outbox\nuntil 3s\n";
 
 /** Records the names of the parts that the page fetches. */

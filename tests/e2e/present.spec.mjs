@@ -6,6 +6,8 @@ import { fingersOn, tapOn } from "./fingers.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { middle, moment, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const TALK = `faultline 1
 title A talk in three notes
 pattern raft

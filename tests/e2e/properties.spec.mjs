@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { moment, runUntil, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** A server that forgets its vote: two leaders in one term. */
 const FORGETFUL = `faultline 1
 pattern raft nodes=3 clients=0 election_timeout=5..6s

@@ -4,6 +4,8 @@ import { test, expect, open } from "./fixtures.mjs";
 import { written } from "./page.mjs";
 import { stories } from "./scenarios.mjs";
 
+test.use({ unfolded: true });
+
 /** In pixels. A design's diagram shrinks a little before it drops details (`LEGIBLE` in `src/render/view/architecture`). */
 const SMALLEST = { cluster: 11, design: 10 };
 

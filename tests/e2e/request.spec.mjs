@@ -4,6 +4,8 @@ import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open } from "./fixtures.mjs";
 import { moment, seek, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** While pay is slow, the retry charges again. */
 const PAYMENTS = `faultline 3
 title Payments

@@ -3,7 +3,7 @@
 import { expect, open, running, test } from "./fixtures.mjs";
 import { drag, moment, RAFT, written } from "./page.mjs";
 
-test.use({ unfolded: false, viewport: { width: 1366, height: 650 } });
+test.use({ viewport: { width: 1366, height: 650 } });
 
 const WINDOWS = [
 	{ width: 1366, height: 650 },

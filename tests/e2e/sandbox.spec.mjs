@@ -5,8 +5,6 @@ import AxeBuilder from "@axe-core/playwright";
 import { expect, open, running, test } from "./fixtures.mjs";
 import { menu, moment } from "./page.mjs";
 
-test.use({ unfolded: false });
-
 const button = (page, name) => page.locator(".sandbox").getByRole("button", { name });
 const caption = (page) => page.getByRole("group", { name: "Caption" });
 const steps = (page) => page.locator(".transcript li");

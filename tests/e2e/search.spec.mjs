@@ -7,6 +7,8 @@ import { test, expect, open } from "./fixtures.mjs";
 import { begin, ended, state, BREAKABLE } from "./search.mjs";
 import { moment, RAFT, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** A cluster whose followers accept entries without the consistency check. */
 const MATCHLESS = "faultline 1\ntitle A test\npattern raft\nwithout log-matching\nseed 7\nuntil 3s\n";
 

@@ -4,6 +4,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { each, RAFT, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** With a long title, a partition, and a branch. */
 const FULL = `${RAFT.replace("A test", "A title that is too long for any small screen")}at 0.9s partition n0 n1 | n2 n3 n4
 branch Later from 1s

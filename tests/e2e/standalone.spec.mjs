@@ -54,6 +54,8 @@ const test = base.extend({
   },
 });
 
+test.use({ unfolded: true });
+
 function faultline(args, input) {
   const { outputDir: cwd } = test.info();
   mkdirSync(cwd, { recursive: true });

@@ -6,6 +6,8 @@ import { fingersOn, tapOn } from "./fingers.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { actions, each, moment, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const SPLIT =
   "faultline 1\ntitle Split\npattern raft\nseed k3f9\nat 1.2s partition n0 n1 | n2 n3 n4\n" +
   "at 1.4s note n0 Still believes it leads\nat 2s heal\nuntil 3s\n";

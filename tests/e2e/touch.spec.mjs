@@ -4,7 +4,7 @@ import { fingersOn, middleOf } from "./fingers.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { actions, middle, RAFT, written } from "./page.mjs";
 
-test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+test.use({ unfolded: true, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 
 let fingers;
 

@@ -5,6 +5,8 @@ import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open } from "./fixtures.mjs";
 import { advanced, each, show, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 /** Clients that retry while their server restarts. */
 const RETRY = "faultline 1\npattern retry\nseed k3f9\nat 1s crash s0\nat 1.5s restart s0\nuntil 4s\n";
 

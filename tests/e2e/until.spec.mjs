@@ -3,6 +3,8 @@
 import { test, expect, open } from "./fixtures.mjs";
 import { menu, moment, RAFT, runUntil, servers, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const box = (page) => page.getByRole("dialog", { name: "Run until" });
 
 test("by keyboard: runs until there is a leader, and the focus returns", { tag: "@main" }, async ({ page }) => {

@@ -6,6 +6,8 @@ import { test, expect, open } from "./fixtures.mjs";
 import { begin, ended, state, BREAKABLE } from "./search.mjs";
 import { RAFT, written } from "./page.mjs";
 
+test.use({ unfolded: true });
+
 const WORKER = "**/static/worker.js";
 const SAY_READY = 'self.postMessage(JSON.stringify({ Response: "Ready" }))';
 

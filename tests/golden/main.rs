@@ -15,6 +15,7 @@ mod library;
 mod library_reviews;
 mod links;
 mod manual;
+mod older_programs;
 mod project;
 mod runs;
 mod search;

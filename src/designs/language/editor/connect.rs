@@ -5,7 +5,7 @@
 //! | from | to | meaning |
 //! |---|---|---|
 //! | load | service, balancer | a mix of its operations |
-//! | service | service, balancer | each operation calls the one of the same name, or else the first |
+//! | service | service, balancer | each operation calls the one of the same name, or else the first, unless that closes a cycle |
 //! | service | store | the operations that change something write, and the others read |
 //! | service | broker, external | the operations that change something publish, or call |
 //! | balancer | service | a backend, which gets a share of the requests |

@@ -1,5 +1,7 @@
 //! Which operations of a caller use an edge, and for a store whether they read or write.
 
+use std::collections::BTreeSet;
+
 use pattern::macros::choices;
 
 use super::connect::{call, call_operation, called_operation, unused_operation};
@@ -59,15 +61,39 @@ pub fn connect(tree: &mut Tree, from: usize, to: usize) {
     let names = serving.iter().map(|index| operations[*index].name.text.as_str());
     mirror(tree, to, &graph::distinct(names));
 
-    for index in serving {
+    let mut has_edge = false;
+    for &index in &serving {
         let wanted = match (tree.blocks[to].kind, changing.contains(&index)) {
             (Kind::Store, true) => Use::Write,
             (Kind::Store, false) => Use::Read,
             (Kind::Broker | Kind::External, false) => Use::Unused,
+            _ if callee(tree, from, index, to).is_none() => Use::Unused,
             _ => Use::Call,
         };
+        has_edge |= wanted != Use::Unused;
         add(tree, from, index, to, wanted);
     }
+
+    // If this call closes a cycle too, the check of the design names that.
+    if !has_edge {
+        add(tree, from, serving[0], to, Use::Call);
+    }
+}
+
+/// What an operation can call at another block without closing a cycle: the operation of the same name, or else the first.
+fn callee(tree: &mut Tree, from: usize, index: usize, to: usize) -> Option<String> {
+    let first = called_operation(tree, to);
+    let offered = graph::operations(tree).remove(&tree.blocks[to].name.text).unwrap_or_default();
+    let (caller, called) = (&tree.blocks[from], tree.blocks[to].name.text.as_str());
+    let own = &caller.operations[index];
+
+    // Nothing waits for the consumer of an event.
+    let waiting = match own.broker {
+        Some(_) => BTreeSet::new(),
+        None => graph::waiting_for(tree, (&caller.name.text, &own.name.text)),
+    };
+    let namesake = offered.into_iter().find(|name| *name == own.name.text);
+    namesake.into_iter().chain([first]).find(|name| !waiting.contains(&(called, name.as_str())))
 }
 
 /// Replaces what one operation does with a block.
@@ -111,16 +137,15 @@ fn mirror(tree: &mut Tree, service: usize, names: &[&str]) {
 
 fn add(tree: &mut Tree, from: usize, index: usize, to: usize, wanted: Use) {
     let called = tree.blocks[to].name.clone();
-    let Operation { name, mut steps, .. } = tree.blocks[from].operations[index].clone();
+    let mut steps = tree.blocks[from].operations[index].steps.clone();
     let row = || Row { block: called.clone(), key: None };
 
     let mut new = Vec::new();
     match wanted {
         Use::Unused => {}
         Use::Call => {
-            let first = called_operation(tree, to);
-            let offered = graph::operations(tree).remove(&called.text).unwrap_or_default();
-            let operation = if offered.contains(&name.text) { name.text } else { first };
+            let operation =
+                callee(tree, from, index, to).unwrap_or_else(|| called_operation(tree, to));
             new.push(call_operation(&called, &operation));
         }
         Use::Read | Use::Write | Use::Both => {

@@ -1,7 +1,8 @@
 //! The properties that a scenario requires. Nothing excuses them: neither a known limitation nor the fault model.
 //!
-//! A requirement changes verdicts, never records. The fields of [`Setup`] are released, so each requirement is one
-//! of its statements, `require ID`. Only patterns without statements of their own take them.
+//! A requirement changes verdicts, never records. Programs construct a [`Setup`] field by field, so it cannot gain one, and
+//! it is all that a run is started with. So requirements are kept among its statements, which only [`required`] and [`store`]
+//! know. Only patterns without statements of their own take them.
 
 use crate::entry::Setup;
 use kernel::config::Config;
@@ -9,9 +10,9 @@ use kernel::verdicts::{PropertySet, only};
 
 const PREFIX: &str = "require ";
 
-/// The statement that requires a property.
-pub fn statement(id: &str) -> String {
-    [PREFIX, id].concat()
+/// Replaces the required properties.
+pub fn store<'a>(setup: &mut Setup, ids: impl IntoIterator<Item = &'a str>) {
+    setup.statements = ids.into_iter().map(|id| [PREFIX, id].concat()).collect();
 }
 
 /// The ids of the required properties.

@@ -196,7 +196,7 @@ impl<'a> Header<'a> {
         assign(&mut setup.without, &self.without, errors, |words| read_without(words, entry));
         if let Some(line) = &self.require {
             let required = line.read(|words| requirements::read(words, entry, setup));
-            setup.statements = errors.report(required).unwrap_or_default();
+            run::requirements::store(setup, errors.report(required).unwrap_or_default());
         }
         assign(&mut setup.network, &self.network, errors, |words| {
             Ok(read_network(words, network)?)

@@ -9,7 +9,7 @@ use super::line::Mistake;
 use run::Sim;
 use run::assessment::PropertyResult;
 use run::entry::{Entry, Setup};
-use run::requirements::{is_required, required, statement};
+use run::requirements::{is_required, required, store};
 use run::syntax::{Tokens, unknown_name_error};
 
 pub(crate) const KEYWORD: &str = "require";
@@ -39,7 +39,8 @@ pub fn set(scenario: &mut Scenario, id: &str, is_wanted: bool) -> Result<(), Str
     }
 
     let stays = |other: &&str| if *other == id { is_wanted } else { is_required(setup, other) };
-    setup.statements = known.into_iter().filter(stays).map(statement).collect();
+    let ids: Vec<&str> = known.into_iter().filter(stays).collect();
+    store(setup, ids);
     Ok(())
 }
 
@@ -72,12 +73,12 @@ pub(crate) fn write(scenario: &Scenario) -> String {
     }
 }
 
-/// Parses the words after the keyword into the statements of a setup.
+/// Parses the words after the keyword into the ids of properties, in the order of their declaration.
 pub(crate) fn read(
     words: &mut Tokens,
     pattern: &Entry,
     setup: &Setup,
-) -> Result<Vec<String>, Mistake> {
+) -> Result<Vec<&'static str>, Mistake> {
     let known = property_ids(pattern, setup);
     let mut listed = Vec::new();
     while listed.is_empty() || !words.is_empty() {
@@ -93,7 +94,7 @@ pub(crate) fn read(
         }
         listed.push(id);
     }
-    Ok(known.into_iter().filter(|id| listed.contains(id)).map(statement).collect())
+    Ok(known.into_iter().filter(|id| listed.contains(id)).collect())
 }
 
 fn property_ids(pattern: &Entry, setup: &Setup) -> Vec<&'static str> {

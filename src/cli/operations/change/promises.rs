@@ -28,7 +28,7 @@ impl Promise {
     pub fn claim(&self) -> String {
         match &self.declared {
             Some(promise) => promise.to_string(),
-            None if self.is_required => requirements::statement(self.id),
+            None if self.is_required => format!("require {}", self.id),
             None => self.id.into(),
         }
     }
@@ -108,16 +108,15 @@ pub fn with_earlier_claims(after: &Scenario, matches: &[Match]) -> Option<Scenar
     let declared = |promise: &Option<Promise>| promise.as_ref()?.declared.clone();
 
     let mut scenario = after.clone();
-    let statements = &mut scenario.setup.statements;
     for edited in matches.iter().filter(|pair| pair.edit != Edit::Unchanged) {
         if let (Some(property @ Promise { declared: None, .. }), Some(_)) =
             (&edited.before, &edited.after)
         {
-            let requirement = requirements::statement(property.id);
-            statements.retain(|statement| *statement != requirement);
-            statements.extend(property.is_required.then_some(requirement));
+            // This only fails for a pattern that takes no requirements, and so had none.
+            _ = scenario::requirements::set(&mut scenario, property.id, property.is_required);
         }
 
+        let statements = &mut scenario.setup.statements;
         let Some(earlier) = declared(&edited.before) else { continue };
         if let Some(later) = declared(&edited.after) {
             *statements = promises::replace(statements, later.id(), &earlier);
@@ -125,7 +124,7 @@ pub fn with_earlier_claims(after: &Scenario, matches: &[Match]) -> Option<Scenar
             *statements = restored;
         }
     }
-    (*statements != after.setup.statements).then_some(scenario)
+    (scenario.setup.statements != after.setup.statements).then_some(scenario)
 }
 
 /// Removes some of its promises from a design.

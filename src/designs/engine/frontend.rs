@@ -6,7 +6,7 @@ use kernel::action::LinkSettings;
 use kernel::dist::Latency;
 use kernel::time::{Duration, Time};
 use language::input::COMMANDS;
-use language::{PARSER, Reading, assist, read, text};
+use language::{Reading, Toolkit, assist, read, text};
 use pattern::architecture::Architecture;
 use pattern::assist::{Completion, Diagnostic, Token};
 use pattern::declare::StatementError;
@@ -14,13 +14,17 @@ use pattern::editor::Part;
 use pattern::language::{Group, Language};
 use pattern::tactics::Tactics;
 use run::diagnostic::Located;
+use run::parser::Parser;
 
 use crate::architecture;
 use crate::promises::subjects::subjects;
-use crate::tactics::DesignTactics;
+use crate::tactics::{ADVISER, DesignTactics};
 
 /// The latency within a zone.
 const IN_ZONE: Latency = Latency::Uniform(Duration::micros(400), Duration::micros(600));
+
+static TOOLKIT: Toolkit = Toolkit::new(ADVISER);
+static PARSER: Parser = TOOLKIT.parser();
 
 /// The language of designs.
 pub struct Designs;

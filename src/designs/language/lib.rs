@@ -20,7 +20,7 @@
 //! assert_eq!(design.model.deadline(PromiseId::RECOVERY), Some(kernel::time::Duration::secs(5)));
 //! ```
 //!
-//! In the page, the parser belongs to the chunk `design`. Code of other chunks gets a model from [`model_of`].
+//! In the page, the parser belongs to the chunk `design`. Code of other chunks goes through the [`Toolkit`], as [`model_of`] does.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 #![allow(
     missing_docs,
@@ -41,5 +41,7 @@ pub mod quantity;
 mod reading;
 mod stand_in;
 pub mod text;
+mod toolkit;
 
-pub use reading::{PARSER, Reading, input_of, model_of, read};
+pub use reading::{Reading, read};
+pub use toolkit::{Toolkit, input_of, model_of};

@@ -1,40 +1,12 @@
-//! Reads the statements of a design: directly, or through the pattern that runs them.
+//! Reads the statements of a design, and remembers the last one.
 
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use kernel::action::Action;
 use run::diagnostic::Located;
-use run::entry::{Entry, Setup};
-use run::parser::{Diagnosis, Parser};
 
-use crate::input::Input;
 use crate::model::{self, Model};
-use crate::promises::PromiseId;
-use crate::{stand_in, text};
-
-/// The parser of designs, for those who must not link it.
-pub static PARSER: Parser = Parser {
-    model: |lines| Some(read(lines, &[]).ok()?.model),
-    input: |text| Some(Box::new(Input::parse(text).ok()?)),
-    diagnose: |lines, keywords| {
-        let errors = read(lines, keywords).err().unwrap_or_default();
-        Diagnosis { stand_in: stand_in::of(lines, &errors), errors }
-    },
-    stop_loads: |lines| {
-        let Ok(Reading { model, .. }) = read(lines, &[]) else { return Vec::new() };
-        // Scheduled jobs are part of the system, and may be what keeps a promise.
-        let loads = model.blocks.iter().filter(|block| block.keyword == "load");
-        loads.map(|load| Action::Input(load.node(0), "stop".into())).collect()
-    },
-    states: |lines, property| {
-        read(lines, &[]).is_ok_and(|Reading { model, .. }| match PromiseId(property) {
-            PromiseId::RECOVERY => model.states_recovery,
-            id => model.promise(id).is_some(),
-        })
-    },
-    from_version_2: text::upgrade::from_version_2,
-};
+use crate::text;
 
 /// A design that was read.
 #[derive(Clone)]
@@ -60,21 +32,4 @@ pub fn read(lines: &[&str], keywords: &[&str]) -> Result<Reading, Vec<Located>> 
     let reading = Reading { model: Arc::new(model), canonical: text::print(&tree).into() };
     LAST.set(Some(reading.clone()));
     Ok(reading)
-}
-
-/// The model of a scenario's design; `None` if its pattern is no design. This does not link the parser.
-pub fn model_of(pattern: &Entry, setup: &Setup) -> Option<Arc<Model>> {
-    let parser = Parser::of(pattern.language()?)?;
-    // Without statements, a pattern has its default ones.
-    let statements =
-        if setup.statements.is_empty() { &(pattern.read)(&[]).ok()? } else { &setup.statements };
-
-    let lines: Vec<&str> = statements.iter().map(String::as_str).collect();
-    (parser.model)(&lines)?.downcast().ok()
-}
-
-/// What the text of an input means to a design. This does not link the parser either.
-pub fn input_of(pattern: &Entry, text: &str) -> Option<Input> {
-    let parser = Parser::of(pattern.language()?)?;
-    Some(*(parser.input)(text)?.downcast().ok()?)
 }

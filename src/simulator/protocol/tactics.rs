@@ -14,7 +14,7 @@ pub trait Tactics: Sync {
     fn propose(&self, statements: &[&str], evidence: &Evidence) -> Vec<Proposal>;
     /// The statements after some edits, with their comments. The error says why the edits do not fit.
     fn apply(&self, statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String>;
-    /// What only Faultline's own crates can use. Other languages leave it as it is.
+    /// Unused. It stays because it was released.
     #[doc(hidden)]
     fn internals(&self) -> Option<&dyn Any> {
         None

@@ -4,25 +4,17 @@
 //! Whoever calls a parser through it does not link that parser, which keeps it in its own chunk of the page.
 
 use std::any::Any;
-use std::sync::Arc;
 
 use kernel::action::Action;
 use pattern::language::Language;
 
 use crate::diagnostic::Located;
 
-/// What valid statements declare. The crate of the language knows the type.
-pub type Model = Arc<dyn Any + Send + Sync>;
-
 /// The comment of a statement to which [`Parser::from_version_2`] has added an old default.
 pub const UPGRADE_MARK: &str = "defaults of version 2";
 
 /// What [`Language::internals`] returns. The functions take all statements of a scenario, one a line.
 pub struct Parser {
-    /// The model, unless the statements have errors.
-    pub model: fn(statements: &[&str]) -> Option<Model>,
-    /// What the text of an action `input` means, if it is valid. The crate of the language knows the type.
-    pub input: fn(text: &str) -> Option<Box<dyn Any>>,
     /// The errors. `keywords` are those of the scenario itself, which a mistyped one may mean.
     pub diagnose: fn(statements: &[&str], keywords: &[&str]) -> Diagnosis,
     /// The inputs after which no new requests arrive.
@@ -32,6 +24,8 @@ pub struct Parser {
     /// Rewrites statements of version 2 for version 3. Lines keep their indexes, and more can follow. `actions` are the
     /// scenario's lines that begin with a time.
     pub from_version_2: fn(statements: &[&str], actions: &[&str]) -> Vec<String>,
+    /// The functions whose types only the crate of the language can name.
+    pub toolkit: &'static (dyn Any + Send + Sync),
 }
 
 /// What is wrong with some statements, and what is known in spite of that.
@@ -51,7 +45,8 @@ pub struct StandIn {
 }
 
 impl Parser {
-    /// The parser of one of Faultline's own languages.
+    /// The parser of one of Faultline's own languages. Entries and the trait are released and cannot name this table, so it
+    /// comes through `dyn Any`.
     pub fn of(language: &dyn Language) -> Option<&Parser> {
         language.internals()?.downcast_ref()
     }

@@ -81,7 +81,7 @@ pub fn of(report: &Report) -> Vec<Row<'_>> {
     let repairs = (1..).zip(&report.repairs).map(|(rank, repair)| Row::Repair {
         rank,
         tactics: &repair.tactics,
-        edits: repair.edits.iter().map(edit).collect(),
+        edits: repair.edits.iter().map(|typed| edit(typed.printed())).collect(),
         runs: repair.runs,
         undecided: repair.undecided,
         warning: repair.warning(),

@@ -68,7 +68,7 @@ pub fn price(repair: &Repair) -> Vec<String> {
 
 /// Whether a repair changes the steps of an operation, which its own lines only summarise.
 pub fn changes_steps(repair: &Repair) -> bool {
-    repair.edits.iter().any(language::edit::changes_steps)
+    repair.edits.iter().any(language::edit::Edit::changes_steps)
 }
 
 /// The statements that a repair removes, then those that it adds, each after its sign.

@@ -269,13 +269,14 @@ fn missing_compensations(survey: &Survey) -> Vec<String> {
         // Nothing fails after the last request.
         requests.pop();
         for request in requests {
-            let Request::Operation(call) = request else { continue };
-            let (call, Some(callee)) = (Callee::of(call), survey.part(&call.block.text)) else {
+            let Request::Operation(written) = request else { continue };
+            let (call, Some(callee)) = (Callee::of(written), survey.part(&written.block.text))
+            else {
                 continue;
             };
-            let mut stated = survey.serving(callee, Some(call.operation)).flat_map(facts);
+            let mut stated = survey.serving(callee, Some(&written.operation.text)).flat_map(facts);
             let fact = stated.find(|(fact, _)| [&one.text, &other.text].contains(&&fact.name.text));
-            if let Some((fact, _)) = fact.filter(|_| compensations(callee, call).is_empty()) {
+            if let Some((fact, _)) = fact.filter(|_| compensations(callee, &call).is_empty()) {
                 all.push(format!(
                     "Give {} an operation that takes back “{}”, and name it with “undo” after {call} in {}.",
                     call.block, fact.name.text, title(handler)

@@ -1,9 +1,10 @@
 //! What an edit means for the real system: its approach, its assumption, its price, and its name in a product.
 
 use kernel::ids::NodeId;
-use language::edit::{self, Appraisal, Approach, Hazard, Price, Rewrite, Target};
+use language::edit::{
+    self, Appraisal, Approach, Edit, Effect, Hazard, Price, Rewrite, Setting, Target,
+};
 use language::profiles::{Profile, Scope};
-use pattern::tactics::Edit;
 
 use super::assumptions::{self, Direction, Meaning};
 use super::capacity::longest;
@@ -46,24 +47,24 @@ pub fn appraise(statements: &[&str], stopped: &[NodeId], edits: &[Edit]) -> Vec<
     };
     let stopped: Vec<&str> =
         stopped.iter().map(|node| model.block_of(*node).name.as_str()).collect();
+    let is_stopped = |name: &str| stopped.contains(&name);
 
-    let appraise = |edit: &Edit| match Target::decode(edit)? {
-        Target::Edge { from, to } => {
-            Some(of_edge(&tree, tree.block(from)?, tree.block(to)?, stopped.contains(&to), edit))
+    let appraise = |edit: &Edit| match edit.effect()? {
+        Effect::Set(Target::Edge { from, to }, setting) => {
+            Some(of_edge(&tree, tree.block(from)?, tree.block(to)?, is_stopped(to), setting))
         }
-        Target::Block(_, name) => {
-            Some(of_block(&tree, tree.block(name)?, stopped.contains(&name), edit))
+        Effect::Set(Target::Block(_, name), setting) => {
+            Some(of_block(&tree, tree.block(name)?, is_stopped(name), setting))
         }
-        Target::Operation(path) => {
+        Effect::Set(Target::Operation(path), setting) => {
             let (block, operation) = path.find(&tree)?;
-            let direction = Shift::of(&operation.settings, edit).direction;
-            let meaning = assumptions::of_operation(&edit.key, direction);
-            Some(of_operation(&tree, block, operation, meaning, edit))
+            Some(of_operation(&tree, block, operation, setting))
         }
-        Target::Steps(path) => {
+        Effect::Rewrite(path, rewrite) => {
             let (block, operation) = path.find(&tree)?;
-            Some(of_steps(&tree, block, operation, &Rewrite::decode(edit)?, edit))
+            Some(of_steps(&tree, block, operation, rewrite))
         }
+        Effect::Traffic { .. } | Effect::Alter { .. } => None,
     };
     edits.iter().map(|edit| appraise(edit).unwrap_or_default()).collect()
 }
@@ -76,13 +77,13 @@ struct Shift {
 }
 
 impl Shift {
-    fn of(settings: &Settings, edit: &Edit) -> Shift {
+    fn of(settings: &Settings, setting: &Setting) -> Shift {
         let mut changed = settings.clone();
-        let is_assigned = assign(&mut changed, &edit.key, &edit.value).is_ok();
-        let amounts = amount(settings, &edit.key).zip(amount(&changed, &edit.key));
+        let is_assigned = assign(&mut changed, &setting.key, &setting.value).is_ok();
+        let amounts = amount(settings, &setting.key).zip(amount(&changed, &setting.key));
 
         let direction = match amounts.filter(|_| is_assigned) {
-            _ if edit.value.is_empty() => Direction::Off,
+            _ if setting.value.is_empty() => Direction::Off,
             Some((before, after)) if after > before => Direction::Up,
             Some(_) => Direction::Down,
             None => Direction::Set,
@@ -118,21 +119,27 @@ fn spelled_out((approach, assumption): Meaning, from: &Block, to: &Block) -> App
     Appraisal { approach, assumption, ..Appraisal::default() }
 }
 
-fn of_edge(tree: &Tree, from: &Block, to: &Block, is_stopped: bool, edit: &Edit) -> Appraisal {
+fn of_edge(
+    tree: &Tree,
+    from: &Block,
+    to: &Block,
+    is_stopped: bool,
+    setting: &Setting,
+) -> Appraisal {
     let (caller, callee) = (&from.name.text, &to.name.text);
-    let (settings, key) = (tree.edge_settings(caller, callee), edit.key.as_str());
-    let shift = Shift::of(&settings, edit);
+    let (settings, key) = (tree.edge_settings(caller, callee), setting.key.as_str());
+    let shift = Shift::of(&settings, setting);
     let is_delivery = matches!(from.kind, Kind::Broker | Kind::Store);
 
     let meaning = match (key, shift.direction) {
-        _ if is_delivery => assumptions::of_delivery(key, shift.direction, &edit.value),
+        _ if is_delivery => assumptions::of_delivery(key, shift.direction, &setting.value),
         ("pool", Direction::Up) if nests_transactions(from) => {
             (Approach::Cure, "No request of {from} needs more than two connections at a time.")
         }
         ("timeout", Direction::Up) if is_watchdog(from, to) => {
             (Approach::Cure, assumptions::TOLERANT_PROBE)
         }
-        _ => assumptions::of_call(key, shift.direction, &edit.value),
+        _ => assumptions::of_call(key, shift.direction, &setting.value),
     };
     let mut appraisal = spelled_out(meaning, from, to);
     if key == "fallback" && !settings.flag("optional") {
@@ -154,7 +161,9 @@ fn of_edge(tree: &Tree, from: &Block, to: &Block, is_stopped: bool, edit: &Edit)
     ];
 
     Appraisal {
-        real_setting: products.into_iter().find_map(|(of, scope)| real_setting(of, scope, edit)),
+        real_setting: products
+            .into_iter()
+            .find_map(|(of, scope)| real_setting(of, scope, setting, key)),
         price: shift.price(key, &format!("from each node of {caller} to {callee}")),
         effort: if from.kind == Kind::Load { CLIENT_EFFORT } else { 0 },
         risks: if is_delivery { Vec::new() } else { those_that_apply(risks) },
@@ -212,10 +221,10 @@ fn is_retried_freely(tree: &Tree, name: &str) -> bool {
     false
 }
 
-fn of_block(tree: &Tree, block: &Block, is_stopped: bool, edit: &Edit) -> Appraisal {
-    let (key, name) = (edit.key.as_str(), &block.name.text);
-    let shift = Shift::of(&block.settings, edit);
-    let meaning = assumptions::of_block(block.kind, key, shift.direction, &edit.value);
+fn of_block(tree: &Tree, block: &Block, is_stopped: bool, setting: &Setting) -> Appraisal {
+    let (key, name) = (setting.key.as_str(), &block.name.text);
+    let shift = Shift::of(&block.settings, setting);
+    let meaning = assumptions::of_block(block.kind, key, shift.direction, &setting.value);
     let mut appraisal = spelled_out(meaning, block, block);
 
     // Up to the number that survives the loss of one, replicas remove a single point of failure.
@@ -241,9 +250,9 @@ fn of_block(tree: &Tree, block: &Block, is_stopped: bool, edit: &Edit) -> Apprai
     });
     let is_checked =
         !callers.any(|(from, to)| is_unchecked(block, &tree.edge_settings(&from, &to)));
-    let automates_failover = key == "promote" && edit.value == "any" || key == "election";
+    let automates_failover = key == "promote" && setting.value == "any" || key == "election";
     let sheds = key == "queue" && shift.direction == Direction::Down
-        || key == "order" && edit.value != "priority";
+        || key == "order" && setting.value != "priority";
     appraisal.risks = those_that_apply([
         (Hazard::LostWrites, block.kind == Kind::Store && (adds_spare || automates_failover)),
         (Hazard::DeadReplica, adds_spare && is_stopped && !is_checked),
@@ -260,48 +269,51 @@ fn of_block(tree: &Tree, block: &Block, is_stopped: bool, edit: &Edit) -> Apprai
     if let Some(price) = price.as_mut().filter(|_| block.kind == Kind::Store && key == "workers") {
         price.points *= 3;
     }
-    let real_setting = real_setting(&block.settings, Scope::Block(block.kind), edit);
+    let real_setting = real_setting(&block.settings, Scope::Block(block.kind), setting, key);
     Appraisal { real_setting, price, ..appraisal }
 }
 
-/// The product can be that of the operation's block, of its broker, or of a store that it uses.
-fn of_operation(
-    tree: &Tree,
-    block: &Block,
+/// The settings of the blocks whose product can name an edit of an operation: its own block, its broker, and the stores that
+/// it uses. If the edit is about some of those stores, the others are left out.
+fn products<'a>(
+    tree: &'a Tree,
+    block: &'a Block,
     operation: &Operation,
-    meaning: Meaning,
-    edit: &Edit,
-) -> Appraisal {
+    about: &[String],
+) -> Vec<&'a Settings> {
     let requests = operation.all_steps().into_iter().flat_map(|step| step.act.requests());
     let used = requests.filter_map(|request| tree.block(&request.block().text));
-    let is_named = |store: &Block| edit.value.split(' ').any(|word| word == store.name.text);
+    let is_named = |store: &Block| about.contains(&store.name.text);
     let mut stores: Vec<&Block> = used.filter(|used| used.kind == Kind::Store).collect();
     if stores.iter().any(|store| is_named(store)) {
         stores.retain(|store| is_named(store));
     }
 
     let broker = operation.broker.as_ref().and_then(|broker| tree.block(&broker.text));
-    let mut products = [block].into_iter().chain(broker).chain(stores);
+    [block].into_iter().chain(broker).chain(stores).map(|of| &of.settings).collect()
+}
+
+fn of_operation(tree: &Tree, block: &Block, operation: &Operation, setting: &Setting) -> Appraisal {
+    let key = setting.key.as_str();
+    let meaning = assumptions::of_operation(key, Shift::of(&operation.settings, setting).direction);
+    let mut products = products(tree, block, operation, &[]).into_iter();
     Appraisal {
-        real_setting: products.find_map(|of| real_setting(&of.settings, Scope::Operation, edit)),
-        effort: if edit.key == "saga" { SAGA_EFFORT } else { 0 },
-        risks: those_that_apply([(
-            Hazard::Repetition,
-            matches!(edit.key.as_str(), "saga" | "commit"),
-        )]),
+        real_setting: products.find_map(|of| real_setting(of, Scope::Operation, setting, key)),
+        effort: if key == "saga" { SAGA_EFFORT } else { 0 },
+        risks: those_that_apply([(Hazard::Repetition, matches!(key, "saga" | "commit"))]),
         ..spelled_out(meaning, block, block)
     }
 }
 
-fn of_steps(
-    tree: &Tree,
-    block: &Block,
-    operation: &Operation,
-    rewrite: &Rewrite,
-    edit: &Edit,
-) -> Appraisal {
-    let mut appraisal =
-        of_operation(tree, block, operation, assumptions::of_rewrite(rewrite), edit);
+fn of_steps(tree: &Tree, block: &Block, operation: &Operation, rewrite: &Rewrite) -> Appraisal {
+    let mut appraisal = spelled_out(assumptions::of_rewrite(rewrite), block, block);
+
+    // Profiles list a rewrite among the settings of operations.
+    let (key, value) = rewrite.words();
+    let listed = Setting { key: key.into(), value };
+    let mut products = products(tree, block, operation, rewrite.stores()).into_iter();
+    appraisal.real_setting =
+        products.find_map(|of| real_setting(of, Scope::Operation, &listed, "this"));
 
     if let (Rewrite::Catch, Some(broker)) = (rewrite, &operation.broker) {
         let delivery = tree.edge_settings(&broker.text, &block.name.text);
@@ -321,12 +333,16 @@ fn of_steps(
     appraisal
 }
 
-/// What the products of a statement call an edit. Of two products, the later one wins.
-fn real_setting(settings: &Settings, scope: Scope, edit: &Edit) -> Option<String> {
+/// What the products of a statement call a setting, in a sentence about `what`. Of two products, the later one wins.
+fn real_setting(
+    settings: &Settings,
+    scope: Scope,
+    setting: &Setting,
+    what: &str,
+) -> Option<String> {
     let Value::Products(products) = &settings.written("like")?.value else { return None };
     let named = |profile: &&Profile| {
-        let name = profile.real_name(scope, &edit.key, &edit.value)?;
-        let what = if edit::changes_steps(edit) { "this" } else { &edit.key };
+        let name = profile.real_name(scope, &setting.key, &setting.value)?;
         Some(format!("In {}, {what} is {name}.", profile.product))
     };
     products.iter().rev().find_map(named)

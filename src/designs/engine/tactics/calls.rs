@@ -1,8 +1,7 @@
 //! Tactics for calls that fail or take too long: the policies of their edges.
 
 use kernel::time::Duration;
-use language::edit::Rewrite;
-use pattern::tactics::Edit;
+use language::edit::{Edit, Rewrite};
 
 use super::correctness::calls;
 use super::effects::nests_transactions;
@@ -236,7 +235,7 @@ impl Suspect<'_> {
             let outboxes = from.handlers().flat_map(|handler| {
                 let events = calls(handler).into_iter().filter(|event| event.block == to.name());
                 events.filter_map(move |event| {
-                    handler.rewrite(&Rewrite::Outbox { store: store.name(), event })
+                    handler.rewrite(&Rewrite::Outbox { store: store.name().into(), event })
                 })
             });
             self.offer("outbox", 100, outboxes.map(Some));

@@ -2,8 +2,7 @@
 
 use kernel::dist::Latency;
 use kernel::time::Duration;
-use language::edit::{Callee, Rewrite};
-use pattern::tactics::Edit;
+use language::edit::{Callee, Edit, Rewrite};
 
 use super::calls::fail_over;
 use super::survey::{Handler, Link, Part, Survey, pooled_connections, round};
@@ -411,10 +410,14 @@ fn locks(survey: &Survey, part: Part, weight: Weight) {
         survey.offer(
             "transaction",
             weight(100),
-            everywhere(Rewrite::Transaction { stores: vec![part.name()] }),
+            everywhere(Rewrite::Transaction { stores: vec![part.name().into()] }),
         );
     }
-    survey.offer("atomic write", weight(90), everywhere(Rewrite::Atomic { store: part.name() }));
+    survey.offer(
+        "atomic write",
+        weight(90),
+        everywhere(Rewrite::Atomic { store: part.name().into() }),
+    );
     survey.offer("shorter transaction", weight(80), everywhere(Rewrite::CallLast));
 
     for handler in users() {

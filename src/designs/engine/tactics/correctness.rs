@@ -100,9 +100,9 @@ pub fn facts<'a>(handler: Handler<'a>) -> Vec<(&'a Fact, Option<&'a Name>)> {
 }
 
 /// The calls and publications of an operation.
-pub fn calls<'a>(handler: Handler<'a>) -> Vec<Callee<'a>> {
+pub fn calls(handler: Handler) -> Vec<Callee> {
     let requests = handler.operation.all_steps().into_iter().flat_map(|it| it.act.requests());
-    let callee = |request: &'a Request| match request {
+    let callee = |request: &Request| match request {
         Request::Operation(call) => Some(Callee::of(call)),
         _ => None,
     };
@@ -203,14 +203,17 @@ fn lost(survey: &Survey, sources: &[Part]) {
             .map(|link| link.set("idempotent", "on"));
         survey.offer("commit order", 100, [handler.set("commit", "after")].into_iter().chain(keys));
         for call in calls(handler) {
-            let Some(callee) = survey.part(call.block) else { continue };
+            let Some(callee) = survey.part(&call.block) else { continue };
             if callee.is(Kind::Broker) {
                 for store in used.iter().map(|it| it.to).filter(|it| it.is(Kind::Store)) {
-                    let outbox =
-                        handler.rewrite(&Rewrite::Outbox { store: store.name(), event: call });
+                    let outbox = handler.rewrite(&Rewrite::Outbox {
+                        store: store.name().into(),
+                        event: call.clone(),
+                    });
                     survey.offer("outbox", 100, [outbox.clone()]);
                     // With the default timeout, a lost message holds up the outbox for long.
-                    let relay = Target::Edge { from: store.name(), to: callee.name() };
+                    let relay =
+                        Target::Edge { from: store.name().into(), to: callee.name().into() };
                     let timeout = setting(relay, &Settings::none(tables::EDGE), "timeout", "500ms");
                     survey.offer("outbox", 95, [outbox, timeout]);
                 }
@@ -219,8 +222,8 @@ fn lost(survey: &Survey, sources: &[Part]) {
             survey.offer("write first", 70, [handler.rewrite(&Rewrite::WriteFirst(call))]);
         }
         compensate(survey, handler, &used);
-        let stores: Vec<&str> =
-            used.iter().filter(|it| it.to.is(Kind::Store)).map(|it| it.to.name()).collect();
+        let stores: Vec<String> =
+            used.iter().filter(|it| it.to.is(Kind::Store)).map(|it| it.to.name().into()).collect();
         if stores.len() > 1 {
             survey.offer("transaction", 85, [handler.rewrite(&Rewrite::Transaction { stores })]);
         }
@@ -247,12 +250,13 @@ fn lost(survey: &Survey, sources: &[Part]) {
 /// Undoes the earlier steps of an operation when a later one fails; as a saga, also after a crash or a lost response.
 fn compensate(survey: &Survey, handler: Handler, used: &[&Link]) {
     let undo = |call: Callee| {
-        let operation = *compensations(survey.part(call.block)?, call).first()?;
-        handler.rewrite(&Rewrite::Undo { call, compensation: Callee { operation, ..call } })
+        let operation = *compensations(survey.part(&call.block)?, &call).first()?;
+        let compensation = Callee { block: call.block.clone(), operation: operation.into() };
+        handler.rewrite(&Rewrite::Undo { call, compensation })
     };
     let stores = used.iter().map(|link| link.to).filter(|part| part.is(Kind::Store));
-    let inverses =
-        stores.filter_map(|store| handler.rewrite(&Rewrite::UndoWrite { store: store.name() }));
+    let inverses = stores
+        .filter_map(|store| handler.rewrite(&Rewrite::UndoWrite { store: store.name().into() }));
     let of_calls: Vec<_> = calls(handler).into_iter().filter_map(undo).map(Some).collect();
     let undos: Vec<_> = of_calls.iter().cloned().chain(inverses.map(Some)).collect();
     survey.offer("compensation", 100, of_calls);
@@ -274,7 +278,7 @@ fn compensate(survey: &Survey, handler: Handler, used: &[&Link]) {
 }
 
 /// The operations of a block that take back a fact of the one that is called.
-pub fn compensations<'a>(callee: Part<'a>, call: Callee) -> Vec<&'a str> {
+pub fn compensations<'a>(callee: Part<'a>, call: &Callee) -> Vec<&'a str> {
     let is_negative = |fact: &Fact| {
         fact.amount.as_ref().is_some_and(|it| it.constant < 0 || it.variables.iter().any(|it| it.0))
     };
@@ -328,34 +332,40 @@ fn raced(survey: &Survey, stores: &[Part], percent: u64) {
     survey.offer(
         "transaction",
         weight(100),
-        everywhere(Rewrite::Transaction { stores: names(stores) }),
+        everywhere(Rewrite::Transaction {
+            stores: stores.iter().map(|store| store.name().into()).collect(),
+        }),
     );
     for store in stores {
         let name = store.name();
         // Operations without a call between their read and their write only need the lock.
         let reserve = |handler: Handler| {
-            let lock = || handler.rewrite(&Rewrite::Transaction { stores: vec![name] });
-            handler.rewrite(&Rewrite::Reserve { store: name }).or_else(lock)
+            let lock = || handler.rewrite(&Rewrite::Transaction { stores: vec![name.into()] });
+            handler.rewrite(&Rewrite::Reserve { store: name.into() }).or_else(lock)
         };
-        if !everywhere(Rewrite::Reserve { store: name }).is_empty() {
+        if !everywhere(Rewrite::Reserve { store: name.into() }).is_empty() {
             survey.offer(
                 "reservation",
                 weight(100),
                 survey.handlers().filter_map(reserve).map(Some),
             );
         }
-        survey.offer("atomic write", weight(100), everywhere(Rewrite::Atomic { store: name }));
+        survey.offer(
+            "atomic write",
+            weight(100),
+            everywhere(Rewrite::Atomic { store: name.into() }),
+        );
         survey.offer(
             "conditional write",
             weight(85),
-            everywhere(Rewrite::Conditional { store: name }),
+            everywhere(Rewrite::Conditional { store: name.into() }),
         );
         let writers = survey.callers(name);
         let callers = writers.iter().flat_map(|it| survey.callers(it.from.name()));
         let retries = callers
             .filter(|it| !it.is_delivery() && it.retries() == 0)
             .map(|it| it.set("retries", 3));
-        let conditional = everywhere(Rewrite::Conditional { store: name });
+        let conditional = everywhere(Rewrite::Conditional { store: name.into() });
         if !conditional.is_empty() {
             survey.offer("conditional write", weight(60), conditional.into_iter().chain(retries));
         }
@@ -404,7 +414,7 @@ fn stale(survey: &Survey, store: Part, bound: Option<Duration>) {
     let half = bound.map(|it| round(Duration(it.0 / 2)));
     if store.is_replicated() {
         let steps =
-            survey.handlers().filter_map(|it| it.rewrite(&Rewrite::Primary { store: name }));
+            survey.handlers().filter_map(|it| it.rewrite(&Rewrite::Primary { store: name.into() }));
         survey.offer(
             "read from primary",
             95,
@@ -415,8 +425,16 @@ fn stale(survey: &Survey, store: Part, bound: Option<Duration>) {
     }
     for cache in caches(survey, name) {
         for (rewrite, tactic, weight) in [
-            (Rewrite::Invalidate { store: name, cache: cache.name() }, "invalidation", 95),
-            (Rewrite::Through { store: name, cache: cache.name() }, "write-through", 85),
+            (
+                Rewrite::Invalidate { store: name.into(), cache: cache.name().into() },
+                "invalidation",
+                95,
+            ),
+            (
+                Rewrite::Through { store: name.into(), cache: cache.name().into() },
+                "write-through",
+                85,
+            ),
         ] {
             survey.offer(
                 tactic,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use language::edit::{Callee, uses};
+use language::edit::uses;
 
 use super::survey::{Handler, Link, Part, Survey};
 use crate::text::tree::{Act, Block, Kind, Request, Step};
@@ -68,7 +68,7 @@ impl<'a> Survey<'a> {
                 Request::Write(_) => callee.is(Kind::Store),
                 Request::Operation(call) | Request::Broadcast(call) => {
                     let known = open.len();
-                    let handlers = self.serving(callee, Some(Callee::of(call).operation));
+                    let handlers = self.serving(callee, Some(&call.operation.text));
                     open.extend(handlers.map(|handler| (caller, handler)));
                     // A result that is cached is that of a query.
                     let is_query = matches!(step.act, Act::Call { via: Some(_), .. });

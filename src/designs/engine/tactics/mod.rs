@@ -33,9 +33,7 @@ mod correctness;
 mod effects;
 mod survey;
 
-use std::any::Any;
-
-use language::edit::Adviser;
+use language::edit::{self, Adviser};
 use pattern::statistics::Statistics;
 use pattern::tactics::{Concern, Edit, Evidence, Proposal, Tactics};
 
@@ -43,7 +41,7 @@ use crate::text::tree::{Claim, Tree};
 use crate::{model, text};
 use survey::Survey;
 
-/// The tactics of designs.
+/// The tactics of designs for programs, with edits in their printed form. The workspace uses [`ADVISER`].
 pub struct DesignTactics;
 
 /// The promises in the order of their properties, which follow that of recovery.
@@ -82,7 +80,16 @@ fn with_survey<T>(statements: &[&str], evidence: &Evidence, ask: fn(Survey) -> V
     ask(Survey::new(&tree, &model, claim, evidence, &Statistics::default()))
 }
 
-static ADVISER: Adviser = Adviser {
+pub const ADVISER: Adviser = Adviser {
+    propose: |statements, evidence| {
+        with_survey(statements, evidence, |survey| {
+            let relevance = relevance(survey.claim);
+            survey.claim.into_iter().for_each(|claim| correctness::propose(&survey, claim));
+            calls::propose(&survey, relevance);
+            capacity::propose(&survey, relevance);
+            survey.into_proposals()
+        })
+    },
     appraise: appraisal::appraise,
     advise: |statements, evidence| {
         with_survey(statements, evidence, |survey| {
@@ -99,20 +106,10 @@ impl Tactics for DesignTactics {
     }
 
     fn propose(&self, statements: &[&str], evidence: &Evidence) -> Vec<Proposal> {
-        with_survey(statements, evidence, |survey| {
-            let relevance = relevance(survey.claim);
-            survey.claim.into_iter().for_each(|claim| correctness::propose(&survey, claim));
-            calls::propose(&survey, relevance);
-            capacity::propose(&survey, relevance);
-            survey.into_proposals()
-        })
-    }
-
-    fn internals(&self) -> Option<&dyn Any> {
-        Some(&ADVISER)
+        (ADVISER.propose)(statements, evidence).into_iter().map(Proposal::from).collect()
     }
 
     fn apply(&self, statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String> {
-        language::edit::apply(statements, edits)
+        edit::apply(statements, &edits.iter().cloned().map(edit::Edit::from).collect::<Vec<_>>())
     }
 }

@@ -7,9 +7,9 @@ use std::fmt::Display;
 
 use kernel::ids::NodeId;
 use kernel::time::Duration;
-use language::edit::{self, OperationPath, Rewrite, Target, setting};
+use language::edit::{self, Edit, OperationPath, Proposal, Rewrite, Target, setting};
 use pattern::statistics::{Phase, Statistics};
-use pattern::tactics::{Edit, Evidence, Proposal};
+use pattern::tactics::Evidence;
 
 use crate::editor::graph;
 use crate::model::Model;
@@ -107,7 +107,8 @@ impl<'a> Survey<'a> {
             let mut edits: Vec<Edit> = edits.into_iter().flatten().collect();
             let keys: Vec<Edit> = edits.iter().flat_map(|edit| self.keys_for(edit)).collect();
             edits.extend(keys);
-            let edits = graph::distinct(edits);
+            let mut seen = BTreeSet::new();
+            edits.retain(|edit| seen.insert(edit.printed().clone()));
             let (tactic, weight) = (tactic.into(), weight.min(100) as u32);
             self.proposals.borrow_mut().push(Proposal { tactic, edits, weight, is_obvious });
         }
@@ -115,10 +116,10 @@ impl<'a> Survey<'a> {
 
     /// The idempotency keys without which an edit would repeat effects, whether or not a promise is about them.
     fn keys_for(&self, edit: &Edit) -> Vec<Edit> {
-        let Some(Target::Edge { from, to }) = Target::decode(edit) else { return Vec::new() };
-        let repeats = |link: &&Link| match edit.key.as_str() {
-            "retries" => edit.value.parse().is_ok_and(|retries: u64| retries > link.retries()),
-            "hedge" | "retry-on" => !edit.value.is_empty(),
+        let Some((from, to, setting)) = edit.of_edge() else { return Vec::new() };
+        let repeats = |link: &&Link| match setting.key.as_str() {
+            "retries" => setting.value.parse().is_ok_and(|retries: u64| retries > link.retries()),
+            "hedge" | "retry-on" => !setting.value.is_empty(),
             _ => false,
         };
         let link = self.link(from, to).filter(|link| !link.is_delivery()).filter(repeats);
@@ -131,7 +132,9 @@ impl<'a> Survey<'a> {
         let mut all = self.proposals.into_inner();
         all.sort_by_key(|it| Reverse(it.weight));
         let mut seen = BTreeSet::new();
-        all.retain(|it| seen.insert(it.edits.clone()));
+        all.retain(|it| {
+            seen.insert(Vec::from_iter(it.edits.iter().map(|edit| edit.printed().clone())))
+        });
         all.truncate(PROPOSALS);
         all
     }
@@ -318,7 +321,7 @@ impl<'a> Part<'a> {
 
     /// The edit of a setting. An empty value restores the default.
     pub fn set(self, key: &str, value: impl Display) -> Option<Edit> {
-        let target = Target::Block(self.block.kind, self.name());
+        let target = Target::Block(self.block.kind, self.name().into());
         setting(target, &self.block.settings, key, &value.to_string())
     }
 
@@ -348,7 +351,7 @@ impl Link<'_> {
 
     /// The edit of a setting. An empty value restores the default.
     pub fn set(&self, key: &str, value: impl Display) -> Option<Edit> {
-        let target = Target::Edge { from: self.from.name(), to: self.to.name() };
+        let target = Target::Edge { from: self.from.name().into(), to: self.to.name().into() };
         setting(target, &self.settings, key, &value.to_string())
     }
 

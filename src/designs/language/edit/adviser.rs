@@ -1,13 +1,15 @@
-//! What tactics can say about edits besides proposing them, and what they advise where no edit exists.
-//!
-//! The trait [`Tactics`] is released, so these functions are a table behind it. Whoever calls them through it does not link
-//! the parser.
+//! What the tactics of designs say about a failing run: proposals, what their edits mean, and advice where no edit exists.
 
 use kernel::ids::NodeId;
-use pattern::tactics::{Edit, Evidence, Tactics};
+use pattern::tactics::{self, Evidence};
+use serde::{Deserialize, Serialize};
 
-/// What [`Tactics::internals`] returns. The functions take all statements, one a line.
+use super::Edit;
+
+/// The tactics, as a part of the [`Toolkit`](crate::Toolkit). The functions take all statements, one a line.
 pub struct Adviser {
+    /// The changes that may help, the most promising first.
+    pub propose: fn(statements: &[&str], evidence: &Evidence) -> Vec<Proposal>,
     /// An appraisal for each edit. `stopped` are the nodes that faults stop or cut off.
     pub appraise: Appraise,
     /// The changes that the language cannot express, the most important first.
@@ -15,6 +17,28 @@ pub struct Adviser {
 }
 
 type Appraise = fn(statements: &[&str], stopped: &[NodeId], edits: &[Edit]) -> Vec<Appraisal>;
+
+/// Edits that belong together: the released [`tactics::Proposal`], with typed edits.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Proposal {
+    pub tactic: String,
+    pub edits: Vec<Edit>,
+    pub weight: u32,
+    pub is_obvious: bool,
+}
+
+impl From<tactics::Proposal> for Proposal {
+    fn from(tactics::Proposal { tactic, edits, weight, is_obvious }: tactics::Proposal) -> Self {
+        Proposal { tactic, edits: edits.into_iter().map(Edit::from).collect(), weight, is_obvious }
+    }
+}
+
+impl From<Proposal> for tactics::Proposal {
+    fn from(Proposal { tactic, edits, weight, is_obvious }: Proposal) -> Self {
+        let edits = edits.into_iter().map(|edit| edit.printed).collect();
+        tactics::Proposal { tactic, edits, weight, is_obvious }
+    }
+}
 
 /// How an edit acts on a failure, from the best way to the worst.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -93,11 +117,4 @@ pub struct Advice {
     pub text: String,
     /// Whether it is only worth reading if there is no repair.
     pub is_last_resort: bool,
-}
-
-impl Adviser {
-    /// The adviser of one of Faultline's own languages.
-    pub fn of(tactics: &dyn Tactics) -> Option<&Adviser> {
-        tactics.internals()?.downcast_ref()
-    }
 }

@@ -1,16 +1,14 @@
 //! Changes to all operations of a block that take a suspected cause away. They are experiments, and no repairs.
 
-use std::fmt;
-
 use super::Rewrite;
 use super::steps::{self, in_each_step};
 use crate::text::tree::{Act, Block, Expression, Request, Row, Source, Step};
 
 /// What the operations of a block do differently in an experiment.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Alteration<'a> {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Alteration {
     /// Of the requests to this block in a loop, in a row or side by side, only the first is made, and to one node.
-    SingleCall(&'a str),
+    SingleCall(String),
     NoFail,
     NoReject,
     NoCrash,
@@ -20,49 +18,16 @@ pub enum Alteration<'a> {
     NoWork,
     /// The cache is invalidated after the last write of the store, whatever happens before.
     Invalidation {
-        store: &'a str,
-        cache: &'a str,
+        store: String,
+        cache: String,
     },
     /// The accesses to these stores, which can be the same, are in one transaction that locks what it will write.
-    Transaction([&'a str; 2]),
+    Transaction([String; 2]),
 }
 
-/// The value of its edit.
-impl fmt::Display for Alteration<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Alteration::SingleCall(callee) => write!(f, "single-call {callee}"),
-            Alteration::NoFail => f.write_str("no-fail"),
-            Alteration::NoReject => f.write_str("no-reject"),
-            Alteration::NoCrash => f.write_str("no-crash"),
-            Alteration::NoLocks => f.write_str("no-locks"),
-            Alteration::NoWork => f.write_str("no-work"),
-            Alteration::Invalidation { store, cache } => write!(f, "invalidation {store} {cache}"),
-            Alteration::Transaction([one, other]) => write!(f, "transaction {one} {other}"),
-        }
-    }
-}
-
-impl<'a> Alteration<'a> {
-    /// The key of its edit, whose subject is a block. It is no setting.
-    pub const KEY: &'static str = "alteration";
-
-    pub(super) fn decode(value: &'a str) -> Option<Self> {
-        Some(match value.split(' ').collect::<Vec<_>>()[..] {
-            ["single-call", callee] => Alteration::SingleCall(callee),
-            ["no-fail"] => Alteration::NoFail,
-            ["no-reject"] => Alteration::NoReject,
-            ["no-crash"] => Alteration::NoCrash,
-            ["no-locks"] => Alteration::NoLocks,
-            ["no-work"] => Alteration::NoWork,
-            ["invalidation", store, cache] => Alteration::Invalidation { store, cache },
-            ["transaction", one, other] => Alteration::Transaction([one, other]),
-            _ => return None,
-        })
-    }
-
+impl Alteration {
     /// Changes each operation to which it applies; `None` if there is none.
-    pub(super) fn carry_out(self, block: &mut Block) -> Option<()> {
+    pub(super) fn carry_out(&self, block: &mut Block) -> Option<()> {
         let mut has_changed = false;
         for operation in &mut block.operations {
             has_changed |= self.change(&mut operation.steps);
@@ -70,7 +35,7 @@ impl<'a> Alteration<'a> {
         has_changed.then_some(())
     }
 
-    fn change(self, steps: &mut Vec<Step>) -> bool {
+    fn change(&self, steps: &mut Vec<Step>) -> bool {
         match self {
             Alteration::SingleCall(callee) => call_once(steps, callee),
             Alteration::NoFail => skip(steps, |act| matches!(act, Act::Fail)),
@@ -78,11 +43,13 @@ impl<'a> Alteration<'a> {
             Alteration::NoCrash => skip(steps, |act| matches!(act, Act::Crash)),
             Alteration::NoWork => skip(steps, |act| matches!(act, Act::Work(_) | Act::Wait(_))),
             Alteration::NoLocks => unlock(steps),
-            Alteration::Invalidation { store, cache } => {
-                steps::rewrite(steps, &Rewrite::Invalidate { store, cache }).is_some()
-            }
+            Alteration::Invalidation { store, cache } => steps::rewrite(
+                steps,
+                &Rewrite::Invalidate { store: store.clone(), cache: cache.clone() },
+            )
+            .is_some(),
             Alteration::Transaction(stores) => {
-                steps::rewrite(steps, &Rewrite::Transaction { stores: stores.into() }).is_some()
+                steps::rewrite(steps, &Rewrite::Transaction { stores: stores.to_vec() }).is_some()
             }
         }
     }

@@ -1,9 +1,8 @@
 //! Carries out edits on the syntax tree.
 
 use kernel::time::Duration;
-use pattern::tactics::Edit;
 
-use super::{Alteration, OperationPath, Rewrite, TRAFFIC, Target, steps};
+use super::{Edit, Effect, OperationPath, Setting, Target, steps};
 use crate::editor::{first_message, forms::assign, graph};
 use crate::model;
 use crate::quantity::{Burst, Rate};
@@ -16,8 +15,9 @@ pub fn apply(statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String>
     let (mut tree, _) = model::read(statements, &[]).map_err(first_message)?;
     let before = graph::edges(&tree);
     for edit in edits {
-        let misfit = || format!("“{} {}” does not fit the design", edit.subject, edit.text);
-        carry_out(&mut tree, edit).ok_or_else(misfit)?;
+        let printed = edit.printed();
+        let misfit = || format!("“{} {}” does not fit the design", printed.subject, printed.text);
+        edit.effect().and_then(|effect| carry_out(&mut tree, effect)).ok_or_else(misfit)?;
     }
     let after = graph::edges(&tree);
     let is_in = |all: &[(String, String)], edge: &Edge| {
@@ -33,23 +33,22 @@ pub fn apply(statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String>
     model::check(&lines).map(|()| lines).map_err(first_message)
 }
 
-fn carry_out(tree: &mut Tree, edit: &Edit) -> Option<()> {
-    let settings = match Target::decode(edit)? {
-        Target::Edge { from, to } => edge(tree, from, to),
-        Target::Block(_, name) if edit.key == TRAFFIC => {
-            return scale_traffic(block(tree, name)?, edit.value.parse().ok()?);
+fn carry_out(tree: &mut Tree, effect: &Effect) -> Option<()> {
+    match effect {
+        Effect::Set(target, Setting { key, value }) => {
+            let settings = match target {
+                Target::Edge { from, to } => edge(tree, from, to),
+                Target::Block(_, name) => &mut block(tree, name)?.settings,
+                Target::Operation(path) => &mut operation(tree, path)?.settings,
+            };
+            assign(settings, key, value).ok()
         }
-        Target::Block(_, name) if edit.key == Alteration::KEY => {
-            return Alteration::decode(&edit.value)?.carry_out(block(tree, name)?);
+        Effect::Rewrite(path, rewrite) => {
+            steps::rewrite(&mut operation(tree, path)?.steps, rewrite).map(drop)
         }
-        Target::Block(_, name) => &mut block(tree, name)?.settings,
-        Target::Operation(path) => &mut operation(tree, path)?.settings,
-        Target::Steps(path) => {
-            let rewrite = Rewrite::decode(edit)?;
-            return steps::rewrite(&mut operation(tree, path)?.steps, &rewrite).map(drop);
-        }
-    };
-    assign(settings, &edit.key, &edit.value).ok()
+        Effect::Traffic { load, percent } => scale_traffic(block(tree, load)?, *percent),
+        Effect::Alter { block: name, alteration, .. } => alteration.carry_out(block(tree, name)?),
+    }
 }
 
 /// Gives a load a percentage of its requests, also in its ramps and bursts.
@@ -74,9 +73,9 @@ fn block<'a>(tree: &'a mut Tree, name: &str) -> Option<&'a mut Block> {
     tree.blocks.iter_mut().find(|block| block.name.text == name)
 }
 
-fn operation<'a>(tree: &'a mut Tree, path: OperationPath) -> Option<&'a mut Operation> {
-    let block = block(tree, path.block)?;
-    let is_meant = |operation| OperationPath::of(block, operation) == path;
+fn operation<'a>(tree: &'a mut Tree, path: &OperationPath) -> Option<&'a mut Operation> {
+    let block = block(tree, &path.block)?;
+    let is_meant = |operation| OperationPath::of(block, operation) == *path;
     let index = block.operations.iter().position(is_meant)?;
     Some(&mut block.operations[index])
 }

@@ -1,120 +1,222 @@
-//! Converts between typed edits and the fields of the released [`Edit`], which programs can also fill in themselves.
+//! The printed form of an edit: the strings of the released [`pattern::tactics::Edit`].
 //!
-//! Names have no spaces, dots or colons, and are told from keywords by their position. So any name is decoded as itself.
+//! They are parsed only where they come from outside: from a program, from its own tactics, or from a web worker. Names have
+//! no spaces, dots or colons, and are told from keywords by their position. So any name is decoded as itself.
 
 use std::fmt;
 
-use pattern::tactics::Edit;
+use pattern::tactics::Edit as Printed;
 
-use super::{Callee, OperationPath, Rewrite, Target};
+use super::{Alteration, Callee, Edit, Effect, OperationPath, Rewrite, Setting, Target};
 use crate::text::tree::{Isolation, Kind};
 
-impl fmt::Display for Target<'_> {
+/// The keys of the edits of a block that are not settings.
+const TRAFFIC: &str = "traffic";
+const ALTERATION: &str = "alteration";
+
+impl Edit {
+    /// `text` is what readers see after the subject.
+    pub fn new(effect: Effect, text: String) -> Edit {
+        let (subject, (key, value)) = match &effect {
+            Effect::Set(target, Setting { key, value }) => {
+                (target.to_string(), (key.as_str(), value.clone()))
+            }
+            Effect::Rewrite(path, rewrite) => (format!("{path}:"), rewrite.words()),
+            Effect::Traffic { load, percent } => {
+                (format!("load {load}"), (TRAFFIC, percent.to_string()))
+            }
+            Effect::Alter { kind, block, alteration } => {
+                (format!("{} {block}", kind.keyword()), (ALTERATION, alteration.encode()))
+            }
+        };
+        Edit { printed: Printed { subject, key: key.into(), value, text }, effect: Some(effect) }
+    }
+}
+
+impl From<Printed> for Edit {
+    fn from(printed: Printed) -> Edit {
+        Edit { effect: decode(&printed), printed }
+    }
+}
+
+impl From<[String; 4]> for Edit {
+    fn from([subject, key, value, text]: [String; 4]) -> Edit {
+        Printed { subject, key, value, text }.into()
+    }
+}
+
+impl From<Edit> for [String; 4] {
+    fn from(edit: Edit) -> [String; 4] {
+        let Printed { subject, key, value, text } = edit.printed;
+        [subject, key, value, text]
+    }
+}
+
+fn decode(Printed { subject, key, value, .. }: &Printed) -> Option<Effect> {
+    let head = subject.strip_suffix(':');
+    Some(match (Target::decode(head.unwrap_or(subject))?, key.as_str()) {
+        (Target::Operation(path), _) if head.is_some() => {
+            Effect::Rewrite(path, Rewrite::decode(key, value)?)
+        }
+        (Target::Block(_, load), TRAFFIC) => Effect::Traffic { load, percent: value.parse().ok()? },
+        (Target::Block(kind, block), ALTERATION) => {
+            Effect::Alter { kind, block, alteration: Alteration::decode(value)? }
+        }
+        (target, _) => Effect::Set(target, Setting { key: key.clone(), value: value.clone() }),
+    })
+}
+
+impl fmt::Display for Target {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
+        match self {
             Target::Edge { from, to } => write!(f, "edge {from} -> {to}"),
             Target::Block(kind, name) => write!(f, "{} {name}", kind.keyword()),
-            Target::Operation(OperationPath { kind, block, broker, name }) => {
-                let block = Target::Block(kind, block);
-                match broker {
-                    Some(broker) => write!(f, "{block} on {broker}.{name}"),
-                    None if kind.is_load() => write!(f, "{block} do"),
-                    None => write!(f, "{block} on {name}"),
-                }
-            }
-            Target::Steps(path) => write!(f, "{}:", Target::Operation(path)),
+            Target::Operation(path) => path.fmt(f),
         }
     }
 }
 
-impl<'a> Target<'a> {
-    /// What an edit changes; `None` if its subject is malformed.
-    pub fn decode(edit: &'a Edit) -> Option<Self> {
-        let head = edit.subject.strip_suffix(':');
-        let words: Vec<&str> = head.unwrap_or(&edit.subject).split(' ').collect();
-        let (keyword, block, operation) = match words[..] {
-            ["edge", from, _, to] => return Some(Target::Edge { from, to }),
-            [keyword, name] => return Some(Target::Block(Kind::of(keyword)?, name)),
-            [keyword, block, "do"] => (keyword, block, ""),
-            [keyword, block, "on", operation] => (keyword, block, operation),
-            _ => return None,
+impl Target {
+    fn decode(subject: &str) -> Option<Self> {
+        let operation = |keyword, block, name| {
+            Some(Target::Operation(OperationPath::named(Kind::of(keyword)?, block, name)))
         };
-
-        let event = Callee::decode(operation);
-        let path = OperationPath {
-            kind: Kind::of(keyword)?,
-            block,
-            broker: event.map(|event| event.block),
-            name: event.map_or(operation, |event| event.operation),
-        };
-        Some(if head.is_some() { Target::Steps(path) } else { Target::Operation(path) })
+        match subject.split(' ').collect::<Vec<_>>()[..] {
+            ["edge", from, _, to] => Some(Target::Edge { from: from.into(), to: to.into() }),
+            [keyword, name] => Some(Target::Block(Kind::of(keyword)?, name.into())),
+            [keyword, block, "do"] => operation(keyword, block, ""),
+            [keyword, block, "on", name] => operation(keyword, block, name),
+            _ => None,
+        }
     }
 }
 
-impl fmt::Display for Callee<'_> {
+impl fmt::Display for OperationPath {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let OperationPath { kind, block, broker, name } = self;
+        write!(f, "{} {block}", kind.keyword())?;
+        match broker {
+            Some(broker) => write!(f, " on {broker}.{name}"),
+            None if kind.is_load() => f.write_str(" do"),
+            None => write!(f, " on {name}"),
+        }
+    }
+}
+
+impl OperationPath {
+    /// The operation with the name that the text and the model give it: `checkout`, or `events.placed` for a consumer.
+    pub fn named(kind: Kind, block: &str, name: &str) -> Self {
+        let (broker, name) = match Callee::decode(name) {
+            Some(event) => (Some(event.block), event.operation),
+            None => (None, name.into()),
+        };
+        OperationPath { kind, block: block.into(), broker, name }
+    }
+}
+
+impl fmt::Display for Callee {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.block, self.operation)
     }
 }
 
-impl<'a> Callee<'a> {
-    fn decode(word: &'a str) -> Option<Self> {
-        word.split_once('.').map(|(block, operation)| Callee { block, operation })
+impl Callee {
+    fn decode(word: &str) -> Option<Self> {
+        let (block, operation) = word.split_once('.')?;
+        Some(Callee { block: block.into(), operation: operation.into() })
     }
 }
 
-impl<'a> Rewrite<'a> {
-    /// The key and the value of its edit.
-    pub(super) fn encode(&self) -> (&'static str, String) {
+impl Rewrite {
+    /// Its key and its value, as its edit and the profiles of products write them.
+    pub fn words(&self) -> (&'static str, String) {
         match self {
             Rewrite::Transaction { stores } => ("transaction", stores.join(" ")),
             Rewrite::Isolation(level) => ("isolation", level.word().into()),
-            Rewrite::Conditional { store } => ("conditional", store.to_string()),
-            Rewrite::Atomic { store } => ("atomic", store.to_string()),
+            Rewrite::Conditional { store } => ("conditional", store.clone()),
+            Rewrite::Atomic { store } => ("atomic", store.clone()),
             Rewrite::Outbox { store, event } => ("outbox", format!("{store} {event}")),
             Rewrite::Undo { call, compensation } => ("undo", format!("{call} {compensation}")),
             Rewrite::Invalidate { store, cache } => ("invalidate", format!("{store} {cache}")),
             Rewrite::Through { store, cache } => ("through", format!("{store} {cache}")),
-            Rewrite::Primary { store } => ("primary", store.to_string()),
+            Rewrite::Primary { store } => ("primary", store.clone()),
             Rewrite::Attempts(most) => ("attempts", most.to_string()),
             Rewrite::Catch => ("catch", String::new()),
             Rewrite::CallFirst(call) => ("call_first", call.to_string()),
             Rewrite::WriteFirst(call) => ("write_first", call.to_string()),
-            Rewrite::UndoWrite { store } => ("undo_write", store.to_string()),
-            Rewrite::Reserve { store } => ("reserve", store.to_string()),
+            Rewrite::UndoWrite { store } => ("undo_write", store.clone()),
+            Rewrite::Reserve { store } => ("reserve", store.clone()),
             Rewrite::CallLast => ("call_last", String::new()),
             Rewrite::LockOrder => ("lock_order", String::new()),
             Rewrite::Shallow => ("shallow", String::new()),
         }
     }
 
-    /// The rewrite that an edit of steps stands for.
-    pub fn decode(edit: &'a Edit) -> Option<Self> {
-        let words: Vec<&str> = edit.value.split(' ').collect();
-        Some(match (edit.key.as_str(), &words[..]) {
-            ("transaction", _) => Rewrite::Transaction { stores: words },
+    fn decode(key: &str, value: &str) -> Option<Self> {
+        let words: Vec<&str> = value.split(' ').collect();
+        Some(match (key, &words[..]) {
+            ("transaction", _) => {
+                Rewrite::Transaction { stores: words.iter().copied().map(String::from).collect() }
+            }
             ("isolation", &[word]) => {
                 Rewrite::Isolation(*Isolation::ALL.iter().find(|level| level.word() == word)?)
             }
-            ("conditional", &[store]) => Rewrite::Conditional { store },
-            ("atomic", &[store]) => Rewrite::Atomic { store },
-            ("outbox", &[store, event]) => Rewrite::Outbox { store, event: Callee::decode(event)? },
+            ("conditional", &[store]) => Rewrite::Conditional { store: store.into() },
+            ("atomic", &[store]) => Rewrite::Atomic { store: store.into() },
+            ("outbox", &[store, event]) => {
+                Rewrite::Outbox { store: store.into(), event: Callee::decode(event)? }
+            }
             ("undo", &[call, compensation]) => Rewrite::Undo {
                 call: Callee::decode(call)?,
                 compensation: Callee::decode(compensation)?,
             },
-            ("invalidate", &[store, cache]) => Rewrite::Invalidate { store, cache },
-            ("through", &[store, cache]) => Rewrite::Through { store, cache },
-            ("primary", &[store]) => Rewrite::Primary { store },
+            ("invalidate", &[store, cache]) => {
+                Rewrite::Invalidate { store: store.into(), cache: cache.into() }
+            }
+            ("through", &[store, cache]) => {
+                Rewrite::Through { store: store.into(), cache: cache.into() }
+            }
+            ("primary", &[store]) => Rewrite::Primary { store: store.into() },
             ("attempts", &[most]) => Rewrite::Attempts(most.parse().ok()?),
             ("catch", _) => Rewrite::Catch,
             ("call_first", &[call]) => Rewrite::CallFirst(Callee::decode(call)?),
             ("write_first", &[call]) => Rewrite::WriteFirst(Callee::decode(call)?),
-            ("undo_write", &[store]) => Rewrite::UndoWrite { store },
-            ("reserve", &[store]) => Rewrite::Reserve { store },
+            ("undo_write", &[store]) => Rewrite::UndoWrite { store: store.into() },
+            ("reserve", &[store]) => Rewrite::Reserve { store: store.into() },
             ("call_last", _) => Rewrite::CallLast,
             ("lock_order", _) => Rewrite::LockOrder,
             ("shallow", _) => Rewrite::Shallow,
+            _ => return None,
+        })
+    }
+}
+
+impl Alteration {
+    fn encode(&self) -> String {
+        match self {
+            Alteration::SingleCall(callee) => format!("single-call {callee}"),
+            Alteration::NoFail => "no-fail".into(),
+            Alteration::NoReject => "no-reject".into(),
+            Alteration::NoCrash => "no-crash".into(),
+            Alteration::NoLocks => "no-locks".into(),
+            Alteration::NoWork => "no-work".into(),
+            Alteration::Invalidation { store, cache } => format!("invalidation {store} {cache}"),
+            Alteration::Transaction([one, other]) => format!("transaction {one} {other}"),
+        }
+    }
+
+    fn decode(value: &str) -> Option<Self> {
+        Some(match value.split(' ').collect::<Vec<_>>()[..] {
+            ["single-call", callee] => Alteration::SingleCall(callee.into()),
+            ["no-fail"] => Alteration::NoFail,
+            ["no-reject"] => Alteration::NoReject,
+            ["no-crash"] => Alteration::NoCrash,
+            ["no-locks"] => Alteration::NoLocks,
+            ["no-work"] => Alteration::NoWork,
+            ["invalidation", store, cache] => {
+                Alteration::Invalidation { store: store.into(), cache: cache.into() }
+            }
+            ["transaction", one, other] => Alteration::Transaction([one.into(), other.into()]),
             _ => return None,
         })
     }

@@ -1,8 +1,7 @@
 //! The edits of repairs: a setting gets another value, or the steps of an operation are rewritten.
 //!
-//! Tactics describe an edit with a [`Target`], and a setting or a [`Rewrite`]. It travels as an [`Edit`], whose string
-//! fields are released, in the library and as JSON. Only `encoding` knows what is in those strings. An [`Alteration`]
-//! travels the same way, for an experiment of `why`.
+//! An [`Edit`] is a typed [`Effect`] with its printed form, the released [`pattern::tactics::Edit`]. Code decides by the
+//! effect. The printed form is for reports, workers and other programs, and only `encoding` writes and parses it.
 
 mod adviser;
 mod alteration;
@@ -14,102 +13,176 @@ mod steps;
 #[cfg(test)]
 mod tests;
 
-pub use adviser::{Advice, Adviser, Appraisal, Approach, Hazard, Price};
+pub use adviser::{Advice, Adviser, Appraisal, Approach, Hazard, Price, Proposal};
 pub use alteration::Alteration;
 pub use apply::apply;
 pub use locks::calls_under_lock;
 pub use steps::uses;
 
-use pattern::tactics::Edit;
+use serde::{Deserialize, Serialize};
 
 use crate::editor::forms::assign;
 use crate::text::settings::Settings;
 use crate::text::tree::{Block, Call, Isolation, Kind, Operation, Step, Tree};
 use crate::text::values;
 
-/// The key of the edit that scales the requests of a load. It is no setting.
-const TRAFFIC: &str = "traffic";
+/// A change of one setting or of some steps. It names what it changes, so that edits can be combined in any order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "[String; 4]", into = "[String; 4]")]
+pub struct Edit {
+    effect: Option<Effect>,
+    printed: pattern::tactics::Edit,
+}
 
-/// What an edit changes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Target<'a> {
-    /// The settings of an edge.
-    Edge { from: &'a str, to: &'a str },
-    /// The settings of a block.
-    Block(Kind, &'a str),
-    /// The settings of an operation.
-    Operation(OperationPath<'a>),
-    /// The steps of an operation.
-    Steps(OperationPath<'a>),
+/// What an edit does to a design.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Effect {
+    Set(Target, Setting),
+    Rewrite(OperationPath, Rewrite),
+    /// A load gets this percentage of its rates, or of its users.
+    Traffic {
+        load: String,
+        percent: u64,
+    },
+    /// All operations of a block are altered, for an experiment of `why`.
+    Alter {
+        kind: Kind,
+        block: String,
+        alteration: Alteration,
+    },
+}
+
+/// What has settings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Target {
+    Edge { from: String, to: String },
+    Block(Kind, String),
+    Operation(OperationPath),
+}
+
+/// A key with its new value, as it would be written. An empty value restores the default, and `on` sets a flag.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Setting {
+    pub key: String,
+    pub value: String,
 }
 
 /// Where an operation is declared.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OperationPath<'a> {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OperationPath {
     kind: Kind,
-    block: &'a str,
+    pub block: String,
     /// The broker, if it consumes events.
-    broker: Option<&'a str>,
+    broker: Option<String>,
     /// Empty for the `do` of a load.
-    name: &'a str,
+    name: String,
 }
 
 /// An operation that a step calls, or an event that it publishes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Callee<'a> {
-    pub block: &'a str,
-    pub operation: &'a str,
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Callee {
+    pub block: String,
+    pub operation: String,
 }
 
 /// A change to the steps of an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Rewrite<'a> {
-    Transaction { stores: Vec<&'a str> },
+pub enum Rewrite {
+    Transaction { stores: Vec<String> },
     Isolation(Isolation),
-    Conditional { store: &'a str },
-    Atomic { store: &'a str },
-    Outbox { store: &'a str, event: Callee<'a> },
-    Undo { call: Callee<'a>, compensation: Callee<'a> },
-    Invalidate { store: &'a str, cache: &'a str },
-    Through { store: &'a str, cache: &'a str },
-    Primary { store: &'a str },
+    Conditional { store: String },
+    Atomic { store: String },
+    Outbox { store: String, event: Callee },
+    Undo { call: Callee, compensation: Callee },
+    Invalidate { store: String, cache: String },
+    Through { store: String, cache: String },
+    Primary { store: String },
     Attempts(u16),
     Catch,
-    CallFirst(Callee<'a>),
-    WriteFirst(Callee<'a>),
-    UndoWrite { store: &'a str },
-    Reserve { store: &'a str },
+    CallFirst(Callee),
+    WriteFirst(Callee),
+    UndoWrite { store: String },
+    Reserve { store: String },
     CallLast,
     LockOrder,
     Shallow,
 }
 
-impl<'a> OperationPath<'a> {
-    pub fn of(block: &'a Block, operation: &'a Operation) -> Self {
+impl Edit {
+    /// `None` for an edit of another language, which only that can carry out.
+    pub fn effect(&self) -> Option<&Effect> {
+        self.effect.as_ref()
+    }
+
+    pub fn printed(&self) -> &pattern::tactics::Edit {
+        &self.printed
+    }
+
+    /// The caller, the callee and the setting, if it changes an edge.
+    pub fn of_edge(&self) -> Option<(&str, &str, &Setting)> {
+        let Effect::Set(Target::Edge { from, to }, setting) = self.effect()? else { return None };
+        Some((from, to, setting))
+    }
+
+    /// Whether it changes steps, and not a setting.
+    pub fn changes_steps(&self) -> bool {
+        matches!(self.effect, Some(Effect::Rewrite(..)))
+    }
+
+    /// What it decides. Of two edits with the same place, the later one replaces the other. An operation can have a rewrite
+    /// of one kind for each of its calls and stores.
+    pub fn place(&self) -> [&str; 4] {
+        let pattern::tactics::Edit { subject, key, value, .. } = &self.printed;
+        match &self.effect {
+            Some(Effect::Rewrite(_, rewrite)) => match rewrite {
+                Rewrite::Isolation(_) | Rewrite::Attempts(_) => [subject, key, "", ""],
+                Rewrite::Undo { call, .. } => [subject, key, &call.block, &call.operation],
+                _ => [subject, key, value, ""],
+            },
+            _ => [subject, key, "", ""],
+        }
+    }
+}
+
+impl OperationPath {
+    pub fn of(block: &Block, operation: &Operation) -> Self {
         OperationPath {
             kind: block.kind,
-            block: &block.name.text,
-            broker: operation.broker.as_ref().map(|broker| broker.text.as_str()),
-            name: &operation.name.text,
+            block: block.name.text.clone(),
+            broker: operation.broker.as_ref().map(|broker| broker.text.clone()),
+            name: operation.name.text.clone(),
         }
     }
 
-    /// The name of its block.
-    pub fn block(self) -> &'a str {
-        self.block
-    }
-
     /// Its block and its declaration.
-    pub fn find(self, tree: &Tree) -> Option<(&Block, &Operation)> {
-        let block = tree.block(self.block)?;
-        let is_meant = |operation: &&Operation| OperationPath::of(block, operation) == self;
+    pub fn find<'a>(&self, tree: &'a Tree) -> Option<(&'a Block, &'a Operation)> {
+        let block = tree.block(&self.block)?;
+        let is_meant = |operation: &&Operation| OperationPath::of(block, operation) == *self;
         Some((block, block.operations.iter().find(is_meant)?))
     }
 }
 
-impl<'a> Callee<'a> {
-    pub fn of(call: &'a Call) -> Self {
-        Callee { block: &call.block.text, operation: &call.operation.text }
+impl Callee {
+    pub fn of(call: &Call) -> Self {
+        Callee { block: call.block.text.clone(), operation: call.operation.text.clone() }
+    }
+}
+
+impl Rewrite {
+    /// The stores that it is about, if it is about particular ones.
+    pub fn stores(&self) -> &[String] {
+        match self {
+            Rewrite::Transaction { stores } => stores,
+            Rewrite::Conditional { store }
+            | Rewrite::Atomic { store }
+            | Rewrite::Outbox { store, .. }
+            | Rewrite::Invalidate { store, .. }
+            | Rewrite::Through { store, .. }
+            | Rewrite::Primary { store }
+            | Rewrite::UndoWrite { store }
+            | Rewrite::Reserve { store } => std::slice::from_ref(store),
+            _ => &[],
+        }
     }
 }
 
@@ -124,21 +197,14 @@ pub fn setting(target: Target, settings: &Settings, key: &str, value: &str) -> O
         "on" => key.into(),
         _ => format!("{key}={}", written(&changed).as_deref().unwrap_or(value)),
     };
-    let edit = Edit { subject: target.to_string(), key: key.into(), value: value.into(), text };
-    (written(&changed) != written(settings)).then_some(edit)
+    let effect = Effect::Set(target, Setting { key: key.into(), value: value.into() });
+    (written(&changed) != written(settings)).then(|| Edit::new(effect, text))
 }
 
 /// The edit of an operation's steps, if the rewrite finds something to change.
 pub fn rewrite(block: &Block, operation: &Operation, rewrite: &Rewrite) -> Option<Edit> {
     let text = steps::rewrite(&mut operation.steps.clone(), rewrite)?;
-    let subject = Target::Steps(OperationPath::of(block, operation)).to_string();
-    let (key, value) = rewrite.encode();
-    Some(Edit { subject, key: key.into(), value, text })
-}
-
-/// Whether an edit changes steps, and not a setting.
-pub fn changes_steps(edit: &Edit) -> bool {
-    matches!(Target::decode(edit), Some(Target::Steps(_)))
+    Some(Edit::new(Effect::Rewrite(OperationPath::of(block, operation), rewrite.clone()), text))
 }
 
 /// The steps of an operation after a rewrite, if that finds something to change.
@@ -149,18 +215,6 @@ pub fn rewritten(operation: &Operation, rewrite: &Rewrite) -> Option<Vec<Step>> 
 
 /// The edit that gives a load this percentage of its rates, or of its users.
 pub fn traffic(load: &str, percent: u64) -> Edit {
-    let subject = Target::Block(Kind::Load, load).to_string();
-    let text = format!("at {percent}% of its traffic");
-    Edit { subject, key: TRAFFIC.into(), value: percent.to_string(), text }
-}
-
-/// What an edit decides. Of two edits with the same place, the later one replaces the other. An operation can have a
-/// rewrite of one kind for each of its calls and stores.
-pub fn place(edit: &Edit) -> [&str; 3] {
-    let object = match Rewrite::decode(edit).filter(|_| changes_steps(edit)) {
-        None | Some(Rewrite::Isolation(_) | Rewrite::Attempts(_)) => "",
-        Some(Rewrite::Undo { .. }) => edit.value.split(' ').next().unwrap_or_default(),
-        Some(_) => &edit.value,
-    };
-    [&edit.subject, &edit.key, object]
+    let effect = Effect::Traffic { load: load.into(), percent };
+    Edit::new(effect, format!("at {percent}% of its traffic"))
 }

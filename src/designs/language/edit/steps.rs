@@ -9,9 +9,9 @@ use crate::text::walk::{each_step, flatten};
 
 /// Changes steps, and says what it did; `None` if the rewrite does not apply.
 pub fn rewrite(steps: &mut Vec<Step>, rewrite: &Rewrite) -> Option<String> {
-    match *rewrite {
-        Rewrite::Transaction { ref stores } => transaction(steps, stores),
-        Rewrite::Isolation(level) => isolation(steps, level),
+    match rewrite {
+        Rewrite::Transaction { stores } => transaction(steps, stores),
+        Rewrite::Isolation(level) => isolation(steps, *level),
         Rewrite::Conditional { store } => conditional(steps, store),
         Rewrite::Atomic { store } => atomic(steps, store),
         Rewrite::Outbox { store, event } => outbox(steps, store, event),
@@ -19,13 +19,13 @@ pub fn rewrite(steps: &mut Vec<Step>, rewrite: &Rewrite) -> Option<String> {
         Rewrite::Invalidate { store, cache } => invalidate(steps, store, cache),
         Rewrite::Through { store, cache } => through(steps, store, cache),
         Rewrite::Primary { store } => primary(steps, store),
-        Rewrite::Attempts(most) => attempts(steps, most),
+        Rewrite::Attempts(most) => attempts(steps, *most),
         Rewrite::Catch => catch(steps),
         Rewrite::CallFirst(call) => call_first(steps, call),
         Rewrite::WriteFirst(call) => write_first(steps, call),
         Rewrite::UndoWrite { store } => undo_write(steps, store),
         Rewrite::Reserve { store } => {
-            transaction(steps, &[store])?;
+            transaction(steps, std::slice::from_ref(store))?;
             let moved = locks::call_last(steps)?;
             Some(format!("reserve {store} under a lock, and {moved}"))
         }
@@ -91,15 +91,14 @@ fn reads(step: &Step, store: &str) -> bool {
 }
 
 /// Whether a step is this call, and nothing else.
-fn is_call(step: &Step, callee: Callee) -> bool {
-    matches!(sole(step), Some(Request::Operation(call)) if Callee::of(call) == callee)
+fn is_call(step: &Step, callee: &Callee) -> bool {
+    matches!(sole(step), Some(Request::Operation(call)) if Callee::of(call) == *callee)
 }
 
 /// Puts the accesses to some stores into one transaction that locks what it will write.
-fn transaction(steps: &mut Vec<Step>, stores: &[&str]) -> Option<String> {
-    let accesses = |step: &Step| {
-        requests(step).iter().filter(|it| stores.contains(&it.block().text.as_str())).count()
-    };
+fn transaction(steps: &mut Vec<Step>, stores: &[String]) -> Option<String> {
+    let accesses =
+        |step: &Step| requests(step).iter().filter(|it| stores.contains(&it.block().text)).count();
     let all: usize = steps.iter().map(accesses).sum();
     in_some_list(steps, false, &mut |list, is_inside| {
         let first = list.iter().position(|it| accesses(it) > 0)?;
@@ -107,7 +106,7 @@ fn transaction(steps: &mut Vec<Step>, stores: &[&str]) -> Option<String> {
         (first < last && list.iter().map(accesses).sum::<usize>() == all).then_some(())?;
         let span = &mut list[first..=last];
         let is_written = |store: &&str| span.iter().any(|it| writes(it, store));
-        let written: Vec<&str> = stores.iter().copied().filter(is_written).collect();
+        let written: Vec<&str> = stores.iter().map(String::as_str).filter(is_written).collect();
         let locks = in_each_step(span, |step| {
             let Act::Call { requests, via, .. } = &mut step.act else { return false };
             let [Request::Read(row, _)] = &requests[..] else { return false };
@@ -227,7 +226,7 @@ fn atomic(steps: &mut Vec<Step>, store: &str) -> Option<String> {
 }
 
 /// Moves the publication of an event into the nearest write of a store.
-fn outbox(steps: &mut Vec<Step>, store: &str, event: Callee) -> Option<String> {
+fn outbox(steps: &mut Vec<Step>, store: &str, event: &Callee) -> Option<String> {
     in_some_list(steps, false, &mut |list, _| {
         let index = list.iter().position(|it| is_call(it, event) && it.guard.is_none())?;
         let Some(Request::Operation(publish)) = sole(&list[index]).cloned() else { return None };
@@ -247,14 +246,14 @@ fn outbox(steps: &mut Vec<Step>, store: &str, event: Callee) -> Option<String> {
 }
 
 /// Gives a call a compensation.
-fn undo(steps: &mut [Step], done: Callee, undone: Callee) -> Option<String> {
+fn undo(steps: &mut [Step], done: &Callee, undone: &Callee) -> Option<String> {
     let changed = in_each_step(steps, |step| {
         let Some(Request::Operation(Call { with, .. })) = sole(step).cloned() else { return false };
         let is_meant = is_call(step, done);
         if let (true, Act::Call { undo, .. }) = (is_meant, &mut step.act) {
             let compensation = Call {
-                block: Name::new(undone.block),
-                operation: Name::new(undone.operation),
+                block: Name::new(&undone.block),
+                operation: Name::new(&undone.operation),
                 with,
             };
             *undo = Some(Box::new(Request::Operation(compensation)));
@@ -394,7 +393,7 @@ fn catch(steps: &mut [Step]) -> Option<String> {
 }
 
 /// Makes a call before the locks are taken, unless it depends on what is read with them.
-fn call_first(steps: &mut Vec<Step>, call: Callee) -> Option<String> {
+fn call_first(steps: &mut Vec<Step>, call: &Callee) -> Option<String> {
     let position = |list: &[Step]| {
         let index = list.iter().position(|it| is_call(it, call) && it.guard.is_none())?;
         let decides = |it: &Step| it.guard.is_some() || !it.act.bodies().is_empty();
@@ -418,7 +417,7 @@ fn call_first(steps: &mut Vec<Step>, call: Callee) -> Option<String> {
 }
 
 /// Makes a call after the write that records it, in one transaction, so that neither happens if the other fails.
-fn write_first(steps: &mut Vec<Step>, call: Callee) -> Option<String> {
+fn write_first(steps: &mut Vec<Step>, call: &Callee) -> Option<String> {
     in_some_list(steps, false, &mut |list, is_inside| {
         let index = list.iter().position(|it| is_call(it, call)).filter(|_| !is_inside)?;
         matches!(list[index].act, Act::Call { into: None, .. }).then_some(())?;

@@ -1,16 +1,15 @@
 //! What the rewrites make of steps, and where they leave them alone.
 
-use pattern::tactics::Edit;
-
-use super::{Alteration, Callee, OperationPath, Rewrite, Target, apply};
+use super::{Alteration, Callee, Edit, Effect, OperationPath, Rewrite, Setting, Target, apply};
 use crate::text::tree::{Isolation, Kind};
 
 /// The steps of `service s on op` after a rewrite, in a design with two stores, a cache, a broker and a dependency.
 fn rewritten(steps: &str, key: &str, value: &str) -> Option<String> {
-    edited(steps, "service s on op:", key, value)
+    let (subject, key, value) = ("service s on op:".into(), key.into(), value.into());
+    edited(steps, pattern::tactics::Edit { subject, key, value, text: String::new() }.into())
 }
 
-fn edited(steps: &str, subject: &str, key: &str, value: &str) -> Option<String> {
+fn edited(steps: &str, edit: Edit) -> Option<String> {
     let steps: Vec<String> = steps.lines().map(|it| format!("    {it}")).collect();
     let mut lines = vec![
         "load l open 1/s",
@@ -22,8 +21,7 @@ fn edited(steps: &str, subject: &str, key: &str, value: &str) -> Option<String> 
         "external x",
     ];
     lines.extend(["service s", "  on op:"].into_iter().chain(steps.iter().map(String::as_str)));
-    let (subject, key, value) = (subject.into(), key.into(), value.into());
-    let lines = apply(&lines, &[Edit { subject, key, value, text: String::new() }]).ok()?;
+    let lines = apply(&lines, &[edit]).ok()?;
     let own = lines.iter().skip_while(|it| *it != "service s").skip(1).map(|it| it.trim());
     Some(own.collect::<Vec<_>>().join(" | "))
 }
@@ -97,47 +95,61 @@ fn rewrites_that_would_change_what_an_operation_decides_do_not_apply() {
     }
 }
 
+#[track_caller]
+fn assert_survives_printing(effect: Effect) {
+    let edit = Edit::new(effect, "its text".into());
+    assert_eq!(Edit::from(edit.printed().clone()), edit);
+}
+
 #[test]
 fn edits_survive_their_encoding_with_keywords_as_names() {
-    for name in ["edge", "on", "do", "service"] {
-        let path = OperationPath { kind: Kind::Service, block: name, broker: None, name };
+    for word in ["edge", "on", "do", "service"] {
+        let name = || word.to_string();
+        let path = OperationPath::named(Kind::Service, word, word);
+        let setting = Setting { key: "limit".into(), value: "2".into() };
         for target in [
-            Target::Edge { from: name, to: "b" },
-            Target::Block(Kind::Store, name),
-            Target::Operation(path),
-            Target::Steps(OperationPath { broker: Some("b"), ..path }),
-            Target::Steps(OperationPath { kind: Kind::Cron, name: "", ..path }),
+            Target::Edge { from: name(), to: "b".into() },
+            Target::Block(Kind::Store, name()),
+            Target::Operation(path.clone()),
+            Target::Operation(OperationPath { broker: Some("b".into()), ..path.clone() }),
+            Target::Operation(OperationPath::named(Kind::Cron, word, "")),
         ] {
-            let edit = Edit { subject: target.to_string(), ..Edit::default() };
-            assert_eq!(Target::decode(&edit), Some(target));
+            assert_survives_printing(Effect::Set(target, setting.clone()));
         }
+        assert_survives_printing(Effect::Traffic { load: name(), percent: 150 });
 
-        let call = Callee { block: name, operation: "b" };
+        let call = |operation: &str| Callee { block: name(), operation: operation.into() };
         for rewrite in [
-            Rewrite::Transaction { stores: vec![name, "b"] },
+            Rewrite::Transaction { stores: vec![name(), "b".into()] },
             Rewrite::Isolation(Isolation::Snapshot),
-            Rewrite::Conditional { store: name },
-            Rewrite::Atomic { store: name },
-            Rewrite::Outbox { store: name, event: call },
-            Rewrite::Undo { call, compensation: Callee { operation: "c", ..call } },
-            Rewrite::Invalidate { store: name, cache: "b" },
-            Rewrite::Through { store: name, cache: "b" },
-            Rewrite::Primary { store: name },
+            Rewrite::Conditional { store: name() },
+            Rewrite::Atomic { store: name() },
+            Rewrite::Outbox { store: name(), event: call("b") },
+            Rewrite::Undo { call: call("b"), compensation: call("c") },
+            Rewrite::Invalidate { store: name(), cache: "b".into() },
+            Rewrite::Through { store: name(), cache: "b".into() },
+            Rewrite::Primary { store: name() },
             Rewrite::Attempts(2),
             Rewrite::Catch,
-            Rewrite::CallFirst(call),
-            Rewrite::WriteFirst(call),
-            Rewrite::UndoWrite { store: name },
-            Rewrite::Reserve { store: name },
+            Rewrite::CallFirst(call("b")),
+            Rewrite::WriteFirst(call("b")),
+            Rewrite::UndoWrite { store: name() },
+            Rewrite::Reserve { store: name() },
             Rewrite::CallLast,
             Rewrite::LockOrder,
             Rewrite::Shallow,
         ] {
-            let (key, value) = rewrite.encode();
-            let edit = Edit { key: key.into(), value, ..Edit::default() };
-            assert_eq!(Rewrite::decode(&edit), Some(rewrite));
+            assert_survives_printing(Effect::Rewrite(path.clone(), rewrite));
         }
     }
+}
+
+#[test]
+fn the_edit_of_another_language_keeps_its_strings() {
+    let strings = ["rule 7 of a table", "weight", "3", "weight=3"].map(String::from);
+    let edit = Edit::from(strings.clone());
+    assert_eq!(edit.effect(), None);
+    assert_eq!(<[String; 4]>::from(edit), strings);
 }
 
 #[test]
@@ -145,25 +157,27 @@ fn an_alteration_takes_away_one_thing_and_leaves_the_rest() {
     for (steps, alteration, expected) in [
         (
             "repeat 30: work 1ms; v = read a",
-            Alteration::SingleCall("a"),
+            Alteration::SingleCall("a".into()),
             Some("on op: | repeat 1: | work 1ms | v = read a | repeat 29: | work 1ms | v = 0"),
         ),
         (
             "x.one & x.two & read a\nx.three",
-            Alteration::SingleCall("x"),
+            Alteration::SingleCall("x".into()),
             Some("on op: x.one & read a; skip"),
         ),
-        ("x.one\nread a\nread a", Alteration::SingleCall("x"), None),
+        ("x.one\nread a\nread a", Alteration::SingleCall("x".into()), None),
         ("fail if 5%\nreject if 1%", Alteration::NoFail, Some("on op: skip if 5%; reject if 1%")),
         (
             "transaction:\n  lock table b\n  v = lock a\n  write a v if unchanged",
             Alteration::NoLocks,
             Some("on op: skip; v = read a from primary; write a v"),
         ),
-        ("scan a", Alteration::SingleCall("a"), Some("on op: read a")),
+        ("scan a", Alteration::SingleCall("a".into()), Some("on op: read a")),
         ("write a", Alteration::NoLocks, None),
     ] {
-        let altered = edited(steps, "service s", Alteration::KEY, &alteration.to_string());
+        let effect = Effect::Alter { kind: Kind::Service, block: "s".into(), alteration };
+        assert_survives_printing(effect.clone());
+        let altered = edited(steps, Edit::new(effect, String::new()));
         assert_eq!(altered.as_deref(), expected, "{steps}");
     }
 }

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use language::edit::{self, Appraisal, Approach};
-use pattern::tactics::Edit;
+use language::edit::{Appraisal, Approach, Edit};
 
 use super::job::{Checked, Failure};
 use super::price::Measurement;
@@ -99,8 +98,8 @@ impl Candidate {
     }
 
     /// What it changes, whatever the values.
-    pub fn places(&self) -> BTreeSet<[&str; 3]> {
-        self.parts.iter().map(|part| edit::place(&part.edit)).collect()
+    pub fn places(&self) -> BTreeSet<[&str; 4]> {
+        self.parts.iter().map(|part| part.edit.place()).collect()
     }
 
     /// Its edits without their safeguards.
@@ -193,7 +192,8 @@ impl Candidate {
 
         approach
             + effort
-            + EDIT_POINTS * distinct(self.main_parts().map(|part| &part.edit.key)).len() as u64
+            + EDIT_POINTS
+                * distinct(self.main_parts().map(|part| &part.edit.printed().key)).len() as u64
             + self.main_parts().count() as u64
             + prices.map(|price| price.points).sum::<u64>()
     }

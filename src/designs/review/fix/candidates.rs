@@ -7,8 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use language::edit::{self, Appraisal};
-use pattern::tactics::Proposal;
+use language::edit::{Appraisal, Proposal};
 
 use super::candidate::{Candidate, Part, State, distinct};
 
@@ -69,7 +68,7 @@ impl Candidates {
             let hazards: Vec<_> =
                 appraisals.iter().flat_map(|appraisal| appraisal.risks.clone()).collect();
             let mut parts = parent.parts.clone();
-            parts.retain(|old| edits.iter().all(|new| edit::place(new) != edit::place(&old.edit)));
+            parts.retain(|old| edits.iter().all(|new| new.place() != old.edit.place()));
             parts.extend(edits.into_iter().zip(appraisals).map(|(edit, appraisal)| Part {
                 edit,
                 tactic: tactic.clone(),
@@ -105,8 +104,8 @@ impl Candidates {
         let groupings: &[fn(&Part, &Part) -> bool] = match is_small {
             true => &[|one, other| one.edit == other.edit],
             false => &[
-                |one, other| one.edit.key == other.edit.key,
-                |one, other| one.edit.subject == other.edit.subject,
+                |one, other| one.edit.printed().key == other.edit.printed().key,
+                |one, other| one.edit.printed().subject == other.edit.printed().subject,
             ],
         };
         for (left_out, are_alike) in
@@ -216,10 +215,10 @@ impl Candidates {
             all.retain(|index| self.0[*index].damage().is_none());
         }
 
-        let (mut keys, mut listed) = (BTreeSet::new(), Vec::<BTreeSet<[&str; 3]>>::new());
+        let (mut keys, mut listed) = (BTreeSet::new(), Vec::<BTreeSet<[&str; 4]>>::new());
         all.retain(|index| {
             let (candidate, places) = (&self.0[*index], self.0[*index].places());
-            let own = distinct(candidate.main_parts().map(|part| part.edit.key.as_str()));
+            let own = distinct(candidate.main_parts().map(|part| part.edit.printed().key.as_str()));
             let is_new = own.iter().any(|key| !keys.contains(key))
                 && listed.iter().all(|better| !better.is_subset(&places));
             if is_new {

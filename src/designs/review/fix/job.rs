@@ -1,6 +1,6 @@
 //! What a trial is to do with its scenario, and what it finds. Both travel as JSON.
 
-use pattern::tactics::{Edit, Proposal};
+use language::edit::{Edit, Proposal};
 use serde::{Deserialize, Serialize};
 
 use super::case::Case;
@@ -31,7 +31,7 @@ pub enum Job {
     /// Vary the fault and the load, with so many runs for each variation.
     Vary { first: Case, runs: u64, goal: Goal },
     /// Compare the scenario with and without the edits that repair a property, under other faults.
-    Compare { edits: Vec<SentEdit>, property: usize },
+    Compare { edits: Vec<Edit>, property: usize },
 }
 
 /// The result of a job, and its cost.
@@ -83,41 +83,9 @@ pub struct Failure {
 /// What the tactics say about a failing run.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Diagnosis {
-    pub suggestions: Vec<Suggestion>,
+    pub suggestions: Vec<Proposal>,
     /// Changes in words that remove a cause.
     pub advice: Vec<String>,
     /// Those that are only worth reading without a repair.
     pub last_resorts: Vec<String>,
-}
-
-/// An [`Edit`] as it travels.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct SentEdit([String; 4]);
-
-impl From<Edit> for SentEdit {
-    fn from(Edit { subject, key, value, text }: Edit) -> SentEdit {
-        SentEdit([subject, key, value, text])
-    }
-}
-
-impl From<SentEdit> for Edit {
-    fn from(SentEdit([subject, key, value, text]): SentEdit) -> Edit {
-        Edit { subject, key, value, text }
-    }
-}
-
-/// A [`Proposal`] as it travels.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Suggestion(String, Vec<SentEdit>, u32, bool);
-
-impl From<Proposal> for Suggestion {
-    fn from(Proposal { tactic, edits, weight, is_obvious }: Proposal) -> Suggestion {
-        Suggestion(tactic, edits.into_iter().map(SentEdit::from).collect(), weight, is_obvious)
-    }
-}
-
-impl From<Suggestion> for Proposal {
-    fn from(Suggestion(tactic, edits, weight, is_obvious): Suggestion) -> Proposal {
-        Proposal { tactic, edits: edits.into_iter().map(Edit::from).collect(), weight, is_obvious }
-    }
 }

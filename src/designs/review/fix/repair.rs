@@ -1,8 +1,7 @@
 //! A repair, with its price, its evidence and its assumptions, as data and in words.
 
 use kernel::prose::{self, count, duration, number};
-use language::edit::Target;
-use pattern::tactics::Edit;
+use language::edit::Edit;
 use scenario::Scenario;
 
 use super::candidate::{Candidate, Dossier, distinct};
@@ -204,8 +203,8 @@ fn hidden_costs(candidate: &Candidate, now: &Measurement, before: &Measurement) 
     let mut all = Vec::new();
 
     for part in &candidate.parts {
-        if let Some(Target::Edge { from, to }) = Target::decode(&part.edit)
-            && part.edit.key == "fallback"
+        if let Some((from, to, setting)) = part.edit.of_edge()
+            && setting.key == "fallback"
             && let Some(calls) = edge(faulty, &format!("{from} -> {to}"))
         {
             let share = calls.failure_rate();

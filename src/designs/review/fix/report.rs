@@ -2,8 +2,7 @@
 
 use kernel::prose::{count, duration, number};
 use kernel::time::Time;
-use language::edit::{Target, changes_steps};
-use pattern::tactics::Edit;
+use language::edit::Edit;
 use scenario::Scenario;
 
 use super::candidate::{Candidate, State, distinct};
@@ -82,10 +81,11 @@ pub struct Attempt {
 /// Edits in a line for each block, edge or operation.
 pub(super) fn lines(edits: &[Edit]) -> Vec<String> {
     let mut lines: Vec<(&str, String)> = Vec::new();
-    for edit @ Edit { subject, text, .. } in edits {
+    for edit in edits {
+        let pattern::tactics::Edit { subject, text, .. } = edit.printed();
         match lines.iter_mut().find(|it| it.0 == subject) {
             Some((_, line)) => {
-                *line += &format!("{} {text}", if changes_steps(edit) { ";" } else { "" })
+                *line += &format!("{} {text}", if edit.changes_steps() { ";" } else { "" })
             }
             None => lines.push((subject, format!("{subject} {text}"))),
         }
@@ -150,7 +150,7 @@ impl Report {
 pub(super) fn questions(candidates: &[Candidate]) -> Vec<String> {
     let mut asked = Vec::new();
     let question = |candidate: &Candidate| {
-        let Target::Edge { from, to } = Target::decode(candidate.skip()?)? else { return None };
+        let (from, to, _) = candidate.skip()?.of_edge()?;
         let edge = format!("edge {from} -> {to}");
         (!asked.contains(&edge)).then(|| asked.push(edge.clone()))?;
         Some(format!(

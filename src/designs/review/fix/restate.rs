@@ -2,8 +2,10 @@
 
 use kernel::action::Action;
 use kernel::ids::Names;
+use language::Toolkit;
+use language::edit::Edit;
 use pattern::language::Group;
-use pattern::tactics::{Edit, Tactics};
+use pattern::tactics::Tactics;
 use run::syntax::{Groups, Regrouping};
 use scenario::Scenario;
 
@@ -23,8 +25,16 @@ pub fn lines(scenario: &Scenario) -> Vec<&str> {
 /// The scenario after some edits. A fault of a block, a zone or an edge also hits the nodes that they gain. But where
 /// a block had one node, a fault of that machine stays the fault of one machine.
 pub fn restate(scenario: &Scenario, edits: &[Edit]) -> Result<Scenario, String> {
+    let statements = match Toolkit::of(scenario.pattern) {
+        Some(toolkit) => (toolkit.apply)(&lines(scenario), edits)?,
+        // A program's own language gets its edits back as it has proposed them.
+        None => {
+            let printed: Vec<_> = edits.iter().map(|edit| edit.printed().clone()).collect();
+            tactics(scenario)?.apply(&lines(scenario), &printed)?
+        }
+    };
     let mut changed = scenario.clone();
-    changed.set_statements(&tactics(scenario)?.apply(&lines(scenario), edits)?.join("\n"))?;
+    changed.set_statements(&statements.join("\n"))?;
     let (before, after) = (scenario.names()?, changed.names()?);
     // A block that moves to other zones keeps the names of its nodes.
     if before.0 == after.0 && members(scenario) == members(&changed) {

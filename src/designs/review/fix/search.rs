@@ -3,20 +3,20 @@
 use std::collections::BTreeSet;
 
 use kernel::time::Time;
-use language::edit::Adviser;
-use pattern::tactics::{Edit, Proposal};
+use language::Toolkit;
+use language::edit::{Edit, Proposal};
 use scenario::Scenario;
 
 use super::candidate::{Candidate, Dossier, State, distinct};
 use super::candidates::{Candidates, MENDING, REPAIRS};
 use super::case::{Case, fails_all_requests, stopped};
 use super::hunt::{Hunt, hunts};
-use super::job::{Checked, Diagnosis, Failure, Finding, Goal, Job, Outcome, SentEdit, Suggestion};
+use super::job::{Checked, Diagnosis, Failure, Finding, Goal, Job, Outcome};
 use super::price::Measurement;
 use super::range::Range;
 use super::repair::Repair;
 use super::report::{self, Broken, Report};
-use super::restate::{lines, restate, tactics};
+use super::restate::{lines, restate};
 use super::side_effects::SideEffects;
 use super::{Options, Progress, Trial};
 
@@ -368,7 +368,7 @@ impl Search {
         let runs = self.affordable(wanted).min(self.wanted_runs().div_ceil(10));
         let vary = Job::Vary { first: hunt.fresh_case(VARIED), runs, goal: hunt.goal.clone() };
 
-        let edits = self.candidates.0[index].edits().into_iter().map(SentEdit::from).collect();
+        let edits = self.candidates.0[index].edits();
         let property = self.report.broken.as_ref().map_or(0, |broken| broken.property);
         self.order(Purpose::Compare, index, &Job::Compare { edits, property });
         self.order(Purpose::Vary, index, &vary);
@@ -557,8 +557,7 @@ impl Search {
     }
 
     /// Makes new candidates of one that has been diagnosed.
-    fn extend(&mut self, index: usize, suggestions: Vec<Suggestion>) {
-        let mut proposals: Vec<Proposal> = suggestions.into_iter().map(Proposal::from).collect();
+    fn extend(&mut self, index: usize, mut proposals: Vec<Proposal>) {
         if index == 0 {
             self.keep_own_shard(&mut proposals);
         }
@@ -566,8 +565,10 @@ impl Search {
         let edits: Vec<Edit> = proposals.iter().flat_map(|it| it.edits.iter().cloned()).collect();
         let stopped =
             self.report.broken.as_ref().map(|it| stopped(&it.scenario)).unwrap_or_default();
-        let appraisals = match tactics(&self.original).ok().and_then(Adviser::of) {
-            Some(adviser) => (adviser.appraise)(&lines(&self.original), &stopped, &edits),
+        let appraisals = match Toolkit::of(self.original.pattern) {
+            Some(Toolkit { adviser, .. }) => {
+                (adviser.appraise)(&lines(&self.original), &stopped, &edits)
+            }
             None => vec![Default::default(); edits.len()],
         };
         self.candidates.extend(index, proposals, appraisals);

@@ -6,13 +6,12 @@
 //! extended. A milder finding is listed after *But*.
 
 use kernel::time::Duration;
-use language::edit::{self, Target};
+use language::edit::{Edit, Effect, Proposal, Target};
 use pattern::architecture::Architecture;
-use pattern::tactics::{Concern, Edit};
+use pattern::tactics::Concern;
 use scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
-use super::job::Suggestion;
 use super::restate::{lines, restate, tactics};
 use super::worker::Worker;
 use crate::faults::{self, Fault, Mode, OUTAGE, Plan, Run, Scope};
@@ -43,7 +42,7 @@ pub struct SideEffects {
     /// The promises that only the repaired design breaks, each under the first such fault.
     pub findings: Vec<NewFinding>,
     /// What the tactics propose against the finding that is worse than the repaired one, if there is such a one.
-    pub remedies: Vec<Suggestion>,
+    pub remedies: Vec<Proposal>,
 }
 
 /// A promise that only the repaired design breaks.
@@ -146,15 +145,18 @@ fn harm(concern: Concern) -> Harm {
 /// The blocks that an edit concerns: those that are called first, then the caller.
 fn touched(edit: &Edit, design: &Architecture) -> Vec<usize> {
     let index = |name: &str| design.blocks.iter().position(|block| block.name == name);
-    match Target::decode(edit) {
-        Some(Target::Edge { from, to }) => [to, from].into_iter().filter_map(index).collect(),
-        Some(Target::Block(_, name)) => index(name).into_iter().collect(),
-        Some(Target::Operation(path) | Target::Steps(path)) => {
-            let own = index(path.block());
-            let calls = design.edges.iter().filter(|edge| Some(edge.from) == own);
-            calls.filter(|_| edit::changes_steps(edit)).map(|edge| edge.to).chain(own).collect()
+    match edit.effect() {
+        Some(Effect::Set(Target::Edge { from, to }, _)) => {
+            index(to).into_iter().chain(index(from)).collect()
         }
-        None => Vec::new(),
+        Some(Effect::Set(Target::Block(_, name), _)) => index(name).into_iter().collect(),
+        Some(Effect::Set(Target::Operation(path), _)) => index(&path.block).into_iter().collect(),
+        Some(Effect::Rewrite(path, _)) => {
+            let own = index(&path.block);
+            let calls = design.edges.iter().filter(|edge| Some(edge.from) == own);
+            calls.map(|edge| edge.to).chain(own).collect()
+        }
+        Some(Effect::Traffic { .. } | Effect::Alter { .. }) | None => Vec::new(),
     }
 }
 

@@ -2,10 +2,11 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use language::edit::{Advice, Adviser};
+use language::Toolkit;
+use language::edit::{Advice, Proposal};
 use language::promises::PromiseId;
 use pattern::statistics::Statistics;
-use pattern::tactics::{Concern, Edit, Evidence};
+use pattern::tactics::{Concern, Evidence};
 use run::Sim;
 use run::assessment::Assessment;
 use scenario::{Scenario, drain};
@@ -14,7 +15,7 @@ use search::violation::{find_violations, up_to};
 
 use super::case::{Case, Faults, faults, targets, without_faults};
 use super::hunt::repairs;
-use super::job::{Checked, Diagnosis, Failure, Finding, Goal, Job, Outcome, Suggestion};
+use super::job::{Checked, Diagnosis, Failure, Finding, Goal, Job, Outcome};
 use super::price::{Figures, Measurement};
 use super::restate::{lines, tactics};
 use crate::trial::{self, Verdict};
@@ -73,7 +74,6 @@ impl Worker<'_> {
             Job::Shrink(case, property, records) => self.shrink(case, property, records),
             Job::Vary { first, runs, goal } => self.range(first, runs, &goal).map(Finding::Varied),
             Job::Compare { edits, property } => {
-                let edits: Vec<Edit> = edits.into_iter().map(Edit::from).collect();
                 self.side_effects(&edits, property).map(Finding::Compared)
             }
         }
@@ -224,14 +224,17 @@ impl Worker<'_> {
         let evidence =
             Evidence { property, faulty: &faulty, failing: &sim.statistics(), healthy: &healthy };
 
-        let (tactics, lines) = (tactics(scenario)?, lines(scenario));
-        let proposals = tactics.propose(&lines, &evidence).into_iter();
-        let mut diagnosis = Diagnosis {
-            suggestions: proposals.map(Suggestion::from).collect(),
-            ..Diagnosis::default()
+        let lines = lines(scenario);
+        let Some(Toolkit { adviser, .. }) = Toolkit::of(scenario.pattern) else {
+            // A program's own language only has the released tactics.
+            let proposals = tactics(scenario)?.propose(&lines, &evidence).into_iter();
+            let suggestions = proposals.map(Proposal::from).collect();
+            return Ok(Diagnosis { suggestions, ..Diagnosis::default() });
         };
-        let advice = Adviser::of(tactics).map(|adviser| (adviser.advise)(&lines, &evidence));
-        for Advice { text, is_last_resort } in advice.unwrap_or_default() {
+
+        let suggestions = (adviser.propose)(&lines, &evidence);
+        let mut diagnosis = Diagnosis { suggestions, ..Diagnosis::default() };
+        for Advice { text, is_last_resort } in (adviser.advise)(&lines, &evidence) {
             if is_last_resort { &mut diagnosis.last_resorts } else { &mut diagnosis.advice }
                 .push(text);
         }

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use kernel::action::{Action, Timed};
 use kernel::ids::{NodeId, Seed};
 use kernel::time::{Duration, Time};
-use language::edit::Target;
+use language::Toolkit;
+use language::edit::{self, Edit, Effect, OperationPath, Target};
 use language::text::tree::Kind;
-use pattern::tactics::Edit;
 use pattern::telemetry::Event;
 use pattern::tracing::{Source, Subject};
 use run::Sim;
@@ -215,29 +215,57 @@ pub fn apply(scenario: &mut Scenario, removal: &Removal, case: &Case) -> Result<
             system.nodes(*block).try_for_each(|node| scenario.act(Time::ZERO, input(node)))
         }
         Removal::Settings(settings) | Removal::Supposing(_, settings) => {
-            let tactics = scenario.pattern.language().and_then(|language| language.tactics());
-            let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
-            let edits: Option<Vec<Edit>> =
-                settings.iter().map(|setting| edit(setting, system)).collect();
-            let (tactics, edits) = tactics.zip(edits).ok_or("This design cannot be edited")?;
-            scenario.set_statements(&tactics.apply(&lines, &edits)?.join("\n"))?;
-            match scenario.names()?.0 == system.names.0 {
-                true => Ok(()),
-                false => Err("The change adds or removes nodes".into()),
-            }
+            let effects = settings.iter().map(|setting| effect_of(setting, system));
+            change_design(scenario, effects.collect(), system)
+        }
+        Removal::Altered(_, block, alteration) => {
+            let effect = declared(*block, system).map(|(kind, name)| {
+                vec![Effect::Alter { kind, block: name.into(), alteration: alteration.clone() }]
+            });
+            change_design(scenario, effect, system)
         }
     }
 }
 
-fn edit(Setting { owner, key, value }: &Setting, system: &System) -> Option<Edit> {
-    let name = |block: usize| system.model.blocks[block].name.as_str();
-    let block = |block: usize| {
-        Some(Target::Block(Kind::of(system.model.blocks[block].keyword)?, name(block)))
+/// Changes the design, unless its nodes would change. `effects` is `None` if a block has no statement to edit.
+fn change_design(
+    scenario: &mut Scenario,
+    effects: Option<Vec<Effect>>,
+    system: &System,
+) -> Result<(), String> {
+    let (toolkit, effects) =
+        Toolkit::of(scenario.pattern).zip(effects).ok_or("This design cannot be edited")?;
+    let edits: Vec<Edit> =
+        effects.into_iter().map(|effect| Edit::new(effect, String::new())).collect();
+    let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
+    scenario.set_statements(&(toolkit.apply)(&lines, &edits)?.join("\n"))?;
+
+    match scenario.names()?.0 == system.names.0 {
+        true => Ok(()),
+        false => Err("The change adds or removes nodes".into()),
+    }
+}
+
+/// The keyword and the name of a block's statement.
+fn declared(block: usize, system: &System) -> Option<(Kind, &str)> {
+    let block = &system.model.blocks[block];
+    Some((Kind::of(block.keyword)?, &block.name))
+}
+
+fn effect_of(Setting { owner, key, value }: &Setting, system: &System) -> Option<Effect> {
+    let target = match owner {
+        Owner::Edge(edge) => {
+            let [from, to] = [edge.from, edge.to].map(|end| system.model.blocks[end].name.clone());
+            Target::Edge { from, to }
+        }
+        Owner::Block(block) => {
+            let (kind, name) = declared(*block, system)?;
+            Target::Block(kind, name.into())
+        }
+        Owner::Operation(block, operation) => {
+            let (kind, name) = declared(*block, system)?;
+            Target::Operation(OperationPath::named(kind, name, operation))
+        }
     };
-    let subject = match owner {
-        Owner::Edge(edge) => Target::Edge { from: name(edge.from), to: name(edge.to) }.to_string(),
-        Owner::Block(index) => block(*index)?.to_string(),
-        Owner::Operation(index, operation) => format!("{} on {operation}", block(*index)?),
-    };
-    Some(Edit { subject, key: (*key).into(), value: value.clone(), text: String::new() })
+    Some(Effect::Set(target, edit::Setting { key: (*key).into(), value: value.clone() }))
 }

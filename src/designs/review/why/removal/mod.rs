@@ -34,8 +34,10 @@ const INSTANT: &str = "1us";
 pub enum Removal {
     /// Settings that a design could have, and that speak for themselves.
     Settings(Vec<Setting>),
-    /// Settings or altered steps that only stand for a premise.
+    /// Settings that only stand for a premise.
     Supposing(Premise, Vec<Setting>),
+    /// Altered steps of a block, which stand for a premise too.
+    Altered(Premise, BlockId, Alteration),
     /// The work of a block, or of one of its operations, takes no time.
     Latency { block: BlockId, operation: Option<String> },
     /// A load sends nothing.
@@ -146,7 +148,7 @@ fn supposing(premise: Premise, settings: impl IntoIterator<Item = Setting>) -> O
 }
 
 fn alter(block: BlockId, alteration: Alteration, premise: Premise) -> Option<Removal> {
-    Owner::Block(block).suppose(premise, Alteration::KEY, alteration)
+    Some(Removal::Altered(premise, block, alteration))
 }
 
 /// What the statements call a block.
@@ -207,7 +209,11 @@ fn no_reject(block: BlockId) -> Option<Removal> {
 }
 
 fn single_call(edge: Edge, system: &System) -> Option<Removal> {
-    alter(edge.from, Alteration::SingleCall(name(edge.to, system)), Premise::SingleCall(edge))
+    alter(
+        edge.from,
+        Alteration::SingleCall(name(edge.to, system).into()),
+        Premise::SingleCall(edge),
+    )
 }
 
 /// Lets a cache neither expire nor evict its entries.

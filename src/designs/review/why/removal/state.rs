@@ -140,7 +140,7 @@ fn fresh(block: BlockId, system: &System) -> Option<Removal> {
 /// Lets the caller of an edge access its store, and perhaps another, in one transaction.
 fn transaction(edge: Edge, other: BlockId, system: &System) -> Option<Removal> {
     let stores = [edge.to, other];
-    let alteration = Alteration::Transaction(stores.map(|store| name(store, system)));
+    let alteration = Alteration::Transaction(stores.map(|store| name(store, system).into()));
     alter(edge.from, alteration, Premise::Transaction(edge.from, stores))
 }
 
@@ -159,8 +159,8 @@ pub fn of_data(data: &Data, case: &Case) -> Options {
         }
         Data::EarlyInvalidation { edge, store, .. } => {
             let late = Alteration::Invalidation {
-                store: name(store, system),
-                cache: name(edge.to, system),
+                store: name(store, system).into(),
+                cache: name(edge.to, system).into(),
             };
             vec![alter(edge.from, late, Premise::LateInvalidation(edge)), fresh(edge.to, system)]
         }

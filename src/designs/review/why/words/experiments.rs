@@ -42,7 +42,9 @@ impl Writer<'_> {
                 return clause!("if the work of {of}{} takes no time", self.block(*block));
             }
             Removal::Spared(block) => return clause!("if no fault hits {}", self.block(*block)),
-            Removal::Supposing(premise, _) => return self.premise(*premise),
+            Removal::Supposing(premise, _) | Removal::Altered(premise, ..) => {
+                return self.premise(*premise);
+            }
             Removal::Settings(settings) => settings,
         };
 

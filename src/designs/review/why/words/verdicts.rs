@@ -78,7 +78,7 @@ impl Writer<'_> {
                 // The calls at their usual speed are not to blame if only a larger pool helps, or nothing does.
                 (Evidence::Pools(Pools::Full(full)), Some(Experiment { removal, outcome, .. }))
                     if matches!(full.state, Saturation::Held { is_plain: true, .. })
-                        && (matches!(removal, Removal::Supposing(..))
+                        && (matches!(removal, Removal::Supposing(..) | Removal::Altered(..))
                             || matches!(outcome, Outcome::Breaks(_))) =>
                 {
                     self.too_small(full.members)

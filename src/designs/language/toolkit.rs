@@ -1,0 +1,87 @@
+//! What other crates ask of the language of designs, as one table of functions that the pattern hands out.
+//!
+//! Whoever calls a function through it does not link that function, which keeps the parser, the editor and the tactics in
+//! their own chunk of the page.
+
+use std::sync::Arc;
+
+use kernel::action::Action;
+use run::entry::{Entry, Setup};
+use run::parser::{Diagnosis, Parser};
+
+use crate::assumptions::Answer;
+use crate::edit::{self, Adviser, Edit};
+use crate::input::Input;
+use crate::model::Model;
+use crate::promises::PromiseId;
+use crate::{Reading, editor, read, stand_in, text};
+
+/// The statements after a change, or a sentence that says why it does not fit.
+type Changed = Result<Vec<String>, String>;
+
+/// The functions take all statements of a scenario, one a line.
+pub struct Toolkit {
+    model: fn(statements: &[&str]) -> Option<Arc<Model>>,
+    input: fn(text: &str) -> Option<Input>,
+    pub answer: fn(statements: &[&str], answer: &Answer) -> Changed,
+    pub apply: fn(statements: &[&str], edits: &[Edit]) -> Changed,
+    pub adviser: Adviser,
+}
+
+impl Toolkit {
+    /// The table, completed with the tactics of the engine.
+    pub const fn new(adviser: Adviser) -> Toolkit {
+        Toolkit {
+            model: |lines| Some(read(lines, &[]).ok()?.model),
+            input: |text| Input::parse(text).ok(),
+            answer: editor::assumptions::answer,
+            apply: edit::apply,
+            adviser,
+        }
+    }
+
+    /// The table of a pattern; `None` if it is not a design.
+    pub fn of(pattern: &Entry) -> Option<&'static Toolkit> {
+        Parser::of(pattern.language()?)?.toolkit.downcast_ref()
+    }
+
+    /// What the simulator's crates see of the table, which cannot name the types of designs.
+    pub const fn parser(&'static self) -> Parser {
+        Parser {
+            diagnose: |lines, keywords| {
+                let errors = read(lines, keywords).err().unwrap_or_default();
+                Diagnosis { stand_in: stand_in::of(lines, &errors), errors }
+            },
+            stop_loads: |lines| {
+                let Ok(Reading { model, .. }) = read(lines, &[]) else { return Vec::new() };
+                // Scheduled jobs are part of the system, and may be what keeps a promise.
+                let loads = model.blocks.iter().filter(|block| block.keyword == "load");
+                loads.map(|load| Action::Input(load.node(0), "stop".into())).collect()
+            },
+            states: |lines, property| {
+                read(lines, &[]).is_ok_and(|Reading { model, .. }| match PromiseId(property) {
+                    PromiseId::RECOVERY => model.states_recovery,
+                    id => model.promise(id).is_some(),
+                })
+            },
+            from_version_2: text::upgrade::from_version_2,
+            toolkit: self,
+        }
+    }
+}
+
+/// The model of a scenario's design; `None` if its pattern is not a design.
+pub fn model_of(pattern: &Entry, setup: &Setup) -> Option<Arc<Model>> {
+    let toolkit = Toolkit::of(pattern)?;
+    // Without statements, a pattern has its default ones.
+    let statements =
+        if setup.statements.is_empty() { &(pattern.read)(&[]).ok()? } else { &setup.statements };
+
+    let lines: Vec<&str> = statements.iter().map(String::as_str).collect();
+    (toolkit.model)(&lines)
+}
+
+/// What the text of an input means to a design, if it is valid.
+pub fn input_of(pattern: &Entry, text: &str) -> Option<Input> {
+    (Toolkit::of(pattern)?.input)(text)
+}

@@ -15,7 +15,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use pattern::editor::{Change, Part};
+use pattern::editor::Part;
 use pattern::view::join;
 use run::syntax::unknown_name_error;
 
@@ -27,8 +27,6 @@ pub const ASSUMED: &str = "assumed";
 pub const CONFIRMED: &str = "confirmed";
 /// The key of the callers that a person has ruled out.
 pub const NOT_CALLED_BY: &str = "not-called-by";
-/// The key under which [`Change::Set`] carries an answer.
-pub(crate) const ANSWER: &str = "answer";
 
 pattern::macros::choices! {
     /// Something about a block or an edge that can be a guess.
@@ -136,12 +134,6 @@ pub struct Answer {
 impl Answer {
     /// The value that confirms a guess as it is.
     pub const YES: &str = "yes";
-
-    /// The change that applies it.
-    pub fn change(&self) -> Change {
-        let part = self.part.clone();
-        Change::Set { part, key: ANSWER.into(), value: self.to_string(), everywhere: false }
-    }
 }
 
 impl fmt::Display for Answer {

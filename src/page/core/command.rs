@@ -28,6 +28,7 @@ use compare::Side;
 use kernel::action::{Action, LinkSettings};
 use kernel::ids::{MessageId, NodeId, RecordId};
 use kernel::time::{Duration, Time};
+use language::assumptions::Answer;
 use pattern::editor::{Change, Part};
 use scenario::{BranchId, Scenario};
 use std::rc::Rc;
@@ -226,6 +227,8 @@ pub enum Edit {
     Typed(Rc<Scenario>),
     /// Changes them as an editor does.
     Design(Change),
+    /// Settles a guess of the design.
+    Answer(Answer),
     /// Switches a safeguard of the pattern on or off.
     Safeguard(&'static str, bool),
     /// Requires a property, or stops requiring it.
@@ -269,6 +272,7 @@ impl Edit {
                 | Edit::Param(..)
                 | Edit::Typed(_)
                 | Edit::Design(_)
+                | Edit::Answer(_)
                 | Edit::Safeguard(..)
         )
     }

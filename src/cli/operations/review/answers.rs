@@ -6,13 +6,14 @@ use std::path::Path;
 use crate::files;
 use crate::source::Source;
 pub use review::guesses::Answer;
+use review::guesses::apply_answer;
 use scenario::Scenario;
 
 /// A design after some answers. The error names the first that does not fit.
 pub fn apply(scenario: &Scenario, answers: &[Answer]) -> Result<Scenario, String> {
     let mut answered = scenario.clone();
     for answer in answers {
-        answered.change_design(&answer.change()).map_err(|reason| format!("{answer}: {reason}"))?;
+        apply_answer(&mut answered, answer).map_err(|reason| format!("{answer}: {reason}"))?;
     }
     Ok(answered)
 }

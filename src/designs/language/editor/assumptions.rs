@@ -17,7 +17,11 @@ use crate::text::{self, print, values};
 
 /// The statements of a design after an answer.
 pub fn answer(lines: &[&str], answer: &Answer) -> Done<Vec<String>> {
-    super::change(lines, &answer.change())
+    let mut tree = read(lines)?;
+    apply(&mut tree, answer)?;
+    text::normalise(&mut tree);
+    let lines = print(&tree);
+    check(&lines).map(|()| lines).map_err(first_message)
 }
 
 /// The keys of a form that hold the value of an aspect.

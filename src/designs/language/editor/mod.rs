@@ -25,7 +25,6 @@ mod tests;
 use pattern::editor::{AnswerTimes, Change, Editor};
 use run::diagnostic::Located;
 
-use crate::assumptions::ANSWER;
 use crate::model::check;
 use crate::quantity::{Multiplier, Rate};
 use crate::text::settings::Value;
@@ -106,7 +105,8 @@ fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
             derived::set(tree, part, key, value.trim())?
         }
         Change::Load(percent) => tree.blocks.iter_mut().for_each(|block| multiply(block, *percent)),
-        Change::Set { key, value, .. } if key == ANSWER => {
+        // In 0.4.0, a program could give an answer as a setting.
+        Change::Set { key, value, .. } if key == "answer" => {
             assumptions::apply(tree, &value.parse()?)?
         }
         Change::Set { part, key, value, everywhere } => {

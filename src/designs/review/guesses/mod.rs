@@ -18,6 +18,8 @@ mod trial;
 pub(crate) mod words;
 
 use kernel::order::by_key;
+use language::Toolkit;
+use scenario::Scenario;
 
 pub(crate) use case::{Case, Standing};
 pub use language::assumptions::Answer;
@@ -32,6 +34,14 @@ use trial::Check;
 
 /// The runs that a round may take in any case. In a larger review, it may take half as many as there are single faults.
 const LEAST_BUDGET: usize = 200;
+
+/// Records an answer in the design of a scenario. The error says why it does not fit.
+pub fn apply_answer(scenario: &mut Scenario, answer: &Answer) -> Result<(), String> {
+    let toolkit = Toolkit::of(scenario.pattern).ok_or("This pattern has no design to edit")?;
+    let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
+    let statements = (toolkit.answer)(&lines, answer)?;
+    scenario.set_statements(&statements.join("\n")).map(drop)
+}
 
 /// The trials that a complete table needs next. Once it has [recorded](Table::record) their outcomes, there may be more.
 pub fn trials(table: &Table) -> Vec<Trial> {

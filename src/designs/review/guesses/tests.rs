@@ -1,6 +1,6 @@
 //! Reviews of small designs with guesses.
 
-use super::{run, trials};
+use super::{apply_answer, run, trials};
 use crate::faults::Table;
 use crate::faults::tests::{fill, parse, plan};
 use crate::findings::{Basis, Findings};
@@ -57,7 +57,7 @@ fn a_finding_is_split_by_its_guess_and_each_answer_settles_it() {
 
     for (choice, points) in findings.questions[0].choices.iter().zip([3, 2]) {
         let mut scenario = parse(&design);
-        scenario.change_design(&choice.answer.change()).unwrap();
+        apply_answer(&mut scenario, &choice.answer).unwrap();
         let answered = review(&scenario.setup.statements.join("\n"));
         assert_eq!((answered.list.len(), answered.list[0].blocks.len()), (1, points));
         assert_eq!(answered.questions, []);
@@ -99,7 +99,7 @@ fn each_kind_of_guess_that_decides_a_result_is_asked_about() {
         assert_eq!(questions(&findings), [expected]);
         assert_eq!(titles(&findings, Basis::Depends).len(), 1, "{expected}");
         for choice in &findings.questions[0].choices {
-            parse(&design).change_design(&choice.answer.change()).unwrap();
+            apply_answer(&mut parse(&design), &choice.answer).unwrap();
         }
     }
 }

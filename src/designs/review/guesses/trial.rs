@@ -101,7 +101,7 @@ pub fn run(plan: &Plan, trial: &Trial) -> Outcome {
 fn variant(plan: &Plan, trial: &Trial) -> Result<Plan, String> {
     let mut scenario = plan.base.clone();
     for answer in &trial.answers {
-        scenario.change_design(&answer.parse::<Answer>()?.change())?;
+        super::apply_answer(&mut scenario, &answer.parse::<Answer>()?)?;
     }
     plan.for_variant(&scenario, trial.checks.iter().any(|check| check.faults.is_empty()))
 }

@@ -3,7 +3,7 @@
 use super::command::{ImportCommand, Origin};
 use super::draft::{Change, Draft, IMPORTER, Source};
 use super::update::{for_files, for_paste, for_paste_in_editor};
-use crate::command::Command;
+use crate::command::{Command, Edit};
 use crate::model::{Browser, Model};
 use crate::shared::Declared;
 use crate::startup::update::StartupSources;
@@ -214,7 +214,7 @@ fn an_answer_survives_an_import_of_the_same_system() {
     let mut page = Page::with(&[("shop.mmd", SHOP)]);
     page.run(Command::Import(ImportCommand::Open));
     for answer in ["web:pay.timeout=123ms", "web:ledger.call=optional"] {
-        page.run(Command::Design(answer.parse::<Answer>().expect("an answer").change()));
+        page.run(Command::Edit(Edit::Answer(answer.parse::<Answer>().expect("an answer"))));
     }
 
     page.add(&[("shop.mmd", &format!("{SHOP}  web --> mail\n"))]);

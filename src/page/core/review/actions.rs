@@ -11,7 +11,7 @@ use crate::panels::tab::Tab;
 use crate::review::shown::{HEADING, OPEN_CELL};
 use crate::review::work::bare;
 use crate::session::Session;
-use pattern::editor::Change;
+use language::assumptions::Answer;
 use review::faults::Cell;
 use review::fix::{Repair, restate};
 use scenario::pins::same_design;
@@ -80,13 +80,13 @@ impl Model {
         self.edit_from_review(Edit::Repair(Rc::new(document)), &format!("Applied {lines}"));
     }
 
-    pub(super) fn answer(&mut self, change: Change) {
+    pub(super) fn answer(&mut self, answer: Answer) {
         let Some(study) = &self.review.study else { return };
         let mut others = study.questions().to_vec();
-        others.retain(|asked| asked.choices.iter().all(|choice| choice.answer.change() != change));
+        others.retain(|asked| asked.choices.iter().all(|choice| choice.answer != answer));
 
         self.close_compared_fix();
-        self.edit_from_review(Edit::Design(change), "The design records your answer");
+        self.edit_from_review(Edit::Answer(answer), "The design records your answer");
         self.follow_design();
         if let Some(study) = &mut self.review.study {
             study.unanswered = others;

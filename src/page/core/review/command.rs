@@ -3,7 +3,7 @@
 use crate::request::command::RequestCommand;
 use crate::traffic::command::TrafficCommand;
 use crate::workers::pool::{Job, WorkerEvent};
-use pattern::editor::Change;
+use language::assumptions::Answer;
 use review::faults::Cell;
 
 /// What a user does with a review, and what its workers report.
@@ -34,7 +34,7 @@ pub enum ReviewCommand {
     /// Returns from that run to the design.
     Close,
     /// Records the answer to a question in the design. This can be undone.
-    Answer(Change),
+    Answer(Answer),
     /// A command of the traffic bar.
     Traffic(TrafficCommand),
     /// A command for following a request.

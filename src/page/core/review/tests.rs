@@ -406,7 +406,7 @@ fn an_answer_makes_a_possible_finding_certain_or_removes_it() {
     for (choice, stays) in [(0, true), (1, false)] {
         assert_eq!((basis_for_ads(&page), has_badge(&page)), (Some(Basis::Depends), false));
         let answer = &page.panel().questions[0].choices[choice].answer;
-        page.review(ReviewCommand::Answer(answer.change()));
+        page.review(ReviewCommand::Answer(answer.clone()));
         page.finish_findings();
         assert!(page.panel().questions.is_empty());
         assert_eq!((basis_for_ads(&page).is_some(), has_badge(&page)), (stays, stays));
@@ -423,7 +423,7 @@ fn questions_are_answered_in_a_row_without_waiting_for_the_review() {
         promise 99% of users succeed\n",
     );
     for left in [1, 0] {
-        page.review(ReviewCommand::Answer(page.panel().questions[0].choices[0].answer.change()));
+        page.review(ReviewCommand::Answer(page.panel().questions[0].choices[0].answer.clone()));
         assert_eq!(page.panel().questions.len(), left);
     }
     assert!(!page.document().to_text().contains("assumed="));

@@ -52,7 +52,7 @@ impl Model {
                 self.compare_fix(0);
             }
             ReviewCommand::Close => self.close_cell(),
-            ReviewCommand::Answer(change) => self.answer(change),
+            ReviewCommand::Answer(answer) => self.answer(answer),
             ReviewCommand::Traffic(command) => self.execute_traffic(command),
             ReviewCommand::Request(command) => self.execute_request(command),
             ReviewCommand::Workers(job, event) => {

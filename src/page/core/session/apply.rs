@@ -7,6 +7,7 @@ use crate::session::{GRACE, Version};
 use crate::traffic::schedule::{self, Schedule};
 use kernel::action::Action;
 use kernel::time::Time;
+use review::guesses::apply_answer;
 use scenario::{BranchId, Scenario};
 use std::rc::Rc;
 
@@ -82,6 +83,7 @@ impl Version {
                 Ok(())
             })?,
             Edit::Design(change) => next.set(now, |it| it.change_design(&change))?,
+            Edit::Answer(answer) => next.set(now, |it| apply_answer(it, &answer))?,
             Edit::Safeguard(id, on) => next.set(now, |it| it.set_safeguard(id, on))?,
             Edit::Require(id, is_wanted) => next.change(|document| {
                 document

@@ -111,8 +111,8 @@ pub fn back(act: &Callback<ReviewCommand>) -> Html {
 fn question(question: &Question, act: &Callback<ReviewCommand>) -> Html {
     let text = typeset(&question.text);
     let button = |choice: &Choice| {
-        let change = choice.answer.change();
-        let onclick = act.reform(move |_| ReviewCommand::Answer(change.clone()));
+        let answer = choice.answer.clone();
+        let onclick = act.reform(move |_| ReviewCommand::Answer(answer.clone()));
         html! { <button type="button" class="button" {onclick}>{ choice.label.to_string() }</button> }
     };
     html! {

@@ -7,6 +7,8 @@ use std::fmt;
 pub const ALIAS: &str = "= ";
 /// Begins the fact that a type implements a plain trait. These share a line.
 pub const IMPLEMENTS: &str = "is ";
+/// Begins the name of a type that has no public path.
+pub const UNNAMED: char = '~';
 
 /// An API, or the difference between two.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -35,6 +37,10 @@ impl Listing {
         for fact in facts {
             self.0.entry(path.into()).or_default().insert(fact);
         }
+    }
+
+    pub fn paths(&self) -> impl Iterator<Item = &str> {
+        self.0.keys().map(String::as_str)
     }
 
     /// Whether an item is described under this path, rather than just having it as another name.

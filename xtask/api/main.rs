@@ -27,7 +27,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use crates::Crates;
-use listing::Listing;
+use listing::{Listing, UNNAMED};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -67,12 +67,12 @@ fn check(json: &Path, listings: &Path) -> Result<()> {
     .into())
 }
 
-/// Lists the additions. A break cannot be recorded.
+/// Lists the additions. A break cannot be recorded, nor can a new type without a path.
 fn record(json: &Path, listings: &Path) -> Result<()> {
     Ok(fs::write(listings.join(UNRELEASED), additions(json, listings)?.to_string())?)
 }
 
-/// What the API has gained since the last release; an error if it has lost anything.
+/// What the API has gained since the last release; an error if it has lost anything, or gained a type without a path.
 fn additions(json: &Path, listings: &Path) -> Result<Listing> {
     let mut released = String::new();
     for file in fs::read_dir(listings)? {
@@ -88,5 +88,16 @@ fn additions(json: &Path, listings: &Path) -> Result<Listing> {
     if broken != Listing::default() {
         return Err(format!("This was released, and is removed or changed:\n{broken}").into());
     }
-    Ok(current.without(&released))
+
+    let added = current.without(&released);
+    let is_new_and_unnamed = |path: &&str| path.contains(UNNAMED) && !released.describes(path);
+    let unnamed: Vec<&str> = added.paths().filter(is_new_and_unnamed).collect();
+    if !unnamed.is_empty() {
+        return Err(format!(
+            "A release would freeze {}, which programs cannot name: keep such a type out of public signatures, or export it.",
+            unnamed.join(", ")
+        )
+        .into());
+    }
+    Ok(added)
 }

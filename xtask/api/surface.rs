@@ -11,7 +11,7 @@ use rustdoc_types::{Id, ItemEnum};
 use crate::Result;
 use crate::crates::{Crates, Export, ItemId};
 use crate::facts;
-use crate::listing::{ALIAS, Listing};
+use crate::listing::{ALIAS, Listing, UNNAMED};
 use crate::signature::Printer;
 
 /// The present API. An item with several paths keeps the name that it has in `released`.
@@ -137,7 +137,7 @@ impl Surface<'_> {
 
         let module = user.trim_end_matches(|c| c != ':');
         let mut name =
-            format!("{module}~{}", self.crates.get(item).name.as_deref().unwrap_or_default());
+            format!("{module}{UNNAMED}{}", self.crates.get(item).name.as_deref().unwrap_or_default());
         while names.values().any(|taken| *taken == name) {
             name.push('\'');
         }

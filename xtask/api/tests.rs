@@ -5,7 +5,7 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::{Result, UNRELEASED, check, record};
+use crate::{Crates, Listing, Result, UNRELEASED, check, record, surface};
 
 /// The inner crate, and below the rule the library.
 const RELEASED: &str = "
@@ -31,10 +31,12 @@ impl Project {
     fn released() -> Project {
         let project = Project { build: TempDir::new().unwrap(), listings: TempDir::new().unwrap() };
         project.document(RELEASED);
-        project.record().unwrap();
 
+        // Recording would refuse the types without a path.
         let listings = project.listings.path();
-        fs::rename(listings.join(UNRELEASED), listings.join("1.0.0.txt")).unwrap();
+        let crates = Crates::read(project.build.path()).unwrap();
+        let listing = surface::list(&crates, &Listing::default()).unwrap();
+        fs::write(listings.join("1.0.0.txt"), listing.to_string()).unwrap();
         project
     }
 
@@ -125,6 +127,26 @@ fn an_addition_fails_until_it_is_recorded() {
 }
 
 #[rustversion::attr(not(stable(1.95)), ignore = "needs the rustdoc of `rust-version`")]
+#[test]
+fn a_new_type_without_a_path_cannot_be_recorded() {
+    let project = Project::released();
+    let leak = "pub struct Leaked; impl Unit { pub fn leak() -> Leaked { Leaked } } ---";
+    project.change("---", leak);
+    let error = project.record().unwrap_err().to_string();
+    assert!(error.starts_with("A release would freeze inner::~Leaked, which"), "{error}");
+    assert!(!project.listings.path().join(UNRELEASED).exists());
+
+    // It can be recorded once it has a path, and a released type without one may appear in further signatures.
+    for addition in [
+        &format!("{leak} #[doc(hidden)] pub use faultline_inner::Leaked;"),
+        "impl Unit { pub fn value() -> private::Value { loop {} } } ---",
+    ] {
+        project.change("---", addition);
+        project.record().unwrap();
+        project.check().unwrap();
+    }
+}
+
 #[test]
 fn internals_change_freely() {
     let project = Project::released();

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::fs;
 use std::path::Path;
 
-use rustdoc_types::{Crate, Id, Item, ItemEnum, ItemKind, Visibility};
+use rustdoc_types::{Attribute, Crate, Id, Item, ItemEnum, ItemKind, Visibility};
 
 use crate::Result;
 
@@ -26,10 +26,12 @@ impl ItemId {
     }
 }
 
-/// A public name in a module.
+/// A public name in a module or a type.
 pub struct Export<'a> {
     pub name: &'a str,
     pub item: ItemId,
+    /// Whether the documentation leaves out this name.
+    pub is_hidden: bool,
 }
 
 /// The project's crates.
@@ -101,7 +103,7 @@ impl Crates {
     }
 
     /// The public names in a module, or the variants of an enum.
-    pub fn exports(&self, parent: ItemId) -> Result<Vec<Export<'_>>> {
+    pub fn exports<'a>(&'a self, parent: ItemId) -> Result<Vec<Export<'a>>> {
         let children = match &self.get(parent).inner {
             ItemEnum::Module(module) => &module.items[..],
             ItemEnum::Enum(enumeration) => &enumeration.variants,
@@ -115,8 +117,9 @@ impl Crates {
             if !is_public(self.get(child)) {
                 continue;
             }
+            let is_hidden = is_hidden(self.get(child));
             let ItemEnum::Use(import) = inner else {
-                exports.extend(name.as_deref().map(|name| Export { name, item: child }));
+                exports.extend(name.as_deref().map(|name| Export { name, item: child, is_hidden }));
                 continue;
             };
 
@@ -124,9 +127,13 @@ impl Crates {
             let item = item
                 .ok_or_else(|| format!("The re-export of {} cannot be followed.", import.source))?;
             if import.is_glob {
-                globbed.extend(self.exports(item)?);
+                let inherit = |export: Export<'a>| Export {
+                    is_hidden: is_hidden || export.is_hidden,
+                    ..export
+                };
+                globbed.extend(self.exports(item)?.into_iter().map(inherit));
             } else {
-                exports.push(Export { name: &import.name, item });
+                exports.push(Export { name: &import.name, item, is_hidden });
             }
         }
 
@@ -134,6 +141,12 @@ impl Crates {
         exports.extend(globbed);
         Ok(exports)
     }
+}
+
+pub fn is_hidden(item: &Item) -> bool {
+    item.attrs
+        .iter()
+        .any(|attribute| matches!(attribute, Attribute::Other(text) if text == "#[doc(hidden)]"))
 }
 
 /// The members of enums and traits have the default visibility.

@@ -13,8 +13,11 @@
 //! A compatible change only adds facts. A new field changes the fact `exhaustive`, so it is a break like a removal.
 //! Facts name types by their public paths, so an item can move between crates. cargo-semver-checks and cargo-public-api
 //! look at one crate at a time, and cannot tell that from a removal.
+//!
+//! It also requires a comment on everything that the library's documentation shows (`documentation`).
 
 mod crates;
+mod documentation;
 mod facts;
 mod listing;
 mod signature;
@@ -51,9 +54,17 @@ fn main() -> ExitCode {
     }
 }
 
-/// Fails on a break, and if the listing of the additions is outdated.
+/// Fails on a break, on an undocumented item, and if the listing of the additions is outdated.
 fn check(json: &Path, listings: &Path) -> Result<()> {
-    let added = additions(json, listings)?;
+    let crates = Crates::read(json)?;
+    let added = additions(&crates, listings)?;
+
+    let undocumented = documentation::undocumented(&crates)?;
+    if !undocumented.is_empty() {
+        let paths = undocumented.join("\n");
+        return Err(format!("The documentation shows these without a comment:\n{paths}").into());
+    }
+
     let listed = Listing::parse(&fs::read_to_string(listings.join(UNRELEASED)).unwrap_or_default());
     if added == listed {
         return Ok(());
@@ -69,11 +80,12 @@ fn check(json: &Path, listings: &Path) -> Result<()> {
 
 /// Lists the additions. A break cannot be recorded, nor can a new type without a path.
 fn record(json: &Path, listings: &Path) -> Result<()> {
-    Ok(fs::write(listings.join(UNRELEASED), additions(json, listings)?.to_string())?)
+    let added = additions(&Crates::read(json)?, listings)?;
+    Ok(fs::write(listings.join(UNRELEASED), added.to_string())?)
 }
 
 /// What the API has gained since the last release; an error if it has lost anything, or gained a type without a path.
-fn additions(json: &Path, listings: &Path) -> Result<Listing> {
+fn additions(crates: &Crates, listings: &Path) -> Result<Listing> {
     let mut released = String::new();
     for file in fs::read_dir(listings)? {
         let path = file?.path();
@@ -83,7 +95,7 @@ fn additions(json: &Path, listings: &Path) -> Result<Listing> {
     }
     let released = Listing::parse(&released);
 
-    let current = surface::list(&Crates::read(json)?, &released)?;
+    let current = surface::list(crates, &released)?;
     let broken = released.without(&current);
     if broken != Listing::default() {
         return Err(format!("This was released, and is removed or changed:\n{broken}").into());

@@ -50,7 +50,7 @@ fn public_paths(crates: &Crates, listing: &mut Listing) -> Result<BTreeMap<ItemI
     let mut paths: BTreeMap<ItemId, Vec<String>> = BTreeMap::new();
     let mut modules = vec![(crates.root()?, String::new())];
     while let Some((module, prefix)) = modules.pop() {
-        for Export { name, item } in crates.exports(module)? {
+        for Export { name, item, .. } in crates.exports(module)? {
             let path = format!("{prefix}{name}");
             match crates.get(item).inner {
                 ItemEnum::Module(_) => {
@@ -136,8 +136,10 @@ impl Surface<'_> {
         }
 
         let module = user.trim_end_matches(|c| c != ':');
-        let mut name =
-            format!("{module}{UNNAMED}{}", self.crates.get(item).name.as_deref().unwrap_or_default());
+        let mut name = format!(
+            "{module}{UNNAMED}{}",
+            self.crates.get(item).name.as_deref().unwrap_or_default()
+        );
         while names.values().any(|taken| *taken == name) {
             name.push('\'');
         }

@@ -116,7 +116,7 @@ fn an_addition_fails_until_it_is_recorded() {
         ("pub b: u8", "pub b: u8, pub z: u8", "field z"),
         ("fn act(&self);", "fn act(&self); fn z(&self) {}", "fn z"),
         ("derive(Clone)", "derive(Clone, Debug)", "is Debug"),
-        ("---", "--- pub use inner::Open;", "= inner::Open"),
+        ("---", "--- #[doc(hidden)] pub use inner::Open;", "= inner::Open"),
     ] {
         project.change(old, new);
         let error = project.check().expect_err(new).to_string();
@@ -145,6 +145,41 @@ fn a_new_type_without_a_path_cannot_be_recorded() {
         project.record().unwrap();
         project.check().unwrap();
     }
+}
+
+#[test]
+fn only_what_the_documentation_shows_needs_a_comment() {
+    let project = Project::released();
+    let additions = r#"
+        #[doc = "A"] pub struct Shown { pub bare: u8, #[doc = "A"] pub told: u8, #[doc(hidden)] pub hidden: u8, private: u8 }
+        impl Shown { pub fn method() {} #[doc(hidden)] pub fn hidden() {} fn private() {} }
+        #[doc(hidden)] impl Shown { pub fn in_hidden_block() {} }
+        impl Default for Shown { fn default() -> Shown { loop {} } }
+        #[doc = "A"] pub enum Kind { Bare, #[doc = "A"] Tuple(u8), #[doc = "A"] Named { field: u8 } }
+        #[doc = "A"] pub trait Trait { fn required(); }
+        pub fn function() {}
+        pub fn internal() {}
+        ---
+        pub use faultline_inner::{Kind, Shown, Trait};
+        pub mod module { pub use faultline_inner::function; }
+    "#;
+    project.change("---", additions);
+    project.record().unwrap();
+
+    let error = project.check().unwrap_err().to_string();
+    assert_eq!(
+        Vec::from_iter(error.lines()),
+        [
+            "The documentation shows these without a comment:",
+            "Kind::Bare",
+            "Kind::Named::field",
+            "Shown::bare",
+            "Shown::method",
+            "Trait::required",
+            "module",
+            "module::function",
+        ]
+    );
 }
 
 #[test]

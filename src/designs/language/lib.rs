@@ -22,10 +22,6 @@
 //!
 //! In the page, the parser belongs to the chunk `design`. Code of other chunks goes through the [`Toolkit`], as [`model_of`] does.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
-#![allow(
-    missing_docs,
-    reason = "only the workspace uses it, and most fields mirror a documented setting"
-)]
 
 pub mod assist;
 pub mod assumptions;

@@ -1,7 +1,7 @@
 //! The internals that version 0.3.0 exported, name by name.
 //!
 //! These lists never grow. Whatever else is `pub` in those crates is private to the workspace, and changes freely.
-#![allow(deprecated, missing_docs)]
+#![allow(deprecated)]
 
 pub mod catalogue;
 pub mod check;

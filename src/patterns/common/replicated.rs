@@ -111,7 +111,6 @@ fn end<C>(log: &[Entry<C>]) -> (Term, u32) {
 
 /// A message between servers. Each has the sender's term.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message<C> {
     /// A candidate asks for a vote, and says how its log ends.
     RequestVote { term: Term, end: (Term, u32) },

@@ -16,7 +16,6 @@ use crate::value::Slot;
 use crate::view::collect;
 
 /// What setups and runs need of a pattern. Methods without a comment are those of [`Pattern`].
-#[allow(missing_docs)]
 pub trait DynPattern {
     /// The parameter with this index, and its field.
     fn param(&mut self, index: usize) -> Option<(&'static Param, Slot<'_>)>;

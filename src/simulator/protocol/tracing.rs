@@ -39,7 +39,6 @@ impl Tracer {
 /// Something that has happened at a node. A node gives each of its spans a number of its own, and health checks belong
 /// to no request. Errors are named by their reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(missing_docs)]
 pub enum Event {
     /// The node has taken a request, a statement or an event.
     Received { span: u32, request: Option<u32>, key: u32, operation: String, source: Source },
@@ -63,7 +62,6 @@ pub enum Event {
 
 /// Where a node has got a request from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)]
 pub enum Source {
     /// It is a load, and has made the request itself.
     Load,
@@ -86,7 +84,6 @@ pub enum Pool {
 
 /// What a span spends its time on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs)]
 pub enum Activity {
     /// It waits for a member of a pool.
     Queued(Pool),
@@ -106,7 +103,6 @@ pub enum Activity {
 
 /// What a request has done, or what was done with its event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(missing_docs)]
 pub enum Effect {
     /// A fact has become true, with an amount.
     Fact { name: String, amount: i64 },
@@ -127,7 +123,6 @@ pub enum Effect {
 
 /// A change of a node, or of its view of others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)]
 pub enum Change {
     /// Its machine has crashed, with all its spans.
     Down,
@@ -151,7 +146,6 @@ pub enum Change {
 
 /// What a promise is about. Blocks are named by their index.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(missing_docs)]
 pub enum Subject {
     /// The loads with these indexes recover.
     Recovery { loads: Vec<usize>, within: Duration },

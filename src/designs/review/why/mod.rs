@@ -37,7 +37,6 @@ mod system;
 #[cfg(test)]
 mod tests;
 #[doc(hidden)]
-#[allow(missing_docs)]
 pub mod traces;
 pub mod waterfall;
 pub mod words;

@@ -68,7 +68,6 @@ pub type Offset = u32;
 messages! {
     /// A message between controllers, brokers and the consumer.
     #[derive(Clone, Debug, Hash)]
-    #[allow(missing_docs)]
     pub enum Message as Kind {
         /// A controller that has won a pre-vote asks the others for their votes, and reports where its log
         /// ends.

@@ -93,7 +93,6 @@ pub struct Proposal {
 messages! {
     /// A message between servers, or between a client and a server.
     #[derive(Clone, Debug, Hash)]
-    #[allow(missing_docs)]
     pub enum Message as Kind {
         /// Phase 1: a server that hears no leader asks the others to accept nothing with a lower
         /// ballot, in any slot.

@@ -18,7 +18,6 @@ pub type Index = u64;
 
 /// An index and the term of the entry there, which together identify an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)]
 pub struct Position {
     pub index: Index,
     pub term: Term,

@@ -12,7 +12,6 @@ use pattern::prelude::*;
 /// A message between servers, or between a client and a server. Its [`Kind`] says who sends it, when
 /// and why. Servers say in which term they are: whoever is behind learns it from that.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message {
     /// With the candidate's last entry, and whether this is a leadership transfer.
     RequestVote { term: Term, last: Position, by_transfer: Extension<bool> },
@@ -127,7 +126,6 @@ pub struct Round {
 
 /// A follower's response to entries or a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)]
 pub enum AppendResult {
     /// The follower's log equals the leader's up to an index; with how many entries the message had.
     Matched { index: Index, entries: u32 },

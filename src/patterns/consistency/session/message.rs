@@ -9,7 +9,6 @@ messages! {
     /// A message. A request and its answers have a `serial` number within their session; `lsn` is
     /// the log position that a server has reached.
     #[derive(Clone, Debug, Hash)]
-    #[allow(missing_docs)]
     pub enum Message as Kind {
         /// A client asks the primary to append a value to a list; with sticky sessions, it asks
         /// through its replica.

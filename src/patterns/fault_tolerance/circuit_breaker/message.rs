@@ -5,7 +5,6 @@ use pattern::prelude::*;
 
 /// A message, by the number of its request at the user or of its call at the caller, both from 1.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message {
     /// With the user's span.
     Request {

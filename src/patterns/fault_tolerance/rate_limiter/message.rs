@@ -6,7 +6,6 @@ use pattern::prelude::*;
 messages! {
     /// A message. Clients number their requests from 1, and gateways their questions to the store.
     #[derive(Clone, Debug, Hash)]
-    #[allow(missing_docs)]
     pub enum Message as Kind {
         /// A client sends a request: a copy goes to every limiter, and one to a
         /// gateway.

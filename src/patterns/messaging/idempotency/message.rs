@@ -17,7 +17,6 @@ pub type Token = u32;
 
 /// A message. Its [`Kind`] says who sends it, when and why.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message {
     Request(Request),
     Response(Response),
@@ -54,7 +53,6 @@ pub struct Response {
 
 /// What a response says: see the [`Kind`]s of message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)]
 pub enum Status {
     /// With the number of the charge; 0 if the response does not contain it.
     Paid(ChargeNumber),
@@ -78,7 +76,6 @@ pub struct Query {
 
 /// The operation: see the [`Kind`]s of message. The last two are not answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)]
 pub enum Ask {
     Lookup,
     Claim,
@@ -110,7 +107,6 @@ pub struct Answer(pub Token, pub Reply);
 /// The content of an answer: see the [`Kind`]s of message. A record belongs to the payment's key,
 /// and the version to the account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)]
 pub enum Reply {
     Found { record: Option<Record>, version: u32, charge: Option<(ChargeNumber, Amount)> },
     Claimed,

@@ -11,7 +11,6 @@ use pattern::prelude::*;
 /// A request to a group: an entry of its log. Those of the controller have the number of the configuration that it
 /// is making.
 #[derive(Clone, Debug, PartialEq, Hash)]
-#[allow(missing_docs)]
 pub enum Command {
     /// A client appends a value, or reads. The number is the same when the request is repeated.
     Client { serial: u32, shard: Shard, append: Option<u32> },
@@ -35,7 +34,6 @@ impl Command {
 
 /// What a group answers.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Reply {
     /// The client's request with this number was executed, and the list is this.
     Done(u32, Vec<u32>),

@@ -102,7 +102,6 @@ type RequestId = u32;
 messages! {
     /// A message.
     #[derive(Clone, Copy, Debug, Hash)]
-    #[allow(missing_docs)]
     pub enum Message as Kind {
         /// An instance starts, or was not checked for long, and wants to be listed.
         Register(RequestId), Diamond, Leading;

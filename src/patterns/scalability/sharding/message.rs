@@ -63,7 +63,6 @@ impl Parked {
 
 /// A message. Its epoch is that of the sender's map.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message {
     Request(Request),
     /// To a client, with the number of its request, and the value if it was a get.

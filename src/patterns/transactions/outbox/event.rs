@@ -10,7 +10,6 @@ pub type Order = u16;
 
 /// What happens to an order, one after the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[allow(missing_docs)]
 pub enum Step {
     Placed,
     Paid,

@@ -13,7 +13,6 @@ pub type TransactionId = u32;
 /// up to `until` that are not confirmed, `Delete` the number of a row, or of the last one to be
 /// confirmed, and `Ack` the offset of the next event.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message {
     Command(Command),
     CommandResponse { serial: u32, accepted: bool },
@@ -39,7 +38,6 @@ pub enum Message {
 
 /// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)]
 pub enum Outcome {
     Committed,
     /// The change was made by an earlier transaction.

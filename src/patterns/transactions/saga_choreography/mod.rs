@@ -122,7 +122,6 @@ pub struct Event {
 
 /// A message.
 #[derive(Clone, Copy, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message {
     Begin(u32),
     Ended { saga: u32, completed: bool },

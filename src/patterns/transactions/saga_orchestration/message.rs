@@ -9,7 +9,6 @@ use pattern::prelude::*;
 
 /// A message.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message {
     /// A client asks for a saga, under its operation. It gives the saga its number, by which a second
     /// copy is known.

@@ -9,7 +9,6 @@ use pattern::prelude::*;
 /// A message. Its [`Kind`] says who sends it, when and why. A request has the client's number, by
 /// which a second copy is known, and the first of its writes in the history.
 #[derive(Clone, Debug, Hash)]
-#[allow(missing_docs)]
 pub enum Message {
     Begin { request: u32, op: OpId, rows: Rows, value: u32 },
     Outcome(u32, Decision),

@@ -209,7 +209,6 @@ at 1s input c0 begin a b",
 
 /// How a transaction ends: it takes place everywhere or nowhere.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)]
 pub enum Decision {
     Commit,
     Abort,

@@ -15,7 +15,6 @@ pub use reason::Reason;
 
 /// Something that has happened at a node. See [`tracing::Event`] for the variants that both have.
 #[derive(Clone, Debug)]
-#[allow(missing_docs)]
 pub enum Event {
     Received { span: u32, request: Option<u32>, key: u32, operation: Operation, source: Source },
     Called { span: u32, request: Option<u32>, parent: Option<u32>, operation: Operation },
@@ -32,7 +31,6 @@ pub enum Event {
 
 /// How a value gets from one request to another, and decides what that does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)]
 pub enum DataFlow {
     /// A store has applied a commit, so that readers of this node see it. It may not be acknowledged yet.
     Stored { request: u32, key: u32, version: u64 },
@@ -44,7 +42,6 @@ pub enum DataFlow {
 
 /// A version of a row of the store with this index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)]
 pub struct RowVersion {
     pub store: u8,
     pub key: u32,

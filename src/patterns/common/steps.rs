@@ -127,15 +127,6 @@ pub fn stalled<P: Pattern>(
     })
 }
 
-/// A figure that says why what it marks has happened. The cause is a clause without a full stop, derived from the
-/// state of the run, and is drawn below the panels.
-pub fn with_cause(mut figure: Figure, cause: Option<String>) -> Figure {
-    if let (Some(panel), Some(cause)) = (figure.panels.first_mut(), cause) {
-        panel.title = format!("{}\n{cause}", panel.title);
-    }
-    figure
-}
-
 /// The most terms in a list of nodes, of which a cluster can have thousands.
 const LISTED: usize = 100;
 

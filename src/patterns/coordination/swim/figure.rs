@@ -2,8 +2,8 @@
 
 use super::{MemberState, Message, Status, Swim, Verb};
 use common::logs::talk;
-use common::steps::with_cause;
 use kernel::vec_map::VecMap;
+use pattern::figure::cause::with_cause;
 use pattern::figure::chart::{Chart, Curve};
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::timeline::{Lane, LaneId, Timeline};

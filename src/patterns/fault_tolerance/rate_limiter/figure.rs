@@ -7,7 +7,7 @@ use super::{
     SLIDING_COUNTER, SLIDING_LOG, TOKEN_BUCKET,
 };
 use common::pool_figure::{idle, outage, silence, solid};
-use common::steps::with_cause;
+use pattern::figure::cause::with_cause;
 use pattern::figure::chart::{Arrivals, Chart, Curve};
 use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::timeline::{Entry, Lane, LaneId, Shape, Timeline};

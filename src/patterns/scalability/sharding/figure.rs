@@ -6,9 +6,10 @@ use super::map::{
 use super::message::{Message, Op, Request};
 use super::{Node, Sharding, THE_CONTROLLER};
 use common::placement::{position, ring, successor};
-use common::steps::{named, obstacle, with_cause};
+use common::steps::{named, obstacle};
 use kernel::order::by_key;
 use kernel::vec_map::VecMap;
+use pattern::figure::cause::with_cause;
 use pattern::figure::ledger::marked;
 use pattern::figure::ring::{Bar, Key, Owner, Ring, VirtualNode};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};

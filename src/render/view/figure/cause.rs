@@ -1,11 +1,10 @@
 //! Draws why something went wrong, as a line below all panels.
-//!
-//! The cause follows the title of the first panel, after a line feed.
 
 use super::{Item, SMALLEST};
 use crate::drawing::{Colour, Font, Path};
 use crate::geometry::{Rect, point};
-use pattern::figure::{Figure, Panel};
+use pattern::figure::Figure;
+use pattern::figure::cause::cause_of;
 use run::frame::Frame;
 
 const FONT: Font = Font::plain(12.0);
@@ -16,11 +15,6 @@ const PADDING: (f64, f64) = (7.0, 2.5);
 /// The space between the panels and the plate.
 const GAP: f64 = 4.0;
 
-/// The title of a panel, without the cause.
-pub(super) fn title(panel: &Panel) -> &str {
-    panel.title.lines().next().unwrap_or_default()
-}
-
 /// The cause at the bottom of a figure, if it has one, and the size that is left for the panels. Where they would
 /// become too small, it is only in the text equivalent.
 pub(super) fn draw(
@@ -28,7 +22,7 @@ pub(super) fn draw(
     frame: &Frame,
     (width, height): (f64, f64),
 ) -> (Option<Item>, (f64, f64)) {
-    let Some(cause) = figure.panels.first().and_then(|panel| panel.title.lines().nth(1)) else {
+    let Some(cause) = cause_of(figure) else {
         return (None, (width, height));
     };
 

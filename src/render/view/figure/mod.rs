@@ -29,6 +29,7 @@ pub mod waterfall;
 use crate::drawing::{Colour, Font};
 use crate::geometry::{Rect, point};
 use canvas::Canvas;
+use pattern::figure::cause::title;
 use pattern::figure::{Content, Figure};
 use run::frame::Frame;
 
@@ -84,13 +85,13 @@ fn draw_panels(
         let mut canvas = Canvas::new(frame, area.width(), area.height() - TITLE);
         let used = draw_kind(&panel.content, &mut canvas);
         let (font, corner) = (Font::bold(13.0), point(area.left, area.top));
-        let title = canvas.fit_or_cut(font, cause::title(panel), area.width());
+        let fitted = canvas.fit_or_cut(font, title(panel), area.width());
         let heading = Item {
             key: format!("{index}"),
             node: None,
-            description: canvas.words(cause::title(panel)),
+            description: canvas.words(title(panel)),
             at: corner,
-            elements: vec![font.write(&title, point(0.0, 13.0), Colour::Ink).into()],
+            elements: vec![font.write(&fitted, point(0.0, 13.0), Colour::Ink).into()],
         };
         let offset = corner + point(0.0, TITLE + ((canvas.height - used) / 2.0).max(0.0));
         let placed =

@@ -11,10 +11,11 @@
 //!   searches pay nothing, and it cannot change a run.
 //! - **A figure marks evidence from the state, never from the story**, so it is right for any settings and faults. Its
 //!   sentence is the caption whenever a story has none.
-//! - **A figure names the cause where its marks show only the harm** (`common::steps::with_cause`). A test compares
+//! - **A figure names the cause where its marks show only the harm** ([`cause`]). A test compares
 //!   every figure with runs under random faults.
 
 pub mod causality;
+pub mod cause;
 pub mod chart;
 pub mod graph;
 pub mod grid;
@@ -53,7 +54,7 @@ pub struct Figure {
 /// A part of a figure.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Panel {
-    /// What it shows, such as `Logs`. In the first panel, a second line is the cause of what the figure marks.
+    /// What it shows, such as `Logs`. Read it with [`cause::title`], since the first one also stores the cause.
     pub title: String,
     /// Its data.
     pub content: Content,

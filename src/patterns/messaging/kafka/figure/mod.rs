@@ -5,8 +5,8 @@ mod losses;
 mod replicas;
 
 use super::{All, Edition, Pipeline, THE_CONTROLLER};
-use common::steps::with_cause;
 use consumption::Consumption;
+use pattern::figure::cause::with_cause;
 use pattern::figure::{Content, Figure, Illustrator, Step};
 use replicas::Replicas;
 

@@ -8,7 +8,19 @@ pub mod clocks {
     pub use ::export::clocks::{Clock, Clocks};
 }
 pub mod design {
-    pub use ::export::design::{add_cause, steps};
+    use ::review::why::Chain;
+    use ::run::frame::Frame;
+    use ::view::stage::verdict::Verdict;
+
+    pub use ::export::design::steps;
+
+    /// Adds the cause to the verdict that a chain explains.
+    pub fn add_cause(verdicts: &mut [Verdict], chain: &Chain, frame: &Frame) {
+        let name = frame.properties.get(chain.property).map(|property| property.name);
+        for verdict in verdicts.iter_mut().filter(|verdict| Some(verdict.property) == name) {
+            ::export::design::add_cause(verdict, chain);
+        }
+    }
 }
 pub mod jepsen {
     pub use ::export::jepsen::{ABSENT, write};

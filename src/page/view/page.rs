@@ -118,6 +118,7 @@ impl Page<'_> {
         let run = self.send.on(side, self.model.comparison.pair.is_some()).0;
         let verdicts = pane.verdicts();
         let strip = self.strip(side, &verdicts, hint);
+        let verdicts = view::stage::verdict::for_drawing(&verdicts);
         let foot = surroundings::foot(pane, run);
         // The stage of an embedded page is inert, so its captions are below it.
         let caption = if self.model.browser.embedded {

@@ -21,7 +21,7 @@ use view::drawing::svg::elements;
 use view::drawing::{Colour, Element, Font};
 use view::figure::scales::ChartTop;
 use view::geometry::{Rect, clamp, point};
-use view::stage::verdict::{Verdict, verdicts_of};
+use view::stage::verdict::{AssessedVerdict, Verdict, assessed_verdicts, for_drawing};
 use view::text::clock;
 use view::text::decimal::decimal;
 use view::timeline::metrics::{self, Quantity};
@@ -130,15 +130,13 @@ impl<'a> Document<'a> {
     ) -> Result<Document<'a>, String> {
         sheet::omit_early_notes(excerpt);
         let sim = &*excerpt.sim;
-        let mut verdicts = verdicts_of(&totals::assess(excerpt.scenario, sim), sim.labels());
+        let mut verdicts = assessed_verdicts(&totals::assess(excerpt.scenario, sim), sim.labels());
         let so_far = Scenario { until: excerpt.to(), ..excerpt.scenario.clone() };
         let chain = if verdicts.is_empty() { None } else { why::explain(&so_far, None)? };
 
         // The diagram leaves room for the longest form of the verdict, so that it stays still in an animation.
-        chain.iter().for_each(|chain| add_cause(&mut verdicts, chain, &sim.frame()));
-        let top =
-            sheet::banner(excerpt, verdicts.first(), sheet::head(excerpt, title, whole).bottom)
-                .bottom;
+        chain.iter().for_each(|chain| explain(&mut verdicts, chain));
+        let top = sheet::banner(verdicts.first(), sheet::head(excerpt, title, whole).bottom).bottom;
         let details = Details::of(excerpt.scenario);
         let plan = Layout::of(&architecture, &details, &Folding::default()).in_column(WIDTH);
 
@@ -189,7 +187,7 @@ impl<'a> Document<'a> {
         let write = |drawn: &[Element]| elements(drawn, palette);
 
         let head = sheet::head(excerpt, self.title, self.whole);
-        let banner = sheet::banner(excerpt, verdicts.first(), head.bottom);
+        let banner = sheet::banner(verdicts.first(), head.bottom);
         let texts = [head, banner, self.foot(frame.now, notes)];
         let mut layers: Vec<String> = texts.iter().map(|column| write(&column.drawn)).collect();
 
@@ -209,6 +207,7 @@ impl<'a> Document<'a> {
             marks.flat_map(|mark| metrics::draw::step(&mark, mark.index + 1 == steps.len()));
         layers.push(write(&marks.collect::<Vec<_>>()));
 
+        let verdicts = for_drawing(&verdicts);
         let overlay = Overlay { verdicts: &verdicts, steps: &steps, ..Overlay::default() };
         let readings = Readings::of(&self.architecture, sim, &frame);
         let items = draw(&self.plan, &readings, &self.details, &overlay, &Marks::default());
@@ -224,15 +223,15 @@ impl<'a> Document<'a> {
 
     /// The verdicts at the cursor. A cause is in the present tense, as in “payments is down”, so it is left to the
     /// chain once an action that is none of its steps may have repaired it.
-    fn verdicts(&self, excerpt: &Excerpt, frame: &Frame) -> Vec<Verdict> {
+    fn verdicts(&self, excerpt: &Excerpt, frame: &Frame) -> Vec<AssessedVerdict> {
         let sim = &*excerpt.sim;
-        let mut verdicts = verdicts_of(&totals::assess(excerpt.scenario, sim), &frame.labels);
+        let mut verdicts = assessed_verdicts(&totals::assess(excerpt.scenario, sim), &frame.labels);
         let Some(chain) = &self.chain else { return verdicts };
 
         let began = chain.steps.first().map_or(Time::ZERO, |step| step.at);
         let is_step = |at| chain.steps.iter().any(|step| step.at == at);
         if moment::fault_times(excerpt.scenario, sim).all(|at| at < began || is_step(at)) {
-            add_cause(&mut verdicts, chain, frame);
+            explain(&mut verdicts, chain);
         }
         verdicts
     }
@@ -272,11 +271,15 @@ pub fn steps(chain: &Chain) -> Vec<Step> {
 }
 
 /// Adds the cause to the verdict that a chain explains.
-pub fn add_cause(verdicts: &mut [Verdict], chain: &Chain, frame: &Frame) {
-    let property = frame.properties.get(chain.property).map(|it| it.name);
-    for verdict in
-        verdicts.iter_mut().filter(|it| Some(it.property) == property && !chain.cause.is_empty())
-    {
+pub fn explain(verdicts: &mut [AssessedVerdict], chain: &Chain) {
+    if let Some(explained) = verdicts.iter_mut().find(|verdict| verdict.index == chain.property) {
+        add_cause(&mut explained.verdict, chain);
+    }
+}
+
+/// Ends the reason of a verdict with the cause of a chain.
+pub fn add_cause(verdict: &mut Verdict, chain: &Chain) {
+    if !chain.cause.is_empty() {
         verdict.why = format!("{}, because {}", verdict.why.trim_end_matches('.'), chain.cause);
     }
 }

@@ -21,7 +21,7 @@ use view::image::animation::keyframes::jumps;
 use view::image::svg::{Palette, escape};
 use view::narration;
 use view::shape::Anchor;
-use view::stage::verdict::{Severity, Verdict, heading, term};
+use view::stage::verdict::{AssessedVerdict, Severity, Verdict};
 use view::text::{clock, fitting};
 
 /// The width of every picture: that of a document's column on GitHub, so that the smallest text keeps its 11 px there.
@@ -137,11 +137,13 @@ pub(crate) fn head(excerpt: &Excerpt, title: &str, whole: &WholeRun) -> Column {
 }
 
 /// A verdict on a plate below a height. Without one, the column is empty.
-pub(crate) fn banner(excerpt: &Excerpt, verdict: Option<&Verdict>, top: f64) -> Column {
-    let Some(verdict) = verdict else { return Column::below(top) };
+pub(crate) fn banner(verdict: Option<&AssessedVerdict>, top: f64) -> Column {
+    let Some(assessed @ AssessedVerdict { verdict, .. }) = verdict else {
+        return Column::below(top);
+    };
     let (left, right) = (MARGIN, WIDTH - MARGIN);
     let mut banner = Column { left: left + 12.0, right: right - 12.0, ..Column::below(top + 3.0) };
-    let sentence = format!("{}: {}", heading(verdict, &excerpt.sim.assess()), verdict.why);
+    let sentence = format!("{}: {}", assessed.heading(), verdict.why);
     banner.write(&sentence, Font::plain(13.5), colour(verdict));
 
     let area = Rect { left, top, right, bottom: banner.bottom + 12.0 };
@@ -202,7 +204,7 @@ pub(crate) fn omit_early_notes(excerpt: &mut Excerpt) {
 
 /// The notes, actions and a verdict up to the cursor, in order, and the number of actions that have no room. Requests
 /// are left out first, and then the earliest faults. A run that no story tells ends with the sentence about its state.
-pub(crate) fn beats(excerpt: &Excerpt, verdict: Option<&Verdict>) -> (Vec<Beat>, usize) {
+pub(crate) fn beats(excerpt: &Excerpt, verdict: Option<&AssessedVerdict>) -> (Vec<Beat>, usize) {
     let (sim, notes) = (&*excerpt.sim, notes(excerpt));
     let mut actions = narration::actions(excerpt.scenario, sim, sim.now());
     let (count, room) = (actions.len(), BEATS_MAX.saturating_sub(notes.len()).max(4));
@@ -215,9 +217,9 @@ pub(crate) fn beats(excerpt: &Excerpt, verdict: Option<&Verdict>) -> (Vec<Beat>,
         let colour = if action.is_fault { Colour::Fault } else { Colour::Quiet };
         beats.push(Beat { at: action.at, colour, text: sim.labels().substitute(&action.text) });
     }
-    beats.extend(verdict.map(|it| {
-        let text = format!("{} ({})", it.property, term(it.severity, it.property, &sim.assess()));
-        Beat { at: it.at, colour: colour(it), text }
+    beats.extend(verdict.map(|assessed @ AssessedVerdict { verdict, .. }| {
+        let text = format!("{} ({})", verdict.property, assessed.term());
+        Beat { at: verdict.at, colour: colour(verdict), text }
     }));
     beats.extend(notes);
     if captions::own_run_from(excerpt.scenario) <= sim.now() {

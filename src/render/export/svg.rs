@@ -24,7 +24,7 @@ use view::image::svg::Palette;
 use view::layout::Layout;
 use view::layout::node_group;
 use view::stage::flight::MessagePath;
-use view::stage::verdict::{Verdict, verdicts_of};
+use view::stage::verdict::{Verdict, assessed_verdicts, for_drawing};
 use view::text::clock;
 use view::timeline;
 
@@ -70,10 +70,10 @@ pub(crate) fn still(
     }
 
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let verdicts = verdicts_of(&sim.assess(), sim.labels());
+    let verdicts = assessed_verdicts(&sim.assess(), sim.labels());
     let head = sheet::head(excerpt, title, whole);
-    let banner = sheet::banner(excerpt, verdicts.first(), head.bottom);
-    let stage = stage(sim, &verdicts, banner.bottom, &axes.figure_tops, palette);
+    let banner = sheet::banner(verdicts.first(), head.bottom);
+    let stage = stage(sim, &for_drawing(&verdicts), banner.bottom, &axes.figure_tops, palette);
 
     let records = sim.records().range(0..sim.position() as usize);
     let machine = MachineCard::of(sim, banner.bottom + STAGE.1);
@@ -92,7 +92,7 @@ pub(crate) fn still(
 
 /// The timeline up to the cursor, and the numbered list of what has happened.
 fn history(excerpt: &mut Excerpt) -> Column {
-    let verdicts = verdicts_of(&excerpt.sim.assess(), excerpt.sim.labels());
+    let verdicts = assessed_verdicts(&excerpt.sim.assess(), excerpt.sim.labels());
     let (beats, omitted) = sheet::beats(excerpt, verdicts.first());
     sheet::omit_early_notes(excerpt);
     if omitted > 0 {

@@ -9,7 +9,7 @@ use view::architecture::notes;
 use view::architecture::readings::Readings;
 use view::architecture::scene::{self, Overlay};
 use view::geometry::{Point, Rect};
-use view::stage::verdict::Verdict;
+use view::stage::verdict::{AssessedVerdict, assessed_verdicts};
 
 impl Pane {
     /// Whether the stage shows an architecture diagram, and not single nodes.
@@ -18,17 +18,16 @@ impl Pane {
     }
 
     /// The properties that do not hold, with the cause if it is known.
-    pub fn verdicts(&self) -> Vec<Verdict> {
-        let mut verdicts = self.session.verdicts();
+    pub fn verdicts(&self) -> Vec<AssessedVerdict> {
+        let mut verdicts =
+            assessed_verdicts(self.session.assessments(), &self.session.frame().labels);
         if let Some(chain) = &self.chain {
-            export::design::add_cause(&mut verdicts, chain, self.session.frame());
+            export::design::explain(&mut verdicts, chain);
         }
 
         // The run of a finding is about one property, whatever else has broken earlier.
         let property = self.session.example().and_then(|example| example.property);
-        let property = property.and_then(|index| self.session.frame().properties.get(index));
-        let name = property.map(|property| property.name);
-        kernel::order::by_key(&mut verdicts, |verdict| u64::from(Some(verdict.property) != name));
+        kernel::order::by_key(&mut verdicts, |verdict| u64::from(Some(verdict.index) != property));
         verdicts
     }
 

@@ -336,10 +336,11 @@ fn marks(session: &Session, timeline: &Timeline, scale: &Scale) -> Vec<(Marker, 
                 None => text,
             }
         }
-        MarkedKind::Verdict(severity, property) => {
-            let property = frame.properties.get(usize::from(property));
-            let name = property.map_or("the state diagram", |it| it.name);
-            format!("{}: {name}", term(severity, name, session.assessments()))
+        MarkedKind::Verdict(severity, index) => {
+            let result = session.assessments().get(usize::from(index));
+            let name = result.map_or("the state diagram", |result| result.property.name);
+            let is_weak = result.is_some_and(|result| result.is_weak_configuration);
+            format!("{}: {name}", term(severity, is_weak))
         }
     };
     let notes = scenario.notes.iter().enumerate();

@@ -15,7 +15,7 @@ use page_core::stage::command::StageCommand;
 use pattern::declare::Info;
 use run::frame::Frame;
 use view::layout::partition_line::LABEL;
-use view::stage::verdict::Verdict;
+use view::stage::verdict::AssessedVerdict;
 use view::stage::zoom::Zoom;
 use view::symbol::Symbol;
 use view::timeline::message_kinds::MessageKinds;
@@ -24,11 +24,11 @@ use yew::prelude::*;
 
 impl Page<'_> {
     /// The row above a pane's stage. `hint` is shown, and the properties are counted, while none is broken.
-    pub fn strip(&self, side: Side, verdicts: &[Verdict], hint: Html) -> Html {
+    pub fn strip(&self, side: Side, verdicts: &[AssessedVerdict], hint: Html) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let is_compared = self.model.comparison.pair.is_some();
         let run = self.send.on(side, is_compared).0;
-        let verdict = verdict::banner(verdicts, pane.session.assessments(), run);
+        let verdict = verdict::banner(verdicts, run);
         let finder = |diagram| memo(Finder::of(diagram, side == self.model.panes.side(), run));
 
         html! {

@@ -106,7 +106,33 @@ pub struct Verdict {
 }
 
 impl Verdict {
-    fn of(assessment: &Assessment, labels: &Labels) -> Option<Verdict> {
+    /// What has happened, with its time.
+    pub fn heading(&self) -> String {
+        self.heading_with(self.severity.name())
+    }
+
+    fn heading_with(&self, term: &str) -> String {
+        let at = text::clock(self.at);
+        match self.severity {
+            Severity::Over => format!("Known limitation at {at}, now over"),
+            Severity::Limitation | Severity::Beyond => format!("{}, at {at}", text::capital(term)),
+            Severity::Stuck => format!("Stuck since {at}"),
+            Severity::Violated => format!("Violated at {at}"),
+        }
+    }
+}
+
+/// A verdict with all that is needed to put it into words. [`Verdict`] is released, and cannot gain these fields.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AssessedVerdict {
+    pub verdict: Verdict,
+    /// The index of the property.
+    pub index: usize,
+    is_weak_configuration: bool,
+}
+
+impl AssessedVerdict {
+    fn of(index: usize, assessment: &Assessment, labels: &Labels) -> Option<AssessedVerdict> {
         let (severity, at) = (Severity::of(assessment)?, assessment.broken_at()?);
         let (property, violation) = (&assessment.property, assessment.violation.as_ref()?);
         let nodes = if severity > Severity::Over { violation.nodes.clone() } else { Vec::new() };
@@ -114,44 +140,51 @@ impl Verdict {
             PropertyStatus::Violated(breach) => Some(breach.record),
             _ => None,
         };
-        let reason = labels.substitute(&violation.message);
-        Some(Verdict { severity, at, property: property.name, why: reason, nodes, record })
+        let why = labels.substitute(&violation.message);
+        let verdict = Verdict { severity, at, property: property.name, why, nodes, record };
+        Some(AssessedVerdict {
+            verdict,
+            index,
+            is_weak_configuration: assessment.is_weak_configuration,
+        })
+    }
+
+    /// The term for its severity.
+    pub fn term(&self) -> &'static str {
+        term(self.verdict.severity, self.is_weak_configuration)
     }
 
     /// What has happened, with its time.
     pub fn heading(&self) -> String {
-        heading(self, &[])
+        self.verdict.heading_with(self.term())
     }
 }
 
-/// The term for the severity of a property's verdict. Only the results tell a weak configuration from a fault outside
-/// the model, since [`Severity`] and [`Verdict`] are released and cannot grow.
-pub fn term(severity: Severity, property: &str, results: &[Assessment]) -> &'static str {
-    let is_weak =
-        |result: &Assessment| result.is_weak_configuration && result.property.name == property;
-    if severity == Severity::Beyond && results.iter().any(is_weak) { WEAK } else { severity.name() }
-}
-
-/// What has happened, with its time, for a verdict that was made from these results.
-pub fn heading(verdict: &Verdict, results: &[Assessment]) -> String {
-    let at = text::clock(verdict.at);
-    match verdict.severity {
-        Severity::Over => format!("Known limitation at {at}, now over"),
-        Severity::Limitation | Severity::Beyond => {
-            format!("{}, at {at}", text::capital(term(verdict.severity, verdict.property, results)))
-        }
-        Severity::Stuck => format!("Stuck since {at}"),
-        Severity::Violated => format!("Violated at {at}"),
-    }
+/// The term for a severity, which tells a weak configuration from a fault outside the model.
+pub fn term(severity: Severity, is_weak_configuration: bool) -> &'static str {
+    if severity == Severity::Beyond && is_weak_configuration { WEAK } else { severity.name() }
 }
 
 /// The properties that are violated: the most serious ones first, and of those the earliest.
-pub fn verdicts_of(assessments: &[Assessment], labels: &Labels) -> Vec<Verdict> {
-    let mut found: Vec<Verdict> =
-        assessments.iter().filter_map(|it| Verdict::of(it, labels)).collect();
+pub fn assessed_verdicts(assessments: &[Assessment], labels: &Labels) -> Vec<AssessedVerdict> {
+    let verdict = |(index, assessment)| AssessedVerdict::of(index, assessment, labels);
+    let mut found: Vec<AssessedVerdict> =
+        assessments.iter().enumerate().filter_map(verdict).collect();
     // Times need far fewer than 60 bits.
-    by_key(&mut found, |it| (Severity::Violated as u64 - it.severity as u64) << 60 | it.at.0);
+    by_key(&mut found, |AssessedVerdict { verdict, .. }| {
+        (Severity::Violated as u64 - verdict.severity as u64) << 60 | verdict.at.0
+    });
     found
+}
+
+/// The properties that are violated, in the order of [`assessed_verdicts`], for drawing.
+pub fn verdicts_of(assessments: &[Assessment], labels: &Labels) -> Vec<Verdict> {
+    for_drawing(&assessed_verdicts(assessments, labels))
+}
+
+/// Verdicts in the form that the stage draws.
+pub fn for_drawing(verdicts: &[AssessedVerdict]) -> Vec<Verdict> {
+    verdicts.iter().map(|assessed| assessed.verdict.clone()).collect()
 }
 
 /// A marked node on the stage.
@@ -264,6 +297,26 @@ mod tests {
         assert_eq!(verdicts[0].severity, Severity::Beyond);
         let heading = verdicts[0].heading();
         assert!(heading.starts_with("Outside the fault model, at 1."), "{heading}");
+    }
+
+    #[test]
+    fn a_weak_configuration_is_told_from_another_property_of_the_same_name() {
+        let status = PropertyStatus::Stuck { since: Time::ZERO, awaited: "a leader".into() };
+        let scenario = Scenario::parse("faultline 1\npattern raft\n", catalogue::ALL).unwrap();
+        let sim = scenario.start().unwrap();
+        let property = PropertyFrame {
+            beyond: true,
+            limit: None,
+            status,
+            ..sim.frame().properties[0].clone()
+        };
+        let mut results = [Assessment::from(property.clone()), Assessment::from(property)];
+        results[1].is_weak_configuration = true;
+
+        let verdicts = assessed_verdicts(&results, sim.labels());
+        let term_of =
+            |index| verdicts.iter().find(|found| found.index == index).map(AssessedVerdict::term);
+        assert_eq!([0, 1].map(term_of), [Some(BEYOND), Some(WEAK)]);
     }
 
     #[test]

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use super::counters::{growth, highest_utilisation};
-use super::quantity::{Quantity, RESPONSES, Source, windows};
+use super::quantity::{Measure, Quantity, RESPONSES, Source, windows};
 use super::trailing::{self, ENOUGH_REQUESTS, Pace};
 use crate::timeline::scale::Scale;
 use kernel::time::{Duration, Time};
@@ -29,25 +29,31 @@ pub(super) fn value_after(source: &Source, samples: &[Rc<Sample>]) -> Option<f64
 
 /// The points of a chart in order of time: those in a scale, and one beyond each end.
 pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Vec<(Time, f64)> {
-    let Source { quantity, parts, .. } = source;
     let first = samples.partition_point(|it| it.to < scale.from).saturating_sub(1);
     let end = samples.len().min(samples.partition_point(|it| it.to < scale.to) + 1);
     let column = |it: &Rc<Sample>| (scale.x(it.to) / COLUMN).floor();
+    let columns = samples[first..end].chunk_by(|a, b| column(a) == column(b));
+    let quantity = match source.measure {
+        Measure::Quantity(quantity) if !quantity.is_gauge() => quantity,
+        Measure::Quantity(_) | Measure::Damage(_) => {
+            return columns.map(|group| highest_level(source, group)).collect();
+        }
+    };
+
+    let parts = &source.parts;
     let over = |from: Time, to: Time| trailing::sum(samples, parts, from, to);
     let smoothing = smoothing(source, samples, scale);
     let mut pace = Pace::after(&samples[..first], parts);
     let hangs = hangs(source, samples, end);
     // What a share or a percentile was before the scale begins.
     let active = samples[..first].iter().rev().find(|it| total(source, it, Window::ended) > 0);
-    let mut held = active.and_then(|it| quantity.of(&over(it.to - pace.length(*quantity), it.to)));
+    let mut held = active.and_then(|it| quantity.of(&over(it.to - pace.length(quantity), it.to)));
     let mut points = Vec::new();
-    for group in samples[first..end].chunk_by(|a, b| column(a) == column(b)) {
+    for group in columns {
         let (from, to) = (group[0].from, group[group.len() - 1].to);
         pace = pace.then(group, parts);
-        let span = pace.length(*quantity).max(smoothing);
-        let value = if quantity.is_gauge() {
-            Some(group.iter().filter_map(|sample| source.level_after(sample)).fold(0.0, f64::max))
-        } else if let (Quantity::Utilisation, &[part]) = (quantity, &parts[..]) {
+        let span = pace.length(quantity).max(smoothing);
+        let value = if let (Quantity::Utilisation, &[part]) = (quantity, &parts[..]) {
             let from = from.min(to - span);
             highest_utilisation(&growth(samples, part, from, to), &|_| true)
                 .or_else(|| quantity.of(&over(from, to)))
@@ -77,6 +83,12 @@ pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> 
     points
 }
 
+/// The point of a level for the samples of one column.
+fn highest_level(source: &Source, group: &[Rc<Sample>]) -> (Time, f64) {
+    let levels = group.iter().filter_map(|sample| source.level_after(sample));
+    (group[group.len() - 1].to, levels.fold(0.0, f64::max))
+}
+
 /// The requests that got a response or timed out.
 fn served_or_late(window: &Window) -> u32 {
     let counts = |reason: &str| {
@@ -103,7 +115,7 @@ fn total(source: &Source, sample: &Sample, count: impl Fn(&Window) -> u32) -> u3
 
 /// The least window of a curve. Arrivals are random, so the curve of a low rate would be all noise in a long run.
 fn smoothing(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Duration {
-    if source.quantity != Quantity::Rate {
+    if source.measure != Measure::Quantity(Quantity::Rate) {
         return Duration::ZERO;
     }
     let wanted = Pace::after(samples, &source.parts).time_for(ENOUGH_REQUESTS);
@@ -114,7 +126,7 @@ fn smoothing(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Duration
 /// The periods in which requests hang, so that neither successes nor failures are counted. Only the samples before `end`
 /// are read.
 fn hangs(source: &Source, samples: &[Rc<Sample>], end: usize) -> Vec<RangeInclusive<Time>> {
-    if source.quantity != Quantity::SuccessRate {
+    if source.measure != Measure::Quantity(Quantity::SuccessRate) {
         return Vec::new();
     }
     let is_waiting = |it: &Rc<Sample>| {

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use super::quantity::Measure;
 use super::{HEAD, LABELS, LINE, MetricChart, Metrics, Quantity, StepMark, Subject};
 use crate::architecture::scene::step_number;
 use crate::charts::axis;
@@ -56,7 +57,7 @@ pub fn ground(metrics: &Metrics) -> Vec<Element> {
     let mut elements = vec![title(metrics).into()];
     for chart in &metrics.charts {
         let [name, value] = label_places(metrics, chart);
-        let scale = format!("max {}", chart.quantity.text(chart.top));
+        let scale = format!("max {}", chart.source.measure.text(chart.top));
         let end = value.start + point(value.room, 0.0);
         elements.extend([
             plane(chart).level(0.0, Colour::Line).into(),
@@ -117,7 +118,10 @@ pub(super) fn title(metrics: &Metrics) -> Text {
 }
 
 fn colour(chart: &MetricChart) -> Colour {
-    chart.source.damage.map_or(colours::tone(chart.quantity.tone()), |_| Colour::Violation)
+    match chart.source.measure {
+        Measure::Quantity(quantity) => colours::tone(quantity.tone()),
+        Measure::Damage(_) => Colour::Violation,
+    }
 }
 
 fn plane(chart: &MetricChart) -> Plane {

@@ -51,20 +51,58 @@ pub enum Quantity {
     InFlight,
 }
 
-/// A quantity of one part, or of several together.
+/// What a chart shows.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Measure {
+    Quantity(Quantity),
+    /// How much damage of one kind has been done so far.
+    Damage(&'static Damage),
+}
+
+impl Measure {
+    /// A value with its unit.
+    pub fn text(self, value: f64) -> String {
+        match self {
+            Measure::Quantity(quantity) => quantity.text(value),
+            Measure::Damage(_) => count(value as u64),
+        }
+    }
+
+    /// The top of a scale for values up to `peak`: a round number, and so high that a trifle stays small.
+    pub fn top(self, peak: f64) -> f64 {
+        use Quantity::*;
+        let least = match self {
+            Measure::Quantity(SuccessRate | Utilisation | HitRate) => return 100.0,
+            Measure::Quantity(Rate | Errors | Retries) => 1.0,
+            Measure::Quantity(Latency) => 1_000.0,
+            Measure::Quantity(Queue | Lag | InFlight) | Measure::Damage(_) => 10.0,
+        };
+        // A histogram puts a timeout of 2 s a little above that.
+        round_up(((peak / 1.01).max(least) * 10.0).ceil() as u64) as f64 / 10.0
+    }
+
+    /// The value of the released field `MetricChart::quantity`, by which charts also share their scales. [`Quantity`]
+    /// cannot gain a variant, so damage is reported as another plain count.
+    pub fn released(self) -> Quantity {
+        match self {
+            Measure::Quantity(quantity) => quantity,
+            Measure::Damage(_) => Quantity::InFlight,
+        }
+    }
+}
+
+/// A measure of one part, or of several together.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Source {
     pub name: String,
-    pub quantity: Quantity,
+    pub measure: Measure,
     /// The indexes among the parts of a sample.
     pub parts: Vec<usize>,
-    /// The damage that it counts instead. [`Quantity`] is released and cannot grow, so it then only gives the unit.
-    pub damage: Option<&'static Damage>,
 }
 
 impl Source {
     pub fn new(name: String, quantity: Quantity, parts: Vec<usize>) -> Source {
-        Source { name, quantity, parts, damage: None }
+        Source { name, measure: Measure::Quantity(quantity), parts }
     }
 
     /// One for each kind of damage that some blocks have suffered by the end of some samples.
@@ -72,9 +110,13 @@ impl Source {
         let Some(last) = samples.last() else { return Vec::new() };
         let mut sources: Vec<Source> = Vec::new();
         for harm in blocks.iter().flat_map(|block| Harm::among(monitor::counters(last, *block))) {
-            if sources.iter().all(|known| known.damage != Some(harm.kind)) {
-                let count = Source::new(harm.kind.many.into(), Quantity::InFlight, blocks.to_vec());
-                sources.push(Source { damage: Some(harm.kind), ..count });
+            let measure = Measure::Damage(harm.kind);
+            if sources.iter().all(|known| known.measure != measure) {
+                sources.push(Source {
+                    name: harm.kind.many.into(),
+                    measure,
+                    parts: blocks.to_vec(),
+                });
             }
         }
         sources
@@ -82,28 +124,28 @@ impl Source {
 
     /// Its level at the end of a sample.
     pub fn level_after(&self, sample: &Sample) -> Option<f64> {
-        let Some(kind) = self.damage else {
-            return self.quantity.of(sample.parts.get(*self.parts.first()?)?);
-        };
-        Some(
-            self.parts
-                .iter()
-                .map(|part| Harm::total(kind, monitor::counters(sample, *part)) as f64)
-                .sum(),
-        )
+        match self.measure {
+            Measure::Quantity(quantity) => quantity.of(sample.parts.get(*self.parts.first()?)?),
+            Measure::Damage(kind) => {
+                let counters = self.parts.iter().map(|part| monitor::counters(sample, *part));
+                Some(counters.map(|counters| Harm::total(kind, counters) as f64).sum())
+            }
+        }
     }
 
     /// Its value among the metrics of a moment, if it is a level.
     pub fn level(&self, totals: &[Statistics]) -> Option<f64> {
-        if let Some(kind) = self.damage {
-            let parts = self.parts.iter().filter_map(|part| totals.get(*part));
-            return Some(
-                parts.map(|part| Harm::total(kind, statistics::counters(part)) as f64).sum(),
-            );
+        match self.measure {
+            Measure::Quantity(quantity) => {
+                let mut moment = Window::default();
+                moment.gauges = totals.get(*self.parts.first()?)?.gauges();
+                quantity.of(&moment).filter(|_| quantity.is_gauge())
+            }
+            Measure::Damage(kind) => {
+                let parts = self.parts.iter().filter_map(|part| totals.get(*part));
+                Some(parts.map(|part| Harm::total(kind, statistics::counters(part)) as f64).sum())
+            }
         }
-        let mut moment = Window::default();
-        moment.gauges = totals.get(*self.parts.first()?)?.gauges();
-        self.quantity.of(&moment).filter(|_| self.quantity.is_gauge())
     }
 }
 
@@ -253,18 +295,6 @@ impl Quantity {
             Quantity::Lag => Some(window.gauges.lag.into()),
             Quantity::InFlight => Some(window.gauges.in_flight.into()),
         }
-    }
-
-    /// The top of a scale for values up to `peak`: a round number, and so high that a trifle stays small.
-    pub(super) fn top(self, peak: f64) -> f64 {
-        let least = match self {
-            Quantity::SuccessRate | Quantity::Utilisation | Quantity::HitRate => return 100.0,
-            Quantity::Rate | Quantity::Errors | Quantity::Retries => 1.0,
-            Quantity::Latency => 1_000.0,
-            Quantity::Queue | Quantity::Lag | Quantity::InFlight => 10.0,
-        };
-        // A histogram puts a timeout of 2 s a little above that.
-        round_up(((peak / 1.01).max(least) * 10.0).ceil() as u64) as f64 / 10.0
     }
 
     /// A value with its unit.

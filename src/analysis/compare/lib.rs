@@ -10,7 +10,6 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 mod chain;
-mod compat;
 mod leaders;
 pub mod long_run;
 pub mod measured;

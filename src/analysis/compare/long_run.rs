@@ -13,7 +13,6 @@ use scenario::{Ending, Scenario};
 
 /// What the run of one seed shows at its end.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct SeedReport {
     /// Its properties and figures.
     pub run: SeedRun,

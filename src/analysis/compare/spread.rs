@@ -4,7 +4,7 @@
 //! What a run shows depends on the scenario and its seed only, so seeds can be divided among threads,
 //! workers and machines.
 
-use crate::statistics::{Row, RunMetric, RunStatistics, Unit, rows, run_metrics};
+use crate::statistics::{MetricName, Row, RunMetric, RunStatistics, Unit, rows, run_metrics};
 use kernel::ids::Seed;
 use kernel::order::{by_key, quantile};
 use kernel::time::Time;
@@ -12,8 +12,6 @@ use run::Sim;
 use run::assessment::PropertyResult;
 use run::frame::{Frame, PropertyStatus};
 use scenario::{Ending, Scenario, drain};
-
-pub use crate::compat::spread::*;
 
 /// What the run of one seed shows at its end.
 #[derive(Clone, Debug, PartialEq)]
@@ -75,8 +73,7 @@ impl FinalStatus {
 /// A statistic of many runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Spread {
-    /// Its name.
-    pub what: String,
+    pub name: MetricName,
     /// The unit of its values.
     pub unit: Unit,
     /// The number of runs that have it.
@@ -100,13 +97,8 @@ pub struct Tally {
     pub first: Option<u64>,
 }
 
-/// Runs a scenario to its end with a seed, and optionally a limit on its records. The error says
-/// why the run cannot start, or was stopped.
-pub fn run(scenario: &Scenario, seed: u64, records: Option<u32>) -> Result<SeedRun, String> {
-    run_with_results(scenario, seed, records).map(|(run, _)| run)
-}
-
-/// The same with the result of each property, which also says whether it was exercised.
+/// Runs a scenario to its end with a seed, and optionally a limit on its records. The result of each property also says
+/// whether it was exercised. The error says why the run cannot start, or was stopped.
 pub fn run_with_results(
     scenario: &Scenario,
     seed: u64,
@@ -141,7 +133,7 @@ pub(crate) fn summarize(
     if let Some(goal) = scenario.goal {
         let what = format!("Time until {}", scenario.condition_in_words(&goal));
         let value = matches!(ending, Ending::Reached(_)).then_some(frame.now.0);
-        figures.insert(0, RunMetric { what, unit: Unit::Time, value });
+        figures.insert(0, RunMetric { name: what.as_str().into(), unit: Unit::Time, value });
     }
     let results = drain::results(scenario, sim);
     let properties = results.iter().map(|assessment| {
@@ -168,7 +160,7 @@ pub(crate) fn summarize(
 /// The statistics of all runs together.
 pub fn spreads(runs: &[SeedRun]) -> Vec<Spread> {
     let rows = rows(runs.iter().map(|run| run.figures.clone()).collect());
-    let spread = |Row { what, unit, values }| {
+    let spread = |Row { name, unit, values }| {
         // A run omits the counts that are zero.
         let none = (unit == Unit::Count).then_some(0);
         let mut values: Vec<u64> = values.into_iter().filter_map(|value| value.or(none)).collect();
@@ -176,7 +168,7 @@ pub fn spreads(runs: &[SeedRun]) -> Vec<Spread> {
         let runs = values.len() as u64;
         let sum: u128 = values.iter().map(|value| u128::from(*value)).sum();
         Some(Spread {
-            what,
+            name,
             unit,
             runs,
             mean: ((sum * 1_000 + u128::from(runs) / 2) / u128::from(runs)) as u64,

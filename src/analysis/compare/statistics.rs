@@ -15,8 +15,6 @@ use pattern::statistics::Histogram;
 use run::Sim;
 use run::frame::{Frame, PropertyStatus};
 
-pub use crate::compat::statistics::*;
-
 /// The statistics of a run so far.
 #[derive(Clone, Debug, Default)]
 pub struct RunStatistics {
@@ -46,11 +44,26 @@ enum Measure {
     Values(Vec<u32>),
 }
 
+/// What a statistic is called.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MetricName {
+    /// The name that programs know, as the JSON field `what`. It never changes.
+    pub key: String,
+    /// The name for people.
+    pub title: String,
+}
+
+impl From<&str> for MetricName {
+    /// A name that serves both programs and people.
+    fn from(name: &str) -> MetricName {
+        MetricName { key: name.into(), title: name.into() }
+    }
+}
+
 /// A statistic of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunMetric {
-    /// Its name.
-    pub what: String,
+    pub name: MetricName,
     /// The unit of its value.
     pub unit: Unit,
     /// Its value; `None` if it does not apply.
@@ -59,7 +72,7 @@ pub struct RunMetric {
 
 /// A statistic of several runs.
 pub(crate) struct Row {
-    pub what: String,
+    pub name: MetricName,
     pub unit: Unit,
     /// Its value in each run.
     pub values: Vec<Option<u64>>,
@@ -68,8 +81,7 @@ pub(crate) struct Row {
 /// A statistic of two runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statistic {
-    /// Its name.
-    pub what: String,
+    pub name: MetricName,
     /// The unit of its values.
     pub unit: Unit,
     /// Its value in each run; `None` if it does not apply.
@@ -197,7 +209,7 @@ pub fn statistics_without_records(sims: [(&dyn Sim, &Frame); 2]) -> Vec<Statisti
             ("Retries", Unit::Count, Some(retries.sum())),
         ];
         let figures =
-            figures.map(|(what, unit, value)| RunMetric { what: what.into(), unit, value });
+            figures.map(|(what, unit, value)| RunMetric { name: what.into(), unit, value });
         let [broken, events] = counts_without_records(frame);
         let counted = figures.into_iter().filter(|_| !parts.is_empty());
         [broken].into_iter().chain(counted).chain([events]).collect()
@@ -206,7 +218,7 @@ pub fn statistics_without_records(sims: [(&dyn Sim, &Frame); 2]) -> Vec<Statisti
 
 fn side_by_side(runs: [Vec<RunMetric>; 2]) -> Vec<Statistic> {
     let rows = rows(runs.into()).into_iter();
-    rows.map(|Row { what, unit, values }| Statistic { what, unit, sides: [values[0], values[1]] })
+    rows.map(|Row { name, unit, values }| Statistic { name, unit, sides: [values[0], values[1]] })
         .collect()
 }
 
@@ -216,10 +228,10 @@ pub(crate) fn rows(runs: Vec<Vec<RunMetric>>) -> Vec<Row> {
     let (count, mut rows) = (runs.len(), Vec::<Row>::new());
     for (run, figures) in runs.into_iter().enumerate() {
         let mut index = 0;
-        for RunMetric { what, unit, value } in figures {
-            let known = rows.iter().position(|it| it.what == what && it.unit == unit);
+        for RunMetric { name, unit, value } in figures {
+            let known = rows.iter().position(|it| it.name.key == name.key && it.unit == unit);
             let at = known.unwrap_or_else(|| {
-                rows.insert(index, Row { what, unit, values: vec![None; count] });
+                rows.insert(index, Row { name, unit, values: vec![None; count] });
                 index
             });
             rows[at].values[run] = value;
@@ -233,7 +245,7 @@ pub(crate) fn rows(runs: Vec<Vec<RunMetric>>) -> Vec<Row> {
 /// The statistics of a run at its cursor.
 pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> Vec<RunMetric> {
     let info = sim.info();
-    let figure = |what: &str, unit, value| RunMetric { what: what.into(), unit, value };
+    let figure = |what: &str, unit, value| RunMetric { name: what.into(), unit, value };
     let count = |what: &str, value: u64| figure(what, Unit::Count, Some(value));
     let time = |what: &str, value: Option<u64>| figure(what, Unit::Time, value);
     let [broken, events] = counts_without_records(frame);
@@ -245,9 +257,16 @@ pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> 
         count("Messages lost", statistics.lost),
     ];
     if counts.iter().any(|it| *it > 0) {
-        let words = ["done", "refused", "given up", "open"];
-        let each = words.iter().zip(counts);
-        rows.extend(each.map(|(word, it)| count(&format!("Operations {word}"), it)));
+        let names = [
+            ("Operations done", "Operations succeeded"),
+            ("Operations refused", "Operations failed"),
+            ("Operations given up", "Operations with unknown outcome"),
+            ("Operations open", "Operations pending"),
+        ];
+        for ((key, title), value) in names.into_iter().zip(counts) {
+            let name = MetricName { key: key.into(), title: title.into() };
+            rows.push(RunMetric { name, unit: Unit::Count, value: Some(value) });
+        }
         rows.push(time("Latency, median", quantile(&latencies, 500)));
         rows.push(time("Latency, p99", quantile(&latencies, 990)));
     }
@@ -260,7 +279,11 @@ pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> 
             Measure::Unused => {}
             Measure::Total(sum) => rows.push(figure(&capital(name), unit, Some(*sum))),
             Measure::Level(_, highest) => {
-                rows.push(figure(&format!("Most {name} at once"), unit, Some(*highest)));
+                let name = MetricName {
+                    key: format!("Most {name} at once"),
+                    title: format!("{}, peak", capital(name)),
+                };
+                rows.push(RunMetric { name, unit, value: Some(*highest) });
             }
             Measure::Values(values) => {
                 let mut sorted: Vec<u64> = values.iter().map(|it| u64::from(*it)).collect();
@@ -281,7 +304,7 @@ pub(crate) fn counts_without_records(frame: &Frame) -> [RunMetric; 2] {
     let broken =
         frame.properties.iter().filter(|it| matches!(it.status, PropertyStatus::Violated(_)));
     [("Properties broken", broken.count() as u64), ("Events", frame.records.into())]
-        .map(|(what, value)| RunMetric { what: what.into(), unit: Unit::Count, value: Some(value) })
+        .map(|(what, value)| RunMetric { name: what.into(), unit: Unit::Count, value: Some(value) })
 }
 
 /// The numbers of operations that succeeded, failed, were given up and are open; and the sorted
@@ -307,23 +330,8 @@ fn operations(sim: &dyn Sim) -> ([u64; 4], Vec<u64>) {
     (counts, latencies)
 }
 
-/// The title of a metric for people. Its `what` stays as programs know it.
-#[doc(hidden)]
-pub fn title(what: &str) -> String {
-    if let Some(level) = what.strip_prefix("Most ").and_then(|it| it.strip_suffix(" at once")) {
-        return format!("{}, peak", capital(level));
-    }
-    let title = match what {
-        "Operations done" => "Operations succeeded",
-        "Operations refused" => "Operations failed",
-        "Operations given up" => "Operations with unknown outcome",
-        "Operations open" => "Operations pending",
-        other => other,
-    };
-    title.into()
-}
-
-fn capital(words: &str) -> String {
+/// The words with a capital first letter.
+pub fn capital(words: &str) -> String {
     let mut chars = words.chars();
     let first = chars.next().map(|c| c.to_ascii_uppercase().to_string()).unwrap_or_default();
     first + chars.as_str()

@@ -63,9 +63,9 @@ pub fn write(sides: [&ComparedRun; 2], diff: &Differences, out: &mut dyn Write) 
             row.maybe_text("b", b.as_deref())
         })?;
     }
-    for Statistic { what, unit, sides: [a, b] } in metrics {
+    for Statistic { name, unit, sides: [a, b] } in metrics {
         row(out, "figure", |row| {
-            row.text("what", what)?;
+            row.text("what", &name.key)?;
             row.text("unit", unit.word())?;
             row.maybe_number("a", *a)?;
             row.maybe_number("b", *b)

@@ -4,7 +4,6 @@ use std::io::{self, Write};
 
 use super::sides::{ComparedRun, Differences, LETTERS, letter};
 use compare::statistics::Unit;
-use compare::statistics::title;
 use compare::{AnswerDifference, Cause, Divergence, NodeDivergence, Side};
 use export::contrast::brief;
 use kernel::time::Duration;
@@ -166,12 +165,12 @@ fn metrics(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
     if metrics.is_empty() {
         return Ok(());
     }
-    let width = metrics.iter().map(|it| title(&it.what).chars().count()).max().unwrap_or(0);
+    let width = metrics.iter().map(|it| it.name.title.chars().count()).max().unwrap_or(0);
     writeln!(out, "\nStatistics up to {}\n  {:width$} {:>12} {:>12}", diff.until, "", "A", "B")?;
     for it in metrics {
         let [a, b] =
             it.sides.map(|value| value.map_or("-".into(), |value| format_value(value, it.unit)));
-        writeln!(out, "  {:width$} {a:>12} {b:>12}", title(&it.what))?;
+        writeln!(out, "  {:width$} {a:>12} {b:>12}", it.name.title)?;
     }
     Ok(())
 }

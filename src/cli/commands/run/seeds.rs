@@ -13,7 +13,6 @@ use ::run::assessment::PropertyResult;
 use compare::long_run::{self, SeedReport};
 use compare::spread::{self, FinalStatus, SeedRun, Spread, Tally};
 use compare::statistics::Unit;
-use compare::statistics::title;
 use export::json;
 use kernel::ids::Seed;
 use kernel::time::Duration;
@@ -49,7 +48,7 @@ pub fn run(
     let task = cx.progress.bar("running", seeds.end - seeds.start, "seeds");
     parallel::for_each::<_, Failure>(seeds, args.threads.count(), run, |run| {
         task.advance();
-        let SeedReport { run, results, statistics, has_records, .. } = run?;
+        let SeedReport { run, results, statistics, has_records } = run?;
         metrics::merge(&mut parts, statistics);
         if !has_records {
             common_figures = Some(run.figures.clone());
@@ -71,7 +70,7 @@ pub fn run(
     })?;
     let (mut spreads, tallies) = (spread::spreads(&runs), spread::tallies(&runs));
     if let Some(common) = common_figures {
-        spreads.retain(|it| common.iter().any(|figure| figure.what == it.what));
+        spreads.retain(|it| common.iter().any(|figure| figure.name == it.name));
     }
     if args.metrics {
         output::print_metrics(args, &parts, cx.out)?;
@@ -129,12 +128,12 @@ fn with_seed<T>(
 }
 
 fn print(runs: &[SeedRun], spreads: &[Spread], out: &mut dyn Write) -> io::Result<()> {
-    let width = spreads.iter().map(|it| title(&it.what).chars().count()).max().unwrap_or(0);
+    let width = spreads.iter().map(|it| it.name.title.chars().count()).max().unwrap_or(0);
     write!(out, "{:width$}", format!("{} runs", runs.len()))?;
     let columns = ["mean", "10 %", "90 %", "lowest", "highest"];
     columns.iter().try_for_each(|it| write!(out, " {it:>11}"))?;
     for it in spreads {
-        write!(out, "\n{:width$} {:>11}", title(&it.what), format_mean(it))?;
+        write!(out, "\n{:width$} {:>11}", it.name.title, format_mean(it))?;
         let values = it.band.iter().chain(&it.extremes);
         values
             .map(|value| format_value(*value, it.unit))
@@ -226,7 +225,7 @@ fn write_run(run: &SeedRun, results: &[PropertyResult], out: &mut dyn Write) -> 
         })?;
         row.array("figures", &run.figures, |out, figure| {
             json::object(out, |row| {
-                row.text("what", &figure.what)?;
+                row.text("what", &figure.name.key)?;
                 row.text("unit", figure.unit.word())?;
                 row.maybe_number("value", figure.value)
             })
@@ -238,7 +237,7 @@ fn write_run(run: &SeedRun, results: &[PropertyResult], out: &mut dyn Write) -> 
 fn write_spread(it: &Spread, out: &mut dyn Write) -> io::Result<()> {
     json::object(out, |row| {
         row.text("type", "figure")?;
-        row.text("what", &it.what)?;
+        row.text("what", &it.name.key)?;
         row.text("unit", it.unit.word())?;
         row.number("runs", it.runs)?;
         write!(row.field("mean")?, "{}.{:03}", it.mean / 1_000, it.mean % 1_000)?;

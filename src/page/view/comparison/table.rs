@@ -20,8 +20,8 @@ pub fn metrics(shown: &ComparisonTable) -> Html {
             metric.sides.map(|it| it.map_or("–".into(), |it| value(it, metric.unit)));
         let (difference, class) = difference(metric);
         html! {
-            <tr key={metric.what.clone()}>
-                <th scope="row">{ compare::statistics::title(&metric.what) }</th>
+            <tr key={metric.name.key.clone()}>
+                <th scope="row">{ &metric.name.title }</th>
                 <td>{ left }</td><td>{ right }</td><td {class}>{ difference }</td>
             </tr>
         }

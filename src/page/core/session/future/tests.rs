@@ -139,7 +139,7 @@ fn the_metrics_of_a_comparison_count_the_whole_run() {
     }
     let metrics = counted(panes.each_mut().map(|(_, pane, statistics)| (pane, &statistics.1)));
     let sides =
-        |what| metrics.iter().find(|it| it.what == what).expect(what).sides.map(Option::unwrap);
+        |what| metrics.iter().find(|it| it.name.key == what).expect(what).sides.map(Option::unwrap);
     let ended = sides("Answered")[1] + sides("Failed")[1];
     assert!(ended.abs_diff(25 * 3_000) < 1_000 && sides("Failed")[0] == 0, "{metrics:?}");
 }

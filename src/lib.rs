@@ -86,7 +86,6 @@
 //! Version 0.3.0 also exported the crates that Faultline consists of, such as `faultline::kernel`. Those paths
 //! keep working, but they are hidden from this documentation, and none is added.
 
-mod compat;
 mod facade;
 
 pub use facade::error::Error;
@@ -154,4 +153,4 @@ pub use facade::released::{
 
 #[doc(hidden)]
 #[allow(deprecated)]
-pub use compat::compact;
+pub use facade::released::compact;

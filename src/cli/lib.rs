@@ -6,7 +6,6 @@
 
 mod args;
 mod commands;
-mod compat;
 mod context;
 mod flags;
 mod help;
@@ -16,7 +15,6 @@ mod metrics;
 mod output;
 mod pipe;
 mod progress;
-pub mod report;
 mod runs;
 mod source;
 #[cfg(test)]

@@ -1,4 +1,5 @@
 //! The documented interface of the library: small types around the crates' own, with typed errors.
+//! `released` has the rest of what programs can reach.
 
 pub mod error;
 pub mod fix;

@@ -12,8 +12,6 @@ use super::predecessors::Predecessors;
 use super::visited::VisitedStates;
 use run::exploration::{Bounds, Progress};
 
-pub use crate::compat::breadth_first::*;
-
 /// The result of an exploration.
 pub struct Explored<M: Model> {
     /// Its progress at the end.

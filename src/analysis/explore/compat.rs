@@ -1,18 +1,8 @@
-//! Former names, for programs written against earlier releases. Each module here is re-exported by
-//! the module of the same name.
+//! Superseded methods of released types. Rust keeps them in the crate of their type; other superseded items are in
+//! `src/facade/released`.
 
 use crate::configuration::Machine;
 use pattern::Pattern;
-
-pub mod breadth_first {
-    /// Renamed to `StopReason`.
-    #[deprecated(note = "use `StopReason`")]
-    pub use crate::breadth_first::StopReason as Outcome;
-
-    /// Renamed to `ErrorTrace`.
-    #[deprecated(note = "use `ErrorTrace`")]
-    pub type CounterExample<M> = crate::breadth_first::ErrorTrace<M>;
-}
 
 impl<P: Pattern> Machine<P> {
     /// Renamed to `update_fingerprint`.

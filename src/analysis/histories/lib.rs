@@ -36,5 +36,3 @@ pub mod unique_writes;
 pub mod versioned;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod workloads;
-
-pub use compat::root::*;

@@ -13,8 +13,6 @@ use kernel::history::HistoryChecker;
 use kernel::ids::{OpId, RecordId};
 use kernel::verdicts::CheckFailure;
 
-pub use crate::compat::offline::*;
-
 /// A check of a complete history.
 pub type OfflineCheck = fn(&[Operation]) -> Result<(), Anomaly>;
 

@@ -24,8 +24,6 @@ use kernel::order::by_key;
 use kernel::vec_map::VecMap;
 use kernel::verdicts::CheckFailure;
 
-pub use crate::compat::online::*;
-
 /// A linearizability checker for all objects of a run, which share one model.
 #[derive(Clone, Debug)]
 pub struct OnlineChecker<M: Model> {

@@ -29,8 +29,6 @@ use run::entry::Entry;
 use scenario::{Scenario, ScriptError};
 use violation::{ViolatedProperty, up_to};
 
-pub use compat::root::*;
-
 /// A violation that a trial found.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Counterexample {

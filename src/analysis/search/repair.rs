@@ -6,8 +6,6 @@ use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::ids::NodeId;
 use kernel::time::Duration;
 
-pub use crate::compat::repair::*;
-
 /// The change that corrects a clock.
 pub const CLOCK_RESET: ClockChange = ClockChange { offset: Some(Offset(0)), drift: Some(Drift(0)) };
 

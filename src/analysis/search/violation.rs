@@ -7,8 +7,6 @@ use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::{Scenario, limits};
 
-pub use crate::compat::violation::*;
-
 /// A property that a run violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ViolatedProperty {

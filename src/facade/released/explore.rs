@@ -6,8 +6,11 @@ pub mod any_cluster {
 }
 pub mod breadth_first {
     pub use ::explore::breadth_first::{
-        CounterExample, ErrorTrace, Explored, Outcome, StopReason, explore,
+        ErrorTrace, Explored, StopReason, StopReason as Outcome, explore,
     };
+
+    #[deprecated(note = "use `ErrorTrace`")]
+    pub type CounterExample<M> = ErrorTrace<M>;
 }
 pub mod cluster {
     pub use ::explore::cluster::{ClusterModel, Step};

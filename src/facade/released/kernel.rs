@@ -38,7 +38,10 @@ pub mod history {
     pub use ::kernel::history::{Call, HistoryChecker, Key, Operation, Outcome, WorkloadRequest};
 }
 pub mod host {
-    pub use ::kernel::host::{ActiveTimer, Armed, Host, NO_TICKET, Pending, Status};
+    pub use ::kernel::host::{ActiveTimer, Host, NO_TICKET, Pending, Status};
+
+    #[deprecated(note = "use `ActiveTimer`")]
+    pub type Armed = ActiveTimer;
 }
 pub mod ids {
     pub use ::kernel::ids::{MessageId, Names, NodeId, Numbers, OpId, RecordId, Seed, SpanId};
@@ -47,7 +50,10 @@ pub mod limits {
     pub use ::kernel::limits::{FORGOTTEN_MAX, Limit, RECORDS_MAX, WINDOW};
 }
 pub mod links {
-    pub use ::kernel::links::{Delivery, Fate, Links};
+    pub use ::kernel::links::{Delivery, Links};
+
+    #[deprecated(note = "use `Delivery`")]
+    pub type Fate = Delivery;
 }
 pub mod liveness {
     pub use ::kernel::liveness::Wait;
@@ -60,44 +66,71 @@ pub mod order {
 }
 #[deprecated(note = "use `config`")]
 pub mod plan {
-    pub use ::kernel::plan::{Config, Heading, Plan, PropertyInfo, nodes};
+    pub use super::config::*;
+
+    #[deprecated(note = "use `Config`")]
+    pub type Plan = Config;
+
+    #[deprecated(note = "use `PropertyInfo`")]
+    pub type Heading = PropertyInfo;
 }
 pub mod protocol {
-    pub use ::kernel::protocol::{Call, MessageHandle, Parcel, Protocol};
+    pub use ::kernel::protocol::{Call, MessageHandle, Protocol};
+
+    #[deprecated(note = "use `MessageHandle`")]
+    pub type Parcel = MessageHandle;
 }
 pub mod quantity {
     pub use ::kernel::quantity::{LONGEST_LATENCY, parse_range, parse_share, write_range};
 }
 pub mod queue {
-    pub use ::kernel::queue::{Owner, Queue, Rank, ScheduledEvent, Ticket};
+    pub use ::kernel::queue::{Owner, Queue, Rank, ScheduledEvent};
+
+    #[deprecated(note = "use `ScheduledEvent`")]
+    pub type Ticket = ScheduledEvent;
 }
 pub mod record {
-    pub use ::kernel::record::{EventKind, Loss, Record, Records, What};
+    pub use ::kernel::record::{EventKind, EventKind as What, Loss, Record, Records};
 }
 pub mod rng {
     pub use ::kernel::rng::{Purpose, Rng};
 }
 pub mod span {
-    pub use ::kernel::span::{SpanStatus, TraceSpan, Work};
+    pub use ::kernel::span::{SpanStatus, TraceSpan};
+
+    #[deprecated(note = "use `TraceSpan`")]
+    pub type Work = TraceSpan;
 }
 #[deprecated(note = "use `vec_map`")]
 pub mod table {
-    pub use ::kernel::table::Table;
+    #[deprecated(note = "use `VecMap`")]
+    pub type Table<K, V> = super::vec_map::VecMap<K, V>;
 }
 pub mod time {
-    pub use ::kernel::time::{Duration, Span, Time};
+    pub use ::kernel::time::{Duration, Duration as Span, Time};
 }
 pub mod trace {
-    pub use ::kernel::trace::{Miss, NoOpAction, Recorder, Scribe, Trace};
+    pub use ::kernel::trace::{NoOpAction, Recorder, Trace};
+
+    #[deprecated(note = "use `Recorder`")]
+    pub type Scribe<'a> = Recorder<'a>;
+
+    #[deprecated(note = "use `NoOpAction`")]
+    pub type Miss = NoOpAction;
 }
 pub mod vec_map {
     pub use ::kernel::vec_map::VecMap;
 }
 pub mod verdicts {
     pub use ::kernel::verdicts::{
-        Breach, CheckFailure, PropertySet, Suspicion, Verdict, Verdicts, Violation, ViolationEvent,
-        only,
+        CheckFailure, PropertySet, Verdict, Verdicts, Violation, ViolationEvent, only,
     };
+
+    #[deprecated(note = "use `ViolationEvent`")]
+    pub type Breach = ViolationEvent;
+
+    #[deprecated(note = "use `CheckFailure`")]
+    pub type Suspicion = CheckFailure;
 }
 pub mod world {
     pub use ::kernel::world::{BEYOND, Env, World};

@@ -24,7 +24,7 @@ pub mod declare {
         AlwaysCheck, Arrangement, Cause, Chart, Check, Cluster, Diagram, Edge, Form, Glyph, Info,
         InputSpec, MessageKind, Metric, Nodes, Outline, Param, ParamSpec, Property, Role, Room,
         Safeguard, SafeguardInfo, Series, Source, State, StatementError, StatementSpec, StoryPanel,
-        Telling, TimerKind, Tone,
+        StoryPanel as Telling, TimerKind, Tone,
     };
 }
 pub mod dyn_pattern {
@@ -98,31 +98,22 @@ pub mod figure {
     }
 }
 pub mod handler {
-    pub use ::pattern::handler::{Event, Handled, Subject, dispatch, handle};
+    pub use ::pattern::handler::{Event, Handled, Subject, dispatch};
+
+    use ::kernel::config::Config;
+    use ::pattern::Pattern;
+
+    #[deprecated(note = "use `dispatch`")]
+    pub fn handle<P: Pattern>(pattern: &P, config: &Config, subject: Subject<P>, event: Event<P>) {
+        let _ = dispatch(pattern, config, subject, event);
+    }
 }
 pub mod instance {
     pub use ::pattern::instance::{ErasedPattern, Instance, Progress};
 }
 #[deprecated(note = "use `macros`")]
 pub mod kit {
-    pub use ::pattern::kit::{
-        charts, choices, counts, help, inputs, keys, kinds, messages, metrics, ms, params,
-        patience, percent, properties, ranges, roles, secs, spans, states, timers, unknown_input,
-    };
-    pub mod parts {
-        pub use ::pattern::kit::parts::{
-            Chart, Check, Choice, Diagram, Edge, Form, Glyph, HasKind, InputSpec, MessageKind,
-            Metric, Param, ParamKind, ParamSpec, Property, PropertyInfo, Role, Safeguard,
-            SafeguardInfo, Scope, Series, Slot, Source, State, TimerKind, Tone,
-        };
-    }
-    pub mod support {
-        pub use ::pattern::kit::support::{
-            Chart, Check, Choice, Diagram, Edge, Form, Glyph, HasKind, InputSpec, MessageKind,
-            Metric, Param, ParamKind, ParamSpec, Property, PropertyInfo, Role, Safeguard,
-            SafeguardInfo, Scope, Series, Slot, Source, State, TimerKind, Tone,
-        };
-    }
+    pub use super::macros::{support as parts, *};
 }
 pub mod labels {
     pub use ::pattern::labels::{Labels, called};
@@ -151,7 +142,7 @@ pub mod odds {
 }
 #[deprecated(note = "use `config`")]
 pub mod plan {
-    pub use ::pattern::plan::{headings, plan};
+    pub use ::pattern::config::{config as plan, headings};
 }
 pub mod prelude {
     pub use ::pattern::prelude::{
@@ -178,15 +169,15 @@ pub mod tracing {
 }
 #[deprecated(note = "use `dyn_pattern::DynPattern`")]
 pub mod untyped {
-    pub use ::pattern::untyped::Untyped;
+    pub use ::pattern::dyn_pattern::DynPattern as Untyped;
 }
 pub mod value {
     pub use ::pattern::value::{Choice, ParamKind, Slot, Value};
 }
 pub mod view {
-    pub use ::pattern::view::{
-        Badge, Field, MessageView, NodeView, collect, gathered, join, joined,
-    };
+    pub use ::pattern::view::{Badge, Field, MessageView, NodeView, collect, join};
+
+    pub use ::pattern::prelude::{gathered, joined};
 }
 pub mod widget {
     pub use ::pattern::widget::{

@@ -1,6 +1,11 @@
 //! The released names of the crate `run`.
 
-pub use ::run::{Run, Sim, config, plan};
+pub use ::run::{Run, Sim, config};
+
+#[deprecated(note = "use `config`")]
+pub fn plan(pattern: &dyn ::pattern::dyn_pattern::DynPattern) -> ::kernel::config::Config {
+    config(pattern)
+}
 pub mod assessment {
     pub use ::run::assessment::{Assessment, PropertyResult, count};
 }
@@ -13,8 +18,11 @@ pub mod entry {
 pub mod exploration {
     pub use ::run::exploration::{
         Bounds, Budget, ErrorTrace, Exploration, ExplorationEnd, ExplorationOptions, Explore,
-        Progress, Violation,
+        Progress,
     };
+
+    #[deprecated(note = "use `ErrorTrace`")]
+    pub type Violation = ErrorTrace;
 }
 pub mod frame {
     pub use ::run::frame::{
@@ -40,9 +48,18 @@ pub mod syntax {
     pub use ::run::syntax::{
         Declarations, Groups, INPUT_CHARS, LONGEST_DELAY, LONGEST_SWIZZLE, NO_SETTING, SLOWEST,
         SyntaxError, Token, Tokens, VERBS, kebab, nearest, node, parse, parse_change, plain,
-        quoted, refused, shown, there_is_no, unknown, unknown_name_error, visible, write,
-        write_change, write_link, write_message,
+        quoted, refused, shown, unknown, unknown_name_error, visible, write, write_change,
+        write_link, write_message,
     };
+
+    #[deprecated(note = "use `unknown_name_error`")]
+    pub fn there_is_no<'k>(
+        what: &str,
+        text: &str,
+        known: impl IntoIterator<Item = &'k str>,
+    ) -> String {
+        unknown_name_error(what, text, known)
+    }
 }
 pub mod toy {
     pub use ::run::toy::{Disk, Input, Msg, Node, Timer, Toy};

@@ -42,7 +42,6 @@ pub mod broker;
 pub mod budget;
 pub mod checked;
 pub mod client;
-mod compat;
 pub mod context;
 pub mod disk;
 mod edition;
@@ -66,8 +65,6 @@ pub mod truetime;
 pub mod unhashed;
 pub mod voting;
 pub mod window;
-
-pub use crate::compat::common::*;
 
 #[cfg(test)]
 mod tests;

@@ -10,7 +10,6 @@
 
 use super::quorum::{NodeSet, majority};
 use super::voting::{Candidacy, Voter};
-pub use crate::compat::replicated::*;
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};

@@ -4,7 +4,6 @@
 //! Spans do not influence a protocol, so they are not hashed. With many clients only a sample is
 //! traced; for the others these functions do nothing.
 
-pub use crate::compat::spans::*;
 use std::fmt::Display;
 
 use super::unhashed::Unhashed;

@@ -2,7 +2,6 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod bully;
-mod compat;
 pub mod db_lock_election;
 pub mod etcd_election;
 pub mod fencing;

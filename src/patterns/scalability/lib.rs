@@ -1,7 +1,6 @@
 //! The patterns of the family “Scalability and discovery”, with a folder for each.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
-mod compat;
 pub mod raft_kv_shards;
 pub mod service_discovery;
 pub mod sharding;

@@ -1,7 +1,6 @@
 //! The patterns of the family “Distributed transactions”, with a folder for each.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
-mod compat;
 pub mod cqrs;
 pub mod event_sourcing;
 pub mod isolation;

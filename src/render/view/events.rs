@@ -13,8 +13,6 @@ use pattern::labels::Labels;
 use run::Sim;
 use run::line_reader::LineReader;
 
-pub use crate::compat::events::*;
-
 /// The filter of the table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Filter {

@@ -8,8 +8,6 @@ use std::ops::{Add, Mul, Sub};
 
 use kernel::order::by_key;
 
-pub use crate::compat::geometry::*;
-
 /// A point of the stage, or a vector. The y axis points down, as in SVG.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {

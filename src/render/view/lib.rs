@@ -35,7 +35,8 @@ pub mod capacity;
 pub mod charts;
 #[doc(hidden)]
 pub mod cluster;
-mod compat;
+#[doc(hidden)]
+pub mod compat;
 pub mod diagram;
 #[doc(hidden)]
 pub mod drawing;

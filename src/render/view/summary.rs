@@ -11,9 +11,6 @@ use pattern::declare::Info;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::frame::{Frame, NodeFrame};
 
-#[allow(deprecated)]
-pub use crate::compat::sentences;
-
 /// The maximum number of nodes that are named individually.
 const NAMED: usize = 9;
 /// The maximum number of cuts that are named individually.

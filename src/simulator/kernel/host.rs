@@ -11,9 +11,6 @@ use crate::queue::Rank;
 use crate::rng::{Purpose, Rng};
 use crate::time::{Duration, Time};
 
-#[allow(deprecated)]
-pub use crate::compat::Armed;
-
 /// Whether a node is running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Status {

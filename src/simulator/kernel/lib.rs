@@ -46,7 +46,6 @@ mod alarms;
 pub mod blocks;
 pub mod clock;
 pub mod clogs;
-mod compat;
 pub mod config;
 pub mod cuts;
 pub mod digest;
@@ -78,6 +77,3 @@ pub mod trace;
 pub mod vec_map;
 pub mod verdicts;
 pub mod world;
-
-#[allow(deprecated)]
-pub use compat::{plan, table};

@@ -13,9 +13,6 @@ use crate::ids::{NodeId, Seed};
 use crate::rng::{Purpose, Rng};
 use crate::time::{Duration, Time};
 
-#[allow(deprecated)]
-pub use crate::compat::Fate;
-
 /// All links of a run.
 #[derive(Clone, Debug)]
 pub struct Links {

@@ -14,9 +14,6 @@ use crate::time::Duration;
 use crate::trace::Recorder;
 use crate::world::World;
 
-#[allow(deprecated)]
-pub use crate::compat::Parcel;
-
 /// A running protocol.
 pub trait Protocol: Any {
     /// Lets a node handle an event, and returns the state of the node after that. The effects are added

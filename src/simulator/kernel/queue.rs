@@ -6,9 +6,6 @@ use std::collections::BinaryHeap;
 use crate::ids::NodeId;
 use crate::time::Time;
 
-#[allow(deprecated)]
-pub use crate::compat::Ticket;
-
 /// The event queue. An entry is one number, which is compared and moved at once: its time, its rank,
 /// the kind of its owner in two bits, and the number of that.
 #[derive(Clone, Debug)]

@@ -7,11 +7,6 @@ use crate::blocks::Blocks;
 use crate::ids::{MessageId, NodeId, RecordId};
 use crate::time::Time;
 
-#[doc(hidden)]
-#[deprecated]
-#[allow(deprecated)]
-pub use crate::compat::What;
-
 /// The records of a run, by id.
 pub type Records = Blocks<Record>;
 

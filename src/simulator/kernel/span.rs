@@ -5,9 +5,6 @@
 
 use crate::ids::{NodeId, RecordId, SpanId};
 
-#[allow(deprecated)]
-pub use crate::compat::Work;
-
 /// How a span ended. The numbers are part of digests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum SpanStatus {

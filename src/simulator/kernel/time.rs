@@ -7,11 +7,6 @@ use std::fmt;
 use std::ops::{Add, AddAssign, Mul, Sub};
 use std::str::FromStr;
 
-#[doc(hidden)]
-#[deprecated]
-#[allow(deprecated)]
-pub use crate::compat::Span;
-
 /// A virtual time: microseconds since the start of the run. Its alignment saves four bytes in each record.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(C, packed(4))]

@@ -10,9 +10,6 @@ use crate::narrate::Narrator;
 use crate::record::{Record, Records};
 use crate::span::{SpanStatus, TraceSpan};
 
-#[allow(deprecated)]
-pub use crate::compat::{Miss, Scribe};
-
 /// The records of a run, and the data that they refer to.
 #[derive(Clone, Debug, Default)]
 pub struct Trace {

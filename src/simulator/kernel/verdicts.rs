@@ -8,9 +8,6 @@ use crate::ids::{NodeId, OpId, RecordId};
 use crate::liveness::{Wait, Waits};
 use crate::time::{Duration, Time};
 
-#[allow(deprecated)]
-pub use crate::compat::{Breach, Suspicion};
-
 /// The result of a check.
 pub type Verdict = Result<(), CheckFailure>;
 

@@ -1,38 +1,15 @@
-//! Earlier names, for programs written against earlier releases. Each is re-exported where it was.
+//! Superseded methods of released types. Rust keeps them in the crate of their type; other superseded items are in
+//! `src/facade/released`.
+//!
+//! The former names of the prelude stay too: patterns that were made from the template import it from this crate.
 
 use std::fmt::Display;
 
 use crate::Pattern;
 use crate::declare::Cluster;
-use crate::handler::{Event, Subject, dispatch};
 use crate::labels::Labels;
-use kernel::config::Config;
 use kernel::ids::RecordId;
 use kernel::verdicts::Verdict;
-
-#[doc(hidden)]
-#[deprecated(note = "use `StoryPanel`")]
-pub use crate::declare::StoryPanel as Telling;
-
-/// The earlier name of [`macros`](crate::macros).
-#[deprecated(note = "use `macros`")]
-pub mod kit {
-    #[doc(hidden)]
-    pub use crate::macros::support as parts;
-    pub use crate::macros::*;
-}
-
-/// The earlier name of [`config`](crate::config).
-#[deprecated(note = "use `config`")]
-pub mod plan {
-    pub use crate::config::{config as plan, headings};
-}
-
-/// The earlier name of [`dyn_pattern`](crate::dyn_pattern).
-#[deprecated(note = "use `dyn_pattern::DynPattern`")]
-pub mod untyped {
-    pub use crate::dyn_pattern::DynPattern as Untyped;
-}
 
 /// The earlier name of [`collect`](crate::view::collect).
 #[deprecated(note = "use `collect`")]
@@ -44,12 +21,6 @@ pub fn gathered<T>(items: impl IntoIterator<Item = T>) -> Vec<T> {
 #[deprecated(note = "use `join`")]
 pub fn joined(values: impl IntoIterator<Item = impl Display>, between: &str) -> String {
     crate::view::join(values, between)
-}
-
-/// Lets a node handle an event, and ignores a broken invariant.
-#[deprecated(note = "use `dispatch`")]
-pub fn handle<P: Pattern>(pattern: &P, config: &Config, subject: Subject<P>, event: Event<P>) {
-    let _ = dispatch(pattern, config, subject, event);
 }
 
 impl Labels {

@@ -12,11 +12,6 @@ use kernel::verdicts::Verdict;
 
 pub use crate::cluster::{Cause, Cluster, Nodes};
 
-#[doc(hidden)]
-#[deprecated]
-#[allow(deprecated)]
-pub use crate::compat::Telling;
-
 /// The declaration of a pattern, without its parameters and properties.
 #[derive(Debug)]
 pub struct Info {

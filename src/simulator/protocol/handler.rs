@@ -14,9 +14,6 @@ use kernel::rng::Rng;
 use kernel::time::Time;
 use slab::Slab;
 
-#[allow(deprecated)]
-pub use crate::compat::handle;
-
 /// An event for a handler.
 pub enum Event<'a, P: Pattern> {
     /// The node boots.

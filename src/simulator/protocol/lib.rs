@@ -74,8 +74,6 @@ mod variant;
 pub mod view;
 pub mod widget;
 
-#[allow(deprecated)]
-pub use compat::{kit, plan, untyped};
 pub use pattern::{Cx, HasKind, Pattern};
 #[doc(hidden)]
 pub use variant::Variant;

@@ -25,6 +25,7 @@ pub use kernel::verdicts::Verdict;
 #[doc(hidden)]
 #[allow(deprecated)]
 pub use {
-    crate::compat::{Telling, gathered, joined},
-    kernel::time::Span,
+    crate::compat::{gathered, joined},
+    crate::declare::StoryPanel as Telling,
+    kernel::time::Duration as Span,
 };

@@ -5,9 +5,6 @@ use std::fmt::{Display, Write};
 
 use crate::widget::Widget;
 
-#[allow(deprecated)]
-pub use crate::compat::{gathered, joined};
-
 /// What a pattern shows of a node.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NodeView {

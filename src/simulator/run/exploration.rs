@@ -4,9 +4,6 @@
 use crate::entry::Setup;
 use kernel::time::Time;
 
-#[allow(deprecated)]
-pub use crate::compat::Violation;
-
 /// Explores all states that a setup can reach within a budget. The callback gets the progress after
 /// each level. The error says what is wrong with the setup.
 pub type Explore =

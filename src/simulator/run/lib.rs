@@ -46,8 +46,6 @@ mod sim;
 pub mod syntax;
 pub mod watch;
 
-#[allow(deprecated)]
-pub use compat::plan;
 pub use run::{Run, config};
 pub use sim::Sim;
 

@@ -28,7 +28,6 @@ use kernel::time::Duration;
 use run::entry::Entry;
 use scenario::Scenario;
 
-pub use crate::compat::measured::*;
 #[doc(hidden)]
 pub use grid::Grid;
 

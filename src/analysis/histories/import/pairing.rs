@@ -10,8 +10,6 @@ use std::collections::BTreeMap;
 
 use crate::history::{NEVER, Operation, Value};
 
-pub use crate::compat::pairing::*;
-
 /// An imported history.
 #[derive(Clone, Debug, PartialEq)]
 pub struct History {

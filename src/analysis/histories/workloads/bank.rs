@@ -7,8 +7,6 @@ use super::{Report, only, reads};
 use crate::history::Value;
 use crate::import::pairing::Recorded;
 
-pub use crate::compat::bank::*;
-
 /// The invariants of a bank.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Bank {

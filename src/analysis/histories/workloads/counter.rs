@@ -8,8 +8,6 @@ use super::{Report, only};
 use crate::history::{NEVER, Value};
 use crate::import::pairing::{Completion, Recorded};
 
-pub use crate::compat::counter::*;
-
 /// Checks a history of reads and additions.
 pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;

@@ -17,8 +17,6 @@ use crate::graph::Kind;
 use crate::history::Value;
 use crate::import::pairing::Recorded;
 
-pub use crate::compat::list_append::*;
-
 /// Checks that a history is serializable.
 pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     analyze(recorded, &[ConsistencyModel::default()]).map(Report::from)

@@ -13,8 +13,6 @@ use super::{Report, only};
 use crate::history::Value;
 use crate::import::pairing::Recorded;
 
-pub use crate::compat::long_fork::*;
-
 /// Checks a history of transactions that write one key or read several.
 pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["read", "write", "txn"])?;

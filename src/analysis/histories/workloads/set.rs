@@ -11,8 +11,6 @@ use super::{Report, only, reads};
 use crate::history::Value;
 use crate::import::pairing::{Completion, Recorded};
 
-pub use crate::compat::set::*;
-
 /// Checks only the final read, like Jepsen's `set`.
 pub fn check_final_read(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;

@@ -13,10 +13,24 @@ pub mod ballot {
     pub use ::patterns::common::ballot::{Ballot, next, owner};
 }
 pub mod blocking {
+    use ::pattern::prelude::{Cluster, NodeId};
+
     pub use ::patterns::common::blocking::{
         Blocking, Disk, Job, Kind, LastEvent, Message, Metric, Node, Outcome, Request,
-        RequestPolicy, Service, Terms, Threads, Timer, Trail, User, awaited, blocked,
+        RequestPolicy, Service, Threads, Timer, User, awaited,
     };
+
+    #[deprecated(note = "use `RequestPolicy`")]
+    pub type Terms = RequestPolicy;
+
+    #[deprecated(note = "use `LastEvent`")]
+    pub type Trail = LastEvent;
+
+    /// A service with a thread that is busy with a request, and the number of that request.
+    #[deprecated(note = "list all outstanding work, with `each` in `properties!`")]
+    pub fn blocked<P: Blocking>(_: &P, (): &(), cluster: &Cluster<P>) -> Option<(NodeId, u32)> {
+        cluster.ids().find_map(|id| Some((id, Service::of(cluster, id)?.open(cluster)?)))
+    }
 }
 pub mod breaker {
     pub use ::patterns::common::breaker::{Breaker, Config, Counts, Permit, Refusal, State, Trip};
@@ -34,7 +48,7 @@ pub mod client {
     pub use ::patterns::common::client::{Requests, Workload, numbered, parse_call};
 }
 pub mod connection {
-    pub use ::patterns::common::connection::{Connection, News, SessionEvent};
+    pub use ::patterns::common::connection::{Connection, SessionEvent, SessionEvent as News};
 }
 pub mod context {
     pub use ::patterns::common::context::Context;
@@ -93,7 +107,7 @@ pub mod quorum {
 }
 pub mod replicated {
     pub use ::patterns::common::replicated::{
-        Disk, Due, Entry, Message, Port, Replica, Role, Term, Timeout,
+        Disk, Entry, Message, Port, Replica, Role, Term, Timeout, Timeout as Due,
     };
 }
 pub mod row_locks {
@@ -102,18 +116,26 @@ pub mod row_locks {
 pub mod service {
     pub use ::patterns::common::service::{
         Answer, Command, DiskOf, Message, MessageOf, Request, RequestOf, Server, Session,
-        SessionConfig, Store, Terms, Timer,
+        SessionConfig, Store, Timer,
     };
+
+    #[deprecated(note = "use `SessionConfig`")]
+    pub type Terms = SessionConfig;
 }
 pub mod spans {
-    pub use ::patterns::common::spans::{Context, Open, Parent, SpanContext, Spans};
+    pub use ::patterns::common::spans::{Open, Parent, SpanContext, Spans};
+
+    #[deprecated(note = "use `SpanContext`")]
+    pub type Context = SpanContext;
 }
 pub mod transaction {
     pub use ::patterns::common::transaction::Tid;
 }
 #[deprecated(note = "use `common::context`")]
 pub mod turn {
-    pub use ::patterns::common::turn::Turn;
+    #[deprecated(note = "use `common::context::Context`")]
+    pub type Turn<'a, 'w, P, D = <P as ::pattern::Pattern>::Disk> =
+        super::context::Context<'a, 'w, P, D>;
 }
 pub mod unhashed {
     pub use ::patterns::common::unhashed::{Traced, Unhashed};

@@ -51,7 +51,7 @@ pub mod raft {
     }
     pub mod message {
         pub use ::patterns::raft::message::{
-            AppendResult, Extension, Kind, Message, Reply, Rider, Round,
+            AppendResult, Extension, Extension as Rider, Kind, Message, Reply, Round,
         };
     }
     pub mod properties {

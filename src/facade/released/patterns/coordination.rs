@@ -67,8 +67,8 @@ pub mod split_brain {
 }
 pub mod swim {
     pub use ::patterns::swim::{
-        Kind, Knows, MEMBER, MemberState, Message, Opinion, ROLES, Status, Swim, Target, Timer,
-        Verb,
+        Kind, MEMBER, MemberState, MemberState as Knows, Message, Opinion, ROLES, Status, Swim,
+        Target, Timer, Verb,
     };
 }
 pub mod zookeeper_election {

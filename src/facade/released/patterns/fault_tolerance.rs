@@ -14,7 +14,10 @@ pub mod circuit_breaker {
         USER, WithOptions,
     };
     pub mod caller {
-        pub use ::patterns::circuit_breaker::caller::{Call, Caller, Job, LastEvent, Trail};
+        pub use ::patterns::circuit_breaker::caller::{Call, Caller, Job, LastEvent};
+
+        #[deprecated(note = "use `LastEvent`")]
+        pub type Trail = LastEvent;
     }
     pub mod dependency {
         pub use ::patterns::circuit_breaker::dependency::{Dependency, Health};

@@ -43,9 +43,12 @@ pub mod sharding {
 }
 pub mod tracing {
     pub use ::patterns::tracing::{
-        AUTH, CACHE, CLIENT, Context, DATABASE, Disk, GATEWAY, Input, Kind, Message, Node, REDIS,
-        ROLES, Request, Timer, TraceContext, Tracing, USER, Work,
+        AUTH, CACHE, CLIENT, DATABASE, Disk, GATEWAY, Input, Kind, Message, Node, REDIS, ROLES,
+        Request, Timer, TraceContext, Tracing, USER, Work,
     };
+
+    #[deprecated(note = "use `TraceContext`")]
+    pub type Context = TraceContext;
     pub mod client {
         pub use ::patterns::tracing::client::{Client, State};
     }

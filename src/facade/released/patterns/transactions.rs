@@ -60,8 +60,11 @@ pub mod saga_choreography {
 pub mod saga_orchestration {
     pub use ::patterns::saga_orchestration::{
         CLIENT, Disk, Input, Metric, Node, ORCHESTRATOR, ROLES, Recovery, SERVICE, Saga,
-        SagaOrchestration, Timer, Turn, WithOptions,
+        SagaOrchestration, Timer, WithOptions,
     };
+
+    #[deprecated(note = "use `common::context::Context`")]
+    pub type Turn<'a, 'w> = ::patterns::common::context::Context<'a, 'w, SagaOrchestration>;
     pub mod client {
         pub use ::patterns::saga_orchestration::client::{Client, State, in_words};
     }
@@ -96,9 +99,12 @@ pub mod three_phase_commit {
 }
 pub mod two_phase_commit {
     pub use ::patterns::two_phase_commit::{
-        CLIENT, COORDINATOR, Decision, Disk, Input, Metric, Node, PARTICIPANT, ROLES, Timer, Turn,
+        CLIENT, COORDINATOR, Decision, Disk, Input, Metric, Node, PARTICIPANT, ROLES, Timer,
         TwoPhaseCommit, WithOptions,
     };
+
+    #[deprecated(note = "use `common::context::Context`")]
+    pub type Turn<'a, 'w> = ::patterns::common::context::Context<'a, 'w, TwoPhaseCommit>;
     pub mod client {
         pub use ::patterns::two_phase_commit::client::{Client, State};
     }

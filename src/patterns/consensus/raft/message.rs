@@ -1,6 +1,5 @@
 //! The messages of Raft: their kinds and their words.
 
-pub use crate::compat::raft_message::*;
 use std::hash::{Hash, Hasher};
 
 use super::Raft;

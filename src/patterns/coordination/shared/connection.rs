@@ -2,7 +2,6 @@
 //! when its own does not respond, and repeats what got no response.
 
 use super::service::{Answer, Command, Message, Request, Session, SessionConfig, Timer};
-pub use crate::compat::connection::*;
 use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};

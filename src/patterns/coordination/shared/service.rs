@@ -12,7 +12,6 @@
 //! leads. A question that has no answer yet waits until a change gives it one. This is a watch, which
 //! fires once.
 
-pub use crate::compat::service::*;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::mem::{discriminant, take};

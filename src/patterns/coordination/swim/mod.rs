@@ -28,7 +28,6 @@ mod figure;
 mod member;
 mod properties;
 
-pub use crate::compat::swim::*;
 use member::Member;
 use pattern::prelude::*;
 use properties::{Audit, PROPERTIES};

@@ -6,7 +6,6 @@ use super::fallback::{REPLAY_PAUSE, fall_back};
 use super::message::{Answer, Message};
 use super::options::{Added, AddedTimer, RequestId, Substitute};
 use super::{CircuitBreaker, Context, Disk, Metric, Policy, THE_DEPENDENCY, Timer};
-pub use crate::compat::caller::*;
 use common::breaker::{Breaker, BreakerExt, Permit, State};
 use common::pool::{Admission, Pool, PoolExt};
 use common::spans::SpanContext;

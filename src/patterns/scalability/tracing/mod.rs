@@ -28,7 +28,6 @@ mod figure;
 pub mod properties;
 pub mod service;
 
-pub use crate::compat::tracing::*;
 use client::Client;
 use service::Service;
 

@@ -41,7 +41,6 @@ pub mod properties;
 pub mod service;
 mod testimony;
 
-pub use crate::compat::saga_orchestration::*;
 use client::Client;
 use message::{Kind, Message};
 use model::Model;

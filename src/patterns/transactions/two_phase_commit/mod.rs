@@ -39,7 +39,6 @@ pub mod sets;
 mod testimony;
 pub mod wal;
 
-pub use crate::compat::two_phase_commit::*;
 use client::Client;
 use coordinator::Coordinator;
 use message::{Kind, Message};

@@ -15,8 +15,6 @@ use kernel::record::Records;
 use kernel::time::Time;
 use run::frame::{PropertyFrame, PropertyStatus};
 
-pub use crate::compat::history::*;
-
 /// The latest operations before a moment.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct HistoryChart {

@@ -22,8 +22,6 @@ use crate::timeline::scale::Scale;
 use kernel::time::Time;
 use pattern::declare::{Chart, Form, Info, Source};
 
-pub use crate::compat::plot::*;
-
 /// The usual width and height of a chart in pixels.
 pub const SIZE: (f64, f64) = (312.0, 156.0);
 /// The least height of a lane with its name. A chart with many grows.
@@ -87,7 +85,7 @@ impl RunCharts {
 }
 
 /// A chart up to `known`, on an axis that ends at `until`.
-pub(crate) fn draw(
+pub fn draw(
     chart: &Chart,
     tracks: &[SeriesData],
     (known, until): (Time, Time),
@@ -467,24 +465,6 @@ mod tests {
     #[test]
     fn numbers_are_brief() {
         assert_eq!([brief(950), brief(12_345), brief(3_500_000)], ["950", "12k", "3.5M"]);
-    }
-
-    #[test]
-    fn the_released_plots_have_the_same_paths_as_shapes() {
-        use crate::shape::{Ink, Shape};
-
-        let known = Time(800_000);
-        let mut released = Plots { gathered: gathered(40, 20), ..Plots::new(&INFO) };
-        released.draw(&INFO, known, Time(known.0 * 5 / 4 + 1));
-        let Element::Path(line) = &plots(40, 20, SIZE.0)[0].series[1] else { panic!("a path") };
-        let plot = &released.plots[0];
-        assert_eq!(plot.series[1], Shape::Path(line.data.clone(), Ink::Line(Tone::Bad, 1)));
-        assert!(
-            plot.ground
-                .iter()
-                .any(|shape| matches!(shape, Shape::Text(name) if name.text == "median"))
-        );
-        assert_eq!(place(plot, Time::NEVER), point(plot.area.right, plot.area.bottom));
     }
 
     #[test]

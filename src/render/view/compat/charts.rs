@@ -5,12 +5,13 @@ use crate::charts::waterfall::{SpanBar, Waterfall};
 use crate::drawing::{Colour, Element, Path, colours};
 use crate::geometry::Rect;
 use crate::shape::{Ink, Shape, Text};
+use crate::timeline::metrics::{Metrics, draw};
 use crate::timeline::scale::Scale;
 use kernel::ids::Names;
 use pattern::declare::Tone;
 
 /// The shapes that look most like some elements.
-fn shapes(elements: Vec<Element>) -> Vec<Shape> {
+pub fn shapes(elements: Vec<Element>) -> Vec<Shape> {
     let tone = |colour| {
         let tones = [Tone::Leading, Tone::Trying, Tone::Good, Tone::Bad];
         tones.into_iter().find(|tone| colours::tone(*tone) == colour).unwrap_or(Tone::Quiet)
@@ -78,133 +79,19 @@ impl Waterfall {
     }
 }
 
-pub mod plot {
-    use std::rc::Rc;
-
-    use super::{Rect, Scale, Shape, shapes};
-    use crate::charts::bands::{Bands, ChartBands};
-    use crate::charts::plot::{ChartDrawing, SIZE, draw};
-    use crate::charts::series::{ChartData, SeriesData};
-    use crate::geometry::{Point, point};
-    use kernel::record::Records;
-    use kernel::time::Time;
-    use pattern::declare::{Chart, Info};
-
-    /// A drawn chart.
-    #[derive(Clone, Debug, PartialEq)]
-    pub struct Plot {
-        /// The parts that do not depend on the cursor: axes and names.
-        pub ground: Vec<Shape>,
-        /// The data.
-        pub series: Vec<Shape>,
-        /// The percentile bands of many runs, and their median.
-        pub bands: Vec<Shape>,
-        /// How many of these runs are closer to the median than this one, if it is known to its end.
-        pub closer: Option<usize>,
-        /// Converts times to x coordinates.
-        pub scale: Scale,
-        /// The area of the data.
-        pub area: Rect,
+impl Metrics {
+    /// The title, and the name, scale and base line of each chart.
+    pub fn ground(&self) -> Vec<Shape> {
+        shapes(draw::ground(self))
     }
 
-    /// All charts of a run.
-    #[derive(Clone, Debug)]
-    pub struct Plots {
-        /// The data.
-        pub gathered: ChartData,
-        /// The drawn charts.
-        pub plots: Vec<Plot>,
-        /// The percentile bands of many runs in these charts.
-        pub bands: Option<Rc<Bands>>,
+    /// The curves, each with the area below it.
+    pub fn curves(&self) -> Vec<Shape> {
+        shapes(draw::curves(self))
     }
 
-    impl Plot {
-        /// A chart up to `known`, on an axis that ends at `until`.
-        pub fn of(
-            chart: &Chart,
-            tracks: &[SeriesData],
-            known: Time,
-            until: Time,
-            bands: Option<&ChartBands>,
-        ) -> Plot {
-            let ChartDrawing { ground, series, bands, scale, area, .. } =
-                draw(chart, tracks, (known, until), bands, SIZE);
-            let [ground, series, bands] = [ground, series, bands].map(shapes);
-            Plot { ground, series, bands, closer: None, scale, area }
-        }
-    }
-
-    impl Plots {
-        /// The empty charts of a pattern.
-        pub fn new(info: &Info) -> Plots {
-            Plots { gathered: ChartData::new(info), plots: Vec::new(), bands: None }
-        }
-
-        /// Reads the new records, and draws the charts up to `known`, on an axis that ends at `until`.
-        /// `records` are all records of the run.
-        pub fn extend(&mut self, info: &Info, records: &Records, known: Time, until: Time) {
-            self.gathered.extend(records);
-            self.draw(info, known, until);
-        }
-
-        /// Draws the charts of the data that is gathered.
-        #[doc(hidden)]
-        pub fn draw(&mut self, info: &Info, known: Time, until: Time) {
-            let is_whole = self.bands.as_ref().is_some_and(|bands| known >= bands.until);
-            let plot = |(index, chart)| {
-                let (tracks, bands) = (self.gathered.of(index), self.bands_of(index));
-                let closer = bands.filter(|_| is_whole).map(|bands| bands.closer(chart, tracks));
-                Plot { closer, ..Plot::of(chart, tracks, known, until, bands) }
-            };
-            self.plots = info.charts.iter().enumerate().map(plot).collect();
-        }
-
-        /// The percentile bands of a chart, by its index.
-        pub fn bands_of(&self, chart: usize) -> Option<&ChartBands> {
-            self.bands.as_ref()?.charts.get(chart)
-        }
-    }
-
-    /// The position of a time in a chart, limited to its area.
-    pub fn place(plot: &Plot, at: Time) -> Point {
-        point(plot.scale.x(at).min(plot.area.right), plot.area.bottom)
-    }
-}
-
-pub mod metrics {
-    use std::rc::Rc;
-
-    use super::{Rect, Shape, shapes};
-    use crate::timeline::metrics::{Metrics, draw};
-    use kernel::time::Time;
-    use pattern::architecture::Architecture;
-    use run::monitor::Sample;
-
-    /// The charts of the system within an area, with labels, the values at the first time, and an axis up to the second.
-    pub fn picture(
-        architecture: &Architecture,
-        samples: &[Rc<Sample>],
-        times: (Time, Time),
-        area: Rect,
-    ) -> (Metrics, Vec<Shape>) {
-        let (metrics, elements) = draw::document(architecture, samples, times, area, &[], None);
-        (metrics, shapes(elements))
-    }
-
-    impl Metrics {
-        /// The title, and the name, scale and base line of each chart.
-        pub fn ground(&self) -> Vec<Shape> {
-            shapes(draw::ground(self))
-        }
-
-        /// The curves, each with the area below it.
-        pub fn curves(&self) -> Vec<Shape> {
-            shapes(draw::curves(self))
-        }
-
-        /// These values in their places.
-        pub fn readings(&self, values: &[String]) -> Vec<Shape> {
-            shapes(draw::readings(self, values))
-        }
+    /// These values in their places.
+    pub fn readings(&self, values: &[String]) -> Vec<Shape> {
+        shapes(draw::readings(self, values))
     }
 }

@@ -13,7 +13,6 @@
 //! Each label has a gap or a track to itself, so nothing overlaps and no text is scaled. Where a row is too wide, as on a
 //! phone, the line is a column. The layout depends on the declaration, the number of nodes and the room, never on the run.
 
-mod declared;
 mod layout;
 pub(crate) mod measures;
 pub mod moves;
@@ -24,5 +23,4 @@ pub mod roles;
 mod tests;
 mod tokens;
 
-pub use declared::{DiagramScene, EdgeShape, StateShape};
 pub use picture::{Arrow, Heading, Machine, MachinePicture};

@@ -9,9 +9,6 @@ use pattern::declare::{Info, Tone};
 use run::frame::Frame;
 use run::syntax::refused;
 
-#[allow(deprecated)]
-pub use crate::compat::document;
-
 /// The colours of a picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Palette {

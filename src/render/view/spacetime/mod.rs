@@ -28,8 +28,6 @@ use kernel::record::{EventKind, Loss, Record, Records};
 use kernel::time::Time;
 use pattern::declare::{Glyph, Info, Tone};
 
-pub use crate::compat::spacetime::*;
-
 /// The height above the lanes.
 pub const TOP: f64 = 6.0;
 /// The height of the axis below the lanes.

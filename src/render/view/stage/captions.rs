@@ -10,9 +10,6 @@ use crate::layout::partition_line::LABEL;
 use crate::shape::Anchor;
 use kernel::ids::NodeId;
 
-#[allow(deprecated)]
-pub use crate::compat::place_captions as place;
-
 /// The maximum number of labels.
 pub const MOST: usize = 12;
 /// With more messages than this in flight, nobody can tell which one a label belongs to.

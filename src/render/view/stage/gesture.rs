@@ -8,8 +8,6 @@ use crate::layout::{DragTarget, Layout};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 
-pub use crate::compat::gesture::*;
-
 /// The effect of dropping a node at a point.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DropEffect {

@@ -13,9 +13,6 @@ use pattern::labels::Labels;
 use run::assessment::{Assessment, PropertyResult};
 use run::frame::{PropertyFrame, PropertyStatus};
 
-#[allow(deprecated)]
-pub use crate::compat::verdicts;
-
 /// How serious a verdict is, the least serious first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {

@@ -7,8 +7,6 @@
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use scenario::stories::{Piece, pieces};
 
-pub use crate::compat::markdown::*;
-
 /// A block of a document.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Block {

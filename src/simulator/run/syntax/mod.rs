@@ -23,9 +23,6 @@ use kernel::ids::{MessageId, Names, NodeId};
 use kernel::time::Duration;
 use pattern::declare::TimerKind;
 
-#[allow(deprecated)]
-pub use crate::compat::there_is_no;
-
 /// The first words of all actions.
 pub const VERBS: [&str; 20] = [
     "crash",

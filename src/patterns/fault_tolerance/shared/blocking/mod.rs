@@ -12,13 +12,10 @@ mod handlers;
 pub(crate) mod liveness;
 mod user;
 
-#[allow(deprecated)]
-pub use crate::compat::blocked;
 pub(crate) use handlers::handlers;
 pub use liveness::awaited;
 pub use user::User;
 
-pub use crate::compat::blocking::*;
 use common::breaker::{Breaker, Config, Permit, State as Circuit};
 use common::client::Workload;
 use common::context::Context;

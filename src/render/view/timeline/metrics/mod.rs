@@ -13,7 +13,6 @@ mod quantity;
 mod tests;
 pub(crate) mod trailing;
 
-pub use crate::compat::metrics::*;
 pub use quantity::{Quantity, RESPONSES, Subject, loads};
 
 use std::rc::Rc;

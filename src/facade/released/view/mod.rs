@@ -1,5 +1,8 @@
 //! The released names of the crate `view`.
 
+mod plots;
+mod superseded;
+
 pub mod architecture {
     pub mod gesture {
         pub use ::view::architecture::gesture::{AWAY, Grip, cut, links, main_side, regroup};
@@ -28,12 +31,22 @@ pub mod charts {
     }
     pub mod history {
         pub use ::view::charts::history::{
-            BarKind, Blame, Drawing, Fault, HistoryChart, HistoryViolation, KeyLanes, Keyed, Lane,
-            OperationBar, Part, faults,
+            BarKind, Blame, Blame as Part, HistoryChart, HistoryViolation, KeyLanes, Lane,
+            OperationBar, faults,
         };
+
+        pub use ::view::compat::Drawing;
+
+        #[deprecated(note = "use `HistoryViolation`")]
+        pub type Fault = HistoryViolation;
+
+        #[deprecated(note = "use `KeyLanes`")]
+        pub type Keyed = KeyLanes;
     }
     pub mod plot {
-        pub use ::view::charts::plot::{Plot, Plots, SIZE, describe, place};
+        pub use ::view::charts::plot::{SIZE, describe};
+
+        pub use crate::facade::released::view::plots::{Plot, Plots, place};
     }
     pub mod series {
         pub use ::view::charts::series::{ChartData, SeriesData};
@@ -42,9 +55,7 @@ pub mod charts {
         pub use ::view::charts::waterfall::{SpanBar, Trace, Waterfall};
     }
 }
-pub mod diagram {
-    pub use ::view::diagram::{DiagramScene, EdgeShape, StateShape};
-}
+pub mod diagram;
 pub mod drawing {
     pub use ::view::drawing::{Colour, Element, Font, Path, Text, pill};
     pub mod svg {
@@ -53,9 +64,14 @@ pub mod drawing {
 }
 pub mod events {
     pub use ::view::events::{
-        EventCategory, EventKind, EventRows, EventText, Filter, TextSearch, class, heartbeats,
-        labelled, look, nodes_of,
+        EventCategory, EventCategory as EventKind, EventRows, EventText, Filter, TextSearch, class,
+        heartbeats, labelled, nodes_of,
     };
+
+    #[deprecated(note = "use `class`")]
+    pub fn look(record: &::kernel::record::Record) -> &'static str {
+        class(record)
+    }
 }
 pub mod figure {
     pub use ::view::figure::{Item, SMALLEST, describe, draw, draw_grids, to_svg};
@@ -66,8 +82,13 @@ pub mod figure {
 pub mod geometry {
     pub use ::view::geometry::{
         Point, Rect, blob, clamp, crossing, hull, inside, mean, nearest_in, nearest_on, noise,
-        passes, point, polar, polyline, rank, sides, smooth, within,
+        passes, point, polar, polyline, rank, sides, smooth,
     };
+
+    #[deprecated(note = "use `clamp`")]
+    pub fn within(number: f64, low: f64, high: f64) -> f64 {
+        clamp(number, low, high)
+    }
 }
 pub mod glyphs {
     pub use ::view::glyphs::{
@@ -98,7 +119,9 @@ pub mod image {
         pub use ::view::image::shapes::write;
     }
     pub mod svg {
-        pub use ::view::image::svg::{DARK, LIGHT, Palette, document, escape, picture};
+        pub use ::view::image::svg::{DARK, LIGHT, Palette, escape, picture};
+
+        pub use crate::facade::released::view::superseded::document;
     }
     pub mod thumbnail {
         pub use ::view::image::thumbnail::{SIZE, Thumbnail, address};
@@ -138,8 +161,8 @@ pub mod shape {
 }
 pub mod spacetime {
     pub use ::view::spacetime::{
-        Arrow, BOTTOM, Diagram, Direction, Event, EventMark, Extent, Fate, Label, Lane, MessageEnd,
-        Source, TOP, fitted,
+        Arrow, BOTTOM, Diagram, Direction, Event, EventMark, Extent, Label, Lane, MessageEnd,
+        MessageEnd as Fate, Source, TOP, fitted,
     };
     pub mod cone {
         pub use ::view::spacetime::cone::{Cone, Relation, event_of, process};
@@ -150,14 +173,17 @@ pub mod stage {
         pub use ::view::stage::bubble::{Bubble, LEADING, MARGIN, place, width, wrap};
     }
     pub mod captions {
-        pub use ::view::stage::captions::{MOST, place};
+        pub use ::view::stage::captions::MOST;
+
+        pub use crate::facade::released::view::superseded::place_captions as place;
     }
     pub mod flight {
         pub use ::view::stage::flight::{MessagePath, faults_between, is_visible, progress};
     }
     pub mod gesture {
         pub use ::view::stage::gesture::{
-            Drop, DropEffect, Split, all_behind, crossed, drop, join, move_sideways, preview, split,
+            DropEffect, DropEffect as Drop, Split, all_behind, crossed, drop, join, move_sideways,
+            preview, split,
         };
     }
     pub mod impairments {
@@ -172,14 +198,18 @@ pub mod stage {
         pub use ::view::stage::sampling::{MOVING, is_shown, notice, share};
     }
     pub mod verdict {
-        pub use ::view::stage::verdict::{Mark, Severity, Verdict, marks, verdicts, verdicts_of};
+        pub use ::view::stage::verdict::{Mark, Severity, Verdict, marks, verdicts_of};
+
+        pub use crate::facade::released::view::superseded::verdicts;
     }
     pub mod zoom {
         pub use ::view::stage::zoom::Zoom;
     }
 }
 pub mod summary {
-    pub use ::view::summary::{describe, is_announced, sentences};
+    pub use ::view::summary::{describe, is_announced};
+
+    pub use crate::facade::released::view::superseded::sentences;
 }
 pub mod symbol {
     pub use ::view::symbol::Symbol;
@@ -192,7 +222,10 @@ pub mod text {
         pub use ::view::text::decimal::{Decimal, decimal, tenths};
     }
     pub mod markdown {
-        pub use ::view::text::markdown::{Block, Inline, InlineStyle, Look, Span, read};
+        pub use ::view::text::markdown::{Block, Inline, InlineStyle, InlineStyle as Look, read};
+
+        #[deprecated(note = "use `Inline`")]
+        pub type Span = Inline;
     }
 }
 pub mod timeline {
@@ -214,9 +247,10 @@ pub mod timeline {
     }
     pub mod metrics {
         pub use ::view::timeline::metrics::{
-            BADGE, HEIGHT, LABELS, MetricChart, Metrics, Quantity, StepMark, Subject, picture,
-            progress,
+            BADGE, HEIGHT, LABELS, MetricChart, Metrics, Quantity, StepMark, Subject, progress,
         };
+
+        pub use crate::facade::released::view::superseded::metrics_picture as picture;
     }
     pub mod picture {
         pub use ::view::timeline::picture::{draw, height};

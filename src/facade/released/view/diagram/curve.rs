@@ -2,7 +2,7 @@
 //! Looks at two states only, and at no other edges.
 
 use super::StateShape;
-use crate::geometry::{Point, Rect, crossing, point};
+use ::view::geometry::{Point, Rect, crossing, point};
 
 /// The number of sampled points of a curve, without the tip of its arrow.
 const POINTS: usize = 25;

@@ -7,8 +7,8 @@
 
 use super::curve::{Curve, arcs, labels, loops};
 use super::{LETTER, StateShape};
-use crate::geometry::Rect;
-use pattern::declare::Diagram;
+use ::pattern::declare::Diagram;
+use ::view::geometry::Rect;
 
 /// A curve with the background of its label.
 #[derive(Clone, Copy, Debug)]

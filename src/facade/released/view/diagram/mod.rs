@@ -7,9 +7,9 @@
 mod curve;
 mod router;
 
-use crate::geometry::{Point, Rect, nearest_on, point};
-use crate::text::{capital, words};
-use pattern::declare::{Diagram, Tone};
+use ::pattern::declare::{Diagram, Tone};
+use ::view::geometry::{Point, Rect, nearest_on, point};
+use ::view::text::{capital, words};
 
 /// A laid out state diagram.
 #[derive(Clone, Debug, PartialEq)]
@@ -170,10 +170,23 @@ mod tests {
     use super::curve::Curve;
     use super::*;
 
-    use crate::test_cluster::INFO;
-    use pattern::declare::{Edge, State};
+    use ::pattern::declare::{Edge, State};
 
-    /// The diagrams of all patterns, and one with a loop.
+    const SERVER: Diagram = Diagram {
+        states: &[
+            State { name: "Follower", tone: Tone::Quiet, place: (18, 60) },
+            State { name: "Candidate", tone: Tone::Trying, place: (50, 30) },
+            State { name: "Leader", tone: Tone::Leading, place: (82, 60) },
+        ],
+        edges: &[
+            Edge { from: 0, to: 1, label: "election timeout" },
+            Edge { from: 1, to: 2, label: "majority" },
+            Edge { from: 1, to: 0, label: "leader found" },
+            Edge { from: 2, to: 0, label: "higher term seen" },
+        ],
+    };
+
+    /// The diagrams of all patterns, that of a server, and one with a loop.
     fn diagrams() -> Vec<(&'static str, &'static Diagram)> {
         const LOOPED: Diagram = Diagram {
             states: &[
@@ -186,11 +199,11 @@ mod tests {
                 Edge { from: 1, to: 1, label: "timeout" },
             ],
         };
-        let declared = catalogue::ALL.iter().map(|entry| entry.info).chain([&INFO]);
+        let declared = ::catalogue::ALL.iter().map(|entry| entry.info);
         let mut list: Vec<_> = declared
             .flat_map(|info| info.roles.iter().map(|role| (info.id, &role.diagram)))
             .collect();
-        list.push(("looped", &LOOPED));
+        list.extend([("server", &SERVER), ("looped", &LOOPED)]);
         list
     }
 
@@ -255,7 +268,7 @@ mod tests {
 
     #[test]
     fn what_is_lit_changes_nothing_else() {
-        let diagram = &INFO.roles[0].diagram;
+        let diagram = &SERVER;
         let (idle, lit) =
             (DiagramScene::of(diagram, None, None), DiagramScene::of(diagram, Some(1), Some(0)));
         let path = |scene: &DiagramScene| {

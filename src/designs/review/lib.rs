@@ -1,4 +1,5 @@
-//! The three questions of a design review: what breaks it ([`faults`], summed up as [`findings`]), why ([`why`]), and what fixes it ([`fix`]).
+//! The questions of a design review: what breaks the design ([`faults`], summed up as [`findings`]), which of those results
+//! rest on a guess ([`guesses`]), why it breaks ([`why`]), what fixes it ([`fix`]), and how much load it takes ([`capacity`]).
 //!
 //! Each answer is made of trials, which are functions of a scenario and a seed. So threads, workers and shards can run them
 //! in any order, with the same result.

@@ -4,8 +4,7 @@ use std::ops::Range;
 
 use super::error::from_operation;
 use crate::{Duration, Error, Scenario};
-use operations::review::{self, Options, Request};
-use search::shard::Shard;
+use operations::review::{self, Options, Request, Settings};
 
 /// Fails each block, replica, edge, zone and region of a design in turn, like `faultline review`.
 ///
@@ -126,10 +125,10 @@ impl Review {
     /// or too long.
     pub fn run(self) -> Result<ReviewReport, Error> {
         let Review { scenario, options, pairs, threads } = self;
-        let request = Request { scenario: &scenario.inner, options, pairs, shard: Shard::WHOLE };
+        let settings = Settings { options, pairs, ..Settings::default() };
+        let request = Request { scenario: &scenario.inner, settings };
         let environment = scenario.environment(threads);
-        let mut report = review::run(&request, &environment).map_err(from_operation)?;
-        report.explain(&environment);
+        let report = review::run(&request, &environment).map_err(from_operation)?;
 
         let points = match report.findings.caveat {
             Some(_) => report.findings.single_points_of_failure(&report.table),

@@ -1,12 +1,9 @@
 //! How much load a design takes: runs the trials of a search for its capacity on all threads.
 
-use std::convert::Infallible;
-use std::ops::ControlFlow;
-
 use crate::environment::Environment;
 use crate::parallel;
 pub use review::capacity::Options;
-use review::capacity::{Breach, Degraded, Limit, Load, Resource, Search, Trial, perform};
+use review::capacity::{Breach, Degraded, Limit, Load, Resource, Search};
 use scenario::Scenario;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
@@ -34,19 +31,9 @@ pub fn run(request: &Request, environment: &Environment) -> Result<Report, Strin
     let mut search = Search::new(request.scenario, request.options)?;
     let task = environment.progress.spinner("measuring capacity");
 
-    while !search.is_done() {
-        let round: Vec<Trial> = std::iter::from_fn(|| search.next_trial()).collect();
-        let run = |index: u64| {
-            let trial = &round[index as usize];
-            (trial.id, perform(&trial.order, request.scenario))
-        };
-        let take = |(id, result): (u64, String)| {
-            search.take(id, &result);
-            task.detail(|| format!("run {}", search.report().runs));
-            Ok::<_, Infallible>(ControlFlow::Continue(()))
-        };
-        let Ok(()) = parallel::for_each(0..round.len() as u64, environment.threads, run, take);
-    }
+    let Ok(()) = parallel::drive(&mut search, environment.threads, |search| {
+        task.detail(|| format!("run {}", search.report().runs));
+    });
 
     let found = search.report().clone();
     found.error.clone().map_or(Ok(Report { found }), Err)

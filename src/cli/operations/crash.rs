@@ -28,13 +28,15 @@ pub fn silence_panics() {
 /// The result of some work, or the reason of its panic.
 pub fn catch<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     // The work owns its simulation, so nothing that it has left half-changed is used again.
-    panic::catch_unwind(AssertUnwindSafe(work)).map_err(|payload| {
-        let message = message(&*payload);
-        match LOCATIONS.lock().ok().and_then(|known| known.get(&message).cloned()) {
-            Some(location) => format!("{message}, at {location}"),
-            None => message,
-        }
-    })
+    panic::catch_unwind(AssertUnwindSafe(work)).map_err(|payload| reason(message(&*payload)))
+}
+
+/// The message of a panic, with its source location if that is known.
+pub fn reason(message: String) -> String {
+    match LOCATIONS.lock().ok().and_then(|known| known.get(&message).cloned()) {
+        Some(location) => format!("{message}, at {location}"),
+        None => message,
+    }
 }
 
 /// Does some work; if it panics, the error has the name of what was running.

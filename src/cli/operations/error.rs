@@ -2,6 +2,7 @@
 
 use crate::crash;
 use crate::problems::Problems;
+use review::stages;
 use run::diagnostic::Message;
 
 /// The error of an operation on one scenario. It does not name the scenario, since only the caller knows its name.
@@ -54,5 +55,16 @@ impl Error {
 impl From<String> for Error {
     fn from(reason: String) -> Error {
         Error::Invalid(reason)
+    }
+}
+
+impl From<stages::Error> for Error {
+    fn from(error: stages::Error) -> Error {
+        match error {
+            stages::Error::Invalid(reason) => Error::Invalid(reason),
+            stages::Error::Panicked { faults, message } => {
+                Error::Panicked { faults, reason: crash::reason(message) }
+            }
+        }
     }
 }

@@ -1,5 +1,5 @@
-//! Parallel work on a range of indices, such as seeds. Each thread takes the next free index, but results are
-//! reported in order.
+//! Parallel work on a range of indices, such as seeds, or on the trials of a review. Each thread takes the next free index,
+//! but results are reported in order.
 
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
@@ -7,6 +7,34 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc;
 use std::thread;
+
+use review::Work;
+
+/// Performs trials on up to `threads` threads until the work is done, and calls `watch` after each outcome.
+///
+/// All trials that can run form a round, whose outcomes are accepted in order. So `watch` sees the same states, and the
+/// same error comes first, on any number of threads.
+pub fn drive<W: Work<Order: Sync, Outcome: Send, Error: Send>>(
+    work: &mut W,
+    threads: usize,
+    mut watch: impl FnMut(&W),
+) -> Result<(), W::Error> {
+    while !work.is_done() {
+        let round: Vec<_> = std::iter::from_fn(|| work.next()).collect();
+        assert!(!round.is_empty(), "work that is not done has a trial");
+
+        let perform = |index: u64| {
+            let trial = &round[index as usize];
+            (trial.id, W::perform(&trial.order, &trial.scenario))
+        };
+        for_each(0..round.len() as u64, threads, perform, |(id, outcome)| {
+            work.accept(id, outcome?)?;
+            watch(work);
+            Ok(if work.is_done() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        })?;
+    }
+    Ok(())
+}
 
 /// The results of the work for all indices, in order; or the first error.
 pub fn collect<T: Send, E: Send>(

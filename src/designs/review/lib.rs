@@ -2,7 +2,7 @@
 //! rest on a guess ([`guesses`]), why it breaks ([`why`]), what fixes it ([`fix`]), and how much load it takes ([`capacity`]).
 //!
 //! Each answer is made of trials, which are functions of a scenario and a seed. So threads, workers and shards can run them
-//! in any order, with the same result.
+//! in any order, with the same result. [`Work`] hands them out, and [`stages`] has their order in a whole review.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod capacity;
@@ -10,5 +10,9 @@ pub mod faults;
 pub mod findings;
 pub mod fix;
 pub mod guesses;
+pub mod stages;
 pub mod trial;
 pub mod why;
+mod work;
+
+pub use work::{Trial, Work};

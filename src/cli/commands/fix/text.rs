@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use operations::fix::Report;
 use operations::fix::words::{changes_steps, difference, figures, price, violation};
 use operations::markdown::{escape, fenced};
+use review::Work;
 use review::fix::{Report as Found, Search};
 use run::syntax::shown;
 

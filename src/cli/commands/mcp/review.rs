@@ -4,9 +4,8 @@ use super::answer::{Answer, Attachment};
 use super::call::{Call, threads};
 use super::subject::{NAME, Subject};
 use crate::context::{Context, Failure};
-use operations::review::{Options, Report, Request, answers};
+use operations::review::{Options, Report, Request, Settings, answers};
 use review::faults::{Cell, Outcome};
-use search::shard::Shard;
 
 /// The most faults that are listed for a promise.
 const LISTED: usize = 60;
@@ -23,12 +22,12 @@ pub fn review(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
 
     let options = Options { seeds: call.arguments.number("seeds").map(|it| 0..it), outage: None };
     let pairs = call.arguments.is_on("pairs");
-    let request = Request { scenario: &scenario, options, pairs, shard: Shard::WHOLE };
+    let settings = Settings { options, pairs, ..Settings::default() };
+    let request = Request { scenario: &scenario, settings };
 
     let environment = cx.environment(threads());
     let report = operations::review::run(&request, &environment);
-    let mut report = report.map_err(|error| error.into_problems(NAME))?;
-    report.explain(&environment);
+    let report = report.map_err(|error| error.into_problems(NAME))?;
     if given.is_empty() {
         return Ok(answer(&report));
     }

@@ -16,7 +16,7 @@ use crate::source;
 pub use args::Args;
 use live::Live;
 use operations::crash;
-use operations::review::{self, Report, Request, answers};
+use operations::review::{self, Report, Request, Settings, Stage, answers};
 use operations::source::Source;
 use run::syntax::shown;
 use scenario::Scenario;
@@ -42,8 +42,19 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     }
 
     let shard = args.shard.unwrap_or(Shard::WHOLE);
-    let request =
-        Request { scenario: &scenario, options: args.options(), pairs: args.pairs, shard };
+    let last_stage = match args.has_findings() {
+        true => Stage::Causes,
+        false if args.json => Stage::Faults,
+        false => Stage::Guesses,
+    };
+    let settings = Settings {
+        options: args.options(),
+        pairs: args.pairs,
+        shard,
+        last_stage,
+        ..Settings::default()
+    };
+    let request = Request { scenario: &scenario, settings };
     let environment = cx.environment(args.threads.count());
     let mut live = Live::new(args.json, cx);
     let run = || {
@@ -52,14 +63,10 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         })
         .map_err(|error| error.into_problems(&name))
     };
-    let mut report = crash::guard(|| name.clone(), run)?;
+    let report = crash::guard(|| name.clone(), run)?;
     live.finish()?;
 
-    if args.has_findings() {
-        report.explain(&environment);
-    } else if !args.json {
-        report.test_guesses(&environment);
-    } else if report.findings.nothing_ran {
+    if last_stage == Stage::Faults && report.findings.nothing_ran {
         writeln!(cx.err, "{}", report.findings.headline).ok();
     }
     print(&report, page.as_deref(), args, cx.out)?;

@@ -18,7 +18,7 @@ use scenario::Scenario;
 /// The runs of a version without any fault, and with each single fault.
 pub struct Trials {
     pub plan: Plan,
-    scenario: Scenario,
+    pub scenario: Scenario,
     runs: Vec<Vec<Run>>,
     /// For each target that is a single node, the name of its block.
     blocks: Vec<Option<String>>,

@@ -5,22 +5,27 @@ use super::findings::Design;
 use super::lab::Lab;
 use super::noise::Trend;
 use crate::environment::Environment;
-use crate::review::Report;
+use crate::problems::Problems;
+use crate::review::finish;
 use review::faults::Cell;
+use review::stages::{Review, Settings, Stage};
 
 impl Lab<'_> {
     /// Adds a note for each finding of the later version that has such a fault.
-    pub fn note_guesses(&self, design: &mut Design, after: &Trials) {
+    pub fn note_guesses(&self, design: &mut Design, after: &Trials) -> Result<(), Problems> {
         let worse =
             design.faults.iter().filter(|fault| matches!(fault.trend, Trend::Broke | Trend::Worse));
         let worse: Vec<&str> =
             worse.map(|change| change.fault.as_deref().unwrap_or_default()).collect();
         if after.plan.assumed().is_empty() || worse.is_empty() {
-            return;
+            return Ok(());
         }
 
-        let mut report = Report::of(after.table());
-        report.test_guesses(&Environment::quiet(self.patterns, self.threads));
+        let settings = Settings { last_stage: Stage::Guesses, ..Settings::default() };
+        let review = Review::new(&after.scenario, settings, Some(after.table()));
+        let environment = Environment::quiet(self.patterns, self.threads);
+        let report = finish(review, &environment, &mut |_, _| {})
+            .map_err(|error| error.into_problems(self.name))?;
 
         let is_worse = |cell: &Cell| {
             worse.contains(&after.plan.describe(report.table.faults(cell.experiment)).as_str())
@@ -32,5 +37,6 @@ impl Lab<'_> {
                 design.notes.push(format!("{}. {basis}", finding.title));
             }
         }
+        Ok(())
     }
 }

@@ -145,7 +145,7 @@ impl Lab<'_> {
             for it in self.differences(old.as_ref(), &new, &matches)? {
                 self.add_difference(design, it, &matches, &mut examples);
             }
-            self.note_guesses(design, &new);
+            self.note_guesses(design, &new)?;
         }
         Ok((matches, examples))
     }

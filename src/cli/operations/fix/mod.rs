@@ -3,14 +3,11 @@
 mod rows;
 pub mod words;
 
-use std::convert::Infallible;
-use std::ops::ControlFlow;
-
 use crate::environment::Environment;
 use crate::parallel;
 use kernel::prose::count;
 pub use review::fix::Options;
-use review::fix::{Search, Trial, perform};
+use review::fix::Search;
 use scenario::Scenario;
 use serde::{Serialize, Serializer};
 
@@ -58,26 +55,13 @@ pub fn watch(
     let mut search = Search::new(request.scenario, request.options)?;
     let task = environment.progress.spinner("repairing");
 
-    while !search.is_done() {
-        let round: Vec<Trial> = std::iter::from_fn(|| search.next_trial()).collect();
-        let run = |index: u64| {
-            let Trial { id, order, text } = &round[index as usize];
-            let scenario = Scenario::parse(text, environment.patterns);
-            (
-                *id,
-                scenario
-                    .map_or_else(|error| error.to_string(), |scenario| perform(order, &scenario)),
-            )
-        };
-        let take = |(id, result): (u64, String)| {
-            search.take(id, &result);
-            let progress = search.progress();
-            task.detail(|| format!("{}, {}", progress.stage, count(progress.runs, "run")));
-            Ok::<_, Infallible>(ControlFlow::Continue(()))
-        };
-        let Ok(()) = parallel::for_each(0..round.len() as u64, environment.threads, run, take);
-        show(&search);
-    }
+    let Ok(()) = parallel::drive(&mut search, environment.threads, |search| {
+        let progress = search.progress();
+        task.detail(|| format!("{}, {}", progress.stage, count(progress.runs, "run")));
+        if search.is_between_rounds() {
+            show(search);
+        }
+    });
 
     let found = search.report();
     match found.error {

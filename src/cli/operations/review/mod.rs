@@ -3,25 +3,25 @@
 pub mod answers;
 mod rows;
 
-use std::convert::Infallible;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 
 use crate::environment::Environment;
 use crate::error::{Error, UnknownName};
+use crate::progress::Task;
 use crate::{crash, parallel};
 use language::promises::PromiseId;
 pub use review::faults::Options;
-use review::faults::{Fault, Forecast, Plan, Run, Runner, Table};
-use review::findings::{self, Finding, Findings};
-use review::guesses::{self, Outcome};
+use review::faults::{Fault, Forecast, Plan, Run, Table};
+use review::findings::{Finding, Findings};
+use review::stages::{Added, Progress, Review};
+pub use review::stages::{Settings, Stage};
 pub use rows::{Experiment, FindingRow, InjectedFault, PromiseResult, Summary, fault_names};
 use scenario::Scenario;
-use search::shard::Shard;
 
 /// What [`find_faults`] takes for the runs without any fault.
 pub const NO_FAULT: &str = "no fault";
-/// The experiments that a thread takes at a time, and that share their runs up to the fault: the modes of a block.
-const BATCH: u64 = 6;
+/// The label of the progress of those runs.
+const SURVEYING: &str = "running without faults";
 
 /// Is told of results as they come, in the same order on any number of threads: of the runs without any fault (`None`), and
 /// then of a few experiments at a time.
@@ -31,20 +31,15 @@ pub type Listener<'a> = dyn FnMut(&Table, Option<Range<usize>>) + 'a;
 pub struct Request<'a> {
     /// The design. Its own faults are left out.
     pub scenario: &'a Scenario,
-    /// The seeds, and how long a fault lasts.
-    pub options: Options,
-    /// Also tries pairs of faults that are harmless alone.
-    pub pairs: bool,
-    /// Which part of the faults is tried.
-    pub shard: Shard,
+    /// Which faults are tried, and up to which stage.
+    pub settings: Settings,
 }
 
 /// The results of a review.
 pub struct Report {
     /// The table, as the page fills it too.
     pub table: Table,
-    /// What it amounts to. Its guesses are untested, and some findings lack their sentence of why, until
-    /// the report is [explained](Report::explain).
+    /// What it amounts to. Without the later stages, its guesses are untested, and some findings lack their sentence of why.
     pub findings: Findings,
 }
 
@@ -67,26 +62,51 @@ pub fn run_with(
     environment: &Environment,
     listener: &mut Listener,
 ) -> Result<Report, Error> {
-    let mut table = Table::new(plan(request.scenario, &request.options, environment)?);
-    listener(&table, None);
+    finish(Review::new(request.scenario, request.settings.clone(), None), environment, listener)
+}
 
-    let singles = 0..table.singles() as u64;
-    let own = request.shard.of(singles.clone());
-    fill(&mut table, own.clone(), environment, listener)?;
-    if request.pairs {
-        // Each shard has to know all harmless faults, but reports only its own.
-        let others = [0..own.start, own.end..singles.end];
-        for experiments in others.clone().into_iter().filter(|experiments| !experiments.is_empty())
-        {
-            fill(&mut table, experiments, environment, &mut |_, _| {})?;
+/// Runs the stages that a review has left.
+pub(crate) fn finish(
+    mut review: Review,
+    environment: &Environment,
+    listener: &mut Listener,
+) -> Result<Report, Error> {
+    let mut bar = Bar::default();
+    bar.show(review.progress(), environment);
+    parallel::drive(&mut review, environment.threads, |review| {
+        bar.show(review.progress(), environment);
+        match review.table().zip(review.added()) {
+            Some((table, Added::Baseline)) => listener(table, None),
+            Some((table, Added::Experiments(indices))) => listener(table, Some(indices)),
+            None => {}
         }
-        table.add_pairs();
-        others.into_iter().flatten().for_each(|index| table.set(index as usize, None));
+    })?;
 
-        let pairs = request.shard.of(singles.end..table.size() as u64);
-        fill(&mut table, pairs, environment, listener)?;
+    let (table, findings) = review.table().zip(review.findings()).expect("the survey has run");
+    Ok(Report { table: table.clone(), findings: findings.clone() })
+}
+
+/// Shows the progress of each round of a review as a task of its own.
+#[derive(Default)]
+struct Bar {
+    task: Option<Task>,
+    done: usize,
+}
+
+impl Bar {
+    fn show(&mut self, progress: Option<Progress>, environment: &Environment) {
+        // An observer shows one task at a time, so the last one has to end first.
+        self.task.take_if(|_| progress.is_none_or(|progress| progress.done == 0));
+        let Some(Progress { stage, done, total }) = progress else { return };
+        let task = self.task.get_or_insert_with(|| match stage {
+            Stage::Survey => environment.progress.spinner(SURVEYING),
+            Stage::Faults => environment.progress.bar("reviewing", total as u64, "faults"),
+            Stage::Guesses => environment.progress.bar("testing", total as u64, "guesses"),
+            Stage::Causes => environment.progress.bar("explaining", total as u64, "findings"),
+        });
+        (self.done..done).for_each(|_| task.advance());
+        self.done = done;
     }
-    Ok(Report::of(table))
 }
 
 /// The work ahead, if the review of a design is long. Errors and panics are left to the review.
@@ -100,10 +120,7 @@ pub fn plan(
     options: &Options,
     environment: &Environment,
 ) -> Result<Plan, String> {
-    if options.seeds.as_ref().is_some_and(Range::is_empty) {
-        return Err("A review needs at least one seed".into());
-    }
-    let _task = environment.progress.spinner("running without faults");
+    let _task = environment.progress.spinner(SURVEYING);
     Plan::new(scenario, options)
 }
 
@@ -161,95 +178,7 @@ impl Reproduction {
     }
 }
 
-/// Runs some experiments of a table.
-fn fill(
-    table: &mut Table,
-    experiments: Range<u64>,
-    environment: &Environment,
-    listener: &mut Listener,
-) -> Result<(), Error> {
-    let count = experiments.end - experiments.start;
-    let task = environment.progress.bar("reviewing", count, "faults");
-    let planned = table.clone();
-    let run_batch = |batch: u64| {
-        let start = experiments.start + batch * BATCH;
-        let indices = start as usize..(start + BATCH).min(experiments.end) as usize;
-        let mut runner = Runner::new(&planned.plan);
-        let run = |index| {
-            let faults = planned.faults(Some(index));
-            let runs = crash::catch(|| runner.run(faults)).map_err(|reason| Error::Panicked {
-                faults: planned.plan.describe(faults),
-                reason,
-            })?;
-            task.advance();
-            runs.map_err(Error::Invalid)
-        };
-        let results: Result<Vec<Vec<Run>>, Error> = indices.clone().map(run).collect();
-        (indices, results)
-    };
-
-    parallel::for_each(
-        0..count.div_ceil(BATCH),
-        environment.threads,
-        run_batch,
-        |(indices, results)| {
-            indices.clone().zip(results?).for_each(|(index, runs)| table.set(index, Some(runs)));
-            listener(table, Some(indices));
-            Ok(ControlFlow::Continue(()))
-        },
-    )
-}
-
 impl Report {
-    pub(crate) fn of(table: Table) -> Report {
-        Report { findings: Findings::of(&table), table }
-    }
-
-    /// Tests the findings against the opposites of the design's guesses.
-    pub fn test_guesses(&mut self, environment: &Environment) {
-        loop {
-            let trials = guesses::trials(&self.table);
-            if trials.is_empty() {
-                return;
-            }
-
-            let task = environment.progress.bar("testing", trials.len() as u64, "guesses");
-            let run = |index: u64| {
-                let trial = &trials[index as usize];
-                let outcome = crash::catch(|| guesses::run(&self.table.plan, trial));
-                task.advance();
-                Ok::<_, Infallible>(outcome.unwrap_or_else(|_| Outcome::failed(trial)))
-            };
-            let Ok(outcomes) = parallel::collect(0..trials.len() as u64, environment.threads, run);
-            outcomes.into_iter().for_each(|outcome| self.table.record(outcome));
-            self.findings = Findings::of(&self.table);
-        }
-    }
-
-    /// Tests the guesses, and gives each finding its sentence of why. A cause that cannot be found is reported as such,
-    /// and is no error.
-    pub fn explain(&mut self, environment: &Environment) {
-        self.test_guesses(environment);
-
-        let table = &self.table;
-        let mut open: Vec<&mut Finding> =
-            self.findings.list.iter_mut().filter(|finding| finding.why.is_none()).collect();
-        let task = environment.progress.bar("explaining", open.len() as u64, "findings");
-        let explain = |index: u64| {
-            let finding = &open[index as usize];
-            let cause = table.example(&finding.cell).and_then(|(example, _)| {
-                crash::catch(|| findings::explain(&example, finding.property)).ok()?.ok()?
-            });
-            task.advance();
-            Ok::<_, Infallible>(cause)
-        };
-
-        let Ok(causes) = parallel::collect(0..open.len() as u64, environment.threads, explain);
-        open.iter_mut()
-            .zip(causes)
-            .for_each(|(finding, cause)| finding.set_cause(cause.as_deref()));
-    }
-
     /// The name under which [`find_faults`] knows the faults of a finding.
     pub fn fault_name(&self, finding: &Finding) -> String {
         match self.table.faults(finding.cell.experiment) {

@@ -10,8 +10,8 @@
 //! 3. The same is done with each replica and each zone down, but only for those that fail below the worst so far.
 //! 4. Further runs add a burst, and look whether the overload ends with it.
 //!
-//! A [`Search`] simulates nothing. It hands out [`Trial`]s, which [`perform`] carries out anywhere, and its [`Report`]
-//! is a function of their results. Its budget counts simulated records, so threads and their speed change nothing.
+//! A [`Search`] is [`Work`](crate::Work), and its [`Report`] is a function of the outcomes of its trials. Its budget counts
+//! simulated records, so threads and their speed change nothing.
 
 mod analysis;
 mod backlog;
@@ -33,7 +33,6 @@ mod tests;
 mod words;
 
 pub use load::Load;
-pub use order::perform;
 pub use report::{Breach, Burst, Degraded, Limit, Point, Remark, Report, Resource, Unrelated};
 pub use resource::ResourceKind;
 pub use search::Search;
@@ -56,15 +55,4 @@ impl Default for Options {
     fn default() -> Options {
         Options { seed: 0, run_records: 1_000_000, outages: true, bursts: true }
     }
-}
-
-/// A run for a thread or a worker: parse `text` as a scenario, and pass it to [`perform`] with `order`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trial {
-    /// Identifies its result to the search.
-    pub id: u64,
-    /// What to do.
-    pub order: String,
-    /// The scenario.
-    pub text: String,
 }

@@ -25,22 +25,22 @@ const WARM_UP: (Duration, Duration) = (Duration::secs(1), Duration::secs(120));
 
 /// What a trial is asked. Times are in microseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Order {
-    pub purpose: Purpose,
-    pub level: Level,
-    pub seed: u64,
+pub struct Order {
+    pub(super) purpose: Purpose,
+    pub(super) level: Level,
+    pub(super) seed: u64,
     /// About how many records it measures.
-    pub records: u32,
+    pub(super) records: u32,
     /// The nodes that are down.
-    pub down: Vec<u16>,
+    pub(super) down: Vec<u16>,
     /// For each block, the replicas that its autoscaler has arrived at; 0 if it has none.
-    pub replicas: Vec<u16>,
+    pub(super) replicas: Vec<u16>,
     /// The promises that do not count.
-    pub ignored: Vec<usize>,
+    pub(super) ignored: Vec<usize>,
     /// The failures of each scaled load while it is light; empty if they are not known yet.
-    pub usual_failures: Vec<Share>,
+    pub(super) usual_failures: Vec<Share>,
     /// How long the slowest requests and events take.
-    pub residence: u64,
+    pub(super) residence: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,31 +59,31 @@ pub(super) enum Purpose {
 
 /// What a trial has found. Rates are in requests per 1,000 s, and times in microseconds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Measurement {
+pub struct Measurement {
     /// Why the load does not hold, the most telling reason first.
-    pub symptoms: Vec<Symptom>,
+    pub(super) symptoms: Vec<Symptom>,
     /// The promises that the run could not decide, or did not exercise.
-    pub unchecked: Vec<usize>,
+    pub(super) unchecked: Vec<usize>,
     /// The caches whose misses were still getting fewer.
-    pub cold_caches: Vec<usize>,
+    pub(super) cold_caches: Vec<usize>,
     /// The requests that the scaled loads sent.
-    pub offered: u64,
+    pub(super) offered: u64,
     /// Those that succeeded, or were rejected by the design's own steps.
-    pub goodput: u64,
-    pub p99: Option<u64>,
+    pub(super) goodput: u64,
+    pub(super) p99: Option<u64>,
     /// The failures of each scaled load.
-    pub failures: Vec<Share>,
+    pub(super) failures: Vec<Share>,
     /// The most frequent reason for a failure, as an index of `Reason::ALL`.
-    pub main_error: Option<usize>,
+    pub(super) main_error: Option<usize>,
     /// The highest p99 of any block.
-    pub residence: u64,
-    pub profile: Option<Profile>,
+    pub(super) residence: u64,
+    pub(super) profile: Option<Profile>,
     /// When the run ended.
-    pub end: u64,
+    pub(super) end: u64,
     /// The records of a simulated second.
-    pub record_rate: u64,
+    pub(super) record_rate: u64,
     /// The records that the trial took.
-    pub records: u64,
+    pub(super) records: u64,
 }
 
 /// Why a load does not hold.
@@ -107,19 +107,13 @@ impl Measurement {
     }
 }
 
-/// Carries out the order of a [`super::Trial`], and returns the result for [`super::Search::take`].
-pub fn perform(order: &str, scenario: &Scenario) -> String {
-    let measure = || {
-        let order: Order = serde_json::from_str(order).map_err(|error| error.to_string())?;
-        let workload = Workload::of(scenario)?;
-        let run = WarmRun::start(&workload, &order)?;
-        match order.purpose {
-            Purpose::Burst { peak, length } => burst::measure(run, peak, Duration(length)),
-            _ => steady::measure(run),
-        }
-    };
-    // This cannot fail: there are no maps.
-    serde_json::to_string(&measure()).unwrap_or_default()
+pub(super) fn perform(order: &Order, scenario: &Scenario) -> Result<Measurement, String> {
+    let workload = Workload::of(scenario)?;
+    let run = WarmRun::start(&workload, order)?;
+    match order.purpose {
+        Purpose::Burst { peak, length } => burst::measure(run, peak, Duration(length)),
+        _ => steady::measure(run),
+    }
 }
 
 /// A run that has reached its steady state.

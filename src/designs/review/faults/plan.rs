@@ -74,6 +74,9 @@ pub struct Plan {
 impl Plan {
     /// Runs a design without faults, and plans its review.
     pub fn new(scenario: &Scenario, options: &Options) -> Result<Plan, String> {
+        if options.seeds.as_ref().is_some_and(Range::is_empty) {
+            return Err("A review needs at least one seed".into());
+        }
         let outage = survey::outage(options)?;
         let first = options.seeds.as_ref().map_or(0, |it| it.start);
         let survey = Survey::begin(&workload(scenario), first, outage, u32::MAX)?;

@@ -1,4 +1,4 @@
-//! What a trial is to do with its scenario, and what it finds. Both travel as JSON.
+//! What a trial is to do with its scenario, and what it finds.
 
 use language::edit::{Edit, Proposal};
 use serde::{Deserialize, Serialize};
@@ -15,6 +15,13 @@ pub struct Goal {
     pub written: Vec<usize>,
     /// Under random faults.
     pub scheduled: Vec<usize>,
+}
+
+/// A job, and the most records of each of its runs.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Order {
+    pub job: Job,
+    pub limit: u32,
 }
 
 /// What to do with a scenario.

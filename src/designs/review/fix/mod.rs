@@ -1,8 +1,7 @@
 //! What fixes it? A search for small changes with which a design keeps its promises.
 //!
-//! A [`Search`] simulates nothing. It hands out [`Trial`]s, which [`perform`] carries out anywhere, and takes their
-//! results. It plans a round of trials only when it has all results of the last one, and its budget counts simulated
-//! records. So its [`Report`] does not depend on the number of threads or workers, or on their speed.
+//! A [`Search`] is [`Work`](crate::Work). It plans a round of trials only when it has all outcomes of the last one, and its
+//! budget counts simulated records. So its [`Report`] does not depend on the number of threads or workers, or on their speed.
 //!
 //! The changes come from the [tactics](pattern::tactics) of the design's language. One becomes a repair in these steps:
 //!
@@ -46,7 +45,6 @@ pub use repair::Repair;
 pub use report::{Attempt, Broken, Report};
 pub use restate::restate;
 pub use search::Search;
-pub use worker::perform;
 
 use ::search::shard::Shard;
 
@@ -65,17 +63,6 @@ impl Default for Options {
     fn default() -> Options {
         Options { runs: 40, budget: 120_000_000, shard: Shard::WHOLE }
     }
-}
-
-/// Some runs that depend on nothing else.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trial {
-    /// Its number, for [`Search::take`].
-    pub id: u64,
-    /// What to do, in one line, for [`perform`].
-    pub order: String,
-    /// The scenario to do it with.
-    pub text: String,
 }
 
 /// How far a search is.

@@ -1,6 +1,8 @@
 //! The state machine of a repair: find a violation, try changes, review the best, and confirm them with fresh seeds.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::sync::Arc;
 
 use kernel::time::Time;
 use language::Toolkit;
@@ -11,14 +13,15 @@ use super::candidate::{Candidate, Dossier, State, distinct};
 use super::candidates::{Candidates, MENDING, REPAIRS};
 use super::case::{Case, fails_all_requests, stopped};
 use super::hunt::{Hunt, hunts};
-use super::job::{Checked, Diagnosis, Failure, Finding, Goal, Job, Outcome};
+use super::job::{Checked, Diagnosis, Failure, Finding, Goal, Job, Order, Outcome};
 use super::price::Measurement;
 use super::range::Range;
 use super::repair::Repair;
 use super::report::{self, Broken, Report};
 use super::restate::{lines, restate};
 use super::side_effects::SideEffects;
-use super::{Options, Progress, Trial};
+use super::{Options, Progress, worker};
+use crate::work::{Trial, Work};
 
 /// The most trials of a round. It does not follow the number of threads, because the next round depends on what this one finds.
 const ROUND: usize = 8;
@@ -56,10 +59,8 @@ pub struct Search {
     baseline: Option<Measurement>,
     /// All of the report but its repairs.
     report: Report,
+    /// The id of a trial is its index.
     round: Vec<Slot>,
-    /// The number of the round's first trial, and how many of its trials are handed out.
-    first_id: u64,
-    handed: usize,
     /// The records of a run, as far as known.
     run_cost: u64,
     /// How many changes may be tried.
@@ -73,8 +74,8 @@ pub struct Search {
 struct Slot {
     purpose: Purpose,
     candidate: usize,
-    order: String,
-    text: String,
+    /// `None` once it is handed out.
+    trial: Option<Trial<Order>>,
     outcome: Option<Outcome>,
 }
 
@@ -92,6 +93,42 @@ enum Purpose {
     Confirm,
 }
 
+impl Work for Search {
+    type Order = Order;
+    type Outcome = Outcome;
+    /// A failed trial rejects its change, or is the error of the report.
+    type Error = Infallible;
+
+    fn next(&mut self) -> Option<Trial<Order>> {
+        self.round.iter_mut().find_map(|slot| slot.trial.take())
+    }
+
+    fn perform(order: &Order, scenario: &Scenario) -> Result<Outcome, Infallible> {
+        Ok(worker::perform(order, scenario))
+    }
+
+    fn accept(&mut self, id: usize, outcome: Outcome) -> Result<(), Infallible> {
+        self.progress.runs += outcome.runs;
+        self.round[id].outcome = Some(outcome);
+        if self.round.iter().any(|slot| slot.outcome.is_none()) {
+            return Ok(());
+        }
+
+        for Slot { purpose, candidate, outcome, .. } in std::mem::take(&mut self.round) {
+            outcome.into_iter().for_each(|outcome| self.learn(purpose, candidate, outcome));
+        }
+        for index in self.candidates.best() {
+            self.candidates.0[index].was_listed = true;
+        }
+        self.plan();
+        Ok(())
+    }
+
+    fn is_done(&self) -> bool {
+        self.round.is_empty()
+    }
+}
+
 impl Search {
     /// Begins a search. The error says why the scenario cannot be repaired.
     pub fn new(scenario: &Scenario, options: Options) -> Result<Search, String> {
@@ -105,8 +142,6 @@ impl Search {
             baseline: None,
             report: Report::default(),
             round: Vec::new(),
-            first_id: 0,
-            handed: 0,
             run_cost: 1,
             changes_max: CHANGES,
             last_resorts: Vec::new(),
@@ -116,42 +151,9 @@ impl Search {
         Ok(search)
     }
 
-    /// The next trial; `None` if the search is done, or waits for results.
-    pub fn next_trial(&mut self) -> Option<Trial> {
-        let slot = self.round.get_mut(self.handed)?;
-        let id = self.first_id + self.handed as u64;
-        self.handed += 1;
-        Some(Trial {
-            id,
-            order: std::mem::take(&mut slot.order),
-            text: std::mem::take(&mut slot.text),
-        })
-    }
-
-    /// Takes the result of a trial, in any order. What is not a result of [`super::perform`] counts as its error.
-    pub fn take(&mut self, id: u64, result: &str) {
-        let index = id.checked_sub(self.first_id).and_then(|it| usize::try_from(it).ok());
-        let Some(slot) = index.and_then(|it| self.round.get_mut(it)) else { return };
-        let error = |_| Outcome { finding: Err(result.into()), runs: 0, records: 0 };
-        let outcome =
-            slot.outcome.get_or_insert_with(|| serde_json::from_str(result).unwrap_or_else(error));
-        self.progress.runs += outcome.runs;
-        if self.round.iter().any(|it| it.outcome.is_none()) {
-            return;
-        }
-        (self.first_id, self.handed) = (self.first_id + self.round.len() as u64, 0);
-        for Slot { purpose, candidate, outcome, .. } in std::mem::take(&mut self.round) {
-            outcome.into_iter().for_each(|it| self.learn(purpose, candidate, it));
-        }
-        for index in self.candidates.best() {
-            self.candidates.0[index].was_listed = true;
-        }
-        self.plan();
-    }
-
-    /// Whether there will be no more trials.
-    pub fn is_done(&self) -> bool {
-        self.round.is_empty()
+    /// Whether no trial of the next round is handed out yet. The report only changes when a round ends.
+    pub fn is_between_rounds(&self) -> bool {
+        self.round.iter().all(|slot| slot.trial.is_some())
     }
 
     /// How far it is.
@@ -219,7 +221,7 @@ impl Search {
     }
 
     /// Adds a trial of a candidate to the round, or refuses a candidate whose edits do not fit.
-    fn order(&mut self, purpose: Purpose, candidate: usize, job: &Job) {
+    fn order(&mut self, purpose: Purpose, candidate: usize, job: Job) {
         let base = match (&self.report.broken, purpose) {
             (Some(broken), Purpose::Example) => &broken.scenario,
             _ => &self.original,
@@ -228,12 +230,12 @@ impl Search {
         let edits = self.candidates.0[candidate].edits();
         match restate(base, if purpose == Purpose::Compare { &[] } else { &edits }) {
             Ok(scenario) => {
-                let text =
-                    Scenario { notes: Vec::new(), branches: Vec::new(), goal: None, ..scenario }
-                        .to_text();
+                let bare =
+                    Scenario { notes: Vec::new(), branches: Vec::new(), goal: None, ..scenario };
                 let limit = u32::try_from(self.options.budget / 4).unwrap_or(u32::MAX);
-                let order = serde_json::to_string(&(job, limit)).unwrap_or_default();
-                self.round.push(Slot { purpose, candidate, order, text, outcome: None });
+                let order = Order { job, limit };
+                let trial = Some(Trial { id: self.round.len(), order, scenario: Arc::new(bare) });
+                self.round.push(Slot { purpose, candidate, trial, outcome: None });
             }
             Err(reason) => self.refuse(candidate, reason),
         }
@@ -276,7 +278,7 @@ impl Search {
         );
         if self.hunted == 0 && !is_scheduled {
             self.hunted = 1;
-            self.order(Purpose::Hunt, 0, &self.check([self.own_case()], None));
+            self.order(Purpose::Hunt, 0, self.check([self.own_case()], None));
         } else if self.hunted >= most
             || self.hunted > 0 && !self.has_spent_less(if is_scheduled { 40 } else { 10 })
         {
@@ -288,7 +290,7 @@ impl Search {
             let trials = (self.options.budget / 10 / self.run_cost).clamp(1, ROUND as u64) as usize;
             while self.round.len() < trials && self.hunted < most && self.report.error.is_none() {
                 let count = chunk.min(most - self.hunted);
-                self.order(Purpose::Hunt, 0, &self.check(self.cases(self.hunted, count), None));
+                self.order(Purpose::Hunt, 0, self.check(self.cases(self.hunted, count), None));
                 self.hunted += count;
             }
         }
@@ -299,12 +301,12 @@ impl Search {
         let is_scheduled = self.hunts[0].is_scheduled();
         let priced = self.cases(FRESH, self.affordable(if is_scheduled { 12 } else { 3 }));
         if self.baseline.is_none() {
-            self.order(Purpose::Measure, 0, &Job::Measure(priced));
+            self.order(Purpose::Measure, 0, Job::Measure(priced));
             if let (State::Failed(it), true) = (&self.candidates.0[0].state, is_scheduled) {
                 self.order(
                     Purpose::Shrink,
                     0,
-                    &Job::Shrink(it.case, it.property, self.options.budget / 30),
+                    Job::Shrink(it.case, it.property, self.options.budget / 30),
                 );
             }
             return true;
@@ -336,7 +338,7 @@ impl Search {
                 (State::Screened, _) => (Purpose::Measure, Job::Measure(priced.clone())),
                 _ => self.screening(candidate),
             };
-            self.order(purpose, index, &job);
+            self.order(purpose, index, job);
         }
 
         let has_planned = !due.is_empty() || !unreviewed.is_empty();
@@ -370,8 +372,8 @@ impl Search {
 
         let edits = self.candidates.0[index].edits();
         let property = self.report.broken.as_ref().map_or(0, |broken| broken.property);
-        self.order(Purpose::Compare, index, &Job::Compare { edits, property });
-        self.order(Purpose::Vary, index, &vary);
+        self.order(Purpose::Compare, index, Job::Compare { edits, property });
+        self.order(Purpose::Vary, index, vary);
     }
 
     fn plan_confirmations(&mut self) -> bool {
@@ -391,7 +393,7 @@ impl Search {
                 let goal =
                     Goal { written: self.hunts[0].goal.scheduled.clone(), scheduled: Vec::new() };
                 let cases = vec![Case::written(seed)];
-                self.order(Purpose::Example, index, &Job::Check { cases, goal, aim: None });
+                self.order(Purpose::Example, index, Job::Check { cases, goal, aim: None });
                 has_planned = true;
             }
 
@@ -403,7 +405,7 @@ impl Search {
                     self.order(
                         Purpose::Confirm,
                         index,
-                        &self.check(self.fresh_cases(next, count), None),
+                        self.check(self.fresh_cases(next, count), None),
                     );
                     has_planned = true;
                 }

@@ -15,7 +15,7 @@ use search::violation::{find_violations, up_to};
 
 use super::case::{Case, Faults, faults, targets, without_faults};
 use super::hunt::repairs;
-use super::job::{Checked, Diagnosis, Failure, Finding, Goal, Job, Outcome};
+use super::job::{Checked, Diagnosis, Failure, Finding, Goal, Job, Order, Outcome};
 use super::price::{Figures, Measurement};
 use super::restate::{lines, tactics};
 use crate::trial::{self, Verdict};
@@ -23,18 +23,11 @@ use crate::trial::{self, Verdict};
 /// How often a run looks whether it can stop.
 const POLL: Duration = Duration::millis(250);
 
-/// Carries out the order of a [trial](super::Trial) with its scenario, and returns the result for
-/// [`Search::take`](super::Search::take).
-pub fn perform(order: &str, scenario: &Scenario) -> String {
-    let mut worker = Worker { scenario, limit: 0, expects_storms: false, runs: 0, records: 0 };
-    let job =
-        serde_json::from_str(order).map_err(|_| "This is not the order of a trial".to_string());
-    let finding = job.and_then(|(job, limit)| {
-        worker.limit = limit;
-        worker.work(job)
-    });
-    let outcome = Outcome { finding, runs: worker.runs, records: worker.records };
-    serde_json::to_string(&outcome).unwrap_or_default()
+pub fn perform(Order { job, limit }: &Order, scenario: &Scenario) -> Outcome {
+    let expects_storms = matches!(job, Job::Vary { .. } | Job::Compare { .. });
+    let mut worker = Worker { scenario, limit: *limit, expects_storms, runs: 0, records: 0 };
+    let finding = worker.work(job);
+    Outcome { finding, runs: worker.runs, records: worker.records }
 }
 
 /// Runs a scenario, and counts the work.
@@ -63,18 +56,17 @@ fn any_broken(properties: &[usize]) -> impl Fn(&[Verdict]) -> bool {
 }
 
 impl Worker<'_> {
-    fn work(&mut self, job: Job) -> Result<Finding, String> {
-        self.expects_storms = matches!(job, Job::Vary { .. } | Job::Compare { .. });
+    fn work(&mut self, job: &Job) -> Result<Finding, String> {
         match job {
-            Job::Check { cases, goal, aim } => self.check(&cases, &goal, aim).map(Finding::Checked),
-            Job::Measure(cases) => self.measure(&cases).map(Finding::Measured),
+            Job::Check { cases, goal, aim } => self.check(cases, goal, *aim).map(Finding::Checked),
+            Job::Measure(cases) => self.measure(cases).map(Finding::Measured),
             Job::Diagnose(case, property) => {
-                self.diagnose(&case.of(self.scenario)?, property).map(Finding::Diagnosed)
+                self.diagnose(&case.of(self.scenario)?, *property).map(Finding::Diagnosed)
             }
-            Job::Shrink(case, property, records) => self.shrink(case, property, records),
-            Job::Vary { first, runs, goal } => self.range(first, runs, &goal).map(Finding::Varied),
+            Job::Shrink(case, property, records) => self.shrink(*case, *property, *records),
+            Job::Vary { first, runs, goal } => self.range(*first, *runs, goal).map(Finding::Varied),
             Job::Compare { edits, property } => {
-                self.side_effects(&edits, property).map(Finding::Compared)
+                self.side_effects(edits, *property).map(Finding::Compared)
             }
         }
     }

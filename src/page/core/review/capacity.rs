@@ -4,9 +4,7 @@ use review::capacity::{Options, Search};
 use scenario::Scenario;
 use view::capacity::Plot;
 
-use crate::review::crew::{Crew, Status, Work};
-use crate::review::work::Order;
-use crate::workers::messages::Request;
+use crate::review::crew::{Crew, Status};
 
 /// A search and its workers.
 pub struct Capacity {
@@ -130,16 +128,5 @@ impl Capacity {
             plot: export::capacity::plot(report),
             remarks: remarks.chain(report.error.clone()).collect(),
         }
-    }
-}
-
-impl Work for Search {
-    fn next_request(&mut self) -> Option<(u64, Request)> {
-        self.next_trial().map(|trial| (trial.id, Order::Capacity(trial.order).on(&trial.text)))
-    }
-
-    fn accept(&mut self, ticket: u64, result: &str) -> Result<(), String> {
-        self.take(ticket, result);
-        Ok(())
     }
 }

@@ -3,20 +3,19 @@
 //! Unlike those of a search, they are never replaced by the page itself, and may be silent for long: a run of a design
 //! is not interrupted, and the user can stop it.
 
+use std::fmt::Display;
+
+use review::{Trial, Work};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
 use crate::effect::Effect;
+use crate::review::work::{read, request};
 use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{Job, PAGE, WorkerEvent};
 
 /// Why nothing can be computed in a browser that refuses workers.
 const NO_WORKERS: &str = "This needs web workers, which the browser could not start.";
-
-/// Work that is divided into requests, each with a ticket by which its result is known.
-pub trait Work {
-    /// The next request, if one can be made now.
-    fn next_request(&mut self) -> Option<(u64, Request)>;
-    /// Takes in a result.
-    fn accept(&mut self, ticket: u64, result: &str) -> Result<(), String>;
-}
 
 /// Where a job stands.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -47,15 +46,22 @@ pub struct Crew {
     /// Where the job stands.
     pub status: Status,
     idle: Vec<u32>,
-    /// The others that have started, each with its ticket.
-    busy: Vec<(u32, u64)>,
+    /// The others that have started, each with its trial.
+    busy: Vec<(u32, SentTrial)>,
+    /// The trials of workers that were ended. The next workers repeat them first.
+    interrupted: Vec<SentTrial>,
+}
+
+struct SentTrial {
+    id: usize,
+    request: Request,
 }
 
 impl Crew {
-    /// Starts at most so many workers, instead of those that the job had.
-    pub fn start(job: Job, most: usize, effects: &mut Vec<Effect>) -> Crew {
+    /// Starts at most this many workers, instead of those that the job had.
+    pub fn start(&mut self, job: Job, most: usize, effects: &mut Vec<Effect>) {
         effects.push(Effect::StartWorkers(job, most));
-        Crew { status: Status::Running, ..Crew::default() }
+        self.forget_workers(Status::Running);
     }
 
     /// Whether it has workers.
@@ -67,36 +73,59 @@ impl Crew {
     pub fn end(&mut self, job: Job, status: Status, effects: &mut Vec<Effect>) {
         if self.is_running() {
             effects.push(Effect::DismissWorkers(job));
-            *self = Crew { status, ..Crew::default() };
+            self.forget_workers(status);
         }
     }
 
-    /// Handles an event, and sends requests to idle workers. Ends them when there is no more work.
-    pub fn drive(
+    fn forget_workers(&mut self, status: Status) {
+        self.status = status;
+        self.idle.clear();
+        self.interrupted.extend(self.busy.drain(..).map(|(_, trial)| trial));
+    }
+
+    /// Handles an event, and sends trials to idle workers. Ends them when there is no more work.
+    pub fn drive<W>(
         &mut self,
         job: Job,
-        work: &mut dyn Work,
+        work: &mut W,
         event: WorkerEvent,
         effects: &mut Vec<Effect>,
-    ) {
+    ) where
+        W: Work<Order: Serialize, Outcome: DeserializeOwned, Error: Display>,
+    {
         if !self.is_running() {
             return;
         }
-        if let Err(sentence) = self.receive(work, event) {
+        let mut accept =
+            |id, outcome: &str| work.accept(id, read(outcome)?).map_err(|error| error.to_string());
+        if let Err(sentence) = self.receive(event, &mut accept) {
             return self.end(job, Status::Failed(sentence), effects);
         }
-        while let Some(&worker) = self.idle.last() {
-            let Some((ticket, request)) = work.next_request() else { break };
-            self.idle.pop();
-            self.busy.push((worker, ticket));
-            effects.push(Effect::AskWorker(job, worker, request));
+        if work.is_done() {
+            self.end(job, Status::Done, effects);
+            return self.interrupted.clear();
         }
+
+        while let Some(&worker) = self.idle.last() {
+            let sent = |trial: Trial<_>| SentTrial { request: request(job, &trial), id: trial.id };
+            let Some(trial) = self.interrupted.pop().or_else(|| work.next().map(sent)) else {
+                break;
+            };
+            effects.push(Effect::AskWorker(job, worker, trial.request.clone()));
+            self.idle.pop();
+            self.busy.push((worker, trial));
+        }
+        // The work has paused.
         if self.busy.is_empty() && !self.idle.is_empty() {
             self.end(job, Status::Done, effects);
         }
     }
 
-    fn receive(&mut self, work: &mut dyn Work, event: WorkerEvent) -> Result<(), String> {
+    fn receive(
+        &mut self,
+        event: WorkerEvent,
+        accept: &mut dyn FnMut(usize, &str) -> Result<(), String>,
+    ) -> Result<(), String> {
         match event {
             WorkerEvent::Started(ids) if ids.contains(&PAGE) => return Err(NO_WORKERS.into()),
             WorkerEvent::Failed(_) => return Err("A worker has crashed.".into()),
@@ -105,10 +134,12 @@ impl Crew {
             }
             WorkerEvent::Responded(_, Response::Refused(sentence)) => return Err(sentence),
             WorkerEvent::Responded(worker, Response::Ready) => self.idle.push(worker),
-            WorkerEvent::Responded(worker, Response::Reviewed(result)) => {
-                if let Some(index) = self.busy.iter().position(|it| it.0 == worker) {
+            WorkerEvent::Responded(worker, Response::Reviewed(outcome)) => {
+                if let Some(index) = self.busy.iter().position(|(busy, _)| *busy == worker) {
+                    // After an error the trial stays, so that the job can be started again.
+                    accept(self.busy[index].1.id, &outcome)?;
+                    self.busy.swap_remove(index);
                     self.idle.push(worker);
-                    work.accept(self.busy.swap_remove(index).1, &result)?;
                 }
             }
             _ => {}

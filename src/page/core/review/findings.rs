@@ -4,6 +4,7 @@ use crate::review::fixes::Fixes;
 use kernel::prose;
 use pattern::architecture::Architecture;
 use pattern::editor::Part;
+use review::Work;
 use review::faults::{Cell, Table};
 use review::findings::{Basis, Finding, Findings, Harm};
 use view::architecture::marks::{Badge, Marks};

@@ -2,11 +2,10 @@
 //!
 //! The card of a finding needs only one fix. So its search pauses at the first, and goes on when the run is opened.
 
-use crate::review::crew::{Crew, Status, Work};
-use crate::review::work::Order;
-use crate::workers::messages::Request;
+use crate::review::crew::{Crew, Status};
 use review::faults::Cell;
-use review::fix::{Options, Report, Search, Trial};
+use review::fix::{Options, Report, Search};
+use review::{Trial, Work};
 use run::entry::Setup;
 use scenario::Scenario;
 
@@ -22,7 +21,7 @@ pub struct Fixes {
     pub work: Option<Trials>,
 }
 
-/// A search that can lose its workers at any time.
+/// A search that can pause after its first fix.
 pub struct Trials {
     /// The search.
     pub search: Search,
@@ -30,8 +29,6 @@ pub struct Trials {
     pub report: Report,
     /// Whether it goes on after the first fix.
     pub wants_all: bool,
-    handed_out: Vec<Trial>,
-    taken_back: Vec<Trial>,
 }
 
 impl Fixes {
@@ -41,13 +38,8 @@ impl Fixes {
         let mut crew = Crew::default();
         crew.status = search.as_ref().err().cloned().map_or(Status::Waiting, Status::Failed);
 
-        let work = search.ok().map(|search| Trials {
-            report: search.report(),
-            search,
-            wants_all: false,
-            handed_out: Vec::new(),
-            taken_back: Vec::new(),
-        });
+        let work =
+            search.ok().map(|search| Trials { report: search.report(), search, wants_all: false });
         Fixes { setup, cells: Vec::new(), crew, work }
     }
 
@@ -63,33 +55,33 @@ impl Fixes {
 }
 
 impl Trials {
-    /// Hands out again what stopped workers have not finished.
-    pub fn rewind(&mut self) {
-        self.taken_back.append(&mut self.handed_out);
-    }
-
     fn wants_more(&self) -> bool {
         !self.search.is_done() && (self.wants_all || self.report.repairs.is_empty())
     }
 }
 
 impl Work for Trials {
-    fn next_request(&mut self) -> Option<(u64, Request)> {
-        if !self.wants_more() {
-            return None;
-        }
-        let trial = self.taken_back.pop().or_else(|| self.search.next_trial())?;
-        self.handed_out.push(trial.clone());
-        Some((trial.id, Order::Fix(trial.order).on(&trial.text)))
+    type Order = <Search as Work>::Order;
+    type Outcome = <Search as Work>::Outcome;
+    type Error = <Search as Work>::Error;
+
+    fn next(&mut self) -> Option<Trial<Self::Order>> {
+        if self.wants_more() { self.search.next() } else { None }
     }
 
-    fn accept(&mut self, ticket: u64, result: &str) -> Result<(), String> {
-        self.handed_out.retain(|trial| trial.id != ticket);
-        self.search.take(ticket, result);
-        // Until then a round cannot have ended.
-        if self.handed_out.is_empty() {
+    fn perform(order: &Self::Order, scenario: &Scenario) -> Result<Self::Outcome, Self::Error> {
+        Search::perform(order, scenario)
+    }
+
+    fn accept(&mut self, id: usize, outcome: Self::Outcome) -> Result<(), Self::Error> {
+        self.search.accept(id, outcome)?;
+        if self.search.is_between_rounds() {
             self.report = self.search.report();
         }
         Ok(())
+    }
+
+    fn is_done(&self) -> bool {
+        self.search.is_done()
     }
 }

@@ -99,7 +99,9 @@ impl Model {
         match (job, &mut self.review.study) {
             (Job::Why, _) => {
                 self.review.why.questions.forget_worker();
-                self.review.why.crew = Crew::start(job, 1, effects);
+                // A new crew, since the interrupted question may be about a run that is gone.
+                self.review.why.crew = Crew::default();
+                self.review.why.crew.start(job, 1, effects);
             }
             (Job::Fixes, Some(study)) => {
                 if let Some(index) = study.fixes_of(self.panes.active().session.scenario()) {
@@ -108,14 +110,12 @@ impl Model {
             }
             (Job::Faults, Some(study)) => {
                 let faults = study.faults.get_or_insert_with(|| Faults::new(&study.scenario));
-                faults.work.rewind();
-                faults.crew = Crew::start(job, usize::MAX, effects);
+                faults.crew.start(job, usize::MAX, effects);
             }
             (Job::Capacity, Some(study)) => {
                 let capacity = study.capacity.get_or_insert_with(|| Capacity::new(&study.scenario));
-                if let Ok(search) = &mut capacity.search {
-                    search.rewind();
-                    capacity.crew = Crew::start(job, usize::MAX, effects);
+                if capacity.search.is_ok() {
+                    capacity.crew.start(job, usize::MAX, effects);
                 }
             }
             _ => {}
@@ -176,9 +176,8 @@ fn start_fixes(study: &mut Study, index: usize, effects: &mut Vec<Effect>) {
         return;
     }
     study.end(Job::Fixes, Status::Waiting, effects);
-    if let Fixes { crew, work: Some(work), .. } = &mut study.fixes[index] {
-        work.rewind();
-        *crew = Crew::start(Job::Fixes, usize::MAX, effects);
+    if let Fixes { crew, work: Some(_), .. } = &mut study.fixes[index] {
+        crew.start(Job::Fixes, usize::MAX, effects);
     }
 }
 

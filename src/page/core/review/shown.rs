@@ -10,6 +10,7 @@ use crate::review::fixes::Fixes;
 use review::faults::{Cell, Mode, Outcome, Row, Table};
 use review::fix::Repair;
 use review::guesses::Question;
+use review::stages::Stage;
 use review::why::Chain;
 
 /// The id of the finding, or else of the cell, whose run is open.
@@ -81,7 +82,7 @@ pub struct FaultTable {
     pub status: Status,
     /// What its workers do.
     pub stage: &'static str,
-    /// How many tasks of that stage are done, and how many it has.
+    /// How many faults, guesses or findings of that stage are done, and how many it has; `None` if it has only one.
     pub progress: Option<(usize, usize)>,
     /// The findings.
     pub findings: FindingList,
@@ -172,7 +173,13 @@ impl FaultTable {
     pub fn of(faults: &Faults, fixes: &[Fixes], opened: Option<Cell>) -> FaultTable {
         let Faults { property, is_expanded, .. } = *faults;
         let status = faults.crew.status.clone();
-        let stage = faults.work.stage();
+        let progress = faults.work.progress();
+        let stage = match progress.map(|progress| progress.stage) {
+            Some(Stage::Survey) => "Running without faults",
+            Some(Stage::Faults) | None => "Injecting faults",
+            Some(Stage::Guesses) => "Testing the guesses",
+            Some(Stage::Causes) => "Finding causes",
+        };
         let Some((table, findings)) = faults.work.table().zip(faults.work.findings()) else {
             return FaultTable { status, stage, ..FaultTable::default() };
         };
@@ -200,7 +207,9 @@ impl FaultTable {
         FaultTable {
             status,
             stage,
-            progress: faults.work.progress(),
+            progress: progress
+                .map(|round| (round.done, round.total))
+                .filter(|(_, total)| *total > 1),
             findings: FindingList::of(findings, table, fixes, opened),
             is_shown: faults.shows_table,
             singles: table.singles(),

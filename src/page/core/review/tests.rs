@@ -10,7 +10,6 @@ use crate::reruns::Question;
 use crate::reruns::command::RerunsCommand;
 use crate::review::command::ReviewCommand;
 use crate::review::crew::Status;
-use crate::review::faults::Experiments;
 use crate::review::findings::FirstFix;
 use crate::review::shown::{FaultTable, ReviewPanel};
 use crate::review::update::REVIEWER;
@@ -21,6 +20,7 @@ use crate::workers::pool::{Job, PAGE, WorkerEvent};
 use crate::workers::task::Task;
 use pattern::editor::{Change, Part};
 use review::findings::{Basis, Harm};
+use review::stages::Review;
 use scenario::Scenario;
 use scenario::link::Link;
 
@@ -130,7 +130,7 @@ impl Page {
         self.press(Command::Design(change));
     }
 
-    fn experiments(&self) -> &Experiments {
+    fn experiments(&self) -> &Review {
         let study = self.model.review.study.as_ref().expect("a design");
         &study.faults.as_ref().expect("a table").work
     }
@@ -234,6 +234,22 @@ fn a_stopped_table_continues_and_stays_while_its_cells_are_opened() {
     let read =
         Scenario::parse(&page.document().to_text(), catalogue::loaded()).expect("a scenario");
     assert_eq!(&read, page.document());
+}
+
+#[test]
+fn a_review_that_loses_its_workers_repeats_the_interrupted_trials() {
+    let mut page = Page::with(&without_fault());
+    page.press(Command::Tab(Tab::Break));
+    page.work(12);
+    while page.table().status != Status::Done {
+        page.review(ReviewCommand::Stop(Job::Faults));
+        page.review(ReviewCommand::Start(Job::Faults));
+        // Three events set up the two workers, and the fourth is the outcome of one of their trials.
+        page.work(4);
+    }
+
+    let uninterrupted = Page::reviewed(&without_fault());
+    assert_eq!(page.experiments().findings(), uninterrupted.experiments().findings());
 }
 
 #[test]

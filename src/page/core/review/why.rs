@@ -3,14 +3,15 @@
 //! A worker looks further ahead than the page has computed, so the chain is there when the cursor reaches the violation.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use crate::pane::Pane;
 use crate::panes::Panes;
-use crate::review::crew::{Crew, Work};
-use crate::review::work::{Order, bare, read_chain};
-use crate::workers::messages::Request;
+use crate::review::crew::Crew;
+use crate::review::work::{FlatChain, bare, explain, unflatten};
 use kernel::time::Time;
 use review::why::Chain;
+use review::{Trial, Work};
 use scenario::Scenario;
 use scenario::pins::same_setup;
 
@@ -41,15 +42,15 @@ impl Explanations {
 pub struct Questions {
     list: Vec<Question>,
     /// The number of questions so far.
-    count: u64,
+    count: usize,
     /// The ticket of the one that the worker has.
-    asked: Option<u64>,
+    asked: Option<usize>,
 }
 
 /// Why a run breaks a promise.
 pub struct Question {
     /// Identifies the run.
-    pub ticket: u64,
+    pub ticket: usize,
     pane: u32,
     /// The pane's scenario when this was asked.
     scenario: Rc<Scenario>,
@@ -87,7 +88,7 @@ impl Questions {
     }
 
     /// Whether a run is still that of a pane.
-    pub fn has(&self, ticket: u64) -> bool {
+    pub fn has(&self, ticket: usize) -> bool {
         self.list.iter().any(|it| it.ticket == ticket)
     }
 
@@ -141,17 +142,31 @@ impl Questions {
 }
 
 impl Work for Questions {
-    fn next_request(&mut self) -> Option<(u64, Request)> {
-        let question = self.list.iter().find(|it| it.answer.is_none())?;
+    /// The property to explain, if not the one that breaks first.
+    type Order = Option<usize>;
+    type Outcome = Option<FlatChain>;
+    type Error = String;
+
+    fn next(&mut self) -> Option<Trial<Self::Order>> {
+        let question = self.list.iter().find(|question| question.answer.is_none())?;
         self.asked = Some(question.ticket);
-        Some((question.ticket, Order::Why(question.property).on(&question.run().to_text())))
+        let scenario = Arc::new(question.run());
+        Some(Trial { id: question.ticket, order: question.property, scenario })
     }
 
-    fn accept(&mut self, ticket: u64, result: &str) -> Result<(), String> {
+    fn perform(property: &Self::Order, scenario: &Scenario) -> Result<Self::Outcome, String> {
+        explain(scenario, *property)
+    }
+
+    fn accept(&mut self, ticket: usize, chain: Self::Outcome) -> Result<(), String> {
         self.asked = None;
-        if let Some(question) = self.list.iter_mut().find(|it| it.ticket == ticket) {
-            question.answer = Some(read_chain(result)?.map(Rc::new));
+        if let Some(question) = self.list.iter_mut().find(|question| question.ticket == ticket) {
+            question.answer = Some(chain.map(unflatten).map(Rc::new));
         }
         Ok(())
+    }
+
+    fn is_done(&self) -> bool {
+        self.list.iter().all(|question| question.answer.is_some())
     }
 }

@@ -228,7 +228,14 @@ mod tests {
         assert_eq!(state.phase(), &SearchPhase::Over { smallest: None });
         assert!(state.coverage.has_excused() && state.coverage.clients.has_harm());
         assert_eq!(state.coverage, search(text, 0..70, 1).coverage);
-        assert_eq!(decode(&encode(&state.coverage)), Some(state.coverage));
+        let coverage = Box::new(state.coverage);
+        let tried = Response::Tried {
+            count: 0,
+            simulated: kernel::time::Time::ZERO,
+            coverage,
+            found: None,
+        };
+        assert_eq!(decode(&encode(&tried)), Some(tried));
     }
 
     #[test]

@@ -1,7 +1,11 @@
 //! The messages between the page and its workers, which travel as JSON.
 //!
 //! Both ends are the same program, so the format needs no version.
+//!
+//! The order or outcome of a review's trial is the *body* of its message, and follows on a second line. The review writes
+//! and reads it, so that the code for its types stays in the review's chunks.
 
+use super::job::Job;
 use super::remote;
 use catalogue::Card;
 use compare::measured::Summary;
@@ -65,10 +69,12 @@ pub enum Request {
         /// The scenario.
         text: String,
     },
-    /// Do a part of the review of a design.
+    /// Carry out a trial of the review of a design.
     Review {
-        /// What to do. It is encoded separately, like its result, so that the code for both stays in the
-        /// chunks of the review.
+        /// The job that the trial belongs to, which determines the type of the order.
+        job: Job,
+        /// What to do.
+        #[serde(skip)]
         order: String,
         /// The scenario.
         text: String,
@@ -136,8 +142,8 @@ pub enum Response {
         #[serde(with = "remote::charted_seeds")]
         runs: Vec<ChartedSeed>,
     },
-    /// It has done a part of a review, with this result.
-    Reviewed(String),
+    /// It has carried out a trial of a review, with this outcome.
+    Reviewed(#[serde(skip)] String),
     /// The request is invalid, with the reason.
     Refused(String),
 }
@@ -175,15 +181,48 @@ impl Request {
     }
 }
 
+/// What the page and its workers send each other.
+pub trait Message: Clone + Serialize + DeserializeOwned {
+    /// Its body, if this kind of message has one.
+    fn body(&mut self) -> Option<&mut String>;
+}
+
+impl Message for Request {
+    fn body(&mut self) -> Option<&mut String> {
+        if let Request::Review { order, .. } = self { Some(order) } else { None }
+    }
+}
+
+impl Message for Response {
+    fn body(&mut self) -> Option<&mut String> {
+        if let Response::Reviewed(outcome) = self { Some(outcome) } else { None }
+    }
+}
+
+impl Message for Reply {
+    fn body(&mut self) -> Option<&mut String> {
+        if let Reply::Response(response) = self { response.body() } else { None }
+    }
+}
+
 /// Encodes a message.
-pub fn encode(message: &impl Serialize) -> String {
+pub fn encode(message: &impl Message) -> String {
     // This cannot fail: there are no maps.
-    serde_json::to_string(message).unwrap_or_default()
+    let head = serde_json::to_string(message).unwrap_or_default();
+    match message.clone().body() {
+        Some(body) => format!("{head}\n{body}"),
+        None => head,
+    }
 }
 
 /// Decodes a message; `None` if it is of another type, or from another program.
-pub fn decode<T: DeserializeOwned>(message: &str) -> Option<T> {
-    serde_json::from_str(message).ok()
+pub fn decode<T: Message>(text: &str) -> Option<T> {
+    let (head, rest) = text.split_once('\n').unwrap_or((text, ""));
+    let mut message: T = serde_json::from_str(head).ok()?;
+    if let Some(body) = message.body() {
+        *body = rest.into();
+    }
+    Some(message)
 }
 
 #[cfg(test)]
@@ -214,6 +253,7 @@ mod tests {
             },
             Request::Try { seeds: 0..0, property, is_length_fixed: true, text },
             Request::Shrink(found()),
+            Request::Review { job: Job::Why, order: "null".into(), text: "faultline 3\n".into() },
             Request::Measure { table: 0, column: 3, pattern: "raft".into() },
             Request::Futures {
                 at: Time(7),
@@ -238,6 +278,7 @@ mod tests {
             Response::Smaller { attempts: 12, limit: 99, done: false, smallest: found() },
             Response::Smaller { attempts: 99, limit: 99, done: true, smallest: found() },
             Response::Measuring,
+            Response::Reviewed(r#"{"Cause":"db is down"}"#.into()),
             Response::Measured {
                 summary: Summary::new(9, 3, Some([1, 4, 5])),
                 text: "faultline 1\n".into(),

@@ -1,6 +1,7 @@
 //! The workers of a search or a table: which are idle, and which have stopped answering. If no web
 //! workers can be started, the page itself is the only worker.
 
+pub use crate::workers::job::Job;
 use crate::workers::messages::{Request, Response};
 
 /// The number of the page itself as a worker.
@@ -10,27 +11,6 @@ pub const PAGE: u32 = u32::MAX;
 /// time, because nobody can answer while the machine sleeps or the page is blocked, and then there
 /// are no checks either.
 const MAX_MISSED_CHECKS: u8 = 5;
-
-/// What workers are for. Each job has its own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Job {
-    /// A search for violations.
-    Search,
-    /// A table that compares patterns.
-    Tables,
-    /// Runs that are repeated with other seeds.
-    Reruns,
-    /// Runs of which only the charts are kept.
-    Charts,
-    /// The chain of causes in a design.
-    Why,
-    /// The search for changes that repair it.
-    Fixes,
-    /// The table of the faults that break it.
-    Faults,
-    /// The search for its capacity.
-    Capacity,
-}
 
 /// Work that can be divided among workers.
 pub trait JobState {

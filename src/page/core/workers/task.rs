@@ -3,6 +3,7 @@
 
 use crate::review::work::perform;
 use crate::workers::messages::{CounterExample, Request, Response};
+use crate::workers::pool::Job;
 
 use compare::measured::{CellMeasurement, Measurement, TABLES};
 use kernel::time::Time;
@@ -34,8 +35,8 @@ enum Kind {
     Rerunning(Rerunning),
     /// A scenario is run under several seeds for its charts.
     Charting(Box<Charting>),
-    /// An order of a review is carried out, without a pause.
-    Reviewing(String, Box<Scenario>),
+    /// A trial of a review is carried out, without a pause.
+    Reviewing(Job, String, Box<Scenario>),
 }
 
 /// The seeds that are left, and the run in progress.
@@ -94,7 +95,9 @@ impl Task {
             Request::Charts { seeds, text } => {
                 Kind::Charting(Box::new(Charting { scenario: read(&text)?, seeds, run: None }))
             }
-            Request::Review { order, text } => Kind::Reviewing(order, Box::new(read(&text)?)),
+            Request::Review { job, order, text } => {
+                Kind::Reviewing(job, order, Box::new(read(&text)?))
+            }
         };
         Ok(Task { kind, done: false })
     }
@@ -112,8 +115,9 @@ impl Task {
             Kind::Measuring(cell) => measure_on(cell, time_is_up),
             Kind::Rerunning(rerunning) => rerunning.resume(time_is_up),
             Kind::Charting(charting) => charting.resume(time_is_up),
-            Kind::Reviewing(order, scenario) => {
-                (perform(order, scenario).map_or_else(Response::Refused, Response::Reviewed), true)
+            Kind::Reviewing(job, order, scenario) => {
+                let outcome = perform(*job, order, scenario);
+                (outcome.map_or_else(Response::Refused, Response::Reviewed), true)
             }
         };
         self.done = done;

@@ -1,6 +1,6 @@
 //! Designs and loads of unusual kinds, and the search itself.
 
-use super::super::{Breach, Remark, Trial};
+use super::super::{Breach, Remark};
 use super::*;
 
 /// A service for 100 requests a second.
@@ -168,19 +168,16 @@ fn what_has_no_capacity_gets_one_sentence() {
 }
 
 #[test]
-fn the_order_of_results_and_lost_trials_change_nothing() {
+fn the_order_of_results_changes_nothing() {
     let design = service("open 20/s", "").replace("workers=2", "workers=2 replicas=2");
     let mut search = Search::new(&parse(&design), BRIEF).unwrap();
-    let mut waiting: Vec<Trial> = Vec::new();
-    for turn in 0.. {
-        if turn % 7 == 3 {
-            waiting.clear();
-            search.rewind();
-        }
-        waiting.extend(std::iter::from_fn(|| search.next_trial()));
-        let Some(trial) = waiting.pop() else { break };
-        let scenario = Scenario::parse(&trial.text, catalogue::ALL).unwrap();
-        search.take(trial.id, &perform(&trial.order, &scenario));
+    let mut waiting = Vec::new();
+    while !search.is_done() {
+        // The latest trial overtakes all that are waiting.
+        waiting.extend(std::iter::from_fn(|| search.next()));
+        let trial = waiting.pop().unwrap();
+        let scenario = Scenario::parse(&trial.scenario.to_text(), catalogue::ALL).unwrap();
+        search.accept(trial.id, Search::perform(&trial.order, &scenario).unwrap()).unwrap();
     }
     assert_eq!(*search.report(), measure(&design, BRIEF));
 }

@@ -24,7 +24,8 @@ mod theory;
 
 use scenario::Scenario;
 
-use super::{Limit, Load, Options, Report, Search, perform};
+use super::{Limit, Load, Options, Report, Search};
+use crate::work::{Work, perform_round};
 
 /// Only the limit with all nodes up, from runs that are a tenth as long as usual.
 const QUICK: Options = Options { seed: 0, run_records: 100_000, outages: false, bursts: false };
@@ -36,12 +37,10 @@ fn parse(design: &str) -> Scenario {
 }
 
 fn measure(design: &str, options: Options) -> Report {
-    let scenario = parse(design);
-    let mut search = Search::new(&scenario, options).unwrap();
-    while let Some(trial) = search.next_trial() {
-        search.take(trial.id, &perform(&trial.order, &scenario));
+    let mut search = Search::new(&parse(design), options).unwrap();
+    while !search.is_done() {
+        perform_round(&mut search, false);
     }
-    assert!(search.is_done());
     search.report().clone()
 }
 

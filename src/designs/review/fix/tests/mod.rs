@@ -8,8 +8,9 @@ use search::random::{self, RandomSearch};
 use search::shard::Shard;
 
 use super::case::{Axis, Variation};
-use super::{Options, Report, Search, Trial, perform};
+use super::{Options, Report, Search};
 use crate::trial;
+use crate::work::{Work, perform_round};
 
 macro_rules! broken {
     ($($name:literal),+) => { [$(($name, include_str!(concat!("../broken/", $name, ".faultline")))),+] };
@@ -46,12 +47,8 @@ fn broken(name: &str) -> Scenario {
 fn search(scenario: &Scenario, options: Options, backwards: bool) -> Report {
     let mut search = Search::new(scenario, options).expect("a design");
     while !search.is_done() {
-        let mut trials: Vec<Trial> = std::iter::from_fn(|| search.next_trial()).collect();
-        if backwards {
-            trials.reverse();
-        }
         let before = search.progress().permille;
-        trials.iter().for_each(|it| search.take(it.id, &perform(&it.order, &parse(&it.text))));
+        perform_round(&mut search, backwards);
         assert!(search.progress().permille >= before);
     }
     let report = search.report();

@@ -1,9 +1,12 @@
 //! A repair survives its own review, and the first one is what an engineer would do.
 
+use pattern::tactics::{Edit, Proposal};
+
 use super::{BRIEF, changes, parse, search};
 use crate::fix::case::{Axis, Case, Faults, Variation};
-use crate::fix::job::{Goal, Job};
-use crate::fix::{Options, Report};
+use crate::fix::job::{Diagnosis, Finding, Goal, Job, Order};
+use crate::fix::side_effects::Harm;
+use crate::fix::{Options, Report, worker};
 
 const QUICK: Options = Options { runs: 5, budget: 3_000_000, ..BRIEF };
 
@@ -15,8 +18,8 @@ fn fix(lines: &str) -> Report {
     search(&design(lines), QUICK, false)
 }
 
-fn perform(job: &Job, lines: &str) -> String {
-    crate::fix::perform(&serde_json::to_string(&(job, 1_000_000)).expect("JSON"), &design(lines))
+fn perform(job: Job, lines: &str) -> Finding {
+    worker::perform(&Order { job, limit: 1_000_000 }, &design(lines)).finding.expect("it runs")
 }
 
 /// Each paragraph of a file is a design, below a comment with its first repair or the start of its advice.
@@ -65,7 +68,9 @@ fn a_change_that_fits_only_the_instant_of_the_fault_is_no_repair() {
         let cases = (0..20).map(|seed| Case { faults, ..Case::written(seed) }).collect();
         let job =
             Job::Check { cases, goal: Goal { written: vec![1], scheduled: Vec::new() }, aim: None };
-        !perform(&job, &lines.replace("lag=1s", "lag=20ms")).contains(r#""failure":null"#)
+        let finding = perform(job, &lines.replace("lag=1s", "lag=20ms"));
+        let Finding::Checked(checked) = finding else { panic!("{finding:?}") };
+        checked.failure.is_some()
     };
     assert!(!breaks(Faults::Written) && breaks(Faults::Delayed));
 }
@@ -137,14 +142,11 @@ fn a_change_that_adds_a_worse_finding_is_no_repair() {
                  external bank\n  on charge: fact charged\npromise charged at most once\npromise 99% of users succeed\n\
                  at 1s input bank errors 20% before\nat 3s input bank reset\nuntil 4s";
     let [subject, key, value, text] = ["edge api -> bank", "retries", "5", ""].map(String::from);
-    let edits = vec![pattern::tactics::Edit { subject, key, value, text }.into()];
-    let result = perform(&Job::Compare { edits, property: 2 }, lines);
-    assert!(
-        result.contains(
-            r#""name":"A request is charged at most once","harm":"Data","is_worse":true"#
-        ),
-        "{result}"
-    );
+    let edits = vec![Edit { subject, key, value, text }.into()];
+    let finding = perform(Job::Compare { edits, property: 2 }, lines);
+    let Finding::Compared(effects) = finding else { panic!("{finding:?}") };
+    let mut worse = effects.findings.iter().filter(|new| new.is_worse && new.harm == Harm::Data);
+    assert!(worse.any(|new| new.name == "A request is charged at most once"), "{effects:?}");
 
     let report = fix(lines);
     assert!(!report.repairs.is_empty());
@@ -209,17 +211,19 @@ fn calls_to_an_exhausted_store_are_not_sent_again() {
              on book: write rooms[request]\nstore rooms write=exp(100ms) {store}\nedge api -> rooms pool=4\n\
              promise 99% of guests succeed\nat 2s scale api to 4\nuntil 6s"
         );
-        perform(&Job::Diagnose(Case::written(1), 1), &lines)
+        let finding = perform(Job::Diagnose(Case::written(1), 1), &lines);
+        let Finding::Diagnosed(diagnosis) = finding else { panic!("{finding:?}") };
+        diagnosis
     };
-    let resends = |proposals: &str| {
-        ["retries", "eject", "hedge"].map(|key| proposals.contains(&format!(r#","{key}","#)))
+    let resends = |diagnosis: &Diagnosis| {
+        let proposals = diagnosis.suggestions.iter().cloned().map(Proposal::from);
+        let edits: Vec<Edit> = proposals.flat_map(|proposal| proposal.edits).collect();
+        ["retries", "eject", "hedge"].map(|key| edits.iter().any(|edit| edit.key == key))
     };
 
     let exhausted = with("max-connections=8");
-    assert_eq!(resends(&exhausted), [false; 3], "{exhausted}");
-    assert!(
-        exhausted.contains("max-connections=20") && exhausted.contains("pool=2"),
-        "{exhausted}"
-    );
+    assert_eq!(resends(&exhausted), [false; 3], "{exhausted:?}");
+    let text = format!("{exhausted:?}");
+    assert!(text.contains("max-connections=20") && text.contains("pool=2"), "{text}");
     assert_eq!(resends(&with("errors=20%")), [true; 3]);
 }

@@ -1,6 +1,5 @@
 //! `review --base REV` on temporary git repositories.
 
-use pulldown_cmark::{Event, Options, Parser, Tag};
 use serde_json::{Value, json};
 
 use super::repository::{Repository, SHOP, document, review_in};
@@ -452,6 +451,8 @@ fn mistakes_get_a_sentence() {
 #[cfg(unix)]
 #[test]
 fn names_stay_text() {
+    use pulldown_cmark::{Event, Options, Parser, Tag};
+
     let odd = "@team #12 GH-3 <img src=x> [a](b) *c* `d` | $e$ :tada: www.example.org 5%,";
     let file = format!("::warning::\n# {odd}.faultline");
     let text = |action: &str| {

@@ -1,33 +1,65 @@
-//! A pattern that has gained options runs as its released type does, as long as they have their defaults.
+//! The released type of a pattern that has gained options reads all its own stories, runs them as the catalogue does, and
+//! conforms.
 
-use crate::common::{pattern, stories};
+use crate::common::{is_soak, pattern, stories};
+use crate::is_asked;
 use faultline::patterns;
 use faultline::run::entry::Entry;
 use faultline::scenario::Scenario;
+use faultline::scenario::stories::{self, attributes};
+use faultline::testing::{Check, Conformance};
+use scenario::sandbox;
 
-/// The released types of the patterns that the catalogue lists with options.
-static RELEASED: &[&Entry] = &[
-    &Entry::of::<patterns::lease::Lease>(),
-    &Entry::of::<patterns::db_lock_election::DbLockElection>(),
-    &Entry::of::<patterns::etcd_election::EtcdElection>(),
-    &Entry::of::<patterns::raft::Raft>(),
-    &Entry::of::<patterns::two_phase_commit::TwoPhaseCommit>(),
-    &Entry::of::<patterns::saga_orchestration::SagaOrchestration>(),
-    &Entry::of::<patterns::circuit_breaker::CircuitBreaker>(),
-    &Entry::of::<patterns::retry::Retry>(),
-    &Entry::of::<patterns::load_balancer::LoadBalancer>(),
-    &Entry::of::<patterns::timeout::Timeout>(),
-    &Entry::of::<patterns::cap::Cap>(),
-    &Entry::of::<patterns::strong::Strong>(),
-    &Entry::of::<patterns::session::SessionGuarantees>(),
-    &Entry::of::<patterns::quorum::Quorum>(),
-    &Entry::of::<patterns::eventual::Eventual>(),
-    &Entry::of::<patterns::sharding::Sharding>(),
-    &Entry::of::<patterns::service_discovery::ServiceDiscovery>(),
-    &Entry::of::<patterns::kafka::Kafka>(),
-    &Entry::of::<patterns::replication::Replication>(),
-    &Entry::of::<patterns::write_ahead_log::WriteAheadLog>(),
+macro_rules! released {
+    ($($pattern:ty,)+) => {
+        /// The released types of the patterns that the catalogue lists with options.
+        static RELEASED: &[&Entry] = &[$(&Entry::of::<$pattern>()),+];
+
+        fn suites() -> Vec<Conformance> {
+            vec![$(Conformance::of::<$pattern>()),+]
+        }
+    };
+}
+
+released! {
+    patterns::lease::Lease,
+    patterns::db_lock_election::DbLockElection,
+    patterns::etcd_election::EtcdElection,
+    patterns::raft::Raft,
+    patterns::two_phase_commit::TwoPhaseCommit,
+    patterns::saga_orchestration::SagaOrchestration,
+    patterns::circuit_breaker::CircuitBreaker,
+    patterns::retry::Retry,
+    patterns::load_balancer::LoadBalancer,
+    patterns::timeout::Timeout,
+    patterns::cap::Cap,
+    patterns::strong::Strong,
+    patterns::session::SessionGuarantees,
+    patterns::quorum::Quorum,
+    patterns::eventual::Eventual,
+    patterns::sharding::Sharding,
+    patterns::service_discovery::ServiceDiscovery,
+    patterns::kafka::Kafka,
+    patterns::replication::Replication,
+    patterns::write_ahead_log::WriteAheadLog,
+}
+
+/// The checks that need files of the catalogue's entry, which programs do not have.
+const NEED_FILES: [Check; 2] = [Check::Notes, Check::Transitions];
+
+/// The checks that read each story and trial, without searching or drawing. The soak runs the others too.
+const QUICK: [Check; 6] = [
+    Check::Declarations,
+    Check::Inputs,
+    Check::StoryForm,
+    Check::Narration,
+    Check::StoryActions,
+    Check::StoryCoverage,
 ];
+
+fn asked() -> impl Iterator<Item = &'static Entry> {
+    RELEASED.iter().copied().filter(|entry| is_asked(entry.info.id))
+}
 
 fn digest(scenario: &Scenario) -> u64 {
     let mut sim = scenario.start().expect("it starts");
@@ -36,20 +68,49 @@ fn digest(scenario: &Scenario) -> u64 {
 }
 
 #[test]
-fn a_story_without_options_is_the_same_run_under_the_released_type() {
-    for id in RELEASED.iter().map(|it| it.info.id) {
+fn each_story_of_a_released_type_is_the_same_run_as_in_the_catalogue() {
+    for entry in asked() {
+        let id = entry.info.id;
+        let current = stories(pattern(id));
         let mut compared = 0;
-        for story in stories(pattern(id)) {
-            // Kafka's released messages have no room for the consumer's leader epoch.
-            if story.title.contains("KIP-320") {
-                continue;
-            }
-            // The released type cannot read a story that uses an option.
-            if let Ok(released) = Scenario::parse(&story.to_text(), RELEASED) {
-                assert_eq!(digest(&released), digest(&story), "{id}: “{}”", story.title);
-                compared += 1;
-            }
+        for story in stories::stories(entry.info.doc, RELEASED) {
+            let story = story.unwrap_or_else(|error| panic!("{id}: {error}"));
+            let twin = current.iter().find(|twin| twin.title == story.title).expect("it is listed");
+            assert_eq!(digest(&story), digest(twin), "{id}: “{}”", story.title);
+            compared += 1;
         }
-        assert!(compared >= 2, "{id}: {compared} stories are compared");
+        assert!(compared >= 3, "{id}: {compared} stories are compared");
+
+        let sandbox = Scenario::parse(&sandbox::text(entry), RELEASED);
+        sandbox.unwrap_or_else(|error| panic!("{id}: {error}"));
     }
+}
+
+#[test]
+fn a_released_type_lacks_only_the_stories_that_need_an_option() {
+    for entry in asked() {
+        let (id, kept) = (entry.info.id, attributes(entry.info.doc));
+        let is_kept = |story: &str| kept.iter().any(|kept| kept.id == story);
+
+        let listed = stories(pattern(id)).into_iter().zip(attributes(pattern(id).info.doc));
+        for (story, marks) in listed.filter(|(_, marks)| !is_kept(marks.id)) {
+            let released = Scenario::parse(&story.to_text(), RELEASED);
+            let is_same = released.is_ok_and(|released| digest(&released) == digest(&story));
+            let lacks_remedy = marks.fix.is_some_and(|remedy| !is_kept(remedy));
+            assert!(!is_same || lacks_remedy, "{id}/{} needs no option", marks.id);
+        }
+    }
+}
+
+#[test]
+fn released_types_conform() {
+    let all = Check::ALL.iter().filter(|check| !NEED_FILES.contains(check));
+    let checks: Vec<&Check> = all.filter(|check| is_soak() || QUICK.contains(check)).collect();
+
+    let mut failures = Vec::new();
+    for (suite, _) in suites().iter().zip(RELEASED).filter(|(_, entry)| is_asked(entry.info.id)) {
+        let failed = checks.iter().filter_map(|check| suite.check(**check).err());
+        failures.extend(failed.map(|failure| failure.to_string()));
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

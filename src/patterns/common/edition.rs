@@ -8,7 +8,7 @@
 
 /// Declares `Current`, `Edition` and the handlers' `Context`, and implements `Pattern` for the released type.
 ///
-/// The module must have `Options` with the new parameters, and `Packet`: the current message, with the functions `of`
+/// The module must have `INFO`, `Options` with the new parameters, and `Packet`: the current message, with the functions `of`
 /// and `released` that convert from and to `Message`. The numbers are the indexes of all parameters and safeguards.
 #[macro_export]
 macro_rules! edition {
@@ -59,7 +59,7 @@ macro_rules! edition {
         }
 
         impl Pattern for $released {
-            const INFO: &'static Info = Current::INFO;
+            const INFO: &'static Info = $crate::without_options!(INFO);
             const PARAMS: &'static [ParamSpec<Self>] = $released::PARAMS;
             const SAFEGUARDS: &'static [Safeguard<Self>] = $released::SAFEGUARDS;
             const PROPERTIES: &'static [Property<Self>] = properties::RELEASED;

@@ -244,6 +244,19 @@ impl Conformance {
         stories
     }
 
+    /// The trials of the pattern's safeguards. A released type also lists those of safeguards that came later.
+    fn trials(&self) -> Vec<&'static str> {
+        let safeguards = (self.entry.safeguards)();
+        let is_own = |id: &str| safeguards.iter().any(|safeguard| safeguard.id == id);
+        self.entry
+            .info
+            .trials
+            .iter()
+            .filter(|(id, _)| is_own(id))
+            .map(|(_, lines)| *lines)
+            .collect()
+    }
+
     /// How many of `most` seeds to try.
     fn seeds(&self, most: u64) -> u64 {
         (most * self.effort).div_ceil(100)

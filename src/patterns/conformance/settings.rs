@@ -16,7 +16,7 @@ use scenario::Scenario;
 pub(crate) fn setting(suite: &Conformance, number: u64) -> Scenario {
     let entry = suite.entry;
     let rng = &mut Rng::stream(Seed(number ^ 0x5e77_1265), Purpose::Faults);
-    let trials: Vec<&str> = entry.info.trials.iter().map(|(_, lines)| *lines).collect();
+    let trials = suite.trials();
     let mut base = match rng.below(2) {
         0 if !trials.is_empty() => suite.scenario(one_of(rng, &trials)),
         _ => suite.scenario(entry.info.trial),

@@ -305,7 +305,7 @@ impl Raft {
 common::entry!(WithOptions);
 
 impl Pattern for Raft {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Raft>] = Raft::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Raft>] = Raft::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[

@@ -259,7 +259,7 @@ pub struct Disk {
 common::entry!(WithOptions);
 
 impl Pattern for Cap {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Cap>] = Cap::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Cap>] = Cap::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[Unused::with("mode", &["ap"]).safeguards(&["majority"])];

@@ -31,6 +31,8 @@ impl Extensible for Cap {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
+    const DOC: &'static str = pattern::doc!("doc.md");
+
     fn adjust_with(&mut self, options: &mut Options) -> Vec<String> {
         self.majority &= options.mode == Mode::Cp;
         Vec::new()

@@ -179,7 +179,7 @@ pub struct Disk {
 common::entry!(WithOptions);
 
 impl Pattern for Eventual {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Eventual>] = Eventual::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Eventual>] = Eventual::SAFEGUARDS;
     const PROPERTIES: &'static [Property<Eventual>] = properties::ALL;

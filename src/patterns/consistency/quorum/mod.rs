@@ -288,7 +288,7 @@ impl Quorum {
 common::entry!(WithOptions);
 
 impl Pattern for Quorum {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Quorum>] = Quorum::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Quorum>] = Quorum::SAFEGUARDS;
     const UNUSED: &'static [Unused] =

@@ -253,7 +253,7 @@ impl SessionGuarantees {
 common::entry!(WithOptions);
 
 impl Pattern for SessionGuarantees {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<SessionGuarantees>] = SessionGuarantees::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<SessionGuarantees>] = SessionGuarantees::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[

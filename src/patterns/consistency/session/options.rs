@@ -19,4 +19,6 @@ impl Extensible for SessionGuarantees {
     type AddedMsg = Infallible;
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
+
+    const DOC: &'static str = pattern::doc!("doc.md");
 }

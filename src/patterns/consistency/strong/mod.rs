@@ -200,7 +200,7 @@ struct Transfer {
 common::entry!(WithOptions);
 
 impl Pattern for Strong {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Strong>] = Strong::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Strong>] = Strong::SAFEGUARDS;
     const PROPERTIES: &'static [Property<Strong>] = PROPERTIES;

@@ -31,6 +31,8 @@ impl Extensible for Strong {
     type AddedMsg = Infallible;
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
+
+    const DOC: &'static str = pattern::doc!("doc.md");
 }
 
 /// The key of an account in the history: the initial of its owner.

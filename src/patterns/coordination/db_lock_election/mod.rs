@@ -210,7 +210,7 @@ pub struct Disk {
 common::entry!(WithOptions);
 
 impl Pattern for DbLockElection {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<DbLockElection>] = DbLockElection::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<DbLockElection>] = DbLockElection::SAFEGUARDS;
     const UNUSED: &'static [Unused] =

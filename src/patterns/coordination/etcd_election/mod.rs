@@ -262,7 +262,7 @@ pub struct Disk {
 common::entry!(WithOptions);
 
 impl Pattern for EtcdElection {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<EtcdElection>] = EtcdElection::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<EtcdElection>] = EtcdElection::SAFEGUARDS;
     const PROPERTIES: &'static [Property<EtcdElection>] = properties::PROPERTIES;

@@ -20,6 +20,8 @@ impl Extensible for EtcdElection {
     type AddedMsg = Infallible;
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
+
+    const DOC: &'static str = pattern::doc!("doc.md");
 }
 
 impl EtcdElection {

@@ -182,7 +182,7 @@ pub struct Client {
 common::entry!(WithOptions);
 
 impl Pattern for Lease {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Lease>] = Lease::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Lease>] = Lease::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[

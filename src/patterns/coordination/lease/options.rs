@@ -71,6 +71,8 @@ impl Extensible for Lease {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
+    const DOC: &'static str = pattern::doc!("doc.md");
+
     fn excludes_with(&self, options: &Options, fault: &Action) -> Option<String> {
         match options.clock {
             Clock::Monotonic => self.excludes(fault),

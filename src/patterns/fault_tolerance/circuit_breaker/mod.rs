@@ -287,7 +287,7 @@ type Context<'a, 'w> = common::context::Context<'a, 'w, CircuitBreaker>;
 common::entry!(WithOptions);
 
 impl Pattern for CircuitBreaker {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<CircuitBreaker>] = CircuitBreaker::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<CircuitBreaker>] = CircuitBreaker::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[

@@ -309,7 +309,7 @@ pub struct Disk {
 common::entry!(WithOptions);
 
 impl Pattern for LoadBalancer {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<LoadBalancer>] = LoadBalancer::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<LoadBalancer>] = LoadBalancer::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[

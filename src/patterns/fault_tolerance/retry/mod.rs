@@ -248,7 +248,7 @@ pub struct Disk {
 common::entry!(WithOptions);
 
 impl Pattern for Retry {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Retry>] = Retry::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Retry>] = Retry::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[

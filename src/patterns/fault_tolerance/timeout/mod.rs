@@ -158,7 +158,7 @@ properties! {
 common::entry!(WithOptions);
 
 impl Pattern for Timeout {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Timeout>] = Timeout::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Timeout>] = Timeout::SAFEGUARDS;
     const PROPERTIES: &'static [Property<Timeout>] = PROPERTIES;

@@ -306,7 +306,7 @@ type Context<'a, 'w> = common::context::Context<'a, 'w, ServiceDiscovery>;
 common::entry!(WithOptions);
 
 impl Pattern for ServiceDiscovery {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<ServiceDiscovery>] = ServiceDiscovery::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<ServiceDiscovery>] = ServiceDiscovery::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[

@@ -19,4 +19,6 @@ impl Extensible for ServiceDiscovery {
     type AddedMsg = Infallible;
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
+
+    const DOC: &'static str = pattern::doc!("doc.md");
 }

@@ -299,7 +299,7 @@ type Context<'a, 'w> = common::context::Context<'a, 'w, Sharding>;
 common::entry!(WithOptions);
 
 impl Pattern for Sharding {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<Sharding>] = Sharding::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Sharding>] = Sharding::SAFEGUARDS;
     const UNUSED: &'static [Unused] = &[

@@ -299,7 +299,7 @@ impl SagaOrchestration {
 common::entry!(WithOptions);
 
 impl Pattern for SagaOrchestration {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<SagaOrchestration>] = SagaOrchestration::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<SagaOrchestration>] = SagaOrchestration::SAFEGUARDS;
     const PROPERTIES: &'static [Property<SagaOrchestration>] = properties::ALL;

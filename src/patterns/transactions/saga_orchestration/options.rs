@@ -25,6 +25,8 @@ impl Extensible for SagaOrchestration {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
+    const DOC: &'static str = pattern::doc!("doc.md");
+
     fn validate_with(&self, options: &Options) -> Result<(), String> {
         let length = self.with(options).length();
         let setting = match options.services {

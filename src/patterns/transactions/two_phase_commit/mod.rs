@@ -315,7 +315,7 @@ impl TwoPhaseCommit {
 common::entry!(WithOptions);
 
 impl Pattern for TwoPhaseCommit {
-    const INFO: &'static Info = &INFO;
+    const INFO: &'static Info = common::without_options!(INFO);
     const PARAMS: &'static [ParamSpec<TwoPhaseCommit>] = TwoPhaseCommit::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<TwoPhaseCommit>] = TwoPhaseCommit::SAFEGUARDS;
     const PROPERTIES: &'static [Property<TwoPhaseCommit>] = properties::ALL;

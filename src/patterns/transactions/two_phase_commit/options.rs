@@ -20,4 +20,6 @@ impl Extensible for TwoPhaseCommit {
     type AddedMsg = Infallible;
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
+
+    const DOC: &'static str = pattern::doc!("doc.md");
 }

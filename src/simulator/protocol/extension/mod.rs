@@ -41,6 +41,8 @@ pub trait Extensible: Pattern {
     /// The new inputs, or [`Infallible`].
     type AddedInput: Clone + Debug + Send + Sync;
 
+    /// The documentation, with the stories that need an option.
+    const DOC: &'static str = Self::INFO.doc;
     /// The kinds of the new messages.
     const ADDED_MESSAGES: &'static [MessageKind] = &[];
     /// The kinds of the new timers.
@@ -222,7 +224,10 @@ impl<P: Extensible> Pattern for Extended<P> {
 
     fn info(&self) -> &'static Info {
         let has_added = !P::ADDED_MESSAGES.is_empty() || !P::ADDED_TIMERS.is_empty();
-        if has_added { Self::INFO } else { self.released.info() }
+        // The released pattern may vary its declaration with its parameters, which serves if it lacks nothing.
+        let declared = self.released.info();
+        let lacks_stories = declared.doc.len() < P::DOC.len();
+        if has_added || lacks_stories { Self::INFO } else { declared }
     }
 
     fn adjust(&mut self) -> Vec<String> {

@@ -45,7 +45,16 @@ fn files(places: &[&str], endings: &[&str]) -> Vec<File> {
 
 fn rust() -> Vec<File> {
     files(
-        &["src", "xtask/src", "xtask/api", "xtask/licences", "tests", "benches", "fuzz"],
+        &[
+            "src",
+            "xtask/src",
+            "xtask/api",
+            "xtask/bindgen",
+            "xtask/licences",
+            "tests",
+            "benches",
+            "fuzz",
+        ],
         &[".rs"],
     )
 }

@@ -49,6 +49,9 @@ fn the_version_changes_when_the_engine_does() {
 fn wasm_bindgen_is_one_version() {
     let wanted = quoted(&read("Cargo.toml"), "\nwasm-bindgen = \"=").to_string();
     assert_eq!(pinned("wasm-bindgen"), wanted, "xtask fetches another");
+    let stand_in = read("xtask/bindgen/Cargo.toml");
+    assert_eq!(quoted(&stand_in, "wasm-bindgen-cli-support = \"="), wanted, "the stand-in");
+    assert_eq!(quoted(&read("xtask/bindgen/main.rs"), "VERSION: &str = \""), wanted, "its version");
     let locked = read("Cargo.lock");
     assert_eq!(quoted(&locked, "name = \"wasm-bindgen\"\nversion = \""), wanted, "Cargo.lock");
     let manual = read("CONTRIBUTING.md");

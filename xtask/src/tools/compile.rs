@@ -7,10 +7,6 @@ use std::process::Command;
 use super::Tool;
 use crate::sh::{self, Result};
 
-/// wasm-bindgen's lock file pins a newer webpki-roots, which registry mirrors may lack. Only its test
-/// runner uses the crate, and that is not built, so this older version does no harm.
-const WEBPKI_ROOTS: &str = "1.0.10";
-
 /// Compiles the package with the tool's name.
 pub fn published(tool: &Tool, home: &Path) -> Result<()> {
     install(home, &[tool.name, "--version", tool.version, "--no-default-features"])
@@ -22,26 +18,20 @@ pub fn mdbook(tool: &Tool, home: &Path) -> Result<()> {
     install(home, &[&package, "--no-default-features", "--features", "search"])
 }
 
-/// Compiles wasm-bindgen without its test runner.
-pub fn wasm_bindgen(tool: &Tool, home: &Path) -> Result<()> {
-    let source = source(home, "wasm-bindgen-cli", tool.version)?;
-    let mut update = sh::cargo();
-    sh::run(
-        update.args(["update", "webpki-roots", "--precise", WEBPKI_ROOTS]).current_dir(&source),
-    )?;
-
-    install(
-        home,
-        &["--path", &source.to_string_lossy(), "--bin", tool.name, "--no-default-features"],
-    )
+/// Compiles the program in `xtask/bindgen`, which stands in for wasm-bindgen. Its profile is in Cargo.toml.
+pub fn wasm_bindgen(_: &Tool, home: &Path) -> Result<()> {
+    run(&mut installation(home, &["--path", "xtask/bindgen", "--profile", "bindgen"])?, home)
 }
 
 /// Compiles a program from the versions in its lock file. It is not optimised: it only runs for a
 /// second at a time, so a fast compilation matters more.
 pub fn install(home: &Path, args: &[&str]) -> Result<()> {
-    let outcome = sh::run(&mut installation(home, args)?);
-    let _ = fs::remove_dir_all(home.join("build"));
-    outcome
+    let mut cargo = installation(home, args)?;
+    cargo.env("CARGO_PROFILE_RELEASE_LTO", "off");
+    cargo.env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16");
+    cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0");
+    cargo.env("CARGO_PROFILE_RELEASE_DEBUG", "0");
+    run(&mut cargo, home)
 }
 
 fn installation(home: &Path, args: &[&str]) -> Result<Command> {
@@ -50,11 +40,14 @@ fn installation(home: &Path, args: &[&str]) -> Result<Command> {
     cargo.arg("--root").arg(home).arg("--target-dir").arg(home.join("build"));
     // Otherwise Cargo asks the user to extend the search path, which this tool does itself.
     cargo.env("PATH", sh::path_with(&home.join("bin"))?);
-    cargo.env("CARGO_PROFILE_RELEASE_LTO", "off");
-    cargo.env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16");
-    cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0");
-    cargo.env("CARGO_PROFILE_RELEASE_DEBUG", "0");
     Ok(cargo)
+}
+
+/// Runs an installation, and keeps only the program.
+fn run(installation: &mut Command, home: &Path) -> Result<()> {
+    let outcome = sh::run(installation);
+    let _ = fs::remove_dir_all(home.join("build"));
+    outcome
 }
 
 /// A copy of a package's source, which Cargo fetches and verifies like any dependency. [`install`] removes it.

@@ -18,6 +18,7 @@ mod installs;
 mod javascript;
 mod lock;
 mod manual;
+mod manual_request;
 mod own_pattern;
 mod packages;
 mod page;

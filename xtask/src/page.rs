@@ -15,6 +15,7 @@ use crate::book;
 use crate::browser;
 use crate::docs;
 use crate::headers;
+use crate::manual_request;
 use crate::policy::{self, POLICY};
 use crate::rustup;
 use crate::sh::{self, Result};
@@ -35,10 +36,8 @@ pub enum Build {
 impl Build {
     fn announcement(self) -> &'static str {
         match self {
-            Build::Quick => {
-                "Building the page (on two cores about 5 minutes at first, and half a minute after an edit)"
-            }
-            Build::Published => "Building the page for publishing (on two cores about 6 minutes)",
+            Build::Quick => "Building the page (several minutes at first, much less after an edit)",
+            Build::Published => "Building the page for publishing (several minutes)",
         }
     }
 }
@@ -122,7 +121,7 @@ pub fn add_assets() -> Result<()> {
 }
 
 /// Serves the page on this machine, and rebuilds it on every change until the program is stopped. A missing
-/// manual is built once the page runs.
+/// manual is built when it is first opened.
 pub fn serve(args: &[&str]) -> Result<()> {
     let build = if args.contains(&"--release") { Build::Published } else { Build::Quick };
     let mut trunk = trunk("serve", build)?;
@@ -134,15 +133,16 @@ pub fn serve(args: &[&str]) -> Result<()> {
     std::fs::create_dir_all(&dist).map_err(|error| format!("{}: {error}.", dist.display()))?;
     trunk.arg("--port").arg(port.to_string()).arg("--dist").arg(dist);
 
-    sh::say(build.announcement());
-    thread::spawn(move || {
-        announce(port);
+    manual_request::listen(&mut trunk, || {
         if !book::is_built()
             && let Err(sentence) = book::update(None)
         {
             println!("The page runs without its manual: {sentence}");
         }
-    });
+    })?;
+
+    sh::say(build.announcement());
+    thread::spawn(move || announce(port));
     sh::run(&mut trunk)
 }
 

@@ -5,6 +5,8 @@
 
 pub mod frame;
 pub mod moments;
+#[cfg(test)]
+mod pace_tests;
 pub mod update;
 
 use kernel::time::Time;

@@ -2,17 +2,17 @@
 //! the user loses patience.
 //!
 //! `tests/catalogue/stories.md` lists all stories with these seconds and with what the stage says then. `UPDATE_GOLDEN=1 cargo
-//! test -p faultline-page-core --test pace` writes it anew.
+//! test --lib pace_tests` writes it anew.
 
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use faultline_page_core::command::Command;
-use faultline_page_core::model::{Browser, Model};
-use faultline_page_core::stage::picture::USUAL_SIZE;
-use faultline_page_core::startup::opening;
-use faultline_page_core::startup::update::StartupSources;
-use faultline_page_core::update::update;
+use crate::command::Command;
+use crate::model::{Browser, Model};
+use crate::stage::picture::USUAL_SIZE;
+use crate::startup::opening;
+use crate::startup::update::StartupSources;
+use crate::update::update;
 use kernel::time::Time;
 use run::frame::PropertyStatus;
 use scenario::Scenario;

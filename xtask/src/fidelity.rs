@@ -38,7 +38,7 @@ pub fn check() -> Result<()> {
     harness.current_dir(sh::root().join("tests/fidelity"));
     sh::run(harness.args(["-B", "-m", "harness"]).arg(&runs))?;
 
-    let test = ["test", "--workspace", "--lib", "--", "fidelity::", "--nocapture"];
+    let test = ["test", "--lib", "--", "fidelity::", "--nocapture"];
     let compared = sh::run(sh::cargo().args(test).env("FAULTLINE_MEASURED", &runs));
     fs::remove_dir_all(&runs).map_err(|error| format!("{}: {error}.", runs.display()))?;
     compared

@@ -11,9 +11,8 @@ const GENERATORS: [&str; 2] = [
 
 pub fn regenerate() -> Result<()> {
     for arguments in GENERATORS {
-        // A single package would get other features than in the suite, and be compiled again.
         let mut tests = sh::cargo();
-        tests.args(["test", "--workspace"]).args(arguments.split(' '));
+        tests.arg("test").args(arguments.split(' '));
         sh::run(tests.env("UPDATE_GOLDEN", "1"))?;
     }
 

@@ -13,8 +13,7 @@ use tempfile::TempDir;
 pub type Result<T> = std::result::Result<T, String>;
 
 /// Makes a debug build as quick as it gets, for code that hardly runs. The profile `dev` optimises, for the tests.
-pub const UNOPTIMISED: [(&str, &str); 2] =
-    [("CARGO_PROFILE_DEV_OPT_LEVEL", "0"), ("CARGO_PROFILE_DEV_DEBUG", "0")];
+pub const UNOPTIMISED: [(&str, &str); 1] = [("CARGO_PROFILE_DEV_OPT_LEVEL", "0")];
 
 /// The folder of the project.
 pub fn root() -> PathBuf {

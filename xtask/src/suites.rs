@@ -4,7 +4,7 @@ use std::process::{Command, ExitCode};
 
 use crate::report::Report;
 use crate::sh::{self, Result};
-use crate::{api, book, browser, deny, javascript, page, python, rustup};
+use crate::{api, book, browser, deny, javascript, packages, page, programs, python, rustup};
 
 /// Whether browser tests run.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub const MUTATIONS_TEST: &str = "every_mutation_of_the_combinations";
 
 /// Runs what every change must pass; the exit code says whether everything passed.
 pub fn test(extent: Extent) -> ExitCode {
-    crate::packages::offer_for_gate(extent == Extent::Everything);
+    packages::offer_for_gate(extent == Extent::Everything);
     if let Err(sentence) = rustup::ensure_for_checks() {
         // The checks that need it will fail below, and are counted there.
         println!("{sentence}");
@@ -48,7 +48,7 @@ pub fn test(extent: Extent) -> ExitCode {
     documentation(&mut report);
     report.check("Licences and sources", deny::check);
     report.tests("Tests", &mut native_tests(&[]));
-    crate::programs::test(&mut report);
+    programs::test(&mut report);
     if let Some(page) = page {
         report.check("JavaScript lints", javascript::lint);
         report.check("JavaScript types", javascript::check_types);
@@ -65,7 +65,7 @@ pub fn test(extent: Extent) -> ExitCode {
 /// Those that read the corpora are skipped unless `FAULTLINE_CORPORA` is set.
 pub fn native_tests(targets: &[&str]) -> Command {
     let mut cargo = sh::cargo();
-    cargo.args(["test", "--workspace", "--no-fail-fast"]).args(targets).arg("--");
+    cargo.args(["test", "--no-fail-fast"]).args(targets).arg("--");
     if std::env::var_os("FAULTLINE_CORPORA").is_some() {
         cargo.arg("--include-ignored");
         let others = [POSTGRES_TESTS, MDBOOK_TEST, MUTATIONS_TEST, EVIDENCE_TEST];

@@ -96,6 +96,18 @@ fn the_map_has_a_part_for_each_folder_of_the_sources() {
 }
 
 #[test]
+fn cargo_test_leaves_out_only_packages_without_tests() {
+    let metadata = metadata();
+    let selected = metadata["workspace_default_members"].as_array().expect("members");
+    let packages = metadata["packages"].as_array().expect("packages");
+    for package in packages.iter().filter(|package| !selected.contains(&package["id"])) {
+        let targets = package["targets"].as_array().expect("targets");
+        let is_tested = |target: &Value| target["test"] == true || target["doctest"] == true;
+        assert!(!targets.iter().any(is_tested), "{} is not a default member", package["name"]);
+    }
+}
+
+#[test]
 fn only_the_page_depends_on_the_browser() {
     let metadata = metadata();
     let packages = metadata["packages"].as_array().expect("packages");

@@ -56,8 +56,7 @@ pub const ALL: &[Part] = &[
     part("capacity", |report| slow_unit_tests(report, "Capacity against theory", &CAPACITY_TESTS)),
     part("evidence", |report| slow_unit_tests(report, "Evidence for red cells", &[EVIDENCE_TEST])),
     part("mutations", |report| {
-        let ignored =
-            ["test", "--workspace", "--test", "golden", "--", "--ignored", MUTATIONS_TEST];
+        let ignored = ["test", "--test", "golden", "--", "--ignored", MUTATIONS_TEST];
         report.tests("Reviews of mutated designs", sh::cargo().args(ignored));
     }),
     part("arm", runs_on_arm),
@@ -119,7 +118,7 @@ fn fuzz_targets(report: &mut Report, targets: &[&str]) {
 
 fn browser_tests(report: &mut Report, selection: &[&str]) {
     // The program is built exactly as for the tests, so that it is compiled only once.
-    let build = ["test", "--workspace", "--test", "golden", "--no-run"];
+    let build = ["test", "--test", "golden", "--no-run"];
     let has_program = report.check("The native program", || sh::run(sh::cargo().args(build)));
     if has_program && suites::build_page(report) {
         suites::browser_tests(report, "soak", selection);
@@ -128,7 +127,7 @@ fn browser_tests(report: &mut Report, selection: &[&str]) {
 
 /// Runs the ignored unit tests with these names.
 fn slow_unit_tests(report: &mut Report, name: &str, tests: &[&str]) {
-    let ignored = ["test", "--workspace", "--lib", "--", "--ignored"];
+    let ignored = ["test", "--lib", "--", "--ignored"];
     report.tests(name, sh::cargo().args(ignored).args(tests));
 }
 
@@ -184,7 +183,7 @@ fn postgres(report: &mut Report) {
         return report.fail(name, "`initdb` is not on the search path: install PostgreSQL.");
     }
     let mut cargo = sh::cargo();
-    cargo.args(["test", "--workspace", "--test", "reference", "--", "--ignored", POSTGRES_TESTS]);
+    cargo.args(["test", "--test", "reference", "--", "--ignored", POSTGRES_TESTS]);
     report.tests(name, cargo.env("FAULTLINE_SEEDS", SOAK_SEEDS));
 }
 
@@ -202,7 +201,7 @@ fn fidelity(report: &mut Report) {
 fn mdbook(report: &mut Report) {
     let name = "The preprocessor in mdBook";
     let mut cargo = sh::cargo();
-    cargo.args(["test", "--workspace", "--test", "golden", "--", "--ignored", MDBOOK_TEST]);
+    cargo.args(["test", "--test", "golden", "--", "--ignored", MDBOOK_TEST]);
     match tools::MDBOOK.ensure() {
         Ok(mdbook) => report.tests(name, cargo.env("MDBOOK", mdbook)),
         Err(sentence) => report.fail(name, &sentence),

@@ -6,7 +6,7 @@
 //! # Results
 //!
 //! A measured value is that of one seed, and may differ from theory by four standard errors. Times are in mean service
-//! times, unless they have a unit. `cargo test -p faultline-design --features planted-bugs -- --show-output` prints the
+//! times, unless they have a unit. `cargo test --lib -- --show-output` prints the
 //! results with their tolerances; `FAULTLINE_SEEDS=250` makes the runs of queueing theory ten times as long.
 //!
 //! | what | theory | measured |

@@ -33,7 +33,7 @@ fn compare(file: &str, expected: &str) {
     if is_updating() {
         fs::write(path(file), expected).expect("the file can be written");
     }
-    let update = "UPDATE_GOLDEN=1 cargo test -p faultline-design fidelity";
+    let update = "UPDATE_GOLDEN=1 cargo test --lib fidelity::";
     assert!(read(&path(file)) == expected, "{file} is out of date: run `{update}`");
 }
 

@@ -14,7 +14,7 @@
 //! Servers listen on 127.0.0.1 only, have a temporary folder, and end with their run.
 //!
 //! ```sh
-//! UPDATE_GOLDEN=1 cargo test -p faultline-design fidelity   # after a change to the engine: writes the page and its plots
+//! UPDATE_GOLDEN=1 cargo test --lib fidelity::   # after a change to the engine: writes the page and its plots
 //! UPDATE_GOLDEN=1 cargo xtask soak fidelity                 # records new measurements, on a quiet machine
 //! ```
 //!

@@ -1,6 +1,6 @@
 //! The tables of settings in `docs/reference/design-language.md` are those of the code.
 //!
-//! `UPDATE_GOLDEN=1 cargo test -p faultline-language reference` writes them.
+//! `UPDATE_GOLDEN=1 cargo test --lib text::tests::reference` writes them.
 
 use std::fs;
 

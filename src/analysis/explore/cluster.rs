@@ -18,11 +18,12 @@ use super::configuration::{Configuration, Flight, Machine, Memory};
 use super::coverage::{Coverage, TimeProbe, Unchecked};
 use super::fingerprint::fingerprint;
 use super::model::Model;
+use super::terms::Terms;
 use kernel::action::Action;
 use kernel::clock::Clock;
 use kernel::config::Config;
 use kernel::effect::{Effect, Effects};
-use kernel::ids::{MessageId, NodeId, Numbers, RecordId, Seed};
+use kernel::ids::{MessageId, NodeId, Numbers, RecordId};
 use kernel::rng::{Purpose, Rng};
 use kernel::time::Time;
 use pattern::declare::{Cause, Check, Cluster, Nodes};
@@ -30,19 +31,15 @@ use pattern::handler::{Event, Subject, dispatch};
 use pattern::scope::Scope;
 use pattern::{HasKind, Pattern};
 use run::entry::{Setup, configure};
-use run::exploration::{Budget, ExplorationOptions};
+use run::exploration::ExplorationOptions;
 use slab::Slab;
 
 /// A cluster that gets some inputs, with a budget of timers and faults.
 pub struct ClusterModel<P: Pattern> {
     pattern: P,
-    config: Config,
-    seed: Seed,
-    budget: Budget,
-    /// The id of the property to check; `None` for all that the pattern guarantees.
-    only: Option<&'static str>,
-    /// The inputs of each node, in order, with their texts.
-    inputs: Vec<Vec<(P::Input, String)>>,
+    terms: Terms,
+    /// The inputs of each node, in the order of their texts in `terms`.
+    inputs: Vec<Vec<P::Input>>,
     pub(crate) probe: Arc<TimeProbe>,
 }
 
@@ -65,53 +62,28 @@ pub enum Step {
     Duplicate(MessageId),
 }
 
-/// The id of the implicit property that nodes follow their state diagrams and keep their invariants.
-const DIAGRAMS: &str = "state-diagram";
-
 impl<P: Pattern> ClusterModel<P> {
     /// Creates the model from the inputs of a setup. Its other actions, its network and all times
     /// are ignored. The error says what is wrong with it.
     pub fn new(setup: &Setup, question: &ExplorationOptions) -> Result<ClusterModel<P>, String> {
         let pattern: P = configure(setup)?;
-        let mut config = run::config(&pattern);
-        run::requirements::impose(setup, &mut config);
+        let config = run::config(&pattern);
         let mut inputs = vec![Vec::new(); config.roles.len()];
-        for timed in &setup.actions {
-            let Action::Input(node, text) = &timed.action else { continue };
-            let given = inputs.get_mut(node.index());
-            let given = given.ok_or_else(|| format!("there is no node {}", node.0))?;
-            given.push((pattern.parse_input(text)?, text.clone()));
-        }
-        let ExplorationOptions { budget, only, .. } = *question;
-        let probe = Arc::default();
-        Ok(ClusterModel { pattern, config, seed: setup.seed, budget, only, inputs, probe })
+        let terms = Terms::new(config, setup, question, &mut |node, text| {
+            inputs[node.index()].push(pattern.parse_input(text)?);
+            Ok(())
+        })?;
+        Ok(ClusterModel { pattern, terms, inputs, probe: Arc::default() })
     }
 
     /// The properties that it checks, and those that it does not.
     pub(crate) fn coverage(&self) -> Coverage {
-        let mut coverage = Coverage::default();
-        for (index, heading) in self.config.properties.iter().enumerate() {
-            match self.unchecked(index) {
-                None => coverage.checked.push(heading.id),
-                Some(reason) => coverage.unchecked.push((heading.id, reason)),
-            }
-        }
-        coverage
+        self.terms.coverage(&|index| self.unchecked(index))
     }
 
     /// The action that has the same effect in a run.
     pub fn action(&self, step: Step) -> Action {
-        match step {
-            Step::Input(node, index) => {
-                Action::Input(node, self.inputs[node.index()][index as usize].1.clone())
-            }
-            Step::Fire(node, kind) => Action::Fire(node, P::INFO.timers[usize::from(kind)].name),
-            Step::Deliver(id) => Action::Deliver(id),
-            Step::Crash(node) => Action::Crash(vec![node]),
-            Step::Restart(node) => Action::Restart(vec![node]),
-            Step::Drop(id) => Action::Drop(id),
-            Step::Duplicate(id) => Action::Duplicate(id),
-        }
+        self.terms.action(step, P::INFO.timers)
     }
 
     /// A node handles an event, together with all immediate effects.
@@ -140,20 +112,14 @@ impl<P: Pattern> ClusterModel<P> {
             messages: &mut messages,
             effects: &mut effects,
         };
-        let handled = dispatch(&self.pattern, &self.config, subject, event);
+        let handled = dispatch(&self.pattern, &self.terms.config, subject, event);
         if handled.has_read_clock {
             TimeProbe::set(&self.probe.handlers);
         }
         let moved = machine.node.as_ref().map(|node| self.pattern.state(node));
-        let undeclared = || match (state, moved, booting) {
-            (Some(from), Some(to), false) if from != to => self.config.undeclared(id, from, to),
-            _ => None,
-        };
-        let bug = handled.bug.map(|reason| self.config.describe_bug(id, reason));
-        if let Some(reason) = bug.or_else(undeclared)
-            && self.only.is_none_or(|only| only == DIAGRAMS)
-        {
-            next.broken = Some(Arc::new((DIAGRAMS, reason)));
+        let transition = state.zip(moved).filter(|_| !booting);
+        if let Some(violation) = self.terms.handler_violation(id, handled.bug, transition) {
+            next.broken = Some(violation);
         }
         // Millions of configurations are in memory at a time, so none should have unused capacity.
         next.flights.reserve_exact(messages.len());
@@ -200,7 +166,8 @@ impl<P: Pattern> ClusterModel<P> {
         now: Time,
     ) -> (P::Audit, Option<(&'static str, String)>) {
         let (mut audit, mut broken) = (next.memory.audit.clone(), None);
-        let node_group = ClusterNodes { config: &self.config, machines: &next.machines, cause };
+        let node_group =
+            ClusterNodes { config: &self.terms.config, machines: &next.machines, cause };
         let cluster = Cluster::new(&node_group, id, RecordId::NONE, now);
         self.pattern.observe(&mut audit, &cluster, id);
         let runs = cluster.node(id).is_some();
@@ -219,19 +186,13 @@ impl<P: Pattern> ClusterModel<P> {
     /// Why a property is not checked; `None` if it is.
     fn unchecked(&self, index: usize) -> Option<Unchecked> {
         let property = &P::PROPERTIES[index];
-        match (&property.check, self.only) {
+        match property.check {
             _ if Scope::of(index).inapplicable(&self.pattern).is_some() => {
                 Some(Unchecked::NotApplicable)
             }
-            (Check::Eventually { .. }, _) => Some(Unchecked::Liveness),
-            (Check::History(_), _) => Some(Unchecked::History),
-            (Check::Always(_), Some(only)) => {
-                (property.heading.id != only).then_some(Unchecked::NotSelected)
-            }
-            (Check::Always(_), None) => {
-                let limit = self.config.properties.get(index)?.limit;
-                limit.map(|_| Unchecked::KnownLimitation)
-            }
+            Check::Eventually { .. } => Some(Unchecked::Liveness),
+            Check::History(_) => Some(Unchecked::History),
+            Check::Always(_) => self.terms.excludes(index, property.heading.id),
         }
     }
 
@@ -280,12 +241,12 @@ impl<P: Pattern> ClusterModel<P> {
 
     /// The possible steps of nodes: inputs, timers, crashes and restarts.
     fn node_steps(&self, now: &Configuration<P>, each: &mut dyn FnMut(Step, Configuration<P>)) {
-        for (id, machine) in self.config.names.ids().zip(&now.machines) {
+        for (id, machine) in self.terms.config.names.ids().zip(&now.machines) {
             if machine.node.is_none() {
                 each(Step::Restart(id), self.after(now, id, Event::Boot));
                 continue;
             }
-            if let Some((input, _)) = self.inputs[id.index()].get(machine.given as usize) {
+            if let Some(input) = self.inputs[id.index()].get(machine.given as usize) {
                 let next = self.after(now, id, Event::Input(input));
                 each(Step::Input(id, machine.given), next);
             }
@@ -294,7 +255,7 @@ impl<P: Pattern> ClusterModel<P> {
                 let kind = timer.kind();
                 each(Step::Fire(id, kind), self.after(now, id, Event::Timer(timer)));
             }
-            let role = &self.pattern.info().roles[usize::from(self.config.roles[id.index()])];
+            let role = &self.pattern.info().roles[usize::from(self.terms.config.roles[id.index()])];
             if role.fails && now.left.crashes > 0 {
                 each(Step::Crash(id), self.crash(now, id));
             }
@@ -325,14 +286,14 @@ impl<P: Pattern> Model for ClusterModel<P> {
 
     /// All nodes have booted, one after the other.
     fn initial(&self) -> Vec<Configuration<P>> {
-        let nodes = self.config.roles.len();
+        let nodes = self.terms.config.roles.len();
         let machine = |id| {
             let mut machine = Machine {
                 node: None,
                 disk: P::Disk::default(),
                 timers: Vec::new(),
                 given: 0,
-                rng: Rng::stream(self.seed, Purpose::Node(id)),
+                rng: Rng::stream(self.terms.seed, Purpose::Node(id)),
                 sent: vec![0; nodes],
                 print: 0,
             };
@@ -342,14 +303,14 @@ impl<P: Pattern> Model for ClusterModel<P> {
         let audit = P::Audit::default();
         let print = fingerprint(&audit);
         let off = Configuration {
-            machines: self.config.names.ids().map(machine).collect(),
+            machines: self.terms.config.names.ids().map(machine).collect(),
             flights: Vec::new(),
-            left: self.budget,
+            left: self.terms.budget,
             memory: Arc::new(Memory { audit, print }),
             numbers: Numbers::default(),
             broken: None,
         };
-        let booted = self.config.names.ids();
+        let booted = self.terms.config.names.ids();
         vec![booted.fold(off, |before, id| self.after(&before, id, Event::Boot))]
     }
 

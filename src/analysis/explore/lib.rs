@@ -28,6 +28,7 @@ pub mod fingerprint;
 pub mod model;
 mod predecessors;
 mod replay;
+mod terms;
 mod visited;
 
 use std::sync::Arc;

@@ -1,0 +1,98 @@
+//! What a model of a cluster takes from its setup and its options, apart from the types of its pattern.
+//!
+//! [`ClusterModel`](crate::cluster::ClusterModel) is compiled for each pattern. This part is compiled once.
+
+use std::sync::Arc;
+
+use crate::cluster::Step;
+use crate::coverage::{Coverage, Unchecked};
+use kernel::action::Action;
+use kernel::config::Config;
+use kernel::ids::{NodeId, Seed};
+use pattern::declare::TimerKind;
+use run::entry::Setup;
+use run::exploration::{Budget, ExplorationOptions};
+
+/// The id of the implicit property that nodes follow their state diagrams and keep their invariants.
+const DIAGRAMS: &str = "state-diagram";
+
+pub(crate) struct Terms {
+    pub config: Config,
+    pub seed: Seed,
+    pub budget: Budget,
+    /// The texts of each node's inputs, in order.
+    pub inputs: Vec<Vec<String>>,
+    /// The id of the property to check; `None` for all that the pattern guarantees.
+    only: Option<&'static str>,
+}
+
+impl Terms {
+    /// Takes the inputs of a setup, each of which has to pass `accept`.
+    pub fn new(
+        mut config: Config,
+        setup: &Setup,
+        options: &ExplorationOptions,
+        accept: &mut dyn FnMut(NodeId, &str) -> Result<(), String>,
+    ) -> Result<Terms, String> {
+        run::requirements::impose(setup, &mut config);
+
+        let mut inputs = vec![Vec::new(); config.roles.len()];
+        for timed in &setup.actions {
+            let Action::Input(node, text) = &timed.action else { continue };
+            let given = inputs.get_mut(node.index());
+            given.ok_or_else(|| format!("there is no node {}", node.0))?.push(text.clone());
+            accept(*node, text)?;
+        }
+        Ok(Terms { config, seed: setup.seed, budget: options.budget, inputs, only: options.only })
+    }
+
+    /// Why the safety property with this index is not checked; `None` if it is.
+    pub fn excludes(&self, index: usize, id: &str) -> Option<Unchecked> {
+        match self.only {
+            Some(only) => (id != only).then_some(Unchecked::NotSelected),
+            None => self.config.properties.get(index)?.limit.map(|_| Unchecked::KnownLimitation),
+        }
+    }
+
+    /// Sorts the properties by whether they are checked.
+    pub fn coverage(&self, unchecked: &dyn Fn(usize) -> Option<Unchecked>) -> Coverage {
+        let mut coverage = Coverage::default();
+        for (index, heading) in self.config.properties.iter().enumerate() {
+            match unchecked(index) {
+                None => coverage.checked.push(heading.id),
+                Some(reason) => coverage.unchecked.push((heading.id, reason)),
+            }
+        }
+        coverage
+    }
+
+    /// The action that has the same effect as a step in a run.
+    pub fn action(&self, step: Step, timers: &[TimerKind]) -> Action {
+        match step {
+            Step::Input(node, index) => {
+                Action::Input(node, self.inputs[node.index()][index as usize].clone())
+            }
+            Step::Fire(node, kind) => Action::Fire(node, timers[usize::from(kind)].name),
+            Step::Deliver(id) => Action::Deliver(id),
+            Step::Crash(node) => Action::Crash(vec![node]),
+            Step::Restart(node) => Action::Restart(vec![node]),
+            Step::Drop(id) => Action::Drop(id),
+            Step::Duplicate(id) => Action::Duplicate(id),
+        }
+    }
+
+    /// The violation, if a handler has reported a bug or made a transition that its diagram lacks.
+    pub fn handler_violation(
+        &self,
+        node: NodeId,
+        bug: Option<&str>,
+        transition: Option<(u8, u8)>,
+    ) -> Option<Arc<(&'static str, String)>> {
+        let undeclared = || {
+            let (from, to) = transition.filter(|(from, to)| from != to)?;
+            self.config.undeclared(node, from, to)
+        };
+        let reason = bug.map(|bug| self.config.describe_bug(node, bug)).or_else(undeclared)?;
+        self.only.is_none_or(|only| only == DIAGRAMS).then(|| Arc::new((DIAGRAMS, reason)))
+    }
+}

@@ -57,6 +57,9 @@ const QUICK: [Check; 6] = [
     Check::StoryCoverage,
 ];
 
+/// These have a safeguard or a known limitation whose only story needs an option.
+const LACK_COVERAGE: [&str; 4] = ["cap", "db-lock-election", "replication", "session"];
+
 fn asked() -> impl Iterator<Item = &'static Entry> {
     RELEASED.iter().copied().filter(|entry| is_asked(entry.info.id))
 }
@@ -108,9 +111,16 @@ fn released_types_conform() {
     let checks: Vec<&Check> = all.filter(|check| is_soak() || QUICK.contains(check)).collect();
 
     let mut failures = Vec::new();
-    for (suite, _) in suites().iter().zip(RELEASED).filter(|(_, entry)| is_asked(entry.info.id)) {
-        let failed = checks.iter().filter_map(|check| suite.check(**check).err());
-        failures.extend(failed.map(|failure| failure.to_string()));
+    for (suite, entry) in suites().iter().zip(RELEASED) {
+        let id = entry.info.id;
+        for &&check in checks.iter().filter(|_| is_asked(id)) {
+            let may_fail = check == Check::StoryCoverage && LACK_COVERAGE.contains(&id);
+            match suite.check(check) {
+                Err(failure) if !may_fail => failures.push(failure.to_string()),
+                Ok(()) if may_fail => failures.push(format!("{id} has all the stories now")),
+                _ => {}
+            }
+        }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

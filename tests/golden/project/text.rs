@@ -187,7 +187,7 @@ fn the_extension_of_released_patterns_does_not_grow() {
     let listings = files(&["tests/api"], &[".txt"]).into_iter();
     let later = listings.filter(|file| file.path != "tests/api/0.3.0.txt");
     let lines = later.map(|file| file.text.matches("pattern::extension").count());
-    // The one addition is `Extensible::DOC`, without which released types cannot read their stories.
+    // The one addition is `Extensible::INFO_WITH`, without which released types cannot read their stories.
     assert_eq!(lines.sum::<usize>(), 1);
 }
 

@@ -34,8 +34,8 @@ const KEYS: [(&str, Option<&str>); 5] = [
     ("ignore", None),
 ];
 
-/// The attributes of stories, which only the page reads.
-const STORY_KEYS: [&str; 6] = ["works", "breaks", "fixed", "fix", "race", "listing"];
+/// The attributes of stories, which mean nothing to a command.
+const STORY_KEYS: [&str; 7] = ["works", "breaks", "fixed", "fix", "race", "listing", "options"];
 
 impl Attributes {
     /// The attributes in a text that begins in this column, and the first error with its column.

@@ -53,7 +53,7 @@ impl Extensible for Raft {
     type AddedTimer = DiskTimer;
     type AddedInput = DiskFault;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_TIMERS: &'static [TimerKind] = DiskTimer::ALL;
     const ADDED_INPUTS: &'static [InputSpec] = DiskFault::ALL;
 

@@ -31,7 +31,7 @@ impl Extensible for Cap {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
 
     fn adjust_with(&mut self, options: &mut Options) -> Vec<String> {
         self.majority &= options.mode == Mode::Cp;

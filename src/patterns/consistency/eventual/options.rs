@@ -28,7 +28,7 @@ impl Extensible for Eventual {
     type AddedTimer = Pending;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_TIMERS: &'static [pattern::declare::TimerKind] = Pending::ALL;
 
     fn on_added_timer(&self, _: &mut Node, disk: &mut Disk, timer: Pending, cx: &mut Cx<Eventual>) {

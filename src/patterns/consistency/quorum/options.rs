@@ -85,7 +85,7 @@ impl Extensible for Quorum {
     type AddedTimer = Task;
     type AddedInput = Input;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_MESSAGES: &'static [pattern::declare::MessageKind] = Kind::ALL;
     const ADDED_TIMERS: &'static [pattern::declare::TimerKind] = Task::ALL;
     const ADDED_INPUTS: &'static [InputSpec] = Input::ALL;

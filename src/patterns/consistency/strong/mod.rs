@@ -200,7 +200,10 @@ struct Transfer {
 common::entry!(WithOptions);
 
 impl Pattern for Strong {
-    const INFO: &'static Info = common::without_options!(INFO);
+    const INFO: &'static Info = &Info {
+        trial: "pattern strong timeout=100ms every=100ms",
+        ..*common::without_options!(INFO)
+    };
     const PARAMS: &'static [ParamSpec<Strong>] = Strong::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Strong>] = Strong::SAFEGUARDS;
     const PROPERTIES: &'static [Property<Strong>] = PROPERTIES;

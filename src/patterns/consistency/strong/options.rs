@@ -32,7 +32,7 @@ impl Extensible for Strong {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
 }
 
 /// The key of an account in the history: the initial of its owner.

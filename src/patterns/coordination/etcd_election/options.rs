@@ -21,7 +21,7 @@ impl Extensible for EtcdElection {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
 }
 
 impl EtcdElection {

@@ -71,7 +71,7 @@ impl Extensible for Lease {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
 
     fn excludes_with(&self, options: &Options, fault: &Action) -> Option<String> {
         match options.clock {

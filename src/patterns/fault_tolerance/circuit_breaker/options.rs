@@ -108,7 +108,7 @@ impl Extensible for CircuitBreaker {
     type AddedTimer = AddedTimer;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_MESSAGES: &'static [MessageKind] = AddedKind::ALL;
     const ADDED_TIMERS: &'static [TimerKind] = AddedTimer::ALL;
 

@@ -32,7 +32,7 @@ impl Extensible for LoadBalancer {
     type AddedTimer = Infallible;
     type AddedInput = Command;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_INPUTS: &'static [InputSpec] = Command::ALL;
 
     fn parse_added_input(&self, _: &Options, text: &str) -> Option<Result<Command, String>> {

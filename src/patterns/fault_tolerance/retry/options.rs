@@ -95,7 +95,7 @@ impl Extensible for Retry {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_MESSAGES: &'static [MessageKind] = AddedKind::ALL;
 
     fn adjust_with(&mut self, options: &mut Options) -> Vec<String> {

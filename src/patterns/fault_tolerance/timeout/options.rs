@@ -48,7 +48,7 @@ impl Extensible for Timeout {
     type AddedTimer = Infallible;
     type AddedInput = AddedInput;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_MESSAGES: &'static [MessageKind] = AddedKind::ALL;
     const ADDED_INPUTS: &'static [InputSpec] = AddedInput::ALL;
 

@@ -20,5 +20,5 @@ impl Extensible for ServiceDiscovery {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
 }

@@ -25,7 +25,7 @@ impl Extensible for SagaOrchestration {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
 
     fn validate_with(&self, options: &Options) -> Result<(), String> {
         let length = self.with(options).length();

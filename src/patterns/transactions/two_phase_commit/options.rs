@@ -21,5 +21,5 @@ impl Extensible for TwoPhaseCommit {
     type AddedTimer = Infallible;
     type AddedInput = Infallible;
 
-    const DOC: &'static str = pattern::doc!("doc.md");
+    const INFO_WITH: &'static Info = &super::INFO;
 }

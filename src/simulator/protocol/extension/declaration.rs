@@ -57,8 +57,7 @@ impl<P: Extensible> Lists<P> {
     pub(super) const INFO: &'static Info = &Info {
         messages: start(Self::MESSAGES, P::INFO.messages.len() + P::ADDED_MESSAGES.len()),
         timers: start(Self::TIMERS, P::INFO.timers.len() + P::ADDED_TIMERS.len()),
-        doc: P::DOC,
-        ..*P::INFO
+        ..*P::INFO_WITH
     };
     pub(super) const INPUTS: &'static [InputSpec] =
         start(Self::INPUT_TABLE, P::INPUTS.len() + P::ADDED_INPUTS.len());

@@ -41,8 +41,8 @@ pub trait Extensible: Pattern {
     /// The new inputs, or [`Infallible`].
     type AddedInput: Clone + Debug + Send + Sync;
 
-    /// The documentation, with the stories that need an option.
-    const DOC: &'static str = Self::INFO.doc;
+    /// The declaration, with the stories and the trial that need an option.
+    const INFO_WITH: &'static Info = Self::INFO;
     /// The kinds of the new messages.
     const ADDED_MESSAGES: &'static [MessageKind] = &[];
     /// The kinds of the new timers.
@@ -226,7 +226,7 @@ impl<P: Extensible> Pattern for Extended<P> {
         let has_added = !P::ADDED_MESSAGES.is_empty() || !P::ADDED_TIMERS.is_empty();
         // The released pattern may vary its declaration with its parameters, which serves if it lacks nothing.
         let declared = self.released.info();
-        let lacks_stories = declared.doc.len() < P::DOC.len();
+        let lacks_stories = declared.doc.len() < P::INFO_WITH.doc.len();
         if has_added || lacks_stories { Self::INFO } else { declared }
     }
 

@@ -105,7 +105,8 @@ impl Policy {
 
 /// The package, its version and its licence in a line like `serde v1.0.1 (proc-macro)|MIT`.
 fn licence(line: &str) -> Option<((&str, &str), &str)> {
-    let (package, licence) = line.split_once('|')?;
+    // Cargo marks a package that closes a cycle of dev-dependencies.
+    let (package, licence) = line.trim_end_matches(" (*)").split_once('|')?;
     let (name, rest) = package.split_once(" v")?;
     Some(((name, rest.split(' ').next()?), licence))
 }
@@ -113,6 +114,11 @@ fn licence(line: &str) -> Option<((&str, &str), &str)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_mark_of_a_cycle_is_not_part_of_the_licence() {
+        assert_eq!(licence("a v1.0.0 (a)|MIT (*)"), Some((("a", "1.0.0"), "MIT")));
+    }
 
     const RULES: &str = "# [licenses]\n[graph]\nall-features = true\n\n[licenses]\n\
         allow = [\"MIT\", \"Zlib\"]\n\n[sources]\nallow-registry = [\"https://one\"]\n";

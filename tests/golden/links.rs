@@ -12,6 +12,7 @@ use faultline::scenario::link::{
     ComparedScenario, LINK_CHARS, Link, LinkError, LinkTarget, Stamp, embedded, fragment,
     is_embedded,
 };
+use faultline::scenario::stories::is_edited;
 use proptest::prelude::*;
 
 const TEXT: &str = "\
@@ -308,4 +309,20 @@ fn every_published_link_opens() {
         }
     }
     assert!(opened > 0, "the corpus is empty");
+}
+
+#[test]
+fn a_link_to_an_earlier_version_of_a_story_is_edited_only_if_its_run_was_changed() {
+    for fragment in include_str!("../links/earlier-stories.txt").lines().skip(1) {
+        let link = Link::decode(fragment).expect("a link");
+        let mut scenario = Scenario::parse(&link.text, catalogue::ALL).expect("a scenario");
+        assert!(!is_edited(&scenario, catalogue::ALL), "{}", scenario.title);
+
+        scenario.notes.clear();
+        scenario.until = Time(scenario.until.0 * 2);
+        assert!(!is_edited(&scenario, catalogue::ALL), "{}", scenario.title);
+
+        scenario.setup.seed.0 += 1_000;
+        assert!(is_edited(&scenario, catalogue::ALL), "{}", scenario.title);
+    }
 }

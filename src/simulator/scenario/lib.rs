@@ -98,6 +98,7 @@ mod statements;
 pub mod stories;
 pub mod template;
 mod timed;
+pub mod titles;
 mod transfer;
 pub mod upgrade;
 mod versions;

@@ -158,7 +158,7 @@ pub(crate) fn parameter(fragment: &str, key: &str) -> Option<String> {
 }
 
 /// The 64-bit FNV-1a hash. It must never change, or published links would not open.
-fn hash(text: &str) -> u64 {
+pub(super) fn hash(text: &str) -> u64 {
     let add = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
     text.bytes().fold(0xcbf2_9ce4_8422_2325, add)
 }

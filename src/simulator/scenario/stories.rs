@@ -2,9 +2,8 @@
 //!
 //! The page offers stories, and the tests run them.
 
-use super::{Scenario, ScriptError, captions, opening, script};
+use super::{Scenario, ScriptError, opening, script, titles};
 use commonmark::Fence;
-use kernel::time::Time;
 use run::entry::Entry;
 
 /// The language of a story's fence.
@@ -41,7 +40,7 @@ pub fn is_edited(scenario: &Scenario, catalog: &'static [&'static Entry]) -> boo
     let documented = stories(scenario.pattern.info.doc, catalog).flatten();
     let mut stories = documented.chain(opening_of(scenario.pattern));
     let story = stories.find(|it| it.title == scenario.title);
-    story.is_some_and(|story| captions::departure(&story, scenario) < Time::NEVER)
+    story.is_some_and(|story| titles::is_overtaken(&story, scenario))
 }
 
 /// The lesson of a story: the quotation below its block.

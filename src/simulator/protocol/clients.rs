@@ -13,6 +13,7 @@ use kernel::vec_map::VecMap;
 use kernel::world::World;
 
 use crate::declare::Cluster;
+use crate::ledger::Ledger;
 use crate::{Cx, Pattern};
 
 /// The most entries of a journal, which are about 40 MB.
@@ -31,11 +32,11 @@ pub enum Sighting {
     Completed(OpId),
     /// The node crashed.
     Crashed,
-    /// A client that records no history made a request.
+    /// A request began. The ledger has superseded this and the next two, and no run notes them.
     Asked,
-    /// One of its requests succeeded.
+    /// A request succeeded.
     Served,
-    /// One failed.
+    /// A request failed.
     Failed,
     /// Work was done that no disk remembers.
     Effect(Key, u32),
@@ -61,6 +62,11 @@ pub enum Sighting {
     Loaded(Row),
     /// The transaction that this operation stands for read or wrote a row.
     Accessed(OpId, Access),
+    /// The node lost its disk. The run notes this itself, with the time of the entry before it.
+    Wiped,
+    /// A replica has this value of a register on its disk. With these, a later write cannot hide that all copies were
+    /// wiped.
+    Held(Key, u32),
 }
 
 /// A row of a table, as a client knows it.
@@ -93,22 +99,26 @@ pub struct Entry {
     pub sighting: Sighting,
 }
 
-/// The sightings of a run, in order.
+/// The sightings of a run, in order, and its ledger of requests.
 #[derive(Clone, Default)]
-pub struct Journal(Blocks<Entry>);
+pub struct Journal {
+    entries: Blocks<Entry>,
+    pub(crate) ledger: Ledger,
+}
 
 impl Journal {
     /// Adds a sighting.
     #[inline(never)]
     pub fn add(&mut self, at: Time, node: NodeId, sighting: Sighting) {
         if !self.is_full() {
-            self.0.push(Entry { at, node, sighting });
+            self.entries.push(Entry { at, node, sighting });
         }
     }
 
     /// Adds the operations that a handler has just begun and ended.
     #[inline(never)]
     pub(crate) fn add_operations(&mut self, world: &World, node: NodeId) {
+        self.ledger.read_operations(&world.effects.reports);
         for report in &world.effects.reports {
             match report {
                 Report::Invoke(op, _) => self.add(world.now, node, Sighting::Invoked(*op)),
@@ -120,18 +130,18 @@ impl Journal {
 
     /// Whether it has stopped before the end of the run.
     pub fn is_full(&self) -> bool {
-        self.0.len() >= ENTRIES_MAX
+        self.entries.len() >= ENTRIES_MAX
     }
 
     /// All entries.
     pub fn entries(&self) -> &Blocks<Entry> {
-        &self.0
+        &self.entries
     }
 
     /// The steps of each transaction that has some, in order.
     pub fn transactions(&self) -> VecMap<OpId, Vec<Access>> {
         let mut transactions = VecMap::default();
-        for entry in self.0.iter() {
+        for entry in self.entries.iter() {
             if let Sighting::Accessed(op, access) = entry.sighting {
                 transactions.get_or_insert_with(op, Vec::new).push(access);
             }
@@ -145,7 +155,7 @@ impl Journal {
             Sighting::Effect(key, value) if key == of => Some((key, value)),
             _ => None,
         };
-        self.0.iter().filter_map(effect).collect()
+        self.entries.iter().filter_map(effect).collect()
     }
 }
 
@@ -180,7 +190,7 @@ pub enum Rule {
     LostWrites(Vec<(Key, Option<u32>)>),
     /// An update is lost if more committed transactions have read and replaced a value than there were writes of it.
     LostUpdates,
-    /// Each [`Sighting::Served`] has added one to a counter, which has this value.
+    /// Each successful request has added one to a counter, which has this value.
     LostIncrements(u32),
     /// An item is duplicated if one of these lists has it more often than clients asked for it.
     Duplicated(Vec<Vec<Item>>),
@@ -258,6 +268,23 @@ pub struct Testimony {
     pub exports_transactions: bool,
     /// The queue whose [`Sighting::Effect`]s an exported history has as dequeues.
     pub consumed_queue: Option<Key>,
+    obstacle: Option<&'static str>,
+}
+
+/// Says why no waiting request can succeed now, as a clause after “since”: `no majority is connected`. A pattern calls
+/// this only if it has checked that.
+pub fn obstacle(testimony: &mut Testimony, clause: &'static str) {
+    testimony.obstacle = Some(clause);
+}
+
+/// What the pattern has passed to [`obstacle`].
+pub fn obstacle_in(testimony: &Testimony) -> Option<&'static str> {
+    testimony.obstacle
+}
+
+/// A testimony to which the pattern has added nothing yet.
+pub(crate) fn testimony_of(journal: &Journal) -> Testimony {
+    Testimony { journal: journal.clone(), ..Testimony::default() }
 }
 
 impl Testimony {

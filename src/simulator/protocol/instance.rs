@@ -22,11 +22,12 @@ use slab::Slab;
 use crate::Pattern;
 use crate::bugs::Mutation;
 use crate::checker::{Checker, Occasion};
-use crate::clients::{Evidence, Journal, Sighting, Testimony};
+use crate::clients::{Evidence, Journal, Sighting, Testimony, testimony_of};
 use crate::cluster::{Cause, Trigger};
 use crate::declare::{AlwaysCheck, Check, Cluster, Nodes};
 use crate::figure::{Figure, Illustrated};
 use crate::handler::{self, Event, Handled, Subject};
+use crate::ledger;
 use crate::statistics::Statistics;
 use crate::tracing::Tracer;
 use crate::view::{MessageView, NodeView, collect};
@@ -75,6 +76,11 @@ pub trait ErasedPattern: Protocol {
     #[doc(hidden)]
     fn testimony(&self, _world: &World, _now: Time) -> Testimony {
         Testimony::default()
+    }
+    /// Since when a node has asked without any outcome, if a response is overdue.
+    #[doc(hidden)]
+    fn unanswered_since(&self, _id: NodeId, _now: Time) -> Option<Time> {
+        None
     }
     /// [`Pattern::trace`].
     #[doc(hidden)]
@@ -288,9 +294,13 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
             in_flight: collect(self.messages.iter().map(|(_, message)| message)),
             journal: &self.journal,
         };
-        let mut testimony = Testimony { journal: self.journal.clone(), ..Testimony::default() };
+        let mut testimony = testimony_of(&self.journal);
         self.pattern.testify(&evidence, &mut testimony);
         testimony
+    }
+
+    fn unanswered_since(&self, id: NodeId, now: Time) -> Option<Time> {
+        self.journal.ledger.unanswered_since(id, now)
     }
 
     fn trace(&mut self, tracer: Tracer) -> bool {
@@ -321,6 +331,8 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
 
 impl<P: Pattern> Protocol for Instance<P> {
     fn handle(&mut self, world: &mut World, config: &Config, id: NodeId, call: &Call) -> u8 {
+        let record = RecordId(world.records.saturating_sub(1));
+        self.journal.ledger.begin_event(ledger::Event { node: id, at: world.now, record });
         let member = &mut self.members.list[id.index()];
         let host = &mut world.hosts[id.index()];
         let input;
@@ -334,6 +346,7 @@ impl<P: Pattern> Protocol for Instance<P> {
             Call::Input(text) => match self.pattern.parse_input(text) {
                 Ok(read) => {
                     input = read;
+                    self.journal.ledger.begin_input();
                     Event::Input(&input)
                 }
                 // Inputs are checked before the run starts, so this never happens.
@@ -406,6 +419,8 @@ impl<P: Pattern> Protocol for Instance<P> {
         record: RecordId,
     ) {
         self.journal.add(world.now, id, Sighting::Crashed);
+        self.journal.ledger.begin_event(ledger::Event { node: id, at: world.now, record });
+        self.journal.ledger.crash();
         let crash = Occasion { id, record, trigger: Trigger::Other };
         self.check_on(world, recorder, crash, Checker::<P>::AFTER_CRASHES);
     }
@@ -446,6 +461,8 @@ impl<P: Pattern> Protocol for Instance<P> {
 
     fn wipe(&mut self, id: NodeId) {
         self.members.list[id.index()].disk = P::Disk::default();
+        let at = self.journal.entries().last().map_or(Time::ZERO, |entry| entry.at);
+        self.journal.add(at, id, Sighting::Wiped);
     }
 
     fn label(&self, parcel: MessageHandle) -> String {

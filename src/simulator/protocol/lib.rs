@@ -53,6 +53,7 @@ pub mod instance;
 pub mod labels;
 #[doc(hidden)]
 pub mod language;
+pub mod ledger;
 pub mod macros;
 pub mod names;
 pub mod odds;

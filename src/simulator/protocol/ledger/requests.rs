@@ -1,0 +1,350 @@
+//! The requests that wait, and the totals of those that have ended.
+
+use std::collections::VecDeque;
+use std::mem::take;
+
+use kernel::effect::Report;
+use kernel::history::{self, Call};
+use kernel::ids::{NodeId, OpId, RecordId};
+use kernel::time::{Duration, Time};
+
+use super::{Backlog, Class, Event, Gaps, InputRequests, Outcome, Outcomes};
+use crate::statistics::Histogram;
+
+/// The most waiting requests that are remembered, which are 8 MB. Beyond that, a new request displaces an old one of
+/// its client, which then counts as waiting forever.
+pub(super) const REMEMBERED_MAX: u64 = 200_000;
+/// A request is overdue after this many times the median latency, which is beyond the spread of the default network.
+const OVERDUE_FACTOR: u64 = 4;
+/// No request is overdue sooner, so that a single retry or an election raises no alarm.
+const OVERDUE_MIN: Duration = Duration::millis(500);
+
+/// A request without an outcome.
+#[derive(Clone, Copy, Debug)]
+pub struct Waiting {
+    pub client: NodeId,
+    pub class: Class,
+    /// When it was wanted.
+    pub since: Time,
+    /// Its number among all requests.
+    serial: u64,
+    key: u64,
+    /// The index of the input that made it.
+    input: Option<u32>,
+}
+
+/// Begun requests in the order of their keys. Keys mostly ascend, so changes are near the ends.
+#[derive(Clone, Default)]
+struct Begun(VecDeque<Waiting>);
+
+impl Begun {
+    fn find(&self, key: u64) -> Result<usize, usize> {
+        self.0.binary_search_by_key(&key, |request| request.key)
+    }
+
+    fn remove(&mut self, key: u64) -> Option<Waiting> {
+        self.0.remove(self.find(key).ok()?)
+    }
+
+    /// Adds a request, and returns whether another one was forgotten for it.
+    fn insert(&mut self, request: Waiting, is_full: bool) -> bool {
+        // The first one stays, because it has the longest wait.
+        let has_forgotten = is_full && self.0.remove(1).is_some();
+        let (Ok(index) | Err(index)) = self.find(request.key);
+        self.0.insert(index, request);
+        has_forgotten
+    }
+}
+
+#[derive(Clone, Default)]
+struct Client {
+    queued: VecDeque<Waiting>,
+    begun: Begun,
+    /// When it began its first request after its last outcome.
+    unanswered_since: Option<Time>,
+    survives_crashes: bool,
+}
+
+/// The requests of all users of a run.
+#[derive(Clone)]
+pub struct Ledger {
+    /// The event that is being handled, its index among the inputs, and how many of its reports have been read.
+    event: Event,
+    input: Option<u32>,
+    reports_read: usize,
+
+    clients: Vec<Client>,
+    /// These are not kept by client, because any node can complete an operation.
+    operations: Begun,
+    forgotten: u64,
+
+    outcomes: Outcomes,
+    latency: Histogram,
+    allowed_latency: Duration,
+    gaps: [Gaps; Class::ALL.len()],
+    inputs: Vec<InputRequests>,
+    request_backlog: Backlog,
+    backlogs: Vec<Backlog>,
+}
+
+impl Default for Ledger {
+    fn default() -> Ledger {
+        Ledger {
+            event: Event { node: NodeId(0), at: Time::ZERO, record: RecordId(0) },
+            input: None,
+            reports_read: 0,
+            clients: Vec::new(),
+            operations: Begun::default(),
+            forgotten: 0,
+            outcomes: Outcomes::default(),
+            latency: Histogram::default(),
+            allowed_latency: Duration::ZERO,
+            gaps: Default::default(),
+            inputs: Vec::new(),
+            request_backlog: Backlog::of("waiting request"),
+            backlogs: Vec::new(),
+        }
+    }
+}
+
+impl Ledger {
+    pub fn outcomes(&self) -> Outcomes {
+        self.outcomes
+    }
+
+    /// The latencies of the requests that were served.
+    pub fn latency(&self) -> &Histogram {
+        &self.latency
+    }
+
+    /// The requests that wait, apart from the [`forgotten`](Ledger::forgotten) ones.
+    pub fn waiting(&self) -> impl Iterator<Item = &Waiting> {
+        let lists = self.clients.iter().flat_map(|client| [&client.begun.0, &client.queued]);
+        lists.chain([&self.operations.0]).flatten()
+    }
+
+    /// How many old requests were still waiting when the ledger had no more room for them.
+    pub fn forgotten(&self) -> u64 {
+        self.forgotten
+    }
+
+    /// How long a request can wait and still be merely in flight.
+    pub fn overdue_after(&self) -> Duration {
+        let median = self.latency.quantile(500).unwrap_or_default();
+        (median * OVERDUE_FACTOR).max(OVERDUE_MIN).max(self.allowed_latency)
+    }
+
+    /// The longest latency that a handler has declared to be normal.
+    pub fn allowed_latency(&self) -> Duration {
+        self.allowed_latency
+    }
+
+    /// Since when a node has asked without any outcome, if a response is overdue.
+    pub fn unanswered_since(&self, node: NodeId, now: Time) -> Option<Time> {
+        let since = self.clients.get(node.index())?.unanswered_since?;
+        let waited = now.since(since);
+        (waited > OVERDUE_MIN && waited > self.overdue_after()).then_some(since)
+    }
+
+    pub fn gaps(&self, class: Class) -> &Gaps {
+        &self.gaps[class as usize]
+    }
+
+    /// All inputs that nodes have handled, in order.
+    pub fn inputs(&self) -> &[InputRequests] {
+        &self.inputs
+    }
+
+    /// The number of waiting requests over time.
+    pub fn request_backlog(&self) -> &Backlog {
+        &self.request_backlog
+    }
+
+    /// The backlogs that handlers report.
+    pub fn backlogs(&self) -> &[Backlog] {
+        &self.backlogs
+    }
+
+    /// Takes the event whose handler makes the next entries.
+    #[inline]
+    pub(crate) fn begin_event(&mut self, event: Event) {
+        self.event = event;
+        self.input = None;
+        self.reports_read = 0;
+    }
+
+    /// Notes that this event is an input.
+    pub(crate) fn begin_input(&mut self) {
+        self.input = Some(self.inputs.len() as u32);
+        let outcomes = Outcomes::default();
+        self.inputs.push(InputRequests { handled: self.event, begun: None, outcomes, ended: None });
+    }
+
+    /// Enters the operations among the handler's reports, each once.
+    pub(crate) fn read_operations(&mut self, reports: &[Report]) {
+        for report in reports.iter().skip(self.reports_read) {
+            match report {
+                Report::Invoke(operation, call) => {
+                    let request = self.begin(operation.0.into(), call.into());
+                    self.forgotten += u64::from(self.operations.insert(request, self.is_full()));
+                }
+                Report::Complete(operation, outcome) => {
+                    self.close_operation(*operation, outcome.into());
+                }
+                _ => {}
+            }
+        }
+        self.reports_read = reports.len();
+    }
+
+    /// Fails the requests that the node of this event loses in a crash.
+    pub(crate) fn crash(&mut self) {
+        let node = self.event.node;
+        let Some(client) = self.clients.get_mut(node.index()) else { return };
+
+        let mut lost = take(&mut client.queued);
+        if !client.survives_crashes {
+            lost.append(&mut client.begun.0);
+            lost.extend(self.operations.0.iter().filter(|request| request.client == node));
+            self.operations.0.retain(|request| request.client != node);
+        }
+        lost.into_iter().for_each(|request| self.end(request, Outcome::Failed));
+    }
+
+    pub(super) fn skip_next_report(&mut self) {
+        self.reports_read += 1;
+    }
+
+    pub(super) fn survive_crashes(&mut self) {
+        self.client().survives_crashes = true;
+    }
+
+    pub(super) fn allow(&mut self, latency: Duration) {
+        self.allowed_latency = self.allowed_latency.max(latency);
+    }
+
+    pub(super) fn enqueue(&mut self, class: Class) {
+        let request = self.want(class);
+        self.client().queued.push_back(request);
+    }
+
+    pub(super) fn open(&mut self, key: u64, class: Class) {
+        if self.client().begun.find(key).is_err() {
+            self.open_another(key, class);
+        }
+    }
+
+    pub(super) fn open_another(&mut self, key: u64, class: Class) {
+        let request = self.begin(key, class);
+        let is_full = self.is_full();
+        self.forgotten += u64::from(self.client().begun.insert(request, is_full));
+    }
+
+    pub(super) fn immediate(&mut self, class: Class, outcome: Outcome) {
+        let request = self.begin(0, class);
+        self.end(request, outcome);
+    }
+
+    pub(super) fn close(&mut self, client: NodeId, key: u64, outcome: Outcome) {
+        let client = self.clients.get_mut(client.index());
+        if let Some(request) = client.and_then(|client| client.begun.remove(key)) {
+            self.end(request, outcome);
+        }
+    }
+
+    pub(super) fn close_operation(&mut self, operation: OpId, outcome: Outcome) {
+        if let Some(request) = self.operations.remove(operation.0.into()) {
+            self.end(request, outcome);
+        }
+    }
+
+    pub(super) fn backlog_mut(&mut self, noun: &'static str) -> &mut Backlog {
+        match self.backlogs.iter().position(|backlog| backlog.noun == noun) {
+            Some(index) => &mut self.backlogs[index],
+            None => self.backlogs.push_mut(Backlog::of(noun)),
+        }
+    }
+
+    fn is_full(&self) -> bool {
+        self.outcomes.waiting() - self.forgotten > REMEMBERED_MAX
+    }
+
+    /// The node of the event.
+    fn client(&mut self) -> &mut Client {
+        let index = self.event.node.index();
+        if self.clients.len() <= index {
+            self.clients.resize_with(index + 1, Client::default);
+        }
+        &mut self.clients[index]
+    }
+
+    /// Counts a new request.
+    fn want(&mut self, class: Class) -> Waiting {
+        let Event { node, at, .. } = self.event;
+        let serial = self.outcomes.requests;
+        self.outcomes.requests += 1;
+        self.gaps[class as usize].want(at, serial);
+        self.request_backlog.resize(at, self.outcomes.waiting());
+
+        if let Some(index) = self.input {
+            let input = &mut self.inputs[index as usize];
+            input.outcomes.requests += 1;
+            input.ended = None;
+        }
+        Waiting { client: node, class, since: at, serial, key: 0, input: self.input }
+    }
+
+    /// The request that the node begins: the oldest in its queue, or else a new one.
+    fn begin(&mut self, key: u64, class: Class) -> Waiting {
+        let now = self.event.at;
+        let client = self.client();
+        client.unanswered_since.get_or_insert(now);
+        let queued = client.queued.pop_front();
+        let request = queued.unwrap_or_else(|| self.want(class));
+        if let Some(index) = request.input {
+            self.inputs[index as usize].begun.get_or_insert(self.event);
+        }
+        Waiting { key, ..request }
+    }
+
+    fn end(&mut self, request: Waiting, outcome: Outcome) {
+        let now = self.event.at;
+        self.outcomes.add(outcome);
+        if outcome.is_served() {
+            self.latency.record(now.since(request.since));
+        }
+        self.gaps[request.class as usize].end(now, request.serial, outcome.is_served());
+        self.request_backlog.resize(now, self.outcomes.waiting());
+        self.clients[request.client.index()].unanswered_since = None;
+
+        if let Some(index) = request.input {
+            let input = &mut self.inputs[index as usize];
+            input.outcomes.add(outcome);
+            input.ended = (input.outcomes.waiting() == 0).then_some(self.event);
+        }
+    }
+}
+
+impl From<&Call> for Class {
+    fn from(call: &Call) -> Class {
+        match call {
+            Call::Read(_) => Class::Read,
+            Call::Acquire(_) | Call::Release(_) | Call::Dequeue(_) => Class::Request,
+            Call::Write(..)
+            | Call::CompareAndSet(..)
+            | Call::Append(..)
+            | Call::Enqueue(..)
+            | Call::Add(..) => Class::Write,
+        }
+    }
+}
+
+impl From<&history::Outcome> for Outcome {
+    fn from(outcome: &history::Outcome) -> Outcome {
+        match outcome {
+            history::Outcome::Done(_) | history::Outcome::Listed(_) => Outcome::Succeeded,
+            history::Outcome::Refused => Outcome::Declined,
+            history::Outcome::Failed | history::Outcome::Unknown => Outcome::Failed,
+        }
+    }
+}

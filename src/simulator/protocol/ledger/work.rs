@@ -1,0 +1,108 @@
+//! Work that was accepted and is not done, and whether it keeps growing.
+//!
+//! The time since a backlog was last empty is divided into at most 16 intervals, which double in length when they run
+//! out. Each keeps the smallest size in it, its floor. A burst does not raise the floors; a slow consumer does.
+
+use kernel::time::{Duration, Time};
+use kernel::vec_map::VecMap;
+
+const INTERVALS_MAX: usize = 16;
+/// The first length of an interval. Growth is judged from half of the intervals on, so after two seconds.
+const INTERVAL_MIN: Duration = Duration::millis(250);
+/// Over four intervals the floor must rise by one part in this many. Steady growth from zero gives at least one in three.
+const GROWTH_PARTS: u64 = 5;
+/// It must rise by this much on top, because small queues wander.
+const GROWTH_MIN: u64 = 4;
+
+#[derive(Clone, Copy, Default)]
+struct Lane {
+    accepted: u64,
+    processed: u64,
+}
+
+impl Lane {
+    fn size(self) -> u64 {
+        self.accepted.saturating_sub(self.processed)
+    }
+}
+
+/// One kind of outstanding work.
+#[derive(Clone)]
+pub struct Backlog {
+    /// One piece of it: `unprocessed message`.
+    pub noun: &'static str,
+    pub size: u64,
+    /// When it last shrank, or was empty.
+    pub progressed_at: Time,
+    lanes: VecMap<u32, Lane>,
+    empty_at: Time,
+    interval: Duration,
+    /// The floors of the past intervals, and that of the current one so far.
+    floors: Vec<u64>,
+    floor: u64,
+}
+
+impl Backlog {
+    pub(super) fn of(noun: &'static str) -> Backlog {
+        Backlog {
+            noun,
+            size: 0,
+            progressed_at: Time::ZERO,
+            lanes: VecMap::default(),
+            empty_at: Time::ZERO,
+            interval: INTERVAL_MIN,
+            floors: Vec::new(),
+            floor: 0,
+        }
+    }
+
+    /// Whether it has grown steadily up to now.
+    pub fn is_growing(&self, now: Time) -> bool {
+        let mut current = self.clone();
+        current.resize(now, self.size);
+        let [.., early, _, middle, _, late] = current.floors[..] else { return false };
+
+        current.floors.len() >= INTERVALS_MAX / 2
+            && early < middle
+            && middle < late
+            && late <= self.size
+            && late >= early + early / GROWTH_PARTS + GROWTH_MIN
+    }
+
+    pub(super) fn set_accepted(&mut self, now: Time, lane: u32, total: u64) {
+        self.change(now, lane, |lane| lane.accepted = total);
+    }
+
+    pub(super) fn set_processed(&mut self, now: Time, lane: u32, total: u64) {
+        self.change(now, lane, |lane| lane.processed = total);
+    }
+
+    fn change(&mut self, now: Time, lane: u32, change: impl FnOnce(&mut Lane)) {
+        let lane = self.lanes.get_or_insert_with(lane, Lane::default);
+        let others = self.size - lane.size();
+        change(lane);
+        let size = others + lane.size();
+        self.resize(now, size);
+    }
+
+    pub(super) fn resize(&mut self, now: Time, size: u64) {
+        if self.size == 0 {
+            self.empty_at = now;
+            self.interval = INTERVAL_MIN;
+            self.floors.clear();
+        }
+        if self.size == 0 || size < self.size {
+            self.progressed_at = now;
+        }
+
+        while now.since(self.empty_at) >= self.interval * (self.floors.len() as u64 + 1) {
+            self.floors.push(std::mem::replace(&mut self.floor, self.size));
+            if self.floors.len() == INTERVALS_MAX {
+                self.floors = self.floors.chunks(2).map(|pair| pair[0].min(pair[1])).collect();
+                self.interval = self.interval * 2;
+            }
+        }
+        self.size = size;
+        self.floor = self.floor.min(size);
+    }
+}

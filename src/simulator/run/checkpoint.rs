@@ -3,12 +3,13 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::frame::{ClockFrame, NodeFrame, TimerFrame};
+use crate::frame::{ClockFrame, NodeFrame, TimerFrame, UNANSWERED_SINCE};
 use crate::monitor::Scrape;
 use kernel::config::Config;
 use kernel::host::ActiveTimer;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
+use kernel::prose;
 use kernel::time::Time;
 use kernel::trace::Trace;
 use kernel::world::{Env, World};
@@ -40,6 +41,12 @@ impl Checkpoint {
         let timers = host.timers.iter().filter(|_| detailed);
         let mut timers: Vec<TimerFrame> = timers.map(frame).collect();
         by_key(&mut timers, |timer| timer.due.0 << 8 | u64::from(timer.kind));
+
+        let mut view = if detailed { self.protocol.view(id) } else { NodeView::default() };
+        if let Some(since) = self.protocol.unanswered_since(id, now) {
+            view.field(UNANSWERED_SINCE, prose::time(since));
+        }
+
         NodeFrame {
             id,
             name: Arc::clone(&config.names.0[id.index()]),
@@ -51,7 +58,7 @@ impl Checkpoint {
             waiting: host.inbox.len() as u32,
             slow: host.slow,
             clock: ClockFrame::of(&host.clock, now),
-            view: if detailed { self.protocol.view(id) } else { NodeView::default() },
+            view,
         }
     }
 

@@ -105,6 +105,15 @@ pub struct NodeFrame {
     pub view: NodeView,
 }
 
+/// The variable that a run adds to the view of a node whose response is overdue, also beyond [`DETAILED`] nodes.
+/// [`NodeFrame`] is released, and cannot have a field for it.
+pub(crate) const UNANSWERED_SINCE: &str = "request pending since";
+
+/// Whether a node has asked, and is overdue for any response.
+pub fn is_unanswered(node: &NodeFrame) -> bool {
+    node.view.fields.last().is_some_and(|field| field.name == UNANSWERED_SINCE)
+}
+
 /// A clock that differs from virtual time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClockFrame {

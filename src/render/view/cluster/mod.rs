@@ -11,6 +11,7 @@
 mod ground;
 pub mod motion;
 mod node;
+pub mod state;
 pub mod svg;
 #[cfg(test)]
 mod tests;

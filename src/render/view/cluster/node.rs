@@ -1,6 +1,6 @@
 //! Nodes and the boxes of node groups. A node's shape shows its role, its colour its owner or its state, and a word its state.
 
-use super::{Item, Layer, Scene, Subject};
+use super::{Item, Layer, Scene, Subject, state};
 use crate::drawing::colours::Look;
 use crate::drawing::{Colour, Element, Font, Path, Text, shapes};
 use crate::geometry::{Point, Rect, point};
@@ -62,7 +62,7 @@ impl Scene<'_> {
         let mut items = Vec::new();
         for (index, group) in self.layout.node_groups.iter().enumerate() {
             let Some(role) = self.info.roles.get(usize::from(group.role)) else { continue };
-            let counts = group.counts(role, self.frame);
+            let counts = group.counts_by(role, self.frame, state::index);
             let layer = |piece: Piece| Layer {
                 tooltip: piece.title,
                 ..Layer::new(piece.class, shapes::elements(&piece.shapes))
@@ -100,10 +100,6 @@ impl Painter<'_> {
         self.layers.push(Layer::new(name, vec![element]));
     }
 
-    fn state_name(&self) -> &'static str {
-        self.role.diagram.states.get(usize::from(self.node.state)).map_or("", |state| state.name)
-    }
-
     /// Its symbol. A leader is filled, a crashed node dotted and a paused one has two bars, so all differ without colour.
     fn body(&mut self) {
         let (symbol, radius) = (Symbol::of(self.role), self.measures.radius(self.build));
@@ -135,7 +131,7 @@ impl Painter<'_> {
         let (measures, build, look) = (self.measures, self.build, self.look);
         let radius = measures.radius(build);
         let state = match self.node.status {
-            Status::Up => words(self.state_name()),
+            Status::Up => words(state::name(self.role, self.node)),
             Status::Paused => "paused".into(),
             Status::Down => "down".into(),
         };
@@ -231,7 +227,8 @@ impl Painter<'_> {
         let Painter { node, role, label, .. } = *self;
         let is_label_known = label.starts_with(role.name) || *label == *node.name;
         let mut text = if is_label_known { String::new() } else { format!("{label}, ") };
-        let state = if node.status == Status::Down { "down" } else { self.state_name() };
+        let state =
+            if node.status == Status::Down { "down" } else { state::name(self.role, self.node) };
         text += &format!("{} {}: {state}", role.name, node.name);
 
         let mut add = |fact: &str| text.extend([", ", fact]);

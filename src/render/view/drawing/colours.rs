@@ -5,6 +5,7 @@
 //! and in Redlock a client and the masters that have its key. A node that leads is filled with that colour.
 
 use super::Colour;
+use crate::cluster::state;
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use pattern::declare::{Info, Tone};
@@ -121,9 +122,8 @@ impl Owners {
     pub fn look(&self, info: &Info, node: &NodeFrame) -> Look {
         let Ownership { stake, owner } = self.get(node.id);
         let role = info.roles.get(usize::from(node.role));
-        let state = role.and_then(|role| role.diagram.states.get(usize::from(node.state)));
         let shown = match node.status {
-            Status::Up => state.map_or(Tone::Quiet, |state| state.tone),
+            Status::Up => role.map_or(Tone::Quiet, |role| state::tone(role, node)),
             Status::Paused => Tone::Quiet,
             Status::Down => Tone::Bad,
         };

@@ -3,6 +3,7 @@
 //! Text has the same size at every scale below 1, so small nodes have their state below them.
 
 use super::Clearance;
+use crate::cluster::state;
 use crate::geometry::{Point, Rect, point};
 use crate::shape::{Ink, LETTERS, cut};
 use crate::symbol::Symbol;
@@ -33,7 +34,7 @@ impl NodeShape {
 
     /// The shape of nodes with this role.
     pub fn of(role: &Role) -> NodeShape {
-        let names = role.diagram.states.iter().map(|state| words(state.name).chars().count());
+        let names = state::all(role).map(|(name, _)| words(name).chars().count());
         // Any node can be paused.
         let letters = names.fold("paused".len(), usize::max).min(32) as u8;
         NodeShape { outline: Symbol::of(role).outline(), room: role.room, letters, label: 0 }

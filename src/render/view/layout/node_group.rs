@@ -6,6 +6,7 @@
 //! positions the boxes.
 
 use super::formation::{Measures, NodeShape};
+use crate::cluster::state;
 use crate::geometry::{Point, Rect, point};
 use crate::shape::{Anchor, Ink, LETTERS, Shape, line};
 use crate::text;
@@ -213,13 +214,22 @@ impl NodeGroup {
     /// The number of members in each state, and of those that are not running. Limited to the lines
     /// that fit.
     pub fn counts(&self, role: &Role, frame: &Frame) -> Vec<Count> {
-        let states = role.diagram.states.len();
-        let mut up = vec![0; states];
+        self.counts_by(role, frame, |_, node| node.state)
+    }
+
+    /// The same by an index into [`state::all`].
+    pub(crate) fn counts_by(
+        &self,
+        role: &Role,
+        frame: &Frame,
+        state_of: fn(&Role, &NodeFrame) -> u8,
+    ) -> Vec<Count> {
+        let mut up = vec![0; state::all(role).count()];
         let (mut paused, mut down) = (0, 0);
         for node in self.members.iter().filter_map(|id| frame.nodes.get(id.index())) {
             match node.status {
                 Status::Up => {
-                    if let Some(count) = up.get_mut(usize::from(node.state)) {
+                    if let Some(count) = up.get_mut(usize::from(state_of(role, node))) {
                         *count += 1;
                     }
                 }
@@ -229,6 +239,7 @@ impl NodeGroup {
         }
         let states = up.into_iter().enumerate();
         let mut list: Vec<Count> = states
+            .filter(|(state, count)| *state < role.diagram.states.len() || *count > 0)
             .map(|(state, count)| Count { status: Status::Up, state: state as u8, count })
             .collect();
         let others = [(Status::Paused, paused), (Status::Down, down)];
@@ -308,8 +319,8 @@ pub fn name_of(role: &Role, count: &Count) -> (String, Tone) {
     match count.status {
         Status::Paused => ("paused".into(), Tone::Quiet),
         Status::Down => ("down".into(), Tone::Bad),
-        Status::Up => match role.diagram.states.get(usize::from(count.state)) {
-            Some(state) => (text::words(state.name), state.tone),
+        Status::Up => match state::all(role).nth(count.state.into()) {
+            Some((name, tone)) => (text::words(name), tone),
             None => (String::new(), Tone::Quiet),
         },
     }
@@ -319,7 +330,7 @@ pub fn name_of(role: &Role, count: &Count) -> (String, Tone) {
 const NAME_MAX: usize = 32;
 
 fn name_width(role: &Role) -> f64 {
-    let names = role.diagram.states.iter().map(|state| text::words(state.name).chars().count());
+    let names = state::all(role).map(|(name, _)| text::words(name).chars().count());
     names.max().unwrap_or(0).clamp(6, NAME_MAX) as f64 * LETTER
 }
 

@@ -3,6 +3,7 @@
 
 use super::scale::Scale;
 use super::{MomentKind, Timeline};
+use crate::cluster::state;
 use crate::drawing::colours::Owners;
 use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Rect, clamp, point};
@@ -10,7 +11,7 @@ use crate::text::words;
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::Time;
-use pattern::declare::{Info, State, Tone};
+use pattern::declare::{Info, Tone};
 
 /// The space before and after the words in a bar.
 const PADDING: f64 = 4.0;
@@ -66,7 +67,7 @@ impl<'a> Periods<'a> {
         let mut periods = Periods { timeline, info, roles, owners, accessions };
 
         let leads = |periods: &Periods, node, state| {
-            periods.state(node, state).is_some_and(|state| state.tone == Tone::Leading)
+            periods.state(node, state).is_some_and(|(_, tone)| tone == Tone::Leading)
         };
         let first = timeline
             .first
@@ -94,7 +95,7 @@ impl<'a> Periods<'a> {
                 (Status::Down, _) => ("down", None),
                 (Status::Paused, _) => ("paused", None),
                 (Status::Up, _) if segment.to > restarted => (RESTARTED, Some(Tone::Quiet)),
-                (Status::Up, Some(state)) => (state.name, Some(state.tone)),
+                (Status::Up, Some((name, tone))) => (name, Some(tone)),
                 (Status::Up, None) => ("", Some(Tone::Quiet)),
             };
             let predecessors = match tone {
@@ -117,9 +118,9 @@ impl<'a> Periods<'a> {
         changes.get(crash + 1).filter(|boot| boot.state.is_none()).map(|boot| boot.at)
     }
 
-    fn state(&self, node: NodeId, state: u8) -> Option<&'a State> {
+    fn state(&self, node: NodeId, state: u8) -> Option<(&'static str, Tone)> {
         let role = self.info.roles.get(usize::from(*self.roles.get(node.index())?))?;
-        role.diagram.states.get(usize::from(state))
+        Some(state::of_period(role, role.diagram.states.get(usize::from(state))?))
     }
 
     /// How many nodes of its role had begun to lead before a node that leads at a time.

@@ -3,8 +3,12 @@
 //! Nodes count them while they run, so they need no records. All are sums or maxima, which add up over nodes
 //! and over runs.
 
+mod outcomes;
+
 use kernel::ids::NodeId;
 use kernel::time::Duration;
+
+pub use outcomes::{Outcomes, count_overdue, outcomes, outcomes_of_loads, overdue};
 
 /// The metrics of a load, a block or an edge.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -39,6 +43,8 @@ pub struct Statistics {
     pub nodes: Vec<NodeStatus>,
     /// What only pictures show. It is not merged with other runs.
     counters: Vec<Counter>,
+    /// The waits of the requests that have not ended, and are not merely in flight.
+    overdue: Histogram,
 }
 
 /// How often something has happened since the start of a run.
@@ -66,6 +72,8 @@ pub enum Counted {
     Available(NodeId),
     /// Damage to data at a node.
     Damage(NodeId, &'static Damage),
+    /// The calls along an asynchronous edge that have failed or are overdue. No user's request shows them.
+    UnsuccessfulAsyncCalls,
 }
 
 /// A kind of damage to data.
@@ -75,6 +83,18 @@ pub struct Damage {
     pub one: &'static str,
     /// What follows other numbers: `writes lost`.
     pub many: &'static str,
+    pub class: DamageClass,
+}
+
+/// What a [`Damage`] means for the data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum DamageClass {
+    /// An acknowledged write is gone for good.
+    Lost,
+    /// A request has taken effect more than once.
+    Duplicated,
+    /// Data is stale, late or inconsistent, which may pass.
+    Other,
 }
 
 /// The counters of a part.
@@ -310,6 +330,7 @@ impl Statistics {
         self.successes += other.successes;
         other.errors.iter().for_each(|(reason, count)| self.add_errors(reason, *count));
         self.latency.merge(&other.latency);
+        self.overdue.merge(&other.overdue);
         self.attempts = either(self.attempts, other.attempts, |a, b| a + b);
         self.utilisation = either(self.utilisation, other.utilisation, sums);
         self.queue = either(self.queue, other.queue, Level::merge);

@@ -51,6 +51,34 @@ pub struct Window {
     latencies: Vec<(u32, u32)>,
     /// The totals at its end, if it is a part of a sample.
     counters: Box<[Counter]>,
+    overdue: Overdue,
+}
+
+/// The overdue requests at the end of a window.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Overdue {
+    count: u32,
+    /// How many more they are than at its start.
+    growth: i32,
+    median_wait: Duration,
+}
+
+/// How many overdue requests count beside those that ended in a window. While more become overdue, those are the
+/// requests that the window has left behind. Older ones have counted before, and count again only if nothing ends.
+pub fn overdue(window: &Window) -> u32 {
+    let Overdue { count, growth, .. } = window.overdue;
+    match window.ended() {
+        0 => count,
+        ended if growth > 0 => count.min(window.requests.saturating_sub(ended)),
+        _ => 0,
+    }
+}
+
+/// [`Window::quantile`] with the [`overdue`] requests, each at their median wait.
+pub fn quantile(window: &Window, thousandths: u64) -> Option<Duration> {
+    let wait = u32::try_from(window.overdue.median_wait.0).unwrap_or(u32::MAX);
+    let latencies = [&window.latencies[..], &[(wait, overdue(window))]].concat();
+    Window { latencies, ..Window::default() }.quantile(thousandths)
 }
 
 /// The counters of a part at the end of a sample.
@@ -148,6 +176,7 @@ impl Window {
         }
         latencies.shrink_to_fit();
         let hits = pair(now.hits, before.hits);
+        let waits = statistics::overdue(now);
         Window {
             span,
             requests: more(now.requests, before.requests),
@@ -159,6 +188,11 @@ impl Window {
             gauges: now.gauges(),
             latencies,
             counters: statistics::counters(now).into(),
+            overdue: Overdue {
+                count: waits.count() as u32,
+                growth: waits.count() as i32 - statistics::overdue(before).count() as i32,
+                median_wait: waits.quantile(500).unwrap_or_default(),
+            },
         }
     }
 
@@ -166,12 +200,19 @@ impl Window {
     pub fn append(&mut self, later: &Window) {
         self.count(later);
         (self.span, self.gauges) = (self.span + later.span, later.gauges);
+        self.overdue =
+            Overdue { growth: self.overdue.growth + later.overdue.growth, ..later.overdue };
     }
 
     /// Adds what another part did in the same time.
     pub fn merge(&mut self, other: &Window) {
         self.count(other);
         (self.span, self.gauges) = (self.span.max(other.span), self.gauges.merge(other.gauges));
+        self.overdue = Overdue {
+            count: self.overdue.count + other.overdue.count,
+            growth: self.overdue.growth + other.overdue.growth,
+            median_wait: self.overdue.median_wait.max(other.overdue.median_wait),
+        };
     }
 
     fn count(&mut self, other: &Window) {

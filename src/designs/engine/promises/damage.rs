@@ -1,26 +1,30 @@
-//! Counts the damage to data, for pictures.
+//! Counts the damage to data, for the headline and for pictures.
 //!
 //! A verdict is about the first violation of a promise. Its monitor then keeps running outside the checker, where it
 //! can neither add a record nor set a timer, and counts each further one.
 
 use kernel::ids::NodeId;
+use pattern::statistics::DamageClass::{Duplicated, Lost, Other};
 use pattern::statistics::{self, Counted, Damage, Statistics};
 
 use crate::model::{BlockId, Model};
 use crate::runtime::statement::Version;
 
-pub const LOST_WRITE: &Damage = &Damage { one: "write lost", many: "writes lost" };
-pub const LOST_UPDATE: &Damage = &Damage { one: "lost update", many: "lost updates" };
-pub const STALE_WRITE: &Damage = &Damage { one: "stale write", many: "stale writes" };
-pub const OUT_OF_BOUNDS: &Damage = &Damage { one: "invalid write", many: "invalid writes" };
-pub const IMBALANCE: &Damage = &Damage { one: "imbalance", many: "imbalances" };
-pub const STALE_READ: &Damage = &Damage { one: "stale read", many: "stale reads" };
-pub const DIVERGED_KEY: &Damage = &Damage { one: "key diverged", many: "keys diverged" };
-pub const DUPLICATE: &Damage = &Damage { one: "duplicate", many: "duplicates" };
-pub const FORBIDDEN: &Damage = &Damage { one: "forbidden effect", many: "forbidden effects" };
-pub const MISMATCH: &Damage = &Damage { one: "mismatch", many: "mismatches" };
-pub const OVERDUE: &Damage = &Damage { one: "lost or late", many: "lost or late" };
-pub const REORDERED: &Damage = &Damage { one: "out of order", many: "out of order" };
+pub const LOST_WRITE: &Damage = &Damage { one: "write lost", many: "writes lost", class: Lost };
+pub const LOST_UPDATE: &Damage = &Damage { one: "lost update", many: "lost updates", class: Lost };
+pub const STALE_WRITE: &Damage = &Damage { one: "stale write", many: "stale writes", class: Other };
+pub const OUT_OF_BOUNDS: &Damage =
+    &Damage { one: "invalid write", many: "invalid writes", class: Other };
+pub const IMBALANCE: &Damage = &Damage { one: "imbalance", many: "imbalances", class: Other };
+pub const STALE_READ: &Damage = &Damage { one: "stale read", many: "stale reads", class: Other };
+pub const DIVERGED_KEY: &Damage =
+    &Damage { one: "key diverged", many: "keys diverged", class: Other };
+pub const DUPLICATE: &Damage = &Damage { one: "duplicate", many: "duplicates", class: Duplicated };
+pub const FORBIDDEN: &Damage =
+    &Damage { one: "forbidden effect", many: "forbidden effects", class: Other };
+pub const MISMATCH: &Damage = &Damage { one: "mismatch", many: "mismatches", class: Other };
+pub const OVERDUE: &Damage = &Damage { one: "lost or late", many: "lost or late", class: Other };
+pub const REORDERED: &Damage = &Damage { one: "out of order", many: "out of order", class: Other };
 
 /// The damage that the monitor of one promise has seen.
 #[derive(Clone, Debug, Default)]

@@ -222,13 +222,24 @@ impl Verdicts {
         nodes: Vec<NodeId>,
         acted: u32,
     ) {
-        self.broken[index].get_or_insert(Broken { breach, nodes, acted });
+        self.store(index, breach, nodes, acted);
         self.open &= !only(index);
+    }
+
+    /// The same, but the property is still checked.
+    pub(crate) fn store(
+        &mut self,
+        index: usize,
+        breach: ViolationEvent,
+        nodes: Vec<NodeId>,
+        acted: u32,
+    ) {
+        self.broken[index].get_or_insert(Broken { breach, nodes, acted });
     }
 
     /// An action was carried out, so the allowances of liveness properties start again.
     pub fn disturbed(&mut self, now: Time, asked: u32, troubled: bool) {
-        self.waits.iter_mut().for_each(Waits::clear);
+        self.waits.iter_mut().for_each(Waits::restart);
         self.waiting = 0;
         self.judged = if troubled { 0 } else { all(self.waits.len()) };
         (self.asked, self.calm_since, self.polled) = (asked, now, now);
@@ -259,7 +270,8 @@ impl Verdicts {
     /// they do.
     pub fn set_judged(&mut self, index: usize, judged: bool) {
         if judged && !self.awaits(index) {
-            self.has_met(index);
+            self.waits[index].restart();
+            put(&mut self.waiting, index, false);
         }
         put(&mut self.judged, index, judged);
     }

@@ -3,9 +3,10 @@
 //! Safety properties are checked after every event. Liveness properties are polled sixteen times in their
 //! allowance. A condition that a poll finds unmet is then checked after every event until it is met, so
 //! it is stuck only if it was unmet all the time. Work is known by its key from one poll to the next.
+//! Work that is lost for good is not waited for: see [`crate::loss`].
 
 use kernel::ids::{NodeId, RecordId};
-use kernel::liveness::Wait;
+use kernel::liveness::{self, Wait};
 use kernel::time::{Duration, Time};
 use kernel::trace::Recorder;
 use kernel::verdicts::{CheckFailure, PropertySet, Violation, only};
@@ -46,6 +47,8 @@ pub enum Progress {
     SurvivorsWait(Violation, Wait),
     /// It is a safety property with an obligation that has been open since this time.
     Owes(Violation, Time),
+    /// It has waited for a whole allowance under faults that the protocol does not overcome, for this reason.
+    Limited(Violation, Wait, &'static str),
 }
 
 /// The properties of a pattern, with the memory of their checks.
@@ -109,6 +112,7 @@ impl<P: Pattern> Checker<P> {
     const LIVENESS: PropertySet = those!(|check, _| matches!(check, Check::Eventually { .. }));
     const WORK: PropertySet = those!(|_, scope| scope.work.is_some());
     const SUBJECTS: PropertySet = those!(|_, scope| scope.subject.is_some());
+    const LOSSES: PropertySet = those!(|_, scope| scope.lost_if.is_some());
     /// The number of words that its sets of properties have.
     const WORDS: usize = P::PROPERTIES.len().div_ceil(64);
 
@@ -149,9 +153,34 @@ impl<P: Pattern> Checker<P> {
             let safety = word(safety, first);
             self.check_word((pattern, members), (world, recorder), occasion, (safety, first));
         }
+        if world.verdicts.open_set() & Self::LOSSES != 0 && trigger != Trigger::Deadline {
+            self.check_losses((pattern, members), (world, recorder), occasion);
+        }
     }
 
-    /// The same for the word of properties that begins with `first`.
+    /// Violates the properties whose work or data is lost for good.
+    fn check_losses(
+        &mut self,
+        (pattern, members): (&P, &Members<P>),
+        (world, recorder): (&mut World, &Recorder),
+        Occasion { id, record, trigger }: Occasion,
+    ) {
+        for first in (0..Self::WORDS).map(|nth| 64 * nth) {
+            for index in numbers(word(world.verdicts.open_set() & Self::LOSSES, first), first) {
+                let is_intact = world.verdicts.breach(index).is_none();
+                let Some(check) = Scope::<P>::of(index).lost_if.filter(|_| is_intact) else {
+                    continue;
+                };
+                let cluster = Cluster::new(members, id, record, world.now).within(world, trigger);
+                if let Err(failure) = check(pattern, &mut self.audit, &cluster, id) {
+                    let loss = Violation::new(failure, cluster.requests.named.take());
+                    liveness::lose(world, recorder.plan, id, record, index, loss);
+                }
+            }
+        }
+    }
+
+    /// [`Checker::check`] for the word of properties that begins with `first`.
     #[inline(always)]
     fn check_word(
         &mut self,
@@ -308,9 +337,17 @@ impl<P: Pattern> Checker<P> {
             scope.work.is_none() || missing.is_some() || is_in_doubt || wait.is_some_and(is_old)
         };
         let shared = |wait: Option<Wait>| self.survivors.share_of(number, wait?);
-        // Under a partition, what can get stuck comes first.
+        // Under a partition, what can get stuck comes first, and then what a fault has blocked for longest.
         let deadline = |(_, wait): &(_, Option<Wait>)| {
-            [shared(*wait), *wait].map(|wait| wait.map_or(Time::NEVER, |wait| wait.deadline()))
+            let blocked_since = wait
+                .filter(|_| !verdicts.awaits(number))
+                .and_then(|wait| liveness::overdue_since(wait, now));
+            [
+                shared(*wait).map(|wait| wait.deadline()),
+                blocked_since,
+                wait.map(|wait| wait.deadline()),
+            ]
+            .map(|time| time.unwrap_or(Time::NEVER))
         };
         let Some((index, wait)) = waits.filter(counts).min_by_key(deadline) else {
             return missing.map_or(Progress::Holds, Progress::NotExercised);
@@ -323,9 +360,12 @@ impl<P: Pattern> Checker<P> {
         };
         let failure = CheckFailure { why, blame: Vec::new() };
         let violation = Violation::new(failure, cluster.requests.named.take());
-        match shared(wait) {
-            Some(wait) => Progress::SurvivorsWait(violation, wait),
-            None => Progress::Waits(violation, wait),
+        let overdue = wait.filter(|wait| !verdicts.awaits(number) && wait.deadline() <= now);
+        let limitation = overdue.and_then(|_| scope.limitation_if?(pattern, &self.audit, &cluster));
+        match (shared(wait), overdue.zip(limitation)) {
+            (Some(wait), _) => Progress::SurvivorsWait(violation, wait),
+            (None, Some((wait, reason))) => Progress::Limited(violation, wait, reason),
+            (None, None) => Progress::Waits(violation, wait),
         }
     }
 

@@ -68,7 +68,7 @@ pub struct Cluster<'a, P: Pattern> {
     /// The node of the checked event, with its state and disk. Most checks look at no other.
     changed: (NodeId, Option<&'a P::Node>, &'a P::Disk),
     /// The machines and the network; an exploration has none.
-    world: Option<&'a World>,
+    pub(crate) world: Option<&'a World>,
     /// The nodes that count as crashed, so that their links do not count as cut: see `survivors`.
     pub(crate) cut_off: &'a [bool],
     trigger: Trigger,

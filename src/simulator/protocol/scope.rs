@@ -8,7 +8,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 
 use crate::Pattern;
-use crate::declare::Cluster;
+use crate::declare::{AlwaysCheck, Cluster};
 use crate::extension::Options;
 use crate::odds::{attempts, both, not};
 
@@ -30,6 +30,8 @@ pub type WorkSentence<P> = fn(&P, &<P as Pattern>::Audit, &Cluster<P>, usize) ->
 pub type Doubt<P> = fn(&P, &<P as Pattern>::Audit, &Cluster<P>) -> Option<String>;
 /// When the oldest open obligation of a safety property arose, and what is missing.
 type Owes<P> = fn(&P, &<P as Pattern>::Audit, &Cluster<P>) -> Option<(Time, String)>;
+/// Why the protocol does not guarantee progress under the current faults, although they leave enough to make some.
+type Limitation<P> = fn(&P, &<P as Pattern>::Audit, &Cluster<P>) -> Option<&'static str>;
 /// A function, and the sentence for users if it returns false.
 type Explained<F> = Option<(&'static str, F)>;
 
@@ -44,6 +46,8 @@ pub struct Scope<P: Pattern> {
     pub(crate) work: Option<(WorkKeys<P>, WorkSentence<P>)>,
     pub(crate) undecided: Option<Doubt<P>>,
     pub(crate) owes: Option<Owes<P>>,
+    pub(crate) lost_if: Option<AlwaysCheck<P>>,
+    pub(crate) limitation_if: Option<Limitation<P>>,
     pub(crate) after_crashes: bool,
 }
 
@@ -60,6 +64,8 @@ impl<P: Pattern> Scope<P> {
         work: None,
         undecided: None,
         owes: None,
+        lost_if: None,
+        limitation_if: None,
         after_crashes: false,
     };
 
@@ -169,6 +175,12 @@ impl<P: Pattern> Scope<P> {
     pub fn is_checked_after_crashes(&self) -> bool {
         self.after_crashes
     }
+}
+
+/// The scope of a liveness property with its `limitation_if` clause. That is asked when a fault has blocked the property
+/// for a whole allowance. If it gives a reason, the property is stuck, as a known limitation.
+pub const fn limitation_if<P: Pattern>(scope: Scope<P>, reason: Option<Limitation<P>>) -> Scope<P> {
+    Scope { limitation_if: reason, ..scope }
 }
 
 /// The network of a run, without the faults of single links.

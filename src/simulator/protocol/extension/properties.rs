@@ -65,6 +65,8 @@ const fn scope<P: Extensible, const I: usize>() -> Scope<Extended<P>> {
         despite: optional!(P::SCOPES[I].despite => audit;),
         undecided: optional!(P::SCOPES[I].undecided => audit;),
         owes: optional!(P::SCOPES[I].owes => audit;),
+        lost_if: optional!(P::SCOPES[I].lost_if => audit; node),
+        limitation_if: optional!(P::SCOPES[I].limitation_if => audit;),
         after_crashes: released.after_crashes,
         ..Scope::ALL
     };

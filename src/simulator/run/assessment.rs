@@ -1,7 +1,8 @@
 //! The result of each property at a moment of a run, with the evidence for it.
 
+use kernel::liveness;
 use kernel::time::Time;
-use kernel::verdicts::{CheckFailure, Violation};
+use kernel::verdicts::{CheckFailure, Violation, ViolationEvent};
 use kernel::world::{BEYOND, WEAK};
 
 use crate::frame::{PropertyFrame, PropertyStatus};
@@ -65,6 +66,9 @@ pub struct Assessment {
     pub reason: Option<String>,
     /// When a pending property will be stuck, if no fault excuses it.
     pub deadline: Option<Time>,
+    /// When a pending property began to wait, if a fault is in the way and the wait is too long for work in flight.
+    /// Unlike the allowance, this time does not restart with an action.
+    pub blocked_since: Option<Time>,
     /// Whether it is outside the fault model because of the parameters, and not because of a fault.
     pub is_weak_configuration: bool,
     /// The oldest open obligation, if it is pending only because of those.
@@ -114,6 +118,7 @@ impl From<PropertyFrame> for Assessment {
             violation,
             reason,
             deadline: None,
+            blocked_since: None,
             is_weak_configuration: false,
             obligation: None,
         }
@@ -138,7 +143,21 @@ impl Assessment {
 
 /// What readers are told as the result of a property.
 pub fn label(assessment: &Assessment) -> &'static str {
-    if assessment.is_weak_configuration { WEAK } else { assessment.result.name() }
+    if assessment.is_weak_configuration {
+        WEAK
+    } else if assessment.blocked_since.is_some() {
+        "blocked"
+    } else {
+        assessment.result.name()
+    }
+}
+
+/// The violation of a property whose work or data is lost for good. As with a stuck one, the records do not show it.
+pub fn loss(property: &PropertyFrame) -> Option<&ViolationEvent> {
+    match &property.status {
+        PropertyStatus::Violated(violation) if liveness::is_loss(violation) => Some(violation),
+        _ => None,
+    }
 }
 
 /// Lets an exercised promise hold if all its open obligations arose after a time.

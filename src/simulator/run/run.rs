@@ -498,7 +498,7 @@ impl Sim for Run {
     }
 
     fn fault_model(&self) -> FaultModel {
-        self.fault_model.clone()
+        pattern::fault_model::in_network(self.fault_model.clone(), self.here.world.links.usual())
     }
 
     fn node(&self, id: NodeId) -> NodeFrame {

@@ -4,12 +4,16 @@
 //! cursor back.
 
 use crate::Sim;
+use crate::assessment::loss;
 use crate::condition::Condition;
 use crate::frame::Frame;
 use kernel::history::Outcome;
 use kernel::ids::{NodeId, RecordId};
 use kernel::record::{EventKind, Record};
 use kernel::time::Time;
+
+/// How many records [`Watch::find`] may compute beyond a loss before it notices it.
+const PORTION: u32 = 16_384;
 
 /// A search in a run. The run must not be changed meanwhile.
 #[derive(Clone, Debug)]
@@ -47,6 +51,35 @@ impl Watch {
 
     /// Continues the search by about `records` records. The error says why the run was stopped.
     pub fn look(&mut self, sim: &mut dyn Sim, records: u32) -> Result<WatchResult, String> {
+        let first = self.next;
+        let recorded = self.read_records(sim, records);
+        self.first_loss(sim, first)?.map_or(recorded, Ok)
+    }
+
+    /// The first wanted [`loss`] among the records that were read from this index on. Only the properties show it.
+    fn first_loss(&self, sim: &dyn Sim, first: u32) -> Result<Option<WatchResult>, String> {
+        let Condition::Breaks(wanted) = self.condition else { return Ok(None) };
+        let properties = match sim.records().get(self.next.saturating_sub(1) as usize) {
+            // Known records were read without moving the cursor.
+            Some(last) if sim.position() < self.next => {
+                let mut copy = sim.fork();
+                copy.seek(last.at)?;
+                copy.properties()
+            }
+            _ => sim.properties(),
+        };
+
+        let earliest = properties
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| wanted.is_none_or(|wanted| usize::from(wanted) == *index))
+            .filter_map(|(_, property)| loss(property))
+            .filter(|loss| (first..self.next).contains(&loss.record.0))
+            .min_by_key(|loss| loss.record);
+        Ok(earliest.map(|loss| WatchResult::Met(loss.record, loss.at)))
+    }
+
+    fn read_records(&mut self, sim: &mut dyn Sim, records: u32) -> Result<WatchResult, String> {
         let last = self.next.saturating_add(records);
         while self.next < last {
             if let Some(record) = sim.records().get(self.next as usize).copied() {
@@ -67,7 +100,12 @@ impl Watch {
 
     /// Continues the search until it is finished.
     pub fn find(&mut self, sim: &mut dyn Sim) -> Result<WatchResult, String> {
-        self.look(sim, u32::MAX)
+        loop {
+            let result = self.look(sim, PORTION)?;
+            if result != WatchResult::Pending || self.next == u32::MAX {
+                return Ok(result);
+            }
+        }
     }
 
     /// Computes more records; false if there are none before the limit.

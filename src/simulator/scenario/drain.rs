@@ -56,10 +56,10 @@ pub fn results(scenario: &Scenario, sim: &dyn Sim) -> Vec<Assessment> {
         run_on(sim, actions(scenario, sim).collect(), THOROUGH, &mut |copy| {
             work.follow(copy);
             let later = copy.assess().swap_remove(index);
-            if is_blocked(&later) {
+            if is_behind_fault(&later) {
                 return true;
             }
-            let is_decided = later.is_stuck() || work.is_done() && later.deadline.is_none();
+            let is_decided = later.result.is_broken() || work.is_done() && later.deadline.is_none();
             if is_decided {
                 *result = found_later(later, format!("found by running on from {}", sim.now()));
             }
@@ -142,7 +142,7 @@ fn confirm_work(scenario: &Scenario, sim: &dyn Sim, results: &mut [Assessment]) 
         let later = copy.assess();
         open.retain(|work| {
             let later = &later[work.property];
-            let hangs = later.is_stuck() || is_blocked(later);
+            let hangs = later.result.is_broken() || is_behind_fault(later);
             if let Some(awaited) = later.violation.as_ref().filter(|_| hangs) {
                 let message = format!("running on to {} shows: {}", copy.now(), awaited.message);
                 make_pending(&mut results[work.property], message, awaited.nodes.clone());
@@ -158,7 +158,7 @@ fn confirm_work(scenario: &Scenario, sim: &dyn Sim, results: &mut [Assessment]) 
 }
 
 /// Whether a liveness property waits behind a fault, so that it cannot get stuck.
-fn is_blocked(result: &Assessment) -> bool {
+fn is_behind_fault(result: &Assessment) -> bool {
     result.result == PropertyResult::Pending && result.deadline.is_none()
 }
 

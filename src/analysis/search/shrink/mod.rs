@@ -169,8 +169,8 @@ impl Shrink {
         let known = (scenario.pattern.properties)(&scenario.setup);
         let property_index =
             known.iter().position(|(id, _)| *id == property).unwrap_or(known.len());
-        let recorded = is_recorded(scenario, property_index as u8);
         let mut shortened = violation::up_to(scenario, violation.at);
+        let recorded = is_recorded(&shortened, property_index as u8);
         // Notes, branches and the goal describe the run before shrinking.
         shortened.notes.clear();
         shortened.branches.clear();
@@ -315,9 +315,12 @@ impl Shrink {
         let property = self.best.violation.property;
         let Some(property_index) = self.property_index else {
             sim.check_only();
-            let stopped = sim.seek(scenario.until).is_err();
+            // Unlike a stuck property, a loss happens in an event of a node, which a variation may delay.
+            let is_loss = self.best.violation.node.is_some();
+            let stopped = sim.seek(if is_loss { self.horizon } else { scenario.until }).is_err();
             let report = violation::check_run(sim, Some(property), stopped);
-            let violation = report.violations.into_iter().next()?;
+            let violation =
+                report.violations.into_iter().find(|found| !is_loss || found.node.is_some())?;
             let (requests, records) = requests(scenario, violation.at);
             self.spend(records.into());
             return Some(Case {

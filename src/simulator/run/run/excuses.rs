@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use super::Run;
 use crate::Sim;
-use crate::assessment::{Assessment, PropertyResult};
+use crate::assessment::{Assessment, PropertyResult, loss};
 use crate::frame::PropertyStatus;
 use kernel::action::{LinkSettings, Ppm, Timed};
 use kernel::time::{Duration, Time};
@@ -40,10 +40,11 @@ impl Run {
         }
 
         found.reason = self.unmet_assumption(index);
-        if found.is_stuck() && is_too_lossy(self.here.world.links.usual()) {
+        let is_liveness = found.is_stuck() || loss(&found.property).is_some();
+        if is_liveness && is_too_lossy(self.here.world.links.usual()) {
             let mut controls = self.controls();
             let control = controls.without_loss.get_or_insert_with(|| self.lossless_control());
-            if !control.is_stuck_at(self.cursor, index) {
+            if !control.is_broken_at(self.cursor, index) {
                 return found;
             }
             found.reason = control.unmet_assumption(index);
@@ -78,7 +79,7 @@ impl Run {
                 }
                 control.here.world.verdicts.breach(index).is_some_and(|same| same.at <= until)
             }
-            _ => control.is_stuck_at(self.cursor, index),
+            _ => control.is_broken_at(self.cursor, index),
         };
         let mut controls = self.controls();
         !controls
@@ -92,9 +93,9 @@ impl Run {
         self.here.protocol.unmet_assumption(&self.here.world, index)
     }
 
-    fn is_stuck_at(&mut self, time: Time, index: usize) -> bool {
+    fn is_broken_at(&mut self, time: Time, index: usize) -> bool {
         let _ = self.seek(time);
-        self.result(index).is_stuck()
+        self.result(index).result.is_broken()
     }
 
     fn controls(&self) -> RefMut<'_, ControlRuns> {

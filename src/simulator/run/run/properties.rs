@@ -5,7 +5,7 @@ use crate::assessment::{Assessment, Obligation, PropertyResult};
 use crate::checkpoint::Checkpoint;
 use crate::circumstances::Past;
 use crate::frame::{PropertyFrame, PropertyStatus};
-use kernel::liveness::Wait;
+use kernel::liveness::{Wait, overdue_since};
 use kernel::verdicts::Violation;
 use pattern::instance::Progress;
 
@@ -80,8 +80,17 @@ impl Run {
                 obligation: Some(Obligation { since, is_exercised: verdicts.is_exercised(index) }),
                 ..assess(PropertyStatus::Holds, beyond, false)
             },
-            Progress::Waits(violation, wait) => {
-                waiting(violation, wait.filter(|_| verdicts.awaits(index)))
+            Progress::Waits(violation, wait) if verdicts.awaits(index) => waiting(violation, wait),
+            Progress::Waits(violation, wait) => Assessment {
+                blocked_since: wait.and_then(|wait| overdue_since(wait, self.cursor)),
+                ..waiting(violation, None)
+            },
+            Progress::Limited(violation, wait, reason) => {
+                let Assessment { mut property, violation, .. } = waiting(violation, Some(wait));
+                // A scenario that requires the property accepts no limitation.
+                let is_required = self.required & kernel::verdicts::only(index) != 0;
+                property.limit = (!is_required).then_some(reason);
+                Assessment { violation, ..property.into() }
             }
             Progress::SurvivorsWait(violation, wait) => waiting(violation, Some(wait)),
             _ => assess(PropertyStatus::Holds, beyond, false),
@@ -96,13 +105,19 @@ impl Run {
 
     /// Why the protocol does not guarantee a property, and what has broken it in this run.
     fn limitation(&self, index: usize, broken: &Assessment) -> Option<String> {
+        let (limit, nodes) = (broken.property.limit?, &broken.violation.as_ref()?.nodes);
+        let violated_at = self.here.world.verdicts.breach(index).map(|violation| violation.at);
         let past = Past {
             names: &self.config.names,
             without: &self.without,
             network: self.here.world.links.usual(),
-            actions: &self.config.actions[..self.acted(index)],
+            actions: &self.config.actions,
+            episodes: crate::faults::up_to(
+                self,
+                self.acted(index),
+                violated_at.unwrap_or(self.cursor),
+            ),
         };
-        let (limit, nodes) = (broken.property.limit?, &broken.violation.as_ref()?.nodes);
         Some(format!("{}; {}", limit.trim_end_matches('.'), past.describe(nodes)))
     }
 

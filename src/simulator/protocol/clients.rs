@@ -230,6 +230,16 @@ pub struct Measure {
     pub assumes_disks: bool,
     /// The setting with which the protocol accepts the harm: `acks=0`.
     pub allowed_by: Option<&'static str>,
+    is_loss: bool,
+}
+
+/// Counts [`Rule::Skipped`] work as lost, for work that was acknowledged and is not in the history.
+pub fn count_as_loss(measure: &mut Measure) {
+    measure.is_loss = true;
+}
+
+pub fn counts_as_loss(measure: &Measure) -> bool {
+    measure.is_loss
 }
 
 impl Measure {
@@ -303,6 +313,7 @@ impl Testimony {
             properties,
             assumes_disks: false,
             allowed_by: None,
+            is_loss: false,
         })
     }
 }

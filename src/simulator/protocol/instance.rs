@@ -463,6 +463,7 @@ impl<P: Pattern> Protocol for Instance<P> {
         self.members.list[id.index()].disk = P::Disk::default();
         let at = self.journal.entries().last().map_or(Time::ZERO, |entry| entry.at);
         self.journal.add(at, id, Sighting::Wiped);
+        self.journal.ledger.wipe(id);
     }
 
     fn label(&self, parcel: MessageHandle) -> String {

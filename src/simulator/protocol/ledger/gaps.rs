@@ -46,6 +46,8 @@ impl Gaps {
     /// These gaps if the current one ended now.
     pub fn up_to(&self, now: Time) -> Gaps {
         let mut gaps = self.clone();
+        // A client pauses between a failure and its next request, which has not succeeded either.
+        gaps.waiting_since = self.waiting_since.and(self.unserved_since());
         gaps.close(now);
         gaps
     }

@@ -77,7 +77,8 @@ pub fn allow<P: Pattern>(cx: &mut Cx<P>, latency: Duration) {
 /// Reports how much accepted work is not done. `noun` names one piece, such as `unprocessed message`. A backlog is the
 /// sum of its lanes, such as partitions.
 pub fn backlog<P: Pattern>(cx: &mut Cx<P>, noun: &'static str, lane: u32, size: u64) {
-    accepted(cx, noun, lane, size);
+    let (now, holder) = (cx.at, cx.me);
+    enter(cx, |ledger| ledger.backlog_mut(noun).set_held(now, lane, holder, size));
 }
 
 /// Reports how much work a lane has accepted in all, where no single node knows the size of a [`backlog`].

@@ -36,7 +36,7 @@ pub use handlers::{
     accepted, allow, backlog, close, close_for, close_operation, enqueue, immediate, internal,
     open, open_another, processed, survive_crashes,
 };
-pub use requests::{Ledger, Waiting};
+pub use requests::{Ledger, OVERDUE_MIN, Waiting};
 pub use work::Backlog;
 
 /// The ledger of a run up to its cursor.

@@ -17,7 +17,7 @@ pub(super) const REMEMBERED_MAX: u64 = 200_000;
 /// A request is overdue after this many times the median latency, which is beyond the spread of the default network.
 const OVERDUE_FACTOR: u64 = 4;
 /// No request is overdue sooner, so that a single retry or an election raises no alarm.
-const OVERDUE_MIN: Duration = Duration::millis(500);
+pub const OVERDUE_MIN: Duration = Duration::millis(500);
 
 /// A request without an outcome.
 #[derive(Clone, Copy, Debug)]
@@ -63,6 +63,7 @@ struct Client {
     /// When it began its first request after its last outcome.
     unanswered_since: Option<Time>,
     survives_crashes: bool,
+    has_asked: bool,
 }
 
 /// The requests of all users of a run.
@@ -146,6 +147,7 @@ impl Ledger {
         (waited > OVERDUE_MIN && waited > self.overdue_after()).then_some(since)
     }
 
+    /// The gaps of reads, of writes, or of all requests.
     pub fn gaps(&self, class: Class) -> &Gaps {
         &self.gaps[class as usize]
     }
@@ -153,6 +155,12 @@ impl Ledger {
     /// All inputs that nodes have handled, in order.
     pub fn inputs(&self) -> &[InputRequests] {
         &self.inputs
+    }
+
+    /// The nodes that have begun a request.
+    pub fn clients(&self) -> impl Iterator<Item = NodeId> {
+        let nodes = self.clients.iter().enumerate().filter(|(_, client)| client.has_asked);
+        nodes.map(|(index, _)| NodeId(index as u16))
     }
 
     /// The number of waiting requests over time.
@@ -211,6 +219,11 @@ impl Ledger {
         lost.into_iter().for_each(|request| self.end(request, Outcome::Failed));
     }
 
+    /// Drops the work that a node has lost with its disk.
+    pub(crate) fn wipe(&mut self, node: NodeId) {
+        self.backlogs.iter_mut().for_each(|backlog| backlog.drop_held_by(self.event.at, node));
+    }
+
     pub(super) fn skip_next_report(&mut self) {
         self.reports_read += 1;
     }
@@ -265,6 +278,12 @@ impl Ledger {
         }
     }
 
+    /// The gaps in which a request of this class counts.
+    fn gaps_with(&mut self, class: Class) -> impl Iterator<Item = &mut Gaps> {
+        let all = self.gaps.iter_mut().zip(Class::ALL);
+        all.filter_map(move |(gaps, of)| (of == class || of == Class::Request).then_some(gaps))
+    }
+
     fn is_full(&self) -> bool {
         self.outcomes.waiting() - self.forgotten > REMEMBERED_MAX
     }
@@ -283,7 +302,7 @@ impl Ledger {
         let Event { node, at, .. } = self.event;
         let serial = self.outcomes.requests;
         self.outcomes.requests += 1;
-        self.gaps[class as usize].want(at, serial);
+        self.gaps_with(class).for_each(|gaps| gaps.want(at, serial));
         self.request_backlog.resize(at, self.outcomes.waiting());
 
         if let Some(index) = self.input {
@@ -298,6 +317,7 @@ impl Ledger {
     fn begin(&mut self, key: u64, class: Class) -> Waiting {
         let now = self.event.at;
         let client = self.client();
+        client.has_asked = true;
         client.unanswered_since.get_or_insert(now);
         let queued = client.queued.pop_front();
         let request = queued.unwrap_or_else(|| self.want(class));
@@ -313,7 +333,9 @@ impl Ledger {
         if outcome.is_served() {
             self.latency.record(now.since(request.since));
         }
-        self.gaps[request.class as usize].end(now, request.serial, outcome.is_served());
+        for gaps in self.gaps_with(request.class) {
+            gaps.end(now, request.serial, outcome.is_served());
+        }
         self.request_backlog.resize(now, self.outcomes.waiting());
         self.clients[request.client.index()].unanswered_since = None;
 

@@ -58,6 +58,7 @@ fn a_gap_lasts_only_while_users_ask() {
     assert_eq!(longest("o1 f1 - - - - o2 s2"), 1);
     assert_eq!(longest("o1 # - - - -"), 1);
     assert_eq!(longest("o1 s1 o2 f2 - o3 f3 - o4 f4 - - o5 s5"), 7);
+    assert_eq!(longest("o1 f1 - o2"), 19);
     assert_eq!(longest("o1 o2 s1"), 17);
     assert_eq!(longest("o1 o2 s2"), 2);
 }

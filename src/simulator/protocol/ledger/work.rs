@@ -3,6 +3,7 @@
 //! The time since a backlog was last empty is divided into at most 16 intervals, which double in length when they run
 //! out. Each keeps the smallest size in it, its floor. A burst does not raise the floors; a slow consumer does.
 
+use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use kernel::vec_map::VecMap;
 
@@ -18,6 +19,8 @@ const GROWTH_MIN: u64 = 4;
 struct Lane {
     accepted: u64,
     processed: u64,
+    /// The node that has all of it, if one does.
+    holder: Option<NodeId>,
 }
 
 impl Lane {
@@ -36,6 +39,8 @@ pub struct Backlog {
     pub progressed_at: Time,
     lanes: VecMap<u32, Lane>,
     empty_at: Time,
+    /// How much was done since then.
+    done: u64,
     interval: Duration,
     /// The floors of the past intervals, and that of the current one so far.
     floors: Vec<u64>,
@@ -50,6 +55,7 @@ impl Backlog {
             progressed_at: Time::ZERO,
             lanes: VecMap::default(),
             empty_at: Time::ZERO,
+            done: 0,
             interval: INTERVAL_MIN,
             floors: Vec::new(),
             floor: 0,
@@ -67,6 +73,22 @@ impl Backlog {
             && middle < late
             && late <= self.size
             && late >= early + early / GROWTH_PARTS + GROWTH_MIN
+    }
+
+    /// How far behind the work is: the time to clear it at the pace so far, but no longer than it has existed.
+    pub fn lag(&self, now: Time) -> Duration {
+        let age = now.since(self.empty_at);
+        (Duration(age.0 / self.done.max(1)) * self.size).min(age)
+    }
+
+    pub(super) fn set_held(&mut self, now: Time, lane: u32, holder: NodeId, size: u64) {
+        let held = Lane { accepted: size, processed: 0, holder: Some(holder) };
+        self.change(now, lane, |lane| *lane = held);
+    }
+
+    pub(super) fn drop_held_by(&mut self, now: Time, node: NodeId) {
+        self.lanes.retain(|_, lane| lane.holder != Some(node));
+        self.resize(now, self.lanes.iter().map(|(_, lane)| lane.size()).sum());
     }
 
     pub(super) fn set_accepted(&mut self, now: Time, lane: u32, total: u64) {
@@ -88,6 +110,7 @@ impl Backlog {
     pub(super) fn resize(&mut self, now: Time, size: u64) {
         if self.size == 0 {
             self.empty_at = now;
+            self.done = 0;
             self.interval = INTERVAL_MIN;
             self.floors.clear();
         }
@@ -102,6 +125,7 @@ impl Backlog {
                 self.interval = self.interval * 2;
             }
         }
+        self.done += self.size.saturating_sub(size);
         self.size = size;
         self.floor = self.floor.min(size);
     }

@@ -1,8 +1,8 @@
 //! The released names of the crate `pattern`.
 
 pub use ::pattern::{
-    Cx, HasKind, Pattern, Variant, charts, choices, doc, inputs, kinds, messages, metrics, params,
-    properties, roles, states, timers,
+    Cx, HasKind, InputKind, Pattern, Variant, charts, choices, doc, inputs, kinds, messages,
+    metrics, params, properties, roles, states, timers,
 };
 pub mod adjacency {
     pub use ::pattern::adjacency::Adjacency;

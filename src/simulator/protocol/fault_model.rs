@@ -8,14 +8,16 @@ use kernel::action::{Action, LinkChange, LinkSettings, Ppm, Timed};
 use kernel::clock::ClockChange;
 use kernel::ids::NodeId;
 
-use crate::Pattern;
 use crate::declare::Check;
 use crate::fault::Fault;
 use crate::scope::Scope;
+use crate::{InputKind, Pattern};
 
 /// The fault model of a pattern with its parameters.
 pub struct FaultModel {
     tolerates: &'static [Fault],
+    /// The settings of a link without a fault.
+    network: LinkSettings,
     /// Patterns are plain data, which nothing changes here.
     rules: AssertUnwindSafe<Option<Arc<dyn Rules>>>,
 }
@@ -25,6 +27,7 @@ trait Rules: Send + Sync {
     fn excludes(&self, fault: &Action) -> Option<String>;
     fn excludes_after(&self, earlier: &[Timed], fault: &Action) -> Option<String>;
     fn undo(&self, node: NodeId, input: &str) -> Option<String>;
+    fn input_kind(&self, node: NodeId, input: &str) -> Option<InputKind>;
     fn promises_progress_under_faults(&self) -> bool;
 }
 
@@ -41,6 +44,10 @@ impl<P: Pattern> Rules for P {
         Pattern::undo(self, node, &self.parse_input(input).ok()?)
     }
 
+    fn input_kind(&self, node: NodeId, input: &str) -> Option<InputKind> {
+        Some(Pattern::input_kind(self, node, &self.parse_input(input).ok()?))
+    }
+
     fn promises_progress_under_faults(&self) -> bool {
         let lasting =
             |scope: &Scope<P>| scope.despite.is_some() && scope.inapplicable(self).is_none();
@@ -51,7 +58,7 @@ impl<P: Pattern> Rules for P {
 
 impl Clone for FaultModel {
     fn clone(&self) -> FaultModel {
-        FaultModel { tolerates: self.tolerates, rules: AssertUnwindSafe(self.rules.0.clone()) }
+        FaultModel { rules: AssertUnwindSafe(self.rules.0.clone()), ..*self }
     }
 }
 
@@ -59,12 +66,15 @@ impl FaultModel {
     /// The fault model of a pattern.
     pub fn of<P: Pattern>(pattern: &P) -> FaultModel {
         let rules: Arc<dyn Rules> = Arc::new(pattern.clone());
-        FaultModel { tolerates: pattern.info().tolerates, rules: AssertUnwindSafe(Some(rules)) }
+        FaultModel {
+            rules: AssertUnwindSafe(Some(rules)),
+            ..FaultModel::tolerating(pattern.info().tolerates)
+        }
     }
 
     /// A fault model with all faults of these kinds.
     pub fn tolerating(tolerates: &'static [Fault]) -> FaultModel {
-        FaultModel { tolerates, rules: AssertUnwindSafe(None) }
+        FaultModel { tolerates, network: LinkSettings::default(), rules: AssertUnwindSafe(None) }
     }
 
     /// After how many of these actions a run is outside the fault model, and why; `None` if it never is.
@@ -102,6 +112,25 @@ impl FaultModel {
     pub fn promises_progress_under_faults(&self) -> bool {
         self.rules.as_ref().is_some_and(|rules| rules.promises_progress_under_faults())
     }
+}
+
+/// The same fault model for a run whose links have these settings.
+pub fn in_network(model: FaultModel, network: LinkSettings) -> FaultModel {
+    FaultModel { network, ..model }
+}
+
+/// The settings of a link without a fault.
+pub fn usual_link(model: &FaultModel) -> LinkSettings {
+    model.network
+}
+
+/// What the pattern declares of an input to a node. A text that it cannot parse counts as a request.
+pub fn input_kind(model: &FaultModel, node: NodeId, input: &str) -> InputKind {
+    model
+        .rules
+        .as_ref()
+        .and_then(|rules| rules.input_kind(node, input))
+        .unwrap_or(InputKind::REQUEST)
 }
 
 /// What becomes of a fault that is outside a fault model.

@@ -49,11 +49,15 @@ pub mod fault_model;
 #[doc(hidden)]
 pub mod figure;
 pub mod handler;
+mod inputs;
 pub mod instance;
 pub mod labels;
 #[doc(hidden)]
 pub mod language;
+#[doc(hidden)]
 pub mod ledger;
+#[doc(hidden)]
+pub mod loss;
 pub mod macros;
 pub mod names;
 pub mod odds;
@@ -75,6 +79,7 @@ mod variant;
 pub mod view;
 pub mod widget;
 
+pub use inputs::InputKind;
 pub use pattern::{Cx, HasKind, Pattern};
 #[doc(hidden)]
 pub use variant::Variant;

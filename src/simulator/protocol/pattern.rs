@@ -17,6 +17,7 @@ use crate::declare::{
 use crate::editor::Editor;
 use crate::extension::Host;
 use crate::figure::Illustration;
+use crate::inputs::InputKind;
 use crate::language::Language;
 use crate::scope::Scope;
 use crate::statistics::Statistics;
@@ -143,6 +144,10 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
     /// Checks whether a node accepts an input; the error says why not.
     fn accepts(&self, _node: NodeId, _input: &Self::Input) -> Result<(), String> {
         Ok(())
+    }
+    /// Whether an input to a node is a request, a fault or a repair. By default, every input is a request.
+    fn input_kind(&self, _node: NodeId, _input: &Self::Input) -> InputKind {
+        InputKind::REQUEST
     }
 
     /// A node boots, for the first time or after a crash.

@@ -16,7 +16,7 @@ pub use crate::macros::{
 pub use crate::scope::{Network, Scope, longer};
 pub use crate::unused::Unused;
 pub use crate::view::{MessageView, NodeView, collect, join};
-pub use crate::{Cx, Pattern};
+pub use crate::{Cx, InputKind, Pattern};
 pub use kernel::action::Ppm;
 pub use kernel::ids::{NodeId, RecordId};
 pub use kernel::time::{Duration, Time};

@@ -23,7 +23,7 @@ use crate::declare::{
 use crate::figure::Illustration;
 use crate::scope::Scope;
 use crate::view::{MessageView, NodeView};
-use crate::{Cx, HasKind, Pattern};
+use crate::{Cx, HasKind, InputKind, Pattern};
 use declaration::Lists;
 use kernel::action::{Action, Timed};
 use kernel::digest::Digest;
@@ -89,6 +89,10 @@ pub trait Extensible: Pattern {
     /// See [`Pattern::accepts`].
     fn accepts_added(&self, _node: NodeId, _input: &Self::AddedInput) -> Result<(), String> {
         Ok(())
+    }
+    /// See [`Pattern::input_kind`].
+    fn added_input_kind(&self, _node: NodeId, _input: &Self::AddedInput) -> InputKind {
+        InputKind::REQUEST
     }
     /// See [`Pattern::undo`].
     fn undo_added(&self, _node: NodeId, _input: &Self::AddedInput) -> Option<String> {
@@ -272,6 +276,13 @@ impl<P: Extensible> Pattern for Extended<P> {
         match input {
             Either::Released(input) => self.released.accepts(node, input),
             Either::Added(_, input) => self.released.accepts_added(node, input),
+        }
+    }
+
+    fn input_kind(&self, node: NodeId, input: &Self::Input) -> InputKind {
+        match input {
+            Either::Released(input) => self.released.input_kind(node, input),
+            Either::Added(_, input) => self.released.added_input_kind(node, input),
         }
     }
 

@@ -1,5 +1,8 @@
 //! The faults that are still active after a list of actions, and the actions that repair them. Only
 //! the actions are read, so it makes no difference whether the search or the scenario added them.
+//!
+//! This is the state from which searches draw their next fault, so its lists and their order decide what a seed does.
+//! It errs toward repairing too much. To say which faults last, read `run::faults`; a test keeps the two in agreement.
 
 use kernel::action::{Action, Link, LinkChange, LinkSettings, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};

@@ -10,6 +10,8 @@
 //!
 //! # Design
 //!
+//! - **Faults are episodes** (`run::faults`). Verdicts, timelines and explanations read there what is a fault, and when
+//!   it ends.
 //! - **An excuse is tested by control runs** (`run/excuses.rs`), which lack the excusing faults and follow the cursor.
 //!   They start only when a property is broken after such a fault, and every reader of results gets the tested one.
 //! - **In the page, a design keeps a window of its records** (`run/window.rs`). Records keep their numbers, rare ones
@@ -29,6 +31,8 @@ pub mod diagnostic;
 pub mod entry;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod exploration;
+#[doc(hidden)]
+pub mod faults;
 pub mod frame;
 pub mod idle;
 pub mod line_reader;

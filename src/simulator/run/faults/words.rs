@@ -1,0 +1,160 @@
+//! Puts episodes into words, in the present or the past tense. A clause stays short however many nodes it is about.
+
+use kernel::action::{Action, Timed};
+use kernel::ids::{Names, NodeId};
+use kernel::order::by_key;
+use kernel::prose::{agree, count, list};
+
+use super::{Episode, Kind, Target};
+
+/// More nodes than this are counted instead of named.
+const NAMED_MAX: usize = 3;
+
+#[derive(Clone, Copy)]
+pub(crate) enum Tense {
+    Present,
+    Past,
+}
+
+pub(crate) struct Words<'a> {
+    pub(crate) names: &'a Names,
+    pub(crate) actions: &'a [Timed],
+    pub(crate) tense: Tense,
+}
+
+/// Groups episodes that have the same words, if `belong_together` agrees.
+pub(crate) fn grouped(
+    episodes: impl Iterator<Item = Episode>,
+    belong_together: fn(&Episode, &Episode) -> bool,
+) -> Vec<Vec<Episode>> {
+    let is_of_clock = |kind| matches!(kind, Kind::ClockOffset | Kind::ClockDrift);
+    let are_alike = |a: &Episode, b: &Episode| match a.kind {
+        Kind::Momentary | Kind::Partition { .. } => a.kind == b.kind && a.action == b.action,
+        kind => kind == b.kind || is_of_clock(kind) && is_of_clock(b.kind),
+    };
+
+    let mut groups: Vec<Vec<Episode>> = Vec::new();
+    for episode in episodes {
+        let fits = |first: &Episode| are_alike(first, &episode) && belong_together(first, &episode);
+        match groups.iter_mut().rfind(|group| fits(&group[0])) {
+            Some(group) => group.push(episode),
+            None => groups.push(vec![episode]),
+        }
+    }
+    groups
+}
+
+impl Words<'_> {
+    /// One group of [`grouped`] as a clause: `n0 and n1 are down`.
+    pub(crate) fn clause(&self, group: &[Episode]) -> String {
+        let action = &self.actions[group[0].action].action;
+        let (who, number) = self.subject(group);
+        let is = self.be(number);
+        let verb = |singular, plural, past| match self.tense {
+            Tense::Present => agree(number, singular, plural),
+            Tense::Past => past,
+        };
+
+        match group[0].kind {
+            Kind::Down => format!("{who} {is} down"),
+            Kind::Paused => format!("{who} {is} paused"),
+            Kind::Slow => format!("{who} {is} slow"),
+            Kind::Condition(condition) => format!("{who} {is} {condition}"),
+            Kind::ClockOffset | Kind::ClockDrift => {
+                format!("the {} of {who} {is} wrong", agree(number, "clock", "clocks"))
+            }
+            Kind::Clogged => format!("the messages of {who} {} held", self.be(2)),
+            Kind::Swizzled => format!("the messages of {who} {} held at random", self.be(2)),
+            Kind::Partition { is_partial } => self.partition(action, is_partial),
+            Kind::Cut => format!("{who} {is} cut"),
+            Kind::Loss => format!("{who} {} messages", verb("loses", "lose", "lost")),
+            Kind::Duplication => {
+                format!("{who} {} messages", verb("duplicates", "duplicate", "duplicated"))
+            }
+            Kind::Latency => format!("{who} {} a different latency", verb("has", "have", "had")),
+            Kind::Reordering => {
+                format!("{who} {} messages", verb("reorders", "reorder", "reordered"))
+            }
+            // These are over as soon as they happen, so they have no present tense.
+            Kind::Momentary => match action {
+                Action::Wipe(_) => {
+                    format!("the {} of {who} {is} lost", agree(number, "disk", "disks"))
+                }
+                Action::Fire(_, timer) => format!("the timer “{timer}” of {who} expired early"),
+                Action::Input(_, text) => format!("{who} got the input “{text}”"),
+                Action::Drop(_) => format!("{who} was dropped"),
+                Action::Delay(..) => format!("{who} was delayed"),
+                Action::Duplicate(_) => format!("{who} was duplicated"),
+                _ => format!("{who} arrived early"),
+            },
+        }
+    }
+
+    /// The nodes, the links or the message of a group, and how many they are.
+    fn subject(&self, group: &[Episode]) -> (String, usize) {
+        // The two directions of a link count once, as do two faults of one node.
+        let ends = |episode: &Episode| match episode.target {
+            Target::Node(node) => Some((node, node)),
+            Target::Link(from, to) => Some((from.min(to), from.max(to))),
+            Target::Network => None,
+        };
+        let mut distinct: Vec<(NodeId, NodeId)> = group.iter().filter_map(ends).collect();
+        by_key(&mut distinct, |(low, high)| (u64::from(low.0) << 16) + u64::from(high.0));
+        distinct.dedup();
+
+        let first = group[0];
+        let text = match first.target {
+            Target::Link(..) if distinct.len() > 1 => count(distinct.len(), "link"),
+            Target::Link(from, to) => {
+                let (from, to) = (self.names.of(from), self.names.of(to));
+                if first.kind == Kind::Momentary {
+                    format!("a message from {from} to {to}")
+                } else if group.iter().all(|episode| episode.target == first.target) {
+                    format!("the link from {from} to {to}")
+                } else {
+                    format!("the link between {from} and {to}")
+                }
+            }
+            Target::Node(_) | Target::Network => {
+                self.nodes(&distinct.iter().map(|(node, _)| *node).collect::<Vec<_>>())
+            }
+        };
+        (text, distinct.len())
+    }
+
+    fn partition(&self, action: &Action, is_partial: bool) -> String {
+        let sides = if let Action::Partition(sides) = action { &sides[..] } else { &[] };
+        let partly = if is_partial { "partly " } else { "" };
+        let [first, second] = sides else {
+            return format!(
+                "the network {} {partly}split into {}",
+                self.be(1),
+                count(sides.len(), "group")
+            );
+        };
+
+        let (few, many) =
+            if first.len() < second.len() { (first, second) } else { (second, first) };
+        let cut_off = format!("{} {} {partly}cut off", self.nodes(few), self.be(few.len()));
+        // A node on neither side reaches both.
+        if few.len() + many.len() < self.names.0.len() {
+            format!("{cut_off} from {}", self.nodes(many))
+        } else {
+            cut_off
+        }
+    }
+
+    fn nodes(&self, nodes: &[NodeId]) -> String {
+        if nodes.len() > NAMED_MAX {
+            return count(nodes.len(), "node");
+        }
+        list(&nodes.iter().map(|node| self.names.of(*node)).collect::<Vec<_>>())
+    }
+
+    fn be(&self, number: usize) -> &'static str {
+        match self.tense {
+            Tense::Present => agree(number, "is", "are"),
+            Tense::Past => agree(number, "was", "were"),
+        }
+    }
+}

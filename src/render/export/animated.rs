@@ -202,7 +202,7 @@ struct EventLine {
 fn event_lines(excerpt: &mut Excerpt) -> io::Result<Vec<EventLine>> {
     let mut lines = Vec::new();
     excerpt.for_each_narrated_line(|sim, record, line| {
-        let is_request = view::timeline::is_request(record, sim.actions());
+        let is_request = run::faults::is_request_record(record, sim);
         let fault =
             !is_request && matches!(record.what, EventKind::Acted(_) | EventKind::Violated(_));
         let moved = matches!(record.what, EventKind::Moved { .. });

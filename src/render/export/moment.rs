@@ -13,16 +13,14 @@
 use std::ops::Range;
 
 use super::totals::missed_objectives;
-use kernel::action::Action;
 use kernel::time::{Duration, Time};
-use language::input::Input;
 use language::model::Objective;
 use pattern::architecture::Architecture;
 use run::Sim;
+use run::faults::is_request;
 use run::monitor::{Sample, Window};
 use scenario::{Scenario, captions};
 use view::stage::verdict::Severity;
-use view::timeline::is_fault;
 use view::timeline::metrics::{RESPONSES, loads};
 
 /// The time over which the cards of a diagram take their rates.
@@ -48,11 +46,9 @@ pub(crate) fn telling(scenario: &Scenario, sim: &dyn Sim) -> Option<Time> {
         Some((std::cmp::Reverse(Severity::of(assessment)?), assessment.broken_at()?, index))
     });
     let Some((_, violated_at, property)) = broken.min() else {
-        let outage = scenario.architecture().zip(fault_times(scenario, sim).next());
+        let outage = scenario.architecture().zip(fault_times(sim).next());
         return match outage {
-            Some((architecture, began)) => {
-                worst(scenario, &architecture, sim, began..Time::NEVER, None)
-            }
+            Some((architecture, began)) => worst(&architecture, sim, began..Time::NEVER, None),
             None => conclusion(scenario, sim),
         };
     };
@@ -62,35 +58,29 @@ pub(crate) fn telling(scenario: &Scenario, sim: &dyn Sim) -> Option<Time> {
 
     let missed = missed_objectives(scenario, &assessments);
     let peak = missed.iter().find(|(index, _)| *index == property).and_then(|(_, objective)| {
-        let next_change =
-            fault_times(scenario, sim).find(|at| *at > violated_at).unwrap_or(Time::NEVER);
-        worst(scenario, &scenario.architecture()?, sim, violated_at..next_change, Some(objective))
+        let next_change = fault_times(sim).find(|at| *at > violated_at).unwrap_or(Time::NEVER);
+        worst(&scenario.architecture()?, sim, violated_at..next_change, Some(objective))
     });
     peak.or(Some(violated_at))
 }
 
 /// The time of the last note, unless that only introduces the run or precedes a fault.
 fn conclusion(scenario: &Scenario, sim: &dyn Sim) -> Option<Time> {
-    let last_fault = fault_times(scenario, sim).last().unwrap_or(Time::ZERO);
+    let last_fault = fault_times(sim).last().unwrap_or(Time::ZERO);
     let last_note = captions::current_notes(scenario).last()?.at;
     (last_fault < last_note && last_note < sim.now()).then_some(last_note)
 }
 
 /// The times of the faults and repairs up to the cursor. In a design, these include deployments and changes of load.
-pub(crate) fn fault_times(scenario: &Scenario, sim: &dyn Sim) -> impl Iterator<Item = Time> {
-    let changes_design = |action: &Action| {
-        let Action::Input(_, text) = action else { return false };
-        !matches!(language::input_of(scenario.pattern, text), None | Some(Input::Request))
-    };
+pub(crate) fn fault_times(sim: &dyn Sim) -> impl Iterator<Item = Time> {
+    let model = sim.fault_model();
     let actions = sim.actions().iter().take_while(|timed| timed.at <= sim.now());
-    let faults =
-        actions.filter(move |timed| is_fault(&timed.action) || changes_design(&timed.action));
+    let faults = actions.filter(move |timed| !is_request(&timed.action, &model));
     faults.map(|timed| timed.at)
 }
 
 /// The time of the greatest strain in a period: on the load of a missed objective, or else on all loads.
 fn worst(
-    scenario: &Scenario,
     architecture: &Architecture,
     sim: &dyn Sim,
     period: Range<Time>,
@@ -98,7 +88,7 @@ fn worst(
 ) -> Option<Time> {
     let loads = missed.map_or(loads(architecture), |objective| vec![objective.load.into()]);
     let deadline = missed.and_then(|objective| objective.within);
-    let last_action = fault_times(scenario, sim).last().unwrap_or(Time::ZERO);
+    let last_action = fault_times(sim).last().unwrap_or(Time::ZERO);
 
     let strain = |sample: &Sample| {
         let mut recent = Window::default();

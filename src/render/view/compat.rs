@@ -2,8 +2,10 @@
 //! `src/facade/released`.
 
 mod charts;
+mod inputs;
 
 pub use charts::{Drawing, shapes};
+pub use inputs::{is_fault, is_request};
 
 use crate::charts::bands::{ChartBands, ChartedRun, ChartedSeed};
 use crate::events::TextSearch;

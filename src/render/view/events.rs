@@ -3,8 +3,6 @@
 //!
 //! All work is done in portions, so that runs with millions of records never block the page.
 
-use crate::timeline::is_request;
-use kernel::action::Timed;
 use kernel::ids::{MessageId, NodeId, RecordId};
 use kernel::narrate::Line;
 use kernel::record::{EventKind as RecordKind, Record, Records};
@@ -153,16 +151,15 @@ impl EventRows {
 
     /// Checks up to `most` further records; true when all have been checked.
     pub fn extend(&mut self, records: &Records, info: &Info, most: usize) -> bool {
-        self.extend_with(records, info, &[], most)
+        self.check(records, info, &|_| false, most)
     }
 
-    /// The same with the run's actions, so that ordinary inputs are not listed as faults.
-    #[doc(hidden)]
-    pub fn extend_with(
+    /// The same, without listing requests as faults.
+    pub(crate) fn check(
         &mut self,
         records: &Records,
         info: &Info,
-        actions: &[Timed],
+        is_request: &dyn Fn(&Record) -> bool,
         most: usize,
     ) -> bool {
         if follow_window(&mut self.start, records, &mut self.ids) {
@@ -172,7 +169,7 @@ impl EventRows {
         let end = records.len().min(self.checked.saturating_add(most));
         let new = records.range(self.checked..end).zip(self.checked as u32..);
         let of_faults = self.filter.kind == EventCategory::Faults;
-        let new = new.filter(|(it, _)| !(of_faults && is_request(it, actions)));
+        let new = new.filter(|(record, _)| !(of_faults && is_request(record)));
         self.ids.extend(new.filter(|(it, _)| self.filter.passes(it, info)).map(|(_, id)| id));
         self.checked = end.max(self.checked);
         self.checked >= records.len()
@@ -187,6 +184,16 @@ impl EventRows {
     pub fn filter(&self) -> Filter {
         self.filter
     }
+}
+
+/// Like [`EventRows::extend`], but the run's requests are not listed as faults.
+pub fn extend_rows(rows: &mut EventRows, sim: &dyn Sim, most: usize) -> bool {
+    rows.check(
+        sim.records(),
+        sim.info(),
+        &|record| run::faults::is_request_record(record, sim),
+        most,
+    )
 }
 
 /// Removes the ids of records that a run has discarded since its first one was `start`. True if it has gone back and

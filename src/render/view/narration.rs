@@ -4,7 +4,6 @@
 //! which callers replace by labels.
 
 use crate::text::mentions;
-use crate::timeline::is_fault;
 use kernel::action::{Action, Link, LinkChange, Order, Timed};
 use kernel::clock::ClockChange;
 use kernel::ids::{MessageId, Names, NodeId};
@@ -12,6 +11,7 @@ use kernel::prose::list_at_most;
 use kernel::time::{Duration, Time};
 use pattern::language::Group;
 use run::Sim;
+use run::faults::{self, Episode, Kind};
 use run::frame::Frame;
 use run::idle::idle;
 use scenario::Scenario;
@@ -24,6 +24,12 @@ pub fn state(sim: &dyn Sim, frame: &Frame) -> Option<String> {
     let sentence = sim.figure().map(|figure| figure.sentence).filter(|text| !text.is_empty())?;
 
     // A partition is named even if it has had no effect yet.
+    let separates = |episode: &Episode| {
+        episode.until.is_none() && episode.kind == Kind::Partition { is_partial: false }
+    };
+    if frame.partition.is_empty() || !faults::of(sim).iter().any(separates) {
+        return Some(sentence);
+    }
     let smallest = frame.partition.iter().min_by_key(|side| side.len());
     let cut: Vec<&str> = smallest.into_iter().flatten().map(|id| sim.names().of(*id)).collect();
     Some(match cut[..] {
@@ -59,7 +65,8 @@ pub fn actions(scenario: &Scenario, sim: &dyn Sim, to: Time) -> Vec<Narrated> {
         if let Some(missed) = idle.iter().find(|action| indexes.contains(&action.index)) {
             text += &format!(" (no effect: {})", missed.why);
         }
-        narrated.push(Narrated { at: batch[0].at, text, is_fault: is_fault(&batch[0].action) });
+        let is_fault = !faults::is_request(&batch[0].action, &sim.fault_model());
+        narrated.push(Narrated { at: batch[0].at, text, is_fault });
     }
     narrated
 }

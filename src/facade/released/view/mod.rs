@@ -229,9 +229,9 @@ pub mod text {
     }
 }
 pub mod timeline {
+    pub use ::view::compat::{is_fault, is_request};
     pub use ::view::timeline::{
-        LinkFault, Moment, MomentKind, Segment, Timeline, is_fault, is_request, link_faults,
-        sentence,
+        LinkFault, Moment, MomentKind, Segment, Timeline, link_faults, sentence,
     };
     pub mod branches {
         pub use ::view::timeline::branches::{BranchLane, branch_lanes};

@@ -177,17 +177,20 @@ impl Source<'_> {
     }
 }
 
+/// Gives the requests of a run their own mark instead of that of a fault.
+pub fn with_requests(diagram: Diagram, sim: &dyn run::Sim) -> Diagram {
+    diagram.mark_requests(sim.records(), &|record| run::faults::is_request_record(record, sim))
+}
+
 impl Diagram {
-    /// Gives ordinary inputs the mark of a request instead of that of a fault. `actions` are those of the run.
-    #[doc(hidden)]
-    pub fn with_requests(
+    pub(crate) fn mark_requests(
         mut self,
         records: &Records,
-        actions: &[kernel::action::Timed],
+        is_request: &dyn Fn(&Record) -> bool,
     ) -> Diagram {
         for event in self.events.iter_mut().filter(|it| it.mark == EventMark::Acted) {
             let first = records.get(event.records.start as usize);
-            if first.is_some_and(|it| crate::timeline::is_request(it, actions)) {
+            if first.is_some_and(is_request) {
                 event.mark = EventMark::Client;
             }
         }

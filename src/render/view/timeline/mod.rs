@@ -20,13 +20,15 @@ pub mod state_counts;
 pub mod window;
 
 use impaired::{ImpairedPeriod, ImpairedPeriods};
-use kernel::action::{Action, Timed};
+use kernel::action::Timed;
 use kernel::host::Status;
 use kernel::ids::{Names, NodeId};
 use kernel::record::{EventKind, Record, Records};
 use kernel::time::Time;
 use message_kinds::MessageKinds;
 use pattern::declare::Info;
+use pattern::fault_model::FaultModel;
+use run::faults::{Episode, Kind, episodes};
 use run::frame::PropertyFrame;
 use run::syntax;
 use scale::Scale;
@@ -317,37 +319,6 @@ pub fn sentence(
     }
 }
 
-/// The first words of the inputs that make a node misbehave.
-const HARMFUL: [&str; 13] = [
-    "slow",
-    "fail",
-    "refuse",
-    "stumble",
-    "stop",
-    "restart",
-    "timeout",
-    "latency",
-    "errors",
-    "limit",
-    "read-only",
-    "flush",
-    "kill",
-];
-
-/// Whether an action is shown as a fault, or as the end of one. An ordinary input, such as a request, is not.
-#[doc(hidden)]
-pub fn is_fault(action: &Action) -> bool {
-    let Action::Input(_, input) = action else { return true };
-    HARMFUL.contains(&input.split(' ').next().unwrap_or_default())
-}
-
-/// Whether a record is that of an ordinary input. `actions` are those of its run.
-#[doc(hidden)]
-pub fn is_request(record: &Record, actions: &[Timed]) -> bool {
-    let EventKind::Acted(index) = record.what else { return false };
-    actions.get(index as usize).is_some_and(|it| !is_fault(&it.action))
-}
-
 /// A time range with a network fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkFault {
@@ -361,55 +332,21 @@ pub struct LinkFault {
 
 /// The times of partitions and cuts, from the actions in order of time.
 pub fn link_faults(actions: &[Timed]) -> Vec<LinkFault> {
+    // Which nodes are connected depends neither on the pattern nor on the settings of links.
+    let all = episodes(actions, &FaultModel::tolerating(&[]), Time::NEVER);
+
     let mut list: Vec<LinkFault> = Vec::new();
-    let mut cut: Vec<(NodeId, NodeId)> = Vec::new();
-    let close = |list: &mut Vec<LinkFault>, partition: bool, at: Time| {
-        for shade in list.iter_mut().filter(|it| it.to.is_none() && it.partition == partition) {
-            shade.to = Some(at);
-        }
-    };
-    for Timed { at, action } in actions {
-        match action {
-            Action::Partition(_) => {
-                close(&mut list, true, *at);
-                list.push(LinkFault { from: *at, to: None, partition: true });
-            }
-            Action::Cut(links) => {
-                if cut.is_empty() && !links.is_empty() {
-                    list.push(LinkFault { from: *at, to: None, partition: false });
+    for Episode { kind, from, until, .. } in all {
+        match kind {
+            Kind::Partition { .. } => list.push(LinkFault { from, to: until, partition: true }),
+            // Cuts that overlap are one range.
+            Kind::Cut => match list.iter_mut().rfind(|range| !range.partition) {
+                Some(last) if last.from == from || last.to.is_none_or(|to| to > from) => {
+                    last.to = last.to.zip(until).map(|(to, until)| to.max(until));
                 }
-                cut.extend(links.iter().flat_map(|link| link.directions()));
-            }
-            Action::Heal(links) if links.is_empty() => {
-                cut.clear();
-                close(&mut list, true, *at);
-                close(&mut list, false, *at);
-            }
-            Action::Heal(links) => {
-                cut.retain(|way| !links.iter().any(|link| link.directions().any(|it| it == *way)));
-                if cut.is_empty() {
-                    close(&mut list, false, *at);
-                }
-            }
-            // These affect nodes, messages or the quality of links, but not which nodes are
-            // connected.
-            Action::Crash(_)
-            | Action::Restart(_)
-            | Action::Pause(_)
-            | Action::Resume(_)
-            | Action::Shape(..)
-            | Action::Drop(_)
-            | Action::Delay(..)
-            | Action::Input(..)
-            | Action::Slow(..)
-            | Action::Clock(..)
-            | Action::Wipe(_)
-            | Action::Duplicate(_)
-            | Action::Deliver(_)
-            | Action::Fire(..)
-            | Action::Clog(_)
-            | Action::Unclog(_)
-            | Action::Swizzle(..) => {}
+                _ => list.push(LinkFault { from, to: until, partition: false }),
+            },
+            _ => {}
         }
     }
     list

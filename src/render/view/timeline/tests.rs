@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::test_cluster::{INFO, roles};
-use kernel::action::Link;
+use kernel::action::{Action, Link};
 use kernel::ids::RecordId;
 
 const SCALE: Scale = Scale { from: Time(0), to: Time(1_000), left: 0.0, right: 1_000.0 };
@@ -150,7 +150,8 @@ fn faults_last_until_their_repair() {
         [
             shade(1, Some(5), false),
             shade(2, Some(3), true),
-            shade(3, Some(6), true),
+            // A partition ends when its last link is healed.
+            shade(3, Some(5), true),
             shade(7, None, true),
         ]
     );

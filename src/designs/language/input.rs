@@ -1,6 +1,7 @@
 //! What a node can be told while the design runs, and which nodes accept what.
 
 use kernel::action::Ppm;
+use pattern::InputKind;
 use pattern::declare::InputSpec;
 use run::syntax::{quoted, unknown_name_error};
 
@@ -83,6 +84,71 @@ pub const INPUTS: &[InputSpec] = &[
 
 /// The inputs that are also written as actions.
 pub const COMMANDS: &[&str] = &["deploy", "scale", "flush", "promote", "rebuild", "kill", "start"];
+
+// The conditions in which lasting faults leave a node.
+const DEAD: &str = "dead";
+const DELAYED: &str = "running with injected latency";
+const FAILING: &str = "failing requests";
+const LIMITED: &str = "rate-limited";
+const READ_ONLY: &str = "read-only";
+const RESCALED: &str = "rescaled";
+const OTHER_RATE: &str = "sending at a changed rate";
+const OTHER_TRAFFIC: &str = "sending a changed amount of traffic";
+
+/// Whether an input is part of the workload, and neither a fault nor a repair.
+pub fn is_request(input: &Input) -> bool {
+    matches!(input, Input::Request | Input::Stop)
+}
+
+/// Whether an input to a node of a block is a request, a fault or a repair. Deployments and changes of load count as
+/// faults, because a design has to withstand them in the same way.
+pub fn kind(input: &Input, block: &Block) -> InputKind {
+    match input {
+        Input::Request | Input::Stop => InputKind::REQUEST,
+        Input::Flush | Input::Deploy | Input::Promote | Input::Rebuild => {
+            InputKind::MOMENTARY_FAULT
+        }
+        Input::Rate(rate) if is_declared_rate(*rate, block) => InputKind::repair(&[OTHER_RATE]),
+        Input::Rate(_) => InputKind::lasting_fault(OTHER_RATE),
+        Input::Traffic(Multiplier::ONE) => InputKind::repair(&[OTHER_TRAFFIC]),
+        Input::Traffic(_) => InputKind::lasting_fault(OTHER_TRAFFIC),
+        Input::Fault(fault, operation) => {
+            let kind = match fault {
+                Fault::Latency(_) => InputKind::lasting_fault(DELAYED),
+                Fault::Errors(Ppm(0), _) => InputKind::repair(&[FAILING]),
+                Fault::Errors(..) => InputKind::lasting_fault(FAILING),
+                Fault::Limit(_) => InputKind::lasting_fault(LIMITED),
+            };
+            // The node's own setting is a part too, since it leaves those of operations as they are.
+            kind.in_part(operation.clone().unwrap_or_default())
+        }
+        Input::ReadOnly => InputKind::lasting_fault(READ_ONLY),
+        Input::Scale(replicas) => match &block.kind {
+            // The autoscaler sets its own number again.
+            Kind::Service(service) if service.autoscaler.is_some() => InputKind::MOMENTARY_FAULT,
+            Kind::Service(service) if service.replicas == *replicas => {
+                InputKind::repair(&[RESCALED])
+            }
+            _ => InputKind::lasting_fault(RESCALED).surviving_crashes(),
+        },
+        // A supervisor does not wait for a repair.
+        Input::Kill if block.supervision.restarts_killed => {
+            InputKind::MOMENTARY_FAULT.replacing(&[READ_ONLY])
+        }
+        Input::Kill => InputKind::lasting_fault(DEAD).replacing(&[READ_ONLY]),
+        Input::Start => InputKind::repair(&[DEAD]),
+        Input::Reset => {
+            InputKind::repair(&[DELAYED, FAILING, LIMITED, READ_ONLY, RESCALED, OTHER_RATE])
+        }
+    }
+}
+
+/// Whether a block is a load that is declared with this constant rate.
+fn is_declared_rate(rate: Rate, block: &Block) -> bool {
+    let Kind::Load(load) = &block.kind else { return false };
+    let varies = load.ramp.is_some() || load.burst.is_some() || load.daily.is_some();
+    load.arrivals == Arrivals::Open(rate) && !varies
+}
 
 fn value<T: FromValue>(syntax: Syntax, words: &[&str]) -> Result<T, String> {
     let value = values::parse(syntax, &words.join(" "), Position::default())

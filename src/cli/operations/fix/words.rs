@@ -1,8 +1,6 @@
 //! A violation and its repairs in plain sentences, which all formats share.
 
-use kernel::action::Action;
 use kernel::prose::time;
-use language::input::Input;
 use review::fix::{Broken, Figures, Repair, Report};
 use scenario::Scenario;
 
@@ -11,8 +9,7 @@ pub fn violation(broken: &Broken, report: &Report) -> Vec<String> {
     let Broken { name, reason, at, scenario, .. } = broken;
     let mut lines = vec![format!("“{name}” breaks at {}: {reason}.", time(*at))];
     if !broken.is_as_written {
-        let mut faults = scenario.setup.actions.clone();
-        faults.retain(|timed| !is_request(&timed.action));
+        let faults: Vec<_> = review::fix::faults(scenario).cloned().collect();
         let actions = scenario.write_actions(&faults);
         let listed: Vec<String> =
             actions.iter().map(|(at, text)| format!("at {at} {text}")).collect();
@@ -28,10 +25,6 @@ pub fn violation(broken: &Broken, report: &Report) -> Vec<String> {
         lines.push(format!("Not checked under {faults}: “{}”.", report.unjudged.join("”, “")));
     }
     lines
-}
-
-fn is_request(action: &Action) -> bool {
-    matches!(action, Action::Input(_, text) if Input::parse(text) == Ok(Input::Request))
 }
 
 /// The success rates and latencies with and without the faults.

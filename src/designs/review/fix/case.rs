@@ -6,7 +6,7 @@ use kernel::ids::{NodeId, Seed};
 use kernel::order::by_key;
 use kernel::prose;
 use kernel::time::{Duration, Time};
-use language::input::{Fault, Input};
+use language::input::{Fault, Input, is_request};
 use language::model::{Arrivals, Kind, Model};
 use language::quantity::{Delay, Multiplier, Rate};
 use scenario::{Scenario, limits};
@@ -166,7 +166,7 @@ impl Variation {
 pub fn is_fault(scenario: &Scenario, timed: &Timed) -> bool {
     let Action::Input(_, text) = &timed.action else { return true };
     match language::input_of(scenario.pattern, text) {
-        Some(Input::Request | Input::Stop) => false,
+        Some(input) if is_request(&input) => false,
         Some(Input::Rate(_) | Input::Traffic(_)) => timed.at > Time::ZERO,
         _ => true,
     }

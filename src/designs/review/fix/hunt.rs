@@ -1,7 +1,9 @@
 //! Where to look for a violation, and which promises a repair then has to keep.
 
 use kernel::action::Action;
+use kernel::time::Time;
 use pattern::tactics::Concern;
+use run::faults::{Kind, Target, episodes};
 use scenario::Scenario;
 use search::repair::ActiveFaults;
 
@@ -64,21 +66,23 @@ pub fn hunts(scenario: &Scenario) -> Result<Vec<Hunt>, String> {
 /// The actions that would end the faults that are still in force at the end. Another rate of a load is no fault.
 pub fn repairs(scenario: &Scenario) -> Result<Vec<Action>, String> {
     let (sim, actions) = (scenario.start()?, &scenario.setup.actions);
-    let (model, mut impaired) = (sim.fault_model(), Vec::new());
-    for timed in actions {
-        match &timed.action {
-            Action::Input(node, text)
-                if sim.info().roles[usize::from(sim.roles()[node.index()])].fails =>
-            {
-                impaired.retain(|(other, undo)| (other, undo) != (node, text));
-                impaired.extend(model.undo(*node, text).map(|undo| (*node, undo)));
-            }
-            Action::Restart(nodes) => impaired.retain(|it| !nodes.contains(&it.0)),
-            _ => {}
-        }
-    }
+    let model = sim.fault_model();
+    let mut lasting = episodes(actions, &model, Time::NEVER);
+    lasting.retain(|episode| episode.until.is_none());
+
+    // A search also heals clogs that may be over.
     let mut active = ActiveFaults::after(actions, scenario.setup.network);
     active.clocks.clear();
-    let resets = impaired.into_iter().map(|(node, undo)| Action::Input(node, undo));
+    active.clogged.retain(|node| {
+        lasting
+            .iter()
+            .any(|episode| (episode.kind, episode.target) == (Kind::Clogged, Target::Node(*node)))
+    });
+
+    let resets = lasting.iter().filter_map(|episode| {
+        let Action::Input(node, text) = &actions[episode.action].action else { return None };
+        let can_fail = sim.info().roles[usize::from(sim.roles()[node.index()])].fails;
+        Some(Action::Input(*node, model.undo(*node, text).filter(|_| can_fail)?))
+    });
     Ok(active.repairs().into_iter().chain(resets).collect())
 }

@@ -40,6 +40,7 @@ mod worker;
 #[cfg(test)]
 mod tests;
 
+pub use case::faults;
 pub use price::{Figures, Load};
 pub use repair::Repair;
 pub use report::{Attempt, Broken, Report};

@@ -56,7 +56,7 @@ impl Case {
             name: assessment.property.name,
             broken_at: assessment.broken_at().unwrap_or(symptom.at),
             records: sim.position(),
-            faults: Fault::all(scenario, &system),
+            faults: Fault::all(scenario, &system, &sim.fault_model()),
             causes: Vec::new(),
             system,
             symptom,

@@ -136,7 +136,8 @@ impl<'a> Laboratory<'a> {
     pub fn new(case: &'a Case) -> Laboratory<'a> {
         // A later input that replaces an earlier one is also its repair.
         let (faults, later) = case.split_faults();
-        let is_new = |fault: &&Fault| faults.iter().all(|earlier| earlier.until != Some(fault.at));
+        let is_new =
+            |fault: &&Fault| faults.iter().all(|earlier| earlier.until() != Some(fault.at));
         Laboratory { case, scenario: without(case, later.iter().filter(is_new)), misses: None }
     }
 

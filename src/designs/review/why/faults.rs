@@ -12,8 +12,8 @@ use kernel::action::{Action, Timed};
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use language::input::{self, Input};
-use language::model::Arrivals;
-use language::quantity::Multiplier;
+use pattern::fault_model::FaultModel;
+use run::faults::{Episode, Kind, episodes, is_fault};
 use scenario::Scenario;
 
 use super::evidence::{BlockId, Impairment, Window};
@@ -29,8 +29,7 @@ pub struct Fault {
     pub actions: Vec<Timed>,
     /// What they tell their nodes, if they are inputs.
     pub input: Option<Input>,
-    /// When it is repaired, if that is plain.
-    pub until: Option<Time>,
+    episodes: Vec<Episode>,
 }
 
 /// What an action tells its node, if it is an input.
@@ -57,50 +56,58 @@ pub fn nodes_of(action: &Action) -> Vec<NodeId> {
     }
 }
 
-/// Whether an action ends a fault.
-fn is_repair(action: &Action, scenario: &Scenario) -> bool {
-    let network = scenario.setup.network;
-    match action {
-        Action::Shape(_, change) => network.with(*change) == network,
-        Action::Restart(_) | Action::Resume(_) | Action::Heal(_) | Action::Unclog(_) => true,
-        Action::Slow(_, by) => *by == Duration::ZERO,
-        _ => matches!(
-            input_of(action, scenario),
-            Some(Input::Reset | Input::Start | Input::Traffic(Multiplier::ONE))
-        ),
-    }
-}
-
-/// Whether an action sets the rate of a load that does not vary back to the declared one.
-fn restores_rate(action: &Action, input: Option<&Input>, system: &System) -> bool {
-    let (Action::Input(node, _), Some(Input::Rate(rate))) = (action, input) else { return false };
-    system.load(system.block_of(*node)).is_some_and(|load| {
-        let varies = load.ramp.is_some() || load.burst.is_some() || load.daily.is_some();
-        load.arrivals == Arrivals::Open(*rate) && !varies
-    })
-}
-
 impl Fault {
     /// The faults of a scenario. Single requests are its workload.
-    pub fn all(scenario: &Scenario, system: &System) -> Vec<Fault> {
+    pub fn all(scenario: &Scenario, system: &System, model: &FaultModel) -> Vec<Fault> {
+        let actions = &scenario.setup.actions;
+        let mut begun = vec![Vec::new(); actions.len()];
+        for episode in episodes(actions, model, Time::NEVER) {
+            begun[episode.action].push(episode);
+        }
+
         let mut faults: Vec<Fault> = Vec::new();
-        for timed in &scenario.setup.actions {
-            let input = input_of(&timed.action, scenario);
-            if matches!(input, Some(Input::Request | Input::Stop))
-                || is_repair(&timed.action, scenario)
-                || restores_rate(&timed.action, input.as_ref(), system)
-            {
+        for (index, (timed, mut own)) in actions.iter().zip(begun).enumerate() {
+            if !is_fault(timed, model) {
                 continue;
             }
-            match faults.last_mut().filter(|it| it.takes(timed, system)) {
-                Some(fault) => fault.actions.push(timed.clone()),
+            if own.is_empty() {
+                // An earlier fault hides it, but it takes effect in the experiments without that one.
+                own = episodes(&actions[index..], model, Time::NEVER);
+                own.retain(|episode| episode.action == 0);
+            }
+
+            match faults.last_mut().filter(|fault| fault.takes(timed, system)) {
+                Some(fault) => {
+                    fault.actions.push(timed.clone());
+                    fault.episodes.extend(own);
+                }
                 None => {
-                    let until = repair(timed, input.as_ref(), scenario);
-                    faults.push(Fault { at: timed.at, actions: vec![timed.clone()], input, until });
+                    let input = input_of(&timed.action, scenario);
+                    faults.push(Fault {
+                        at: timed.at,
+                        actions: vec![timed.clone()],
+                        input,
+                        episodes: own,
+                    });
                 }
             }
         }
         faults
+    }
+
+    /// When the last of its nodes or links is repaired. `None` if one never is, or if no repair undoes it.
+    pub fn until(&self) -> Option<Time> {
+        self.episodes.iter().try_fold(self.at, |latest, episode| {
+            Some(latest.max(episode.until.filter(|_| episode.kind != Kind::Momentary)?))
+        })
+    }
+
+    /// The shortest and the longest time for which it affects a node or a link, if all are repaired.
+    pub fn lengths(&self) -> Option<[Duration; 2]> {
+        self.until()?;
+        let lengths =
+            self.episodes.iter().filter_map(|episode| Some(episode.until?.since(episode.from)));
+        Some([lengths.clone().min()?, lengths.max()?])
     }
 
     fn takes(&self, next: &Timed, system: &System) -> bool {
@@ -150,14 +157,14 @@ impl Fault {
 
     /// Whether it is in force at some time of a window.
     pub fn overlaps(&self, window: Window) -> bool {
-        self.at <= window.to && self.until.is_none_or(|until| until >= window.from)
+        self.at <= window.to && self.until().is_none_or(|until| until >= window.from)
     }
 
     /// From when on it does nothing more, if that is known. What it has caused can last.
     pub fn end(&self) -> Option<Time> {
         let is_instant = matches!(self.input, Some(Input::Flush | Input::Promote | Input::Rebuild))
             || matches!(self.action(), Action::Drop(_) | Action::Duplicate(_));
-        if is_instant { Some(self.at) } else { self.until }
+        if is_instant { Some(self.at) } else { self.until() }
     }
 
     /// What it does to the nodes that it names, as far as a trace does not show that.
@@ -183,40 +190,4 @@ impl Fault {
             _ => return None,
         })
     }
-}
-
-/// When the fault that an action begins is repaired, or replaced by another of its kind.
-fn repair(fault: &Timed, input: Option<&Input>, scenario: &Scenario) -> Option<Time> {
-    let nodes = nodes_of(&fault.action);
-    let ends = |later: &Action| {
-        let has_all = || nodes.iter().all(|node| nodes_of(later).contains(node));
-        match (&fault.action, later) {
-            (Action::Crash(_), Action::Restart(_))
-            | (Action::Pause(_), Action::Resume(_))
-            | (Action::Clog(_), Action::Unclog(_)) => has_all(),
-            (Action::Slow(..), Action::Slow(..)) | (Action::Shape(..), Action::Shape(..)) => {
-                is_repair(later, scenario) && has_all()
-            }
-            (Action::Partition(_) | Action::Cut(_) | Action::Clog(_), Action::Heal(links)) => {
-                links.is_empty() || has_all()
-            }
-            (Action::Partition(_), Action::Partition(_)) => true,
-            (_, Action::Restart(_)) => {
-                matches!(input, Some(Input::Fault(..) | Input::ReadOnly)) && has_all()
-            }
-            _ => match (input, input_of(later, scenario)) {
-                (Some(Input::Fault(..) | Input::ReadOnly), Some(Input::Reset))
-                | (Some(Input::Kill), Some(Input::Start))
-                | (Some(Input::Traffic(_)), Some(Input::Traffic(_)))
-                | (Some(Input::Rate(_)), Some(Input::Reset | Input::Rate(_))) => has_all(),
-                (Some(Input::Fault(old, of)), Some(Input::Fault(new, other))) => {
-                    discriminant(old) == discriminant(&new) && *of == other && has_all()
-                }
-                _ => false,
-            },
-        }
-    };
-
-    let mut later = scenario.setup.actions.iter().filter(|timed| timed.at > fault.at);
-    later.find(|timed| ends(&timed.action)).map(|timed| timed.at)
 }

@@ -82,13 +82,10 @@ impl Writer<'_> {
             }
         };
 
-        // A supervisor does not wait for the repair.
         let is_killed = fault.input == Some(Input::Kill);
-        let is_supervised =
-            |node: &NodeId| system.model.block_of(*node).supervision.restarts_killed;
-        let until = fault.until.filter(|_| !(is_killed && nodes.iter().any(is_supervised)));
-        let lasting = until.map(|until| {
-            let length = duration(until.since(fault.at));
+        let lasting = fault.lengths().map(|lengths| {
+            let [shortest, longest] = lengths.map(duration);
+            let length = if shortest == longest { longest } else { format!("up to {longest}") };
             match action {
                 _ if is_killed || matches!(action, Action::Crash(_)) => {
                     clause!(text => ", and {} down for {length}", if is_plural { "stay" } else { "stays" })

@@ -1,6 +1,10 @@
-//! Majorities, and sets of nodes that have agreed to something.
+//! Majorities, sets of nodes that have agreed to something, and whether faults leave a quorum.
 
+use super::logs::talk;
 use kernel::ids::NodeId;
+use pattern::Pattern;
+use pattern::clients::{Testimony, obstacle};
+use pattern::declare::Cluster;
 
 /// The smallest number of nodes for which any two sets have a common node.
 pub const fn majority(nodes: u16) -> u16 {
@@ -88,6 +92,56 @@ impl FromIterator<NodeId> for NodeSet {
 /// The bit of a node; 0 if it cannot be in a set.
 fn bit(node: NodeId) -> u64 {
     1u64.checked_shl(node.0.into()).unwrap_or_default()
+}
+
+/// The nodes with numbers below `count`.
+pub fn first(count: u16) -> NodeSet {
+    (0..count).map(NodeId).collect()
+}
+
+/// The servers that a node exchanges messages with, however slowly. A running server is among its own.
+fn reached_by<P: Pattern>(cluster: &Cluster<P>, node: NodeId, servers: NodeSet) -> NodeSet {
+    servers.iter().filter(|server| talk(cluster, node, *server)).collect()
+}
+
+/// Whether a client exchanges messages with at least `needed` servers.
+pub fn is_reached_by<P: Pattern>(
+    cluster: &Cluster<P>,
+    client: NodeId,
+    servers: NodeSet,
+    needed: u16,
+) -> bool {
+    reached_by(cluster, client, servers).len() >= needed
+}
+
+/// Whether some server exchanges messages with a quorum. Its followers need not reach each other.
+pub fn is_connected<P: Pattern>(
+    cluster: &Cluster<P>,
+    servers: NodeSet,
+    is_quorum: impl Fn(NodeSet) -> bool,
+) -> bool {
+    servers.iter().any(|server| is_quorum(reached_by(cluster, server, servers)))
+}
+
+/// The servers that could lead, because they have healthy connections with a majority.
+pub fn hubs<P: Pattern>(cluster: &Cluster<P>, servers: NodeSet) -> NodeSet {
+    let reach = |hub| servers.iter().filter(|server| cluster.are_connected(hub, *server)).count();
+    servers.iter().filter(|hub| reach(*hub) >= majority(servers.len()).into()).collect()
+}
+
+/// Names the obstacle if no server exchanges messages with a majority.
+pub fn testify_majority<P: Pattern>(
+    cluster: &Cluster<P>,
+    servers: NodeSet,
+    testimony: &mut Testimony,
+) {
+    let is_majority = |group: NodeSet| group.len() >= majority(servers.len());
+    let running = servers.iter().filter(|server| talk(cluster, *server, *server)).collect();
+    if !is_majority(running) {
+        obstacle(testimony, "no majority is running");
+    } else if !is_connected(cluster, servers, is_majority) {
+        obstacle(testimony, "no majority is connected");
+    }
 }
 
 #[cfg(test)]

@@ -8,11 +8,12 @@
 //! PreVote and CheckQuorum (Ongaro's dissertation, 9.6 and 6.2) are always on, as in etcd. With both, a
 //! connected majority gets a leader and keeps it, whichever links of the other servers are cut.
 
-use super::quorum::{NodeSet, majority};
+use super::quorum::{NodeSet, hubs, majority};
 use super::voting::{Candidacy, Voter};
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use pattern::declare::Cluster;
 use pattern::macros::states;
 use pattern::scope::{Network, longer};
 use pattern::{Cx, Pattern};
@@ -43,6 +44,19 @@ pub fn can_elect(
         _ => longer(key, heartbeat, "the delay of a message", network.delay())
             .map_err(|short| format!("{short}, so elections time out before the votes return")),
     }
+}
+
+/// Why progress is not guaranteed, if one server could serve these clients but no majority is fully connected.
+pub fn limitation<P: Pattern>(
+    cluster: &Cluster<P>,
+    servers: NodeSet,
+    clients: &[NodeId],
+) -> Option<&'static str> {
+    let serves = |hub| clients.iter().all(|client| cluster.are_connected(*client, hub));
+    let is_fully_connected = cluster.majority_reaches(&Vec::from_iter(servers.iter()), &[]);
+    (!is_fully_connected && hubs(cluster, servers).iter().any(serves)).then_some(
+        "progress needs a majority whose servers all reach each other, and one server that reaches a majority is not enough",
+    )
 }
 
 /// How often in a million heartbeats the leader of a bare majority steps down because messages are lost.

@@ -476,10 +476,16 @@ pub fn leadership<P: Replicated>(
     if let Some(stale) = all.iter().find(|it| it.1.part == Part::Leader && !has_quorum(it)) {
         let (name, count, voters) =
             (cluster.name(stale.0), reached(stale).len(), stale.1.voters.len());
+        // Servers that still hear the leader may refuse to replace it.
+        let is_free = |id: &NodeId| cluster.is_paused(stale.0) || cluster.is_cut(stale.0, *id);
+        let can_replace = |node: &(NodeId, Replica)| {
+            let votes = reached(node).iter().filter(is_free).count();
+            is_free(&node.0) && votes >= node.1.needed.into()
+        };
         let next = leader.filter(|it| it.0 != stale.0);
         let next = match next {
             Some(it) => format!("; {} leads {term} {}", cluster.name(it.0), it.1.term),
-            None if all.iter().any(has_quorum) => "; the others can elect a new one".into(),
+            None if all.iter().any(can_replace) => "; the others can elect a new one".into(),
             None => String::new(),
         };
         return match cluster.is_paused(stale.0) {

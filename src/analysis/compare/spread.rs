@@ -191,7 +191,10 @@ pub fn tallies(runs: &[SeedRun]) -> Vec<Tally> {
             });
             tallies[at].counts[property.standing as usize] += 1;
             if matches!(property.standing, FinalStatus::Stuck | FinalStatus::Violated) {
-                tallies[at].first.get_or_insert(run.seed);
+                // A limitation can depend on the run, and must excuse all runs that are broken.
+                let Tally { property: tallied, first, .. } = &mut tallies[at];
+                tallied.limited = property.limited && (first.is_none() || tallied.limited);
+                first.get_or_insert(run.seed);
             }
         }
     }

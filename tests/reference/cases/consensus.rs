@@ -3,7 +3,9 @@
 use crate::common::{pattern, run, scenario, seeds};
 use faultline::kernel::ids::NodeId;
 use faultline::run::Sim;
-use faultline::run::assessment::PropertyResult::{self, Holds, NotExercised, Pending, Stuck};
+use faultline::run::assessment::PropertyResult::{
+    self, Holds, Limitation, NotExercised, Pending, Stuck,
+};
 use faultline::search::random::{Options, RandomSearch};
 
 fn result(sim: &dyn Sim, id: &str) -> PropertyResult {
@@ -173,11 +175,11 @@ fn only_raft_with_pre_vote_and_check_quorum_promises_to_replace_a_deaf_leader() 
         assert_eq!(after("", fault), [Holds; 2], "{fault}");
     }
     let deaf = "cut n1>n0 n2>n0";
-    assert_eq!(after("", deaf), [Pending; 2]);
-    assert_eq!(after("pre_vote=on", deaf), [Pending; 2]);
+    assert_eq!(after("", deaf), [Limitation; 2]);
+    assert_eq!(after("pre_vote=on", deaf), [Limitation; 2]);
     assert_eq!(after("pre_vote=on check_quorum=on", deaf), [Holds; 2]);
     // The paper's clients talk only to the leader.
-    assert_eq!(after("pre_vote=on check_quorum=on", "cut c0-n0"), [Holds, Pending]);
+    assert_eq!(after("pre_vote=on check_quorum=on", "cut c0-n0"), [Holds, Limitation]);
     assert_eq!(after("", "crash n0 n1"), [Pending; 2]);
 }
 

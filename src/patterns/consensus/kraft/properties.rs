@@ -3,7 +3,7 @@
 use super::metadata::{self, Broker, Consumer, Entry, Metadata, Reading, Record};
 use super::{Epoch, Kraft, Node};
 use common::checked::{Agreed, Difference};
-use common::quorum::majority;
+use common::quorum::{first, hubs, majority};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
@@ -49,7 +49,8 @@ properties! {
     "partition-led" from "KIP-631, Broker State Machine": eventually(unled, awaited_leader, within)
         .subject("no broker has led the partition", |_, _, cluster, id| leads_partition(cluster, id))
         .despite(|it, audit, cluster| working_brokers(it, audit, cluster).is_some())
-        .assumes(stable_leaders);
+        .assumes(stable_leaders),
+        limitation_if why_unled;
 
     /// The consumer keeps being served
     "consumer-served" from "KIP-320": eventually(unserved, awaited_records, |it| {
@@ -63,7 +64,8 @@ properties! {
         .assumes(|it, network| {
             stable_leaders(it, network)?;
             if it.brokers == 1 { Ok(()) } else { network.outlasts("read_every", it.read_every, 1) }
-        });
+        }),
+        limitation_if why_unserved;
 }
 
 fn leads(cluster: &Cluster, id: NodeId) -> bool {
@@ -197,6 +199,28 @@ fn stable_leaders(it: &Kraft, network: Network) -> Result<(), String> {
         "fetch_timeout varies by no more than a message delay ({}), so votes can split forever",
         network.delay()
     ))
+}
+
+/// The in-sync brokers that are connected with a controller that could lead.
+fn eligible_brokers(rules: &Kraft, audit: &Audit, cluster: &Cluster) -> Vec<NodeId> {
+    let Metadata { isr, .. } = Metadata::of(audit.committed.items());
+    let controllers = hubs(cluster, first(rules.controllers));
+    collect((rules.controllers..consumer_id(rules).0).map(NodeId).filter(|broker| {
+        (isr.is_empty() || isr.contains(*broker))
+            && controllers.iter().any(|id| cluster.are_connected(id, *broker))
+    }))
+}
+
+const PARTLY_CONNECTED: &str =
+    "elections do not prefer the controller or the broker that is best connected";
+
+fn why_unled(rules: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    (!eligible_brokers(rules, audit, cluster).is_empty()).then_some(PARTLY_CONNECTED)
+}
+
+fn why_unserved(rules: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    let is_reached = |broker| cluster.are_connected(consumer_id(rules), broker);
+    eligible_brokers(rules, audit, cluster).into_iter().any(is_reached).then_some(PARTLY_CONNECTED)
 }
 
 /// The brokers that work, if the faults leave enough for the partition to get a leader:

@@ -3,7 +3,7 @@
 use super::{Command, Disk, Kind, MultiPaxos, Node, Proposal};
 use check::online::registers;
 use common::checked::{Agreed, Difference};
-use common::quorum::majority;
+use common::quorum::{first, hubs};
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, MultiPaxos>;
@@ -29,7 +29,8 @@ properties! {
         each(unanswered, awaited, within, retries)
         .only_if(NO_CLIENTS, |it| it.clients > 0)
         .despite(|it, _, cluster| has_majority(it, cluster) && disruptive(it, cluster).is_none())
-        .assumes(stable_leader);
+        .assumes(stable_leader),
+        limitation_if why_no_response;
 
     /// Every command gets a response even while a server is only partly connected with the majority
     "partial-connectivity" from "Ng, Haridi and Carbone 2023, Omni-Paxos":
@@ -112,14 +113,20 @@ fn has_majority(it: &MultiPaxos, cluster: &Cluster) -> bool {
     cluster.majority_reaches(&servers, &clients)
 }
 
+/// The known limitation where `partial-connectivity` is not judged, although the waiting clients reach a server that could
+/// lead.
+fn why_no_response(rules: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    let clients = collect(unanswered(rules, audit, cluster).iter().map(|command| command.client));
+    let serves = |hub| clients.iter().all(|client| cluster.are_connected(*client, hub));
+    let could_serve = hubs(cluster, first(rules.servers)).iter().any(serves);
+    (could_serve && !has_majority(rules, cluster))
+        .then_some("progress needs a majority whose servers all reach each other and the clients")
+}
+
 /// A server whose ballots reach a server of the majority, but that does not work with that one or with a client.
 fn disruptive(it: &MultiPaxos, cluster: &Cluster) -> Option<NodeId> {
     let (servers, clients) = participants(it, cluster);
-    let in_majority = |id: &NodeId| {
-        let connected = servers.iter().filter(|other| cluster.are_connected(*id, **other));
-        connected.count() >= majority(it.servers).into()
-    };
-    let members: Vec<NodeId> = servers.iter().copied().filter(in_majority).collect();
+    let members = collect(hubs(cluster, first(it.servers)).iter());
     let suspects = servers.iter().copied().filter(|id| {
         let runs = cluster.node(*id).is_some() && !cluster.is_paused(*id);
         let is_heard = members.iter().any(|member| cluster.carries(*id, *member));

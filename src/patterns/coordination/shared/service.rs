@@ -17,6 +17,7 @@ use std::hash::Hash;
 use std::mem::{discriminant, take};
 
 use common::lease::Lease;
+use common::quorum::first;
 use common::replicated::{self, Replica, Timeout};
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
@@ -74,6 +75,12 @@ impl SessionConfig {
         let servers: Vec<NodeId> = (0..self.servers).map(NodeId).collect();
         let mut clients = cluster.ids().skip(servers.len());
         !cluster.has_gray_failure() && clients.any(|it| cluster.majority_reaches(&servers, &[it]))
+    }
+
+    /// The known limitation, if some client reaches a server that could lead although the service is not available.
+    pub(crate) fn limitation<P: Pattern>(self, cluster: &Cluster<P>) -> Option<&'static str> {
+        let mut clients = cluster.ids().skip(self.servers.into());
+        clients.find_map(|client| replicated::limitation(cluster, first(self.servers), &[client]))
     }
 }
 

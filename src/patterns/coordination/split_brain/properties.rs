@@ -3,7 +3,7 @@
 
 use super::{SplitBrain, State, Write};
 use crate::shared::lock::{Holders, is_silent};
-use common::quorum::{NodeSet, majority};
+use common::quorum::{NodeSet, first, hubs, majority};
 use kernel::ids::RecordId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
@@ -72,7 +72,8 @@ properties! {
         .assumes(|it, network| {
             longer("timeout", it.timeout, "beat plus a message delay", it.beat + network.delay())
         })
-        .despite(|it, _, cluster| majority_side(it, cluster).is_some());
+        .despite(|it, _, cluster| majority_side(it, cluster).is_some()),
+        limitation_if why_no_primary;
 }
 
 fn has_committed(_: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>, id: NodeId) -> bool {
@@ -180,6 +181,19 @@ fn majority_side(it: &SplitBrain, cluster: &Cluster<SplitBrain>) -> Option<NodeS
     cluster.ids().map(around).find(is_apart)
 }
 
+/// The known limitation, if some nodes reach a majority and all of those are on standby.
+fn why_no_primary(
+    rules: &SplitBrain,
+    _: &Audit,
+    cluster: &Cluster<SplitBrain>,
+) -> Option<&'static str> {
+    let hubs = hubs(cluster, first(rules.nodes));
+    let is_on_standby = |id| cluster.node(id).is_some_and(|node| node.state == State::Standby);
+    (!hubs.is_empty() && hubs.iter().all(is_on_standby)).then_some(
+        "a node stays on standby while it hears a lower-numbered node, even one that cannot commit",
+    )
+}
+
 /// The latest committed version, if the next is overdue: a write is in progress, or writes keep coming and no
 /// primary has committed its last one.
 fn uncommitted(it: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Option<u32> {
@@ -189,7 +203,8 @@ fn uncommitted(it: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Opt
     let has_caught_up = nodes().any(|(node, disk)| {
         node.state == State::Primary && disk.stored.version <= disk.committed.version
     });
-    let latest = nodes().map(|(_, disk)| disk.committed.version).max();
+    let on_disks = || cluster.ids().map(|id| cluster.disk(id).committed.version).max();
+    let latest = nodes().map(|(_, disk)| disk.committed.version).max().or_else(on_disks);
     (is_writing || it.every > Duration::ZERO && !has_caught_up).then(|| latest.unwrap_or(0))
 }
 

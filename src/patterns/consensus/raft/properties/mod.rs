@@ -11,11 +11,13 @@ mod safety;
 mod undisturbed;
 
 use super::leader::Leader;
+use super::log::Index;
 use super::message::Kind;
 use super::quorum::Config;
 use super::server::Server;
 use super::{Disk, MAX_SERVERS, Node, Raft, Switch};
 use check::online::registers;
+use common::unhashed::Unhashed;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Raft>;
@@ -56,14 +58,16 @@ properties! {
         eventually(progress::leaderless, progress::leader_awaited, progress::election_time)
         .subject("no leader has been elected", leads)
         .assumes(availability::timing)
-        .despite(availability::can_elect);
+        .despite(availability::can_elect),
+        limitation_if availability::why_no_leader;
 
     /// Every command gets a response
     "commands-answered" from "Ongaro and Ousterhout 2014, 5.5 and 8":
         each(progress::unanswered, progress::answer_awaited, progress::response_time, progress::catch_up)
         .assumes(availability::timing)
         .assumes_with(availability::disk_timing)
-        .despite(availability::can_respond);
+        .despite(availability::can_respond),
+        limitation_if availability::why_no_response;
 
     /// PreVote: no election while a majority hears the leader
     "undisturbed" from "Ongaro 2014, 9.6": always(undisturbed::check)
@@ -76,6 +80,8 @@ properties! {
 pub struct Audit {
     safety: safety::Memory,
     hearing: undisturbed::Memory,
+    /// The highest index that any server has applied. Unlike the memory of a check, it is kept up after a violation.
+    pub(super) applied: Unhashed<Index>,
 }
 
 impl Audit {

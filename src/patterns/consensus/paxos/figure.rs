@@ -186,10 +186,11 @@ impl Ballots {
     fn progress(&self, it: &Paxos, cluster: &Cluster<Paxos>) -> String {
         let (all, needed) = (it.acceptors, majority(it.acceptors));
         let reach = |id| acceptors(it).filter(|it| talk(cluster, id, *it)).count();
+        let quorum = if it.majorities { needed } else { 1 };
         let is_stuck = |id: &NodeId| {
             matches!(cluster.node(*id), Some(Node::Proposer(it)) if it.state != Proposing::Informed)
                 && !cluster.is_paused(*id)
-                && reach(*id) < needed.into()
+                && reach(*id) < quorum.into()
         };
         let chosen = self.rounds.iter().find_map(|(_, round)| round.chosen(it));
         if let Some(id) = cluster.ids().find(is_stuck) {
@@ -199,9 +200,9 @@ impl Ballots {
             });
             return format!("{name} reaches {count} of {all} acceptors, too few to {goal}");
         } else if let Some(value) = chosen {
-            return format!(
-                "{value} is chosen: a majority has accepted it, so every later ballot must propose it too"
-            );
+            let consequence =
+                if it.adopts { ", so every later ballot must propose it too" } else { "" };
+            return format!("{value} is chosen: a majority has accepted it{consequence}");
         }
         let Some((ballot, round)) = self.rounds.iter().next_back() else {
             return format!(

@@ -168,14 +168,18 @@ impl Locks {
         let master = masters.last().copied().unwrap_or(NodeId(0));
         let owner = lock(cluster, master).map(|it| it.holder.client);
         let writer = owner.filter(|it| self.tenures.holders == [*it] && !cluster.is_paused(*it));
+        let is_abandoned = |owner| match self.tenures.holders[..] {
+            [] => true,
+            [holder] => holder == owner && silence(cluster, owner, master).is_some(),
+            _ => false,
+        };
         if let Some(incident) = &self.incident {
             incident.clone()
         } else if masters.len() > 1 {
             "Both servers believe they are the master, and each can grant the lock".into()
         } else if let Some(why) = writer.and_then(|id| silence(cluster, it.storage(), id)) {
             format!("The storage {why}, so the lock's holder cannot finish its work")
-        } else if let Some(owner) = owner.filter(|_| !it.expires && self.tenures.holders.is_empty())
-        {
+        } else if let Some(owner) = owner.filter(|owner| !it.expires && is_abandoned(*owner)) {
             format!(
                 "The lock of {} has no TTL, so it stays until it is released",
                 cluster.name(owner)

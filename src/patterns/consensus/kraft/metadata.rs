@@ -4,7 +4,7 @@ use super::quorum::Replica;
 use super::{BROKER, Context, Epoch, Message, Offset, Timer};
 use common::quorum::NodeSet;
 use kernel::vec_map::VecMap;
-use pattern::clients::{Sighting, witness};
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 
 /// A record with the epoch of the controller that has written it.
@@ -204,6 +204,9 @@ states! {
     }
 }
 
+/// The key in the ledger of the consumer's read. Until a broker serves it, each poll is a retry.
+const READ: u32 = 0;
+
 /// A consumer, which reads from the leader of the partition.
 #[derive(Clone, Debug, Hash)]
 pub struct Consumer {
@@ -230,7 +233,7 @@ impl Consumer {
             let next = ctx.cx.nodes(BROKER).find(|it| *it > self.broker);
             self.broker = next.unwrap_or(NodeId(ctx.rules.controllers));
         }
-        witness(ctx.cx, Sighting::Asked);
+        ledger::open(ctx.cx, READ, Class::Read);
         ctx.cx.send(self.broker, Message::Read(self.known));
         ctx.cx.set_timer(Timer::Read, ctx.rules.read_every);
     }
@@ -238,7 +241,7 @@ impl Consumer {
     pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
             Message::Records { known, epoch } if (from, known) == (self.broker, self.known) => {
-                witness(ctx.cx, Sighting::Served);
+                ledger::close(ctx.cx, READ, Outcome::Succeeded);
                 (self.state, self.served) = (Reading::Served, Some((epoch, known)));
                 self.known = self.known.max(epoch);
             }

@@ -4,6 +4,7 @@ use super::{Command, Context, Message, MultiPaxos, Timer};
 use common::client::Requests;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -69,6 +70,7 @@ impl Client {
 
     /// Sends a command, when those before are answered.
     pub(super) fn ask(&mut self, ctx: &mut Context, call: Call) {
+        ledger::enqueue(ctx.cx, Class::from(&call));
         self.requests.push(call);
         self.start_next(ctx);
     }

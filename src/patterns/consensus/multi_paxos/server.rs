@@ -1,7 +1,7 @@
 //! A server. It proposes commands while it leads, accepts the leader's proposals, and executes the commands
 //! that are decided.
 
-use super::{Answer, Command, Context, Message, Proposal, Slot, Timer};
+use super::{Answer, Command, Context, Disk, Message, Proposal, Slot, Timer};
 use common::ballot::{self, Ballot};
 use common::queue::Queue;
 use common::quorum::{NodeSet, majority};
@@ -53,6 +53,16 @@ impl Server {
             let accepted = ctx.disk.log.iter().flatten().map(|it| it.ballot);
             ctx.disk.promised = accepted.max().unwrap_or(0);
         }
+        let mut server = Server::recovered(ctx.disk);
+        server.become_follower(ctx);
+        if ctx.disk.promised == 0 && ctx.cx.index() == 0 {
+            ctx.cx.set_timer(Timer::Leader, Duration::ZERO);
+        }
+        server
+    }
+
+    /// A follower that has executed the decided commands on its disk.
+    pub(super) fn recovered(disk: &Disk) -> Server {
         let mut server = Server {
             state: State::Following,
             promises: NodeSet::default(),
@@ -62,12 +72,8 @@ impl Server {
             store: VecMap::default(),
             answers: VecMap::default(),
         };
-        let decided = ctx.disk.log.iter().take(ctx.disk.decided as usize).flatten();
-        decided.for_each(|it| server.execute(&it.command));
-        server.become_follower(ctx);
-        if ctx.disk.promised == 0 && ctx.cx.index() == 0 {
-            ctx.cx.set_timer(Timer::Leader, Duration::ZERO);
-        }
+        let decided = disk.log.iter().take(disk.decided as usize).flatten();
+        decided.for_each(|proposal| server.execute(&proposal.command));
         server
     }
 

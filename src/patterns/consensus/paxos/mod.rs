@@ -29,7 +29,9 @@ mod figure;
 mod properties;
 
 use common::ballot::{self, Ballot};
-use common::quorum::{NodeSet, majority};
+use common::quorum::{NodeSet, first, is_reached_by, majority};
+use pattern::clients::{Evidence, Testimony, obstacle};
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 
 params! {
@@ -63,6 +65,9 @@ params! {
 
 /// What proposers want to be chosen: `A`, `B`, and so on.
 type Value = char;
+
+/// The key in the ledger of a proposer's request, which lasts through all its ballots.
+const PROPOSAL: u32 = 0;
 
 /// A value with its ballot, which the paper calls the proposal number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -311,6 +316,17 @@ impl Pattern for Paxos {
         }
     }
 
+    fn testify(&self, evidence: &Evidence<Paxos>, testimony: &mut Testimony) {
+        let cluster = evidence.cluster;
+        let acceptors = cluster.ids().skip(self.proposers.into()).collect();
+        let may_finish = |id| {
+            cluster.is_paused(id) || is_reached_by(cluster, id, acceptors, majority(self.acceptors))
+        };
+        if self.majorities && !first(self.proposers).iter().any(may_finish) {
+            obstacle(testimony, "no proposer reaches a majority");
+        }
+    }
+
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {
         let Node::Proposer(Proposer { state, value, .. }) = node else {
             return self.view_disk(disk);
@@ -418,7 +434,7 @@ impl Paxos {
                 for other in cx.peers() {
                     cx.send(other, Message::Chosen(proposer.value));
                 }
-                learn(proposer, proposer.value, cx);
+                self.learn(proposer, proposer.value, cx);
             }
             (Message::Refused(ballot, promised), Proposing::Preparing | Proposing::Proposing)
                 if ballot == disk.ballot =>
@@ -428,7 +444,7 @@ impl Paxos {
                 self.back_off(proposer, cx);
             }
             (Message::Chosen(value), _) if proposer.state != Proposing::Informed => {
-                learn(proposer, value, cx);
+                self.learn(proposer, value, cx);
             }
             // Answers to earlier proposals, or more than a majority of answers.
             _ => {}
@@ -447,6 +463,7 @@ impl Paxos {
         if proposer.state != Proposing::Waiting {
             return;
         }
+        ledger::open(cx, PROPOSAL, Class::Request);
         disk.ballot = ballot::next(disk.ballot, cx.index(), self.proposers);
         proposer.accepted = None;
         self.broadcast(proposer, Proposing::Preparing, Message::Prepare(disk.ballot), cx);
@@ -489,12 +506,14 @@ impl Paxos {
     fn own_value(&self, proposer: NodeId) -> Value {
         char::from(b'A' + proposer.0 as u8)
     }
-}
 
-/// The proposer knows the chosen value, and is done.
-fn learn(proposer: &mut Proposer, value: Value, cx: &mut Cx<Paxos>) {
-    (proposer.state, proposer.value) = (Proposing::Informed, value);
-    cx.cancel_timer(Timer::Answers);
-    cx.cancel_timer(Timer::Propose);
-    cx.measure(Metric::Informed, 1);
+    /// The proposer knows the chosen value, and is done.
+    fn learn(&self, proposer: &mut Proposer, value: Value, cx: &mut Cx<Paxos>) {
+        let is_own = value == self.own_value(cx.me());
+        ledger::close(cx, PROPOSAL, if is_own { Outcome::Succeeded } else { Outcome::Declined });
+        (proposer.state, proposer.value) = (Proposing::Informed, value);
+        cx.cancel_timer(Timer::Answers);
+        cx.cancel_timer(Timer::Propose);
+        cx.measure(Metric::Informed, 1);
+    }
 }

@@ -9,6 +9,7 @@ use common::client::Requests;
 use common::quorum::NodeSet;
 use kernel::history::{Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -111,6 +112,7 @@ impl Client {
 
     /// Queues a command, and sends it once the earlier ones have their responses.
     fn issue(&mut self, ctx: &mut Context, op: Op) {
+        ledger::enqueue(ctx.cx, op.call().as_ref().map_or(Class::Request, Class::from));
         self.requests.push(op);
         self.start_next(ctx);
     }

@@ -443,8 +443,14 @@ impl Pattern for Raft {
         })
     }
 
+    fn observe(&self, audit: &mut properties::Audit, cluster: &Cluster<Raft>, id: NodeId) {
+        if let Some(Node::Server(server)) = cluster.node(id) {
+            audit.applied.0 = audit.applied.0.max(server.applied);
+        }
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(evidence, testimony);
+        testimony::give(self, evidence, testimony);
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {

@@ -73,6 +73,13 @@ impl Extensible for Raft {
         super::storage::inject(&mut Context::new(self, disk, cx), *fault);
     }
 
+    fn added_input_kind(&self, _: NodeId, fault: &DiskFault) -> InputKind {
+        match fault {
+            DiskFault::Stall(length) => InputKind::lasting_fault("stalled").ending_after(*length),
+            DiskFault::Flip => InputKind::MOMENTARY_FAULT,
+        }
+    }
+
     fn parse_added_input(
         &self,
         options: &Options,

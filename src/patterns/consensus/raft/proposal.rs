@@ -9,6 +9,7 @@ use super::server::Server;
 use super::{Context, Timer};
 use kernel::history::Outcome;
 use kernel::ids::OpId;
+use pattern::ledger;
 
 /// A command that was given to this server and waits for its answer.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -36,6 +37,7 @@ impl Server {
                 format_args!("{reason}: {op} rejected"),
                 format_args!("{reason}: {op} refused"),
             );
+            ledger::close_operation(ctx.cx, id, ledger::Outcome::Rejected);
             return ctx.cx.complete(id, Outcome::Failed);
         };
         let logged = leader == me && !ctx.rules.bypasses_log(op);

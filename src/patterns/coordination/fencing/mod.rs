@@ -35,6 +35,8 @@ use common::queue::Queue;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::clients::{Evidence, Rule, Testimony};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 use properties::{Audit, PROPERTIES};
 
@@ -272,6 +274,8 @@ impl Pattern for Fencing {
             STORAGE => Node::Storage,
             // A worker that crashed has forgotten that it held the lock.
             _ => {
+                // It may have to wait for the turns of all the others.
+                ledger::allow(cx, self.work * u64::from(self.writes * (self.workers + 1)));
                 self.workload().start(cx);
                 Node::Worker(Stage::Idle)
             }
@@ -341,8 +345,10 @@ impl Pattern for Fencing {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Fencing>) {
-        if let (Node::Worker(stage), Input::Update) = (node, input) {
-            self.acquire(stage, disk, cx);
+        if let (Node::Worker(stage), Input::Update) = (node, input)
+            && !self.acquire(stage, disk, cx)
+        {
+            ledger::immediate(cx, Class::Request, ledger::Outcome::Rejected);
         }
     }
 
@@ -359,6 +365,14 @@ impl Pattern for Fencing {
 
     fn observe(&self, audit: &mut Audit, cluster: &Cluster<Fencing>, id: NodeId) {
         audit.observe(self, cluster, id);
+    }
+
+    fn testify(&self, evidence: &Evidence<Fencing>, testimony: &mut Testimony) {
+        // The count of writes can prove a loss, but cannot rule one out: a stale write is counted too.
+        let stored = evidence.cluster.disk(THE_STORAGE).storage.count / u32::from(self.writes);
+        if ledger::of(testimony).outcomes().succeeded > stored.into() {
+            testimony.count("update", Rule::LostIncrements(stored), &[]);
+        }
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {
@@ -459,7 +473,9 @@ impl Fencing {
             return false;
         }
         disk.attempts += 1;
-        *stage = Stage::Acquiring(Unhashed(cx.invoke(Call::Acquire(Key(b'l')))));
+        // The lock is only the first step: the update ends with its last write.
+        ledger::open(cx, disk.attempts, Class::Request);
+        *stage = Stage::Acquiring(Unhashed(ledger::internal(cx, Call::Acquire(Key(b'l')))));
         self.request(*stage, disk, cx);
         true
     }
@@ -494,6 +510,7 @@ impl Fencing {
                     self.prepare(stage, token, number + 1, cx);
                 } else {
                     cx.send(THE_SERVICE, Message::Release(token));
+                    ledger::close(cx, disk.attempts, ledger::Outcome::Succeeded);
                     stop(stage, cx);
                 }
             }
@@ -504,6 +521,7 @@ impl Fencing {
                     "is fenced off: a later holder has written",
                     "is refused: a later holder has written",
                 );
+                ledger::close(cx, disk.attempts, ledger::Outcome::Failed);
                 stop(stage, cx);
             }
             // A late or duplicated answer.

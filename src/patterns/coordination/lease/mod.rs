@@ -39,8 +39,8 @@ use crate::shared::lock::{Holders, serves_all_it_hears};
 use common::lease::{Lease as Grant, watch};
 use kernel::action::Action;
 use options::{Options, now, now_at};
-use pattern::clients::{Sighting, witness};
 use pattern::fault_model::drift_above;
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 
 params! {
@@ -128,6 +128,8 @@ roles! {
 
 /// There is one lock server, and it comes first.
 const THE_SERVER: NodeId = NodeId(0);
+/// The key in the ledger of a client's request for the lease or its renewal. Until it ends, the next one is a retry.
+const REQUEST: u32 = 0;
 
 const INFO: Info = Info {
     id: "lease",
@@ -238,6 +240,9 @@ impl Pattern for Lease {
                     let until = disk.map_or(Time::ZERO, |it| it.until).max(start + self.ttl);
                     *disk = Some(Grant { holder: from, until });
                     cx.send(from, Message::Granted(sent));
+                } else {
+                    // Silence is this protocol's "no", so a client on standby is not waiting for a response.
+                    ledger::close_for(cx, from, REQUEST, Outcome::Declined);
                 }
                 *state = serve(disk, cx);
             }
@@ -259,7 +264,7 @@ impl Pattern for Lease {
                 if timer == Timer::Request && !stops {
                     cx.set_timer(Timer::Request, self.request_every);
                     if client.state == Holding::Waiting || now < client.since + self.hold {
-                        witness(cx, Sighting::Asked);
+                        ledger::open(cx, REQUEST, Class::Request);
                         cx.send(THE_SERVER, Message::Request(now));
                     }
                 } else if client.state == Holding::Holder && cx.options().has_truetime() {
@@ -335,7 +340,7 @@ impl Lease {
                 (client.state, client.since) = (Holding::Holder, now);
                 cx.measure(Metric::Holders, 1);
             }
-            witness(cx, Sighting::Served);
+            ledger::close(cx, REQUEST, Outcome::Succeeded);
             client.until = until;
             cx.set_timer(Timer::Lease, until.since(now));
         }
@@ -347,6 +352,8 @@ impl Lease {
     fn stop_if_expired(&self, client: &mut Client, cx: &mut Cx<Lease>) -> bool {
         let expired = client.state == Holding::Holder && client.until <= now(cx).latest;
         if expired {
+            // A renewal that is still open has come too late.
+            ledger::close(cx, REQUEST, Outcome::Failed);
             client.state = Holding::Waiting;
             cx.set_timer(Timer::Request, self.ttl + cx.options().longest_gap());
             cx.measure(Metric::Holders, 0);

@@ -6,10 +6,13 @@
 
 use super::{Fence, Message, Metric, RedisLock, Timer, Token};
 use kernel::ids::SpanId;
-use pattern::clients::{Sighting, witness};
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 
 type Context<'a, 'w> = super::Context<'a, 'w, RedisLock, Disk>;
+
+/// The key in the ledger of a worker's increment, which lasts through all its attempts to get the lock.
+const INCREMENT: u32 = 0;
 
 states! {
     pub enum State {
@@ -107,6 +110,8 @@ impl Worker {
             granted: 0,
             server: NodeId(0),
         };
+        // It may have to wait for the turns of all the others.
+        ledger::allow(ctx.cx, (ctx.rules.work + ctx.rules.retry) * ctx.rules.workers.into());
         worker.rest(ctx);
         ctx.cx.measure(Metric::Done, ctx.disk.done);
         worker
@@ -114,9 +119,10 @@ impl Worker {
 
     /// A user wants it to increment the counter now.
     pub fn on_increment(&mut self, ctx: &mut Context) {
-        // Otherwise it has begun already.
         if self.stage == Stage::Resting {
             self.acquire(ctx);
+        } else {
+            ledger::immediate(ctx.cx, Class::Request, Outcome::Rejected);
         }
     }
 
@@ -195,9 +201,7 @@ impl Worker {
     }
 
     fn acquire(&mut self, ctx: &mut Context) {
-        if self.waits.is_none() {
-            witness(ctx.cx, Sighting::Asked);
-        }
+        ledger::open(ctx.cx, INCREMENT, Class::Request);
         ctx.disk.attempts += 1;
         self.token.number = ctx.disk.attempts;
         self.stage = Stage::Acquiring;
@@ -218,7 +222,7 @@ impl Worker {
         let (now, retry, limit) = (ctx.cx.monotonic(), ctx.rules.retry, ctx.rules.block_timeout);
         let since = *self.waits.get_or_insert(now);
         if limit > Duration::ZERO && now.since(since) + retry > limit {
-            witness(ctx.cx, Sighting::Failed);
+            ledger::close(ctx.cx, INCREMENT, Outcome::Failed);
             ctx.cx.note("gives up: it has waited long enough for the lock");
             self.rest(ctx);
         } else {
@@ -241,7 +245,8 @@ impl Worker {
         if let Some(span) = self.inside.take() {
             ctx.cx.close(span, how);
         }
-        witness(ctx.cx, if how == Tone::Good { Sighting::Served } else { Sighting::Failed });
+        let outcome = if how == Tone::Good { Outcome::Succeeded } else { Outcome::Failed };
+        ledger::close(ctx.cx, INCREMENT, outcome);
         ctx.cx.measure(Metric::Inside, 0);
         if how == Tone::Bad {
             ctx.cx.note_reworded(

@@ -109,7 +109,7 @@ impl Keys {
         let stranded = cluster
             .ids()
             .skip(all.into())
-            .find(|id| cluster.node(*id).is_some() && reached(*id) < needed);
+            .find(|id| cluster.node(*id).is_some() && reached(*id) < it.quorum().into());
         match (&self.tenures.holders[..], stranded) {
             (&[first, second, ..], _) => format!(
                 "{} and {} both believe they hold the lock, with keys at {} and {} of {all} masters",
@@ -135,7 +135,9 @@ impl Keys {
                     keys(holder)
                 )
             }
-            ([], None) => format!("Nobody holds the lock; it takes {needed} of {all} masters"),
+            ([], None) => {
+                format!("Nobody holds the lock; it takes {} of {all} masters", it.quorum())
+            }
         }
     }
 }

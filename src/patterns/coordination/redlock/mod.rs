@@ -28,9 +28,10 @@ mod properties;
 use crate::shared::lock::Attempt;
 use common::client::Workload;
 use common::lease::{self, Lease};
-use common::quorum::{NodeSet, majority};
+use common::quorum::{NodeSet, first, is_reached_by, majority};
 use kernel::action::{Action, Timed};
-use pattern::clients::{Sighting, witness};
+use pattern::clients::{Evidence, Testimony, obstacle};
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 use properties::{Audit, PROPERTIES};
 
@@ -164,6 +165,9 @@ inputs! {
     }
 }
 
+/// The key in the ledger of a client's request: all its attempts to get the lock, and the work under it.
+const WORK: u32 = 0;
+
 const INFO: Info = Info {
     id: "redlock",
     name: "Redlock",
@@ -246,6 +250,8 @@ impl Pattern for Redlock {
 
     fn boot(&self, disk: &mut u32, cx: &mut Cx<Redlock>) -> Node {
         if cx.role() == CLIENT {
+            // It may have to wait for the turns of all the others.
+            ledger::allow(cx, (self.work + self.retry.1) * self.clients.into());
             self.workload().start(cx);
             return Node::Client(Stage::Idle);
         }
@@ -309,6 +315,9 @@ impl Pattern for Redlock {
                         "stops: its validity time is over",
                         "stops: its lock is not valid any more",
                     );
+                    ledger::close(cx, WORK, Outcome::Failed);
+                } else {
+                    ledger::close(cx, WORK, Outcome::Succeeded);
                 }
                 *stage = Stage::Idle;
                 cx.measure(Metric::Holders, 0);
@@ -326,6 +335,8 @@ impl Pattern for Redlock {
     fn on_input(&self, node: &mut Node, disk: &mut u32, input: &Input, cx: &mut Cx<Redlock>) {
         if let (Node::Client(stage @ Stage::Idle), Input::Lock) = (node, input) {
             self.acquire(stage, disk, cx);
+        } else {
+            ledger::immediate(cx, Class::Request, Outcome::Rejected);
         }
     }
 
@@ -343,6 +354,18 @@ impl Pattern for Redlock {
 
     fn observe(&self, audit: &mut Audit, cluster: &Cluster<Redlock>, id: NodeId) {
         audit.observe(cluster, id);
+    }
+
+    fn testify(&self, evidence: &Evidence<Redlock>, testimony: &mut Testimony) {
+        let cluster = evidence.cluster;
+        let may_finish = |client| {
+            cluster.is_paused(client)
+                || matches!(properties::stage(cluster, client), Some(Stage::Holder(..)))
+                || is_reached_by(cluster, client, first(self.masters), self.quorum())
+        };
+        if self.majority && !cluster.ids().skip(self.masters.into()).any(may_finish) {
+            obstacle(testimony, "no client reaches a majority");
+        }
     }
 
     fn view(&self, node: &Node, disk: &u32) -> NodeView {
@@ -386,6 +409,11 @@ impl Redlock {
         Workload { timer: Timer::Want, every: self.every }
     }
 
+    /// How many masters have to agree.
+    fn quorum(&self) -> u16 {
+        if self.majority { majority(self.masters) } else { 1 }
+    }
+
     /// How much of the time to live a client leaves unused. Redis expires keys to the millisecond.
     fn margin(&self) -> Duration {
         Duration(self.ttl.0 * u64::from(self.drift.0) / u64::from(Ppm::ONE.0)) + ms(2)
@@ -406,7 +434,7 @@ impl Redlock {
 
     /// Client: asks all masters for the lock.
     fn acquire(&self, stage: &mut Stage, attempts: &mut u32, cx: &mut Cx<Redlock>) {
-        witness(cx, Sighting::Asked);
+        ledger::open(cx, WORK, Class::Request);
         *attempts += 1;
         *stage = Stage::Acquiring(cx.monotonic(), NodeSet::default(), NodeSet::default());
         broadcast(Message::Set(Attempt { client: cx.me(), number: *attempts }), cx);
@@ -422,7 +450,7 @@ impl Redlock {
         message: Message,
         cx: &mut Cx<Redlock>,
     ) {
-        let needed = if self.majority { majority(self.masters) } else { 1 };
+        let needed = self.quorum();
         match (&mut *stage, message) {
             (Stage::Acquiring(since, agreed, _), Message::Agreed(it)) if it.number == attempts => {
                 agreed.insert(from);
@@ -464,7 +492,6 @@ impl Redlock {
             return self.fail(stage, attempts, cx);
         }
         *stage = Stage::Holder(until, agreed);
-        witness(cx, Sighting::Served);
         cx.measure(Metric::Holders, 1);
         cx.cancel_timer(Timer::Answers);
         cx.set_timer(Timer::Work, self.work.min(until.since(now)));

@@ -20,7 +20,9 @@ mod bugs;
 mod figure;
 mod properties;
 
-use common::quorum::{NodeSet, majority};
+use common::quorum::{NodeSet, first, majority, testify_majority};
+use pattern::clients::{Evidence, Rule, Testimony};
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 pub use properties::Audit;
 use properties::PROPERTIES;
@@ -243,7 +245,8 @@ impl Pattern for SplitBrain {
             }
             Message::Refused(other) => {
                 let beaten = |(pending, _): &mut (Write, _)| pending.version <= other.version;
-                if node.pending.take_if(beaten).is_some() {
+                if let Some((write, _)) = node.pending.take_if(beaten) {
+                    ledger::close(cx, write.value, Outcome::Failed);
                     cx.note_reworded(
                         format_args!("gives up: another primary has written {other}"),
                         format_args!("gives up: somebody has written {other}"),
@@ -273,7 +276,9 @@ impl Pattern for SplitBrain {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<SplitBrain>) {
         match input {
             Input::Write => {
-                self.write(node, disk, cx);
+                if !self.write(node, disk, cx) {
+                    ledger::immediate(cx, Class::Write, Outcome::Rejected);
+                }
             }
         }
     }
@@ -284,6 +289,20 @@ impl Pattern for SplitBrain {
 
     fn observe(&self, audit: &mut Audit, cluster: &Cluster<SplitBrain>, id: NodeId) {
         audit.observe(cluster, id);
+    }
+
+    fn testify(&self, evidence: &Evidence<SplitBrain>, testimony: &mut Testimony) {
+        let cluster = evidence.cluster;
+        if !self.quorum || !self.own_votes {
+            return;
+        }
+        testify_majority(cluster, first(self.nodes), testimony);
+
+        // Each committed write has its own version. That can prove a loss, but cannot rule one out.
+        let latest = cluster.ids().map(|id| cluster.disk(id).stored.version).max().unwrap_or(0);
+        if ledger::of(testimony).outcomes().succeeded > latest.into() {
+            testimony.count("write", Rule::LostIncrements(latest), &[]);
+        }
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {
@@ -356,6 +375,7 @@ impl SplitBrain {
         disk.written += 1;
         let version = disk.stored.version.max(disk.committed.version) + 1;
         let value = 10 * disk.written + u32::from(cx.index());
+        ledger::open(cx, value, Class::Write);
         disk.stored = Write { version, value };
         node.pending = Some((disk.stored, NodeSet::of(cx.me())));
         self.push(node, disk, cx);
@@ -378,6 +398,7 @@ impl SplitBrain {
         if let Some((write, stored)) = node.pending.take_if(|(_, stored)| stored.len() >= needed) {
             cx.note(format_args!("commits {write} with {} nodes", stored.len()));
             disk.committed = write;
+            ledger::close(cx, write.value, Outcome::Succeeded);
             cx.measure(Metric::Committed, write.version);
             broadcast(Message::Beat(disk.committed), cx);
         }

@@ -1,0 +1,50 @@
+//! A request under a lock is one request, however many attempts it takes, and succeeds only when its work is done.
+
+use crate::common::run;
+use observer::{Harm, Report};
+
+const UPDATE: &str = "fencing every=0ms\nat 1s input w0 update";
+const LOCK: &str = "redlock masters=3 every=0ms\nat 1s input c0 lock";
+
+fn report(lines: &str) -> Report {
+    observer::observe(run(&format!("pattern {lines}\nuntil 8s")).as_ref())
+        .expect("there are requests")
+}
+
+#[test]
+fn a_request_ends_with_its_work() {
+    // Succeeded, failed, rejected, waiting.
+    for (request, actions, expected) in [
+        (UPDATE, "", [1, 0, 0, 0]),
+        (UPDATE, "at 1s crash s0", [0, 0, 0, 1]),
+        (UPDATE, "at 1.35s crash s0", [0, 0, 0, 1]),
+        (UPDATE, "at 1.1s input w0 update", [1, 0, 1, 0]),
+        (UPDATE, "at 1.1s pause w0\nat 2s input w1 update\nat 4s resume w0", [1, 1, 0, 0]),
+        (LOCK, "at 1.1s input c1 lock", [2, 0, 0, 0]),
+        (LOCK, "at 1s crash r0 r1", [0, 0, 0, 1]),
+        (LOCK, "at 1.1s pause c0\nat 4s resume c0", [0, 1, 0, 0]),
+    ] {
+        let service = report(&format!("{request}\n{actions}")).service;
+        let outcomes = [service.succeeded, service.failed, service.rejected, service.waiting];
+        assert_eq!(outcomes, expected, "{request}\n{actions}");
+    }
+}
+
+#[test]
+fn a_client_on_standby_waits_only_if_the_server_does_not_hear_it() {
+    assert_eq!(report("lease clients=8").service.overdue, 0);
+    assert_eq!(report("lease clients=8\nat 1s cut c7-s0").service.overdue, 1);
+}
+
+#[test]
+fn a_wipe_of_all_copies_is_a_loss() {
+    for (request, copies) in
+        [(UPDATE, "s0"), ("split-brain nodes=3 every=0ms\nat 1s input n0 write", "n0 n1 n2")]
+    {
+        for (fault, expected) in [("wipe", 1), ("crash", 0)] {
+            let counts = report(&format!("{request}\nat 3s {fault} {copies}")).counts;
+            let lost = counts.iter().filter(|count| count.harm == Harm::Lost);
+            assert_eq!(lost.map(|count| count.count).sum::<u32>(), expected, "{request}: {fault}");
+        }
+    }
+}

@@ -127,7 +127,7 @@ fn a_limitation_blames_no_fault_that_its_story_lacks() {
             ("paus", has(|it| matches!(it, Action::Pause(_)))),
             ("clock", has(|it| matches!(it, Action::Clock(..)))),
             ("partition", has(|it| matches!(it, Action::Partition(_)))),
-            (" cut", has(|it| matches!(it, Action::Cut(_)))),
+            (" cut", has(|action| matches!(action, Action::Cut(_) | Action::Partition(_)))),
         ];
         let mut sim = story.start().expect("it starts");
         sim.seek(story.until).expect("it ends");

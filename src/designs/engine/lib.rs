@@ -22,6 +22,7 @@
 //!   design, which share the code and the chunk of `design`.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
+mod allowance;
 mod architecture;
 mod blocks;
 #[cfg(feature = "planted-bugs")]
@@ -77,6 +78,8 @@ edge users -> api timeout=2s";
 pub struct Design {
     model: Arc<Model>,
     declaration: Declaration,
+    /// How long a request to each block can take without being overdue.
+    allowances: Arc<[Duration]>,
     /// How the catalogue lists it, and its statements if a scenario has none.
     listing: (&'static Info, &'static str),
     loads: Loads,
@@ -119,6 +122,7 @@ impl Design {
             language::read(&lines, &[]).expect("the designs of the catalogue are valid").model;
         Design {
             declaration: declaration::declare(&model, info),
+            allowances: allowance::of_blocks(&model),
             model,
             listing: (info, statements),
             loads: Loads::On,
@@ -174,6 +178,7 @@ impl Pattern for Design {
             language::read(lines, &[]).map_err(|errors| errors[0].to_statement_error())?;
         if !Arc::ptr_eq(&self.model, &reading.model) {
             self.declaration = declaration::declare(&reading.model, self.listing.0);
+            self.allowances = allowance::of_blocks(&reading.model);
             self.model = reading.model;
         }
         Ok(reading.canonical.to_vec())
@@ -211,6 +216,10 @@ impl Pattern for Design {
         input.suits(self.model.block_of(node))
     }
 
+    fn input_kind(&self, node: NodeId, input: &Input) -> pattern::InputKind {
+        language::input::kind(input, self.model.block_of(node))
+    }
+
     fn undo(&self, _: NodeId, input: &Input) -> Option<String> {
         input.repair().map(String::from)
     }
@@ -221,6 +230,9 @@ impl Pattern for Design {
             (&*self.model, kernel.me(), kernel.monotonic(), &mut meters.0);
         let (block, mut common, mut observations) =
             (model.block_of(id), Common::default(), Vec::new());
+        if matches!(block.kind, model::Kind::Load(_)) {
+            pattern::ledger::allow(kernel, self.allowances[usize::from(kernel.role())]);
+        }
         meters.stop(meters.last);
         meters.edges.resize(block.edges.len(), Default::default());
         (meters.last, *boots) = (now, *boots + 1);
@@ -298,7 +310,7 @@ impl Pattern for Design {
     }
 
     fn statistics(&self, cluster: &Cluster<Design>) -> Vec<Statistics> {
-        statistics::collect(&self.model, cluster)
+        statistics::collect(self, cluster)
     }
 
     fn count_damage(&self, audit: &Audit, _: &Cluster<Design>, parts: &mut [Statistics]) {

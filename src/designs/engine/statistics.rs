@@ -3,17 +3,51 @@
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Cluster;
-use pattern::statistics::{Counted, Gauges, Level, NodeStatus, Phase, Statistics, count};
+use pattern::statistics::{
+    Counted, Gauges, Level, NodeStatus, Phase, Statistics, count, count_overdue, outcomes,
+};
 
 use crate::Design;
-use crate::model::{Block, Edge, Kind, Model};
+use crate::model::{Block, CallMode, Edge, Kind, Model};
 use crate::runtime::meter::{Meter, Meters};
 
 /// The metrics of the declared blocks, then of the edges between them.
-pub fn collect(model: &Model, cluster: &Cluster<Design>) -> Vec<Statistics> {
-    let blocks = model.declared_blocks().map(|it| of_block(model, it, cluster));
-    let edges = model.declared_edges().map(|it| of_edge(model, it, cluster));
+pub fn collect(design: &Design, cluster: &Cluster<Design>) -> Vec<Statistics> {
+    let Design { model, allowances, .. } = design;
+    let blocks = model.declared_blocks().zip(allowances.iter()).map(|(block, allowance)| {
+        let mut part = of_block(model, block, cluster);
+        let waits = long_waits(block, &|meters| &meters.own, *allowance, cluster);
+        count_overdue(&mut part, &waits, *allowance);
+        part
+    });
+    let edges = model.declared_edges().map(|edge| {
+        let mut part = of_edge(model, edge, cluster);
+        let caller = model.block(edge.from);
+        let allowance = allowances[usize::from(edge.to)];
+        let waits = long_waits(caller, &|meters| &meters.edges[edge.slot], allowance, cluster);
+        count_overdue(&mut part, &waits, allowance);
+        if edge.call == Some(CallMode::Async) {
+            let calls = outcomes(&part);
+            count(&mut part, Counted::UnsuccessfulAsyncCalls, calls.failed + calls.overdue);
+        }
+        part
+    });
     blocks.chain(edges).collect()
+}
+
+/// The waits beyond an allowance, in one meter of each running node of a block.
+fn long_waits(
+    block: &Block,
+    meter: &dyn Fn(&Meters) -> &Meter,
+    allowance: Duration,
+    cluster: &Cluster<Design>,
+) -> Vec<Duration> {
+    let mut waits = Vec::new();
+    for node in block.ids().filter(|node| cluster.node(*node).is_some()) {
+        let (meters, now) = meters(node, cluster);
+        waits.extend(meter(meters).waits(now).take_while(|wait| *wait > allowance));
+    }
+    waits
 }
 
 /// The meters of a node, and the time up to which they count: a node that is down has no workers and no queue.

@@ -34,7 +34,7 @@ impl State {
     /// The process dies, and its open requests are reset.
     pub(super) fn die(&mut self, death: Death, kept: &mut Kept, cx: &mut Context) {
         for (caller, since) in self.callers() {
-            cx.meters.own.end(cx.now.since(since), Some(Reason::Reset));
+            cx.meters.own.end(since, cx.now, Some(Reason::Reset));
             cx.respond(caller, Err(Reason::Reset.into()));
         }
         cx.cancel_timers(|timer| !matches!(timer, Timer::Sample | Timer::Backlog));

@@ -16,8 +16,8 @@ pub fn handle(event: Event, keys: &mut KeyTable, cx: &mut Context) {
         KeyQuery::Finish(kept) => keys.finish(key, from, *kept, cx.now),
         KeyQuery::Restarted(sagas) => keys.restart(from, sagas, cx.now),
     };
-    cx.meters.own.requests += 1;
-    cx.meters.own.end(Default::default(), None);
+    cx.meters.own.begin(cx.now);
+    cx.meters.own.end(cx.now, cx.now, None);
     if !matches!(query, KeyQuery::Claim { .. }) {
         cx.respond(caller, Ok(Reply::default()));
     }

@@ -5,6 +5,7 @@ use common::unhashed::Unhashed;
 use common::window::{Outcome as Counted, Window};
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
+use pattern::ledger::{self, Class};
 use pattern::macros::states;
 use pattern::telemetry::OperationKind;
 use pattern::tracing::Source;
@@ -13,10 +14,11 @@ use pattern::view::NodeView;
 use super::{Event, Kept};
 use crate::declaration::Metric;
 use crate::input::Input;
-use crate::model::{self, Arrivals, Block, Model};
+use crate::model::{self, Arrivals, Block, FailureClass, Model};
 use crate::promises::recovery::Outcomes;
 use crate::quantity::{Multiplier, Rate};
 use crate::runtime::context::{Context, MIN_DELAY};
+use crate::runtime::failure::Reason;
 use crate::runtime::message::{Origin, Outcome};
 use crate::runtime::observation::Observation;
 use crate::runtime::runner::{self, Client, Runner, Task};
@@ -230,7 +232,8 @@ impl Load {
         let handle = self.runner.tasks.insert(cx.next_serial(), Task::new(0, origin, client, cx));
         let kind = OperationKind::Declared(0);
         cx.trace_received(handle, (&origin, key), kind, &cx.block.name, Source::Load);
-        cx.meters.own.requests += 1;
+        cx.meters.own.begin(cx.now);
+        ledger::open(cx.kernel, request, Class::Request);
         cx.observe(Observation::Began(request));
         self.outcomes.0.begin(now, request);
         self.runner.start(handle, cx);
@@ -243,7 +246,8 @@ impl Load {
         let (latency, error) = (cx.now.since(since), result.err().map(|it| it.reason));
         origin.trace.close(cx.kernel, if error.is_none() { Tone::Good } else { Tone::Bad });
         cx.trace_end(handle, &result);
-        cx.meters.own.end(latency, error);
+        cx.meters.own.end(since, cx.now, error);
+        ledger::close(cx.kernel, origin.request, for_user(&result));
         cx.observe(Observation::Ended { request: origin.request, error });
         cx.kernel.measure(if error.is_none() { Metric::Answered } else { Metric::Failed }, 1);
         cx.kernel.measure(Metric::Latency, u32::try_from(latency.0 / 1_000).unwrap_or(u32::MAX));
@@ -278,6 +282,19 @@ impl Load {
 
     pub fn size(&self) -> u64 {
         self.runner.size() + self.outcomes.0.size()
+    }
+}
+
+/// What the result of a request means for its user.
+fn for_user(result: &Outcome) -> ledger::Outcome {
+    match result {
+        Ok(reply) if reply.is_degraded.0 => ledger::Outcome::Degraded,
+        Ok(_) => ledger::Outcome::Succeeded,
+        Err(failure) if failure.reason.is_final() => ledger::Outcome::Declined,
+        // It was not turned away, but has waited in vain.
+        Err(failure) if failure.reason == Reason::PoolTimeout => ledger::Outcome::Failed,
+        Err(failure) if failure.class() == FailureClass::Overload => ledger::Outcome::Rejected,
+        Err(_) => ledger::Outcome::Failed,
     }
 }
 

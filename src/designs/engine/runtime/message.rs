@@ -180,6 +180,8 @@ pub struct Reply {
     /// Whether the value is that of this row, and not one that a service has computed. Only its label
     /// depends on that.
     pub is_row: Unhashed<bool>,
+    /// Whether a fallback or an expired cache entry has stood in for a failed call. Only the ledger depends on that.
+    pub is_degraded: Unhashed<bool>,
     pub status: Status,
 }
 

@@ -1,5 +1,7 @@
 //! The counters of a node, for the metrics of a run. They are on its disk, so that a crash does not lose them.
 
+use std::collections::VecDeque;
+
 use kernel::time::{Duration, Time};
 use pattern::statistics::{Gauges, Histogram, Level, Statistics};
 
@@ -33,6 +35,8 @@ pub struct Meter {
     pub latency: Histogram,
     /// The requests that were in flight when the process stopped.
     abandoned: u64,
+    /// When those in flight began, in order. A broker's deliveries are not among them, since they show as lag.
+    began: VecDeque<Time>,
     pub usage: Usage,
 }
 
@@ -76,9 +80,32 @@ impl Gauge {
 }
 
 impl Meter {
+    /// Counts a request or a call that begins.
+    pub fn begin(&mut self, now: Time) {
+        self.requests += 1;
+        self.began.push_back(now);
+    }
+
+    /// Forgets those in flight, for which nobody waits any longer.
+    pub fn abandon(&mut self) {
+        self.abandoned = self.requests.saturating_sub(self.latency.count());
+        self.began.clear();
+    }
+
+    /// How long those in flight have waited, the longest first.
+    pub fn waits(&self, now: Time) -> impl Iterator<Item = Duration> {
+        self.began.iter().map(move |began| now.since(*began))
+    }
+
     /// Counts a request or a call that has ended.
-    pub fn end(&mut self, latency: Duration, error: Option<Reason>) {
-        self.latency.record(latency);
+    pub fn end(&mut self, began: Time, now: Time, error: Option<Reason>) {
+        // Most end in order.
+        if self.began.pop_front_if(|oldest| *oldest == began).is_none()
+            && let Ok(index) = self.began.binary_search(&began)
+        {
+            self.began.remove(index);
+        }
+        self.latency.record(now.since(began));
         let Some(reason) = error else { return self.successes += 1 };
         match self.errors.iter_mut().find(|(known, _)| *known == reason) {
             Some((_, count)) => *count += 1,
@@ -119,9 +146,7 @@ impl Meter {
 impl Meters {
     /// The process has stopped at this time, and with it its workers and queues.
     pub fn stop(&mut self, at: Time) {
-        for meter in self.edges.iter_mut().chain([&mut self.own]) {
-            meter.abandoned = meter.requests.saturating_sub(meter.latency.count());
-        }
+        self.edges.iter_mut().chain([&mut self.own]).for_each(Meter::abandon);
         let edges = self.edges.iter_mut().map(|edge| &mut edge.usage);
         for usage in edges.chain([&mut self.own.usage, &mut self.cores]) {
             [&mut usage.available, &mut usage.busy, &mut usage.queue]

@@ -83,8 +83,8 @@ impl Supervisor {
 /// Responds to a request for which no process listens.
 pub fn refuse(from: NodeId, request: &Request, cx: &mut Context) {
     if !request.origin.is_health_check() {
-        cx.meters.own.requests += 1;
-        cx.meters.own.end(Duration::ZERO, Some(Reason::Refused));
+        cx.meters.own.begin(cx.now);
+        cx.meters.own.end(cx.now, cx.now, Some(Reason::Refused));
     }
     cx.respond(request.caller(from), Err(Reason::Refused.into()));
 }

@@ -18,6 +18,7 @@ pub use topics::Topics;
 use common::unhashed::Unhashed;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use pattern::ledger;
 use pattern::statistics::NodeStatus;
 use pattern::view::NodeView;
 use pattern::widget::QueueView;
@@ -272,6 +273,10 @@ impl Handler<'_, '_, '_> {
         let cx = &mut *self.cx;
         let leads = self.broker.role.leads();
         let lag = if leads { self.disk.lag() } else { 0 };
+        if leads {
+            let lane = cx.block_id().into();
+            ledger::backlog(cx.kernel, "unprocessed event", lane, lag.into());
+        }
         cx.meters.lag.set(lag, cx.now);
         cx.report_queue(lag);
         if !cx.block.is_watched || !leads {

@@ -64,7 +64,7 @@ impl Handler<'_, '_, '_> {
         if self.declared.waits_for_followers() {
             cx.trace_activity(handle, Activity::Working);
         }
-        cx.meters.own.requests += 1;
+        cx.meters.own.begin(cx.now);
         cx.add_timer(Timer::Work(handle), latency);
     }
 
@@ -202,7 +202,7 @@ impl Handler<'_, '_, '_> {
             result = Err(Reason::Error);
         }
 
-        cx.meters.own.end(cx.now.since(open.since), result.err());
+        cx.meters.own.end(open.since, cx.now, result.err());
         let result = result.map(|()| Reply::default()).map_err(Into::into);
         cx.trace_end(handle, &result);
         cx.respond(open.request.caller(open.from), result);

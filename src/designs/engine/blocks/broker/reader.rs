@@ -59,8 +59,8 @@ impl Reader<'_, '_, '_> {
 
     /// Counts an event that was processed, or is given up for this reason.
     pub fn count(&mut self, stored: &Stored, edge: EdgeId, error: Option<Reason>) {
-        let latency = self.cx.now.since(stored.published);
-        self.meter(edge).end(latency, error);
+        let now = self.cx.now;
+        self.meter(edge).end(stored.published, now, error);
         self.cx.trace_effect(stored.event.origin.request, None, || Effect::Committed {
             consumer: self.cx.model.edge(edge).to,
             error: error.map(|reason| reason.word()),

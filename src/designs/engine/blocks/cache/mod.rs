@@ -102,7 +102,7 @@ impl Cache {
                 let kind = request.body.kind();
                 cx.trace_received(handle, (&request.origin, query.key), kind, name, pending.caller);
                 let latency = self.faults.latency(None).unwrap_or(declared.latency).draw(cx.rng());
-                cx.meters.own.requests += 1;
+                cx.meters.own.begin(cx.now);
                 cx.add_timer(Timer::Work(handle), latency);
             }
             Event::Message(from, Message::Unfilled(fill)) => self.on_unfilled(from, fill, cx),
@@ -136,7 +136,7 @@ impl Cache {
             }
         }
         self.requests.remove(handle);
-        cx.meters.own.end(cx.now.since(since), result.err().map(|it| it.reason));
+        cx.meters.own.end(since, cx.now, result.err().map(|it| it.reason));
         cx.trace_end(handle, &result);
         cx.respond(caller, result);
     }

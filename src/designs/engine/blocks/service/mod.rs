@@ -278,7 +278,9 @@ impl Handler<'_, '_, '_> {
         let (origin, is_keyed) =
             (task.origin, cx.policy(edge).key_ttl.is_some() && !task.origin.is_probe());
         task.keyed_by = (is_keyed && admission.is_ok()).then_some(edge);
-        cx.meters.own.requests += u64::from(!origin.is_health_check());
+        if !origin.is_health_check() {
+            cx.meters.own.begin(task.since);
+        }
         let kind = OperationKind::Declared(task.operation);
         let source = match task.client {
             Client::Caller(caller) => caller.into(),
@@ -443,7 +445,7 @@ fn respond(handle: Handle, task: &Task, result: Outcome, cx: &mut Context) {
     // The node's own start-up is no request.
     let is_startup = task.origin.is_probe() && task.client == Client::Nobody;
     if !task.origin.is_health_check() && !is_startup {
-        cx.meters.own.end(cx.now.since(task.since), result.err().map(|it| it.reason));
+        cx.meters.own.end(task.since, cx.now, result.err().map(|it| it.reason));
     }
     if let Client::Caller(caller) = task.client {
         cx.respond(caller, result);

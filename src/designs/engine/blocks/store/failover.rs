@@ -17,6 +17,7 @@ use crate::model::{Election, Mode, Promote, Store};
 use crate::runtime::calls::Calls;
 use crate::runtime::failure::Reason;
 use crate::runtime::message::Message;
+use crate::runtime::meter::Meter;
 use crate::runtime::timers::Timer;
 
 /// The support that a backup has, as indexes of replicas.
@@ -59,6 +60,7 @@ impl Handler<'_, '_, '_> {
         (self.it.locks, self.it.committing, self.it.certifier, self.it.ended) = Default::default();
         self.it.heard = self.cx.now;
         self.it.calls = Calls::new(self.cx);
+        self.cx.meters.edges.iter_mut().for_each(Meter::abandon);
         self.cx.meters.lag.set(0, self.cx.now);
         self.cx.cancel_timer(Timer::Replicate);
         self.cx.cancel_timer(Timer::Stream);

@@ -357,7 +357,7 @@ impl Handler<'_, '_, '_> {
         let kind = session.statement.verb.kind();
         let handle = self.it.sessions.insert(self.cx.next_serial(), session);
         self.cx.trace_received(handle, (&origin, key), kind, name, caller);
-        self.cx.meters.own.requests += 1;
+        self.cx.meters.own.begin(self.cx.now);
         let Some(operation) = operation else { return self.begin_work(handle) };
         let needs_connection = match membership.map(|it| self.enlist(handle, it)) {
             Some(Err(reason)) => return self.fail(handle, reason),
@@ -516,7 +516,7 @@ impl Handler<'_, '_, '_> {
             _ => {}
         }
         session.origin.trace.close(cx.kernel, if result.is_ok() { Tone::Good } else { Tone::Bad });
-        cx.meters.own.end(cx.now.since(session.since), result.err().map(|it| it.reason));
+        cx.meters.own.end(session.since, cx.now, result.err().map(|it| it.reason));
         cx.trace_end(handle, &result);
         cx.respond(session.caller, result);
         if session.has_locks {

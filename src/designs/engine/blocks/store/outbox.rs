@@ -4,6 +4,8 @@
 
 use std::sync::Arc;
 
+use pattern::ledger;
+
 use super::Handler;
 use super::data::Entry;
 use crate::model::EdgeId;
@@ -30,6 +32,11 @@ impl Handler<'_, '_, '_> {
             self.data.unobserved.pop_front_if(|it| it.0.index() <= durable)
         {
             self.cx.observe(Observation::Committed { log, version, commit });
+        }
+        // Only a store that calls other blocks can have an outbox.
+        if !self.cx.block.edges.is_empty() {
+            let size = self.data.outbox.len() as u64;
+            ledger::backlog(self.cx.kernel, "unpublished event", log.0.into(), size);
         }
         if let Some(ended) = self.it.calls.next_ended(self.cx) {
             if ended.owner == Owner::Outbox {

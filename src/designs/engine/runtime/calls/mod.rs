@@ -244,7 +244,7 @@ impl Calls {
         if let Some(deadline) = policy.deadline {
             out.deadline = out.deadline.min(cx.now + deadline);
         }
-        cx.meters.edges[slot].requests += 1;
+        cx.meters.edges[slot].begin(cx.now);
         client.open += 1;
         // The calls in the bulkhead may be waiting for this one: it fills the entry of a single flight.
         let is_awaited =
@@ -311,7 +311,7 @@ impl Calls {
         let slot = cx.model.edge(edge).slot;
         self.clients[slot].open -= 1;
         cx.trace_end(handle, &result);
-        cx.meters.edges[slot].end(cx.now.since(began), result.err().map(|it| it.reason));
+        cx.meters.edges[slot].end(began, cx.now, result.err().map(|it| it.reason));
         self.ended.push_back(Ended { owner, edge, result, connection });
     }
 

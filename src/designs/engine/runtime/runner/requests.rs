@@ -85,8 +85,13 @@ impl Runner {
         }
         if let Owner::Task(_, nth) = owner {
             if task.phase == Phase::Calling && cx.policy(edge).has_fallback && !is_statement {
+                // Without a cache the response is only slower, and a rejection is a real response.
+                task.response.is_degraded.0 |= result
+                    .is_err_and(|failure| !failure.reason.is_final())
+                    && !matches!(cx.callee(edge).kind, Kind::Cache(_));
                 result = result.or(Ok(Reply::default()));
             }
+            task.response.is_degraded.0 |= result.is_ok_and(|reply| reply.is_degraded.0);
             match (result, task.instruction(cx)) {
                 (Err(failure), _) => _ = task.step.failure.get_or_insert((failure, edge)),
                 (Ok(reply), Some(Instruction::Call(call))) if task.phase == Phase::Calling => {
@@ -166,6 +171,7 @@ impl Runner {
                     }
                     (Some(_), Some(stale), _) => {
                         task.step.reply = stale;
+                        task.response.is_degraded.0 = true;
                         remember(task, stale);
                         let (request, gathered) = (task.origin.request, Duration::ZERO);
                         stale.seen.into_iter().for_each(|seen| {

@@ -199,10 +199,10 @@ impl<'a> Meters<'a> {
 
         let metrics = match block.kind {
             Kind::Load => {
-                let waiting =
-                    level("waiting", gauges.in_flight, true).filter(|_| recent.is_stalled());
                 let success = self.success();
-                let waiting = waiting.filter(|_| success.is_none() || recent.window.ended() == 0);
+                let is_silent = success.is_none() || recent.window.ended() == 0;
+                let waiting = level("waiting", gauges.in_flight, true)
+                    .filter(|_| recent.has_overdue() || is_silent && recent.is_stalled());
                 vec![success, waiting, rate, p99]
             }
             Kind::Service if self.is_saturated() => {

@@ -8,7 +8,7 @@ use pattern::architecture::Architecture;
 use pattern::statistics::{self, Counter, Gauges, NodeStatus, Statistics};
 use run::Sim;
 use run::frame::Frame;
-use run::monitor::{Sample, Window};
+use run::monitor::{self, Sample, Window};
 
 use super::details::LatencyTarget;
 use super::gesture::main_side;
@@ -138,7 +138,12 @@ impl Recent<'_> {
 
     /// Whether their requests take longer than promised.
     pub(super) fn misses(&self, target: LatencyTarget) -> bool {
-        self.outcomes.quantile(u64::from(target.share.0) / 1_000) > Some(target.within)
+        monitor::quantile(&self.outcomes, u64::from(target.share.0) / 1_000) > Some(target.within)
+    }
+
+    /// Whether overdue requests lower their success rate.
+    pub(super) fn has_overdue(&self) -> bool {
+        monitor::overdue(&self.outcomes) > 0
     }
 
     pub(super) fn is_failing(&self) -> bool {

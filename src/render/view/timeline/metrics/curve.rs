@@ -1,13 +1,12 @@
 //! The values of a chart over time, from the samples of a run.
 //!
 //! A sample of a sparse load has few requests or none. So rates, shares and percentiles are taken over a trailing window
-//! that has enough of them, and a share or a percentile keeps its value while nothing ends.
+//! that has enough of them, and a share or a percentile keeps its value while nothing ends or is overdue.
 
-use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use super::counters::{growth, highest_utilisation};
-use super::quantity::{Measure, Quantity, RESPONSES, Source, windows};
+use super::quantity::{Measure, Quantity, RESPONSES, Source};
 use super::trailing::{self, ENOUGH_REQUESTS, Pace};
 use crate::timeline::scale::Scale;
 use kernel::time::{Duration, Time};
@@ -17,8 +16,6 @@ use run::monitor::{Sample, Window};
 pub(super) const COLUMN: f64 = 3.0;
 /// The curve of a rate is smoothed over at most one in so many parts of the visible time.
 const SMOOTHED_PARTS: u64 = 18;
-/// Requests hang if none has ended for a second, and for so many times the highest latency before.
-const HANGING: f64 = 3.0;
 
 /// The value after the first samples of a run. The points of a long run are too far apart for that.
 pub(super) fn value_after(source: &Source, samples: &[Rc<Sample>]) -> Option<f64> {
@@ -44,7 +41,6 @@ pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> 
     let over = |from: Time, to: Time| trailing::sum(samples, parts, from, to);
     let smoothing = smoothing(source, samples, scale);
     let mut pace = Pace::after(&samples[..first], parts);
-    let hangs = hangs(source, samples, end);
     // What a share or a percentile was before the scale begins.
     let active = samples[..first].iter().rev().find(|it| total(source, it, Window::ended) > 0);
     let mut held = active.and_then(|it| quantity.of(&over(it.to - pace.length(quantity), it.to)));
@@ -64,7 +60,6 @@ pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> 
             held
         };
         let value = match quantity {
-            Quantity::SuccessRate if hangs.iter().any(|it| it.contains(&to)) => Some(0.0),
             Quantity::Latency => {
                 let passed = &samples[..samples.partition_point(|it| it.to <= to)];
                 // Quick failures alone say nothing about the latency.
@@ -121,27 +116,4 @@ fn smoothing(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Duration
     let wanted = Pace::after(samples, &source.parts).time_for(ENOUGH_REQUESTS);
     // Whole seconds, so that it stays the same while the run grows.
     Duration::secs(wanted.0.min(scale.to.since(scale.from).0 / SMOOTHED_PARTS) / 1_000_000)
-}
-
-/// The periods in which requests hang, so that neither successes nor failures are counted. Only the samples before `end`
-/// are read.
-fn hangs(source: &Source, samples: &[Rc<Sample>], end: usize) -> Vec<RangeInclusive<Time>> {
-    if source.measure != Measure::Quantity(Quantity::SuccessRate) {
-        return Vec::new();
-    }
-    let is_waiting = |it: &Rc<Sample>| {
-        total(source, it, Window::ended) == 0 && total(source, it, |it| it.gauges.in_flight) > 0
-    };
-    let (mut periods, mut usual, mut read, mut passed) = (Vec::new(), None::<Duration>, 0, 0);
-    for group in samples[..end].chunk_by(|a, b| is_waiting(a) == is_waiting(b)) {
-        let (since, until) = (group[0].to, group[group.len() - 1].to);
-        if is_waiting(&group[0]) && until.since(since) >= Duration::secs(1) {
-            let before = source.parts.iter().flat_map(|it| windows(&samples[read..passed], *it));
-            (usual, read) = (usual.max(before.filter_map(|it| it.quantile(1_000)).max()), passed);
-            let allowed = usual.map(|it| Duration((it.0 as f64 * HANGING) as u64));
-            periods.extend(allowed.map(|it| since + it.max(Duration::secs(1))..=until));
-        }
-        passed += group.len();
-    }
-    periods
 }

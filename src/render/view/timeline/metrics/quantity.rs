@@ -280,8 +280,10 @@ impl Quantity {
         };
         match self {
             Quantity::SuccessRate => {
-                percent((window.ended() - errors()).into(), window.ended().into())
+                let total = window.ended() + monitor::overdue(window);
+                percent((window.ended() - errors()).into(), total.into())
             }
+            // The curve raises it to the wait of those in flight.
             Quantity::Latency => window.quantile(990).map(|it| it.0 as f64),
             Quantity::Rate => rate(window.requests),
             Quantity::Errors => rate(errors()),

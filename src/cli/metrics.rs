@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use kernel::prose;
 use kernel::time::Duration;
-use pattern::statistics::{Level, Statistics};
+use pattern::statistics::{Level, Statistics, outcomes};
 
 /// The heading of a column, and its cell for a part that has this metric.
 type Column = (&'static str, fn(&Statistics) -> Option<String>);
@@ -12,12 +12,15 @@ type Column = (&'static str, fn(&Statistics) -> Option<String>);
 /// The columns between the name and the errors. A table has those for which any of its rows has a value.
 const COLUMNS: &[Column] = &[
     ("rate/s", |it| decimal(it.requests.saturating_mul(1_000_000), it.time.0)),
-    ("success", |it| percent((it.successes, it.successes + failures(it)), 2)),
-    ("mean", |it| it.latency.mean().map(duration)),
-    ("p50", |it| it.latency.quantile(500).map(duration)),
-    ("p95", |it| it.latency.quantile(950).map(duration)),
-    ("p99", |it| it.latency.quantile(990).map(duration)),
-    ("max", |it| (it.latency.count() > 0).then(|| duration(it.latency.max()))),
+    ("success", |part| percent((part.successes, outcomes(part).total()), 2)),
+    ("mean", |part| outcomes(part).latency.mean().map(duration)),
+    ("p50", |part| outcomes(part).latency.quantile(500).map(duration)),
+    ("p95", |part| outcomes(part).latency.quantile(950).map(duration)),
+    ("p99", |part| outcomes(part).latency.quantile(990).map(duration)),
+    ("max", |part| {
+        let latency = outcomes(part).latency;
+        (latency.count() > 0).then(|| duration(latency.max()))
+    }),
     ("attempts/call", |it| decimal(it.attempts?, it.requests)),
     ("utilisation", |it| percent(it.utilisation?, 1)),
     ("queue mean", |it| mean(it.queue?, it)),
@@ -87,10 +90,6 @@ fn print_table(title: &str, rows: &[&Statistics], out: &mut dyn Write) -> io::Re
     lines.iter().try_for_each(|line| writeln!(out, "{}", line.trim_end()))
 }
 
-fn failures(part: &Statistics) -> u64 {
-    part.errors.iter().map(|(_, count)| count).sum()
-}
-
 /// The number of errors for each reason, the most frequent first.
 fn errors(part: &Statistics) -> Option<String> {
     let mut errors = part.errors.clone();
@@ -99,13 +98,17 @@ fn errors(part: &Statistics) -> Option<String> {
     (!each.is_empty()).then(|| each.join(", "))
 }
 
-/// A sentence if more than 1 % of the requests have not ended, since the success rate leaves them out.
+/// A sentence if requests are overdue, or more than 1 % have not ended, since no column shows them.
 fn outstanding(part: &Statistics) -> Option<String> {
-    let left = part.requests.saturating_sub(part.successes + failures(part));
+    let outcomes = outcomes(part);
+    let left = part.requests.saturating_sub(outcomes.ended());
     let noun = if part.kind == "edge" { "calls" } else { "requests" };
     let (name, count, all) = (&part.name, prose::number(left), prose::number(part.requests));
-    (left * 100 > part.requests)
-        .then(|| format!("{name}: {count} of {all} {noun} still outstanding at the end"))
+    let sentence = format!("{name}: {count} of {all} {noun} still outstanding at the end");
+    match outcomes.overdue {
+        0 => (left * 100 > part.requests).then_some(sentence),
+        overdue => Some(format!("{sentence} ({} overdue, counted above)", prose::number(overdue))),
+    }
 }
 
 fn mean(level: Level, part: &Statistics) -> Option<String> {

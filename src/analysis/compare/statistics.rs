@@ -11,9 +11,13 @@ use kernel::order::{by_key, quantile};
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
 use pattern::declare::{Info, Source};
-use pattern::statistics::Histogram;
+use pattern::ledger;
+use pattern::statistics::{Histogram, Statistics, outcomes_of_loads, overdue};
 use run::Sim;
 use run::frame::{Frame, PropertyStatus};
+
+/// The name of the statistic that counts overdue requests. Tables have it only if some run has any.
+const STILL_WAITING: &str = "Requests still waiting";
 
 /// The statistics of a run so far.
 #[derive(Clone, Debug, Default)]
@@ -197,15 +201,14 @@ pub fn statistics(sims: [(&dyn Sim, &Frame, &RunStatistics); 2]) -> Vec<Statisti
 pub fn statistics_without_records(sims: [(&dyn Sim, &Frame); 2]) -> Vec<Statistic> {
     side_by_side(sims.map(|(sim, frame)| {
         let parts = sim.statistics();
-        let loads = || parts.iter().filter(|it| it.kind == "load");
-        let mut latency = Histogram::default();
-        loads().for_each(|it| latency.merge(&it.latency));
+        let loads = outcomes_of_loads(&parts);
         let retries = parts.iter().filter_map(|it| Some(it.attempts?.saturating_sub(it.requests)));
         let figures = [
-            ("Answered", Unit::Count, Some(loads().map(|it| it.successes).sum())),
-            ("Failed", Unit::Count, Some(loads().flat_map(|it| &it.errors).map(|it| it.1).sum())),
-            ("Latency, median", Unit::Time, latency.quantile(500).map(|it| it.0)),
-            ("Latency, p99", Unit::Time, latency.quantile(990).map(|it| it.0)),
+            ("Answered", Unit::Count, Some(loads.succeeded)),
+            ("Failed", Unit::Count, Some(loads.failed + loads.declined)),
+            (STILL_WAITING, Unit::Count, Some(loads.overdue)),
+            ("Latency, median", Unit::Time, loads.latency.quantile(500).map(|it| it.0)),
+            ("Latency, p99", Unit::Time, loads.latency.quantile(990).map(|it| it.0)),
             ("Retries", Unit::Count, Some(retries.sum())),
         ];
         let figures =
@@ -239,6 +242,9 @@ pub(crate) fn rows(runs: Vec<Vec<RunMetric>>) -> Vec<Row> {
         }
     }
     rows.retain(|it| it.values.iter().any(Option::is_some));
+    rows.retain(|row| {
+        row.name.key != STILL_WAITING || row.values.iter().any(|value| *value > Some(0))
+    });
     rows
 }
 
@@ -250,11 +256,16 @@ pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> 
     let time = |what: &str, value: Option<u64>| figure(what, Unit::Time, value);
     let [broken, events] = counts_without_records(frame);
     let (counts, latencies) = operations(sim);
+    let mut loads = sim.statistics();
+    loads.retain(|part| part.kind == "load");
+    let has_loads = !loads.is_empty();
+    let waits = if has_loads { overdue_of_loads(&loads) } else { overdue_in_ledger(sim) };
     let mut rows = vec![
         broken,
         count("Messages sent", statistics.sent),
         count("Messages delivered", statistics.delivered),
         count("Messages lost", statistics.lost),
+        count(STILL_WAITING, waits.len() as u64),
     ];
     if counts.iter().any(|it| *it > 0) {
         let names = [
@@ -267,6 +278,8 @@ pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> 
             let name = MetricName { key: key.into(), title: title.into() };
             rows.push(RunMetric { name, unit: Unit::Count, value: Some(value) });
         }
+        let mut latencies = [&latencies[..], &waits].concat();
+        by_key(&mut latencies, |latency| *latency);
         rows.push(time("Latency, median", quantile(&latencies, 500)));
         rows.push(time("Latency, p99", quantile(&latencies, 990)));
     }
@@ -287,6 +300,11 @@ pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> 
             }
             Measure::Values(values) => {
                 let mut sorted: Vec<u64> = values.iter().map(|it| u64::from(*it)).collect();
+                // The latency of its loads is the only distribution that a design measures. A pattern does not declare
+                // which of its distributions are about requests.
+                if has_loads && metric.unit == "ms" {
+                    sorted.extend(waits.iter().map(|wait| wait / 1_000));
+                }
                 by_key(&mut sorted, |it| *it);
                 for (rank, of_thousand) in [("median", 500), ("p99", 990)] {
                     let value = quantile(&sorted, of_thousand);
@@ -299,6 +317,22 @@ pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> 
     rows
 }
 
+/// How long each overdue request of a design has waited, in microseconds.
+fn overdue_of_loads(loads: &[Statistics]) -> Vec<u64> {
+    let empty = Histogram::default();
+    let buckets = loads.iter().flat_map(|load| overdue(load).since(&empty));
+    buckets.flat_map(|(wait, count)| std::iter::repeat_n(wait.0, count as usize)).collect()
+}
+
+/// The same for a pattern.
+fn overdue_in_ledger(sim: &dyn Sim) -> Vec<u64> {
+    let testimony = sim.testimony();
+    let ledger = ledger::of(&testimony);
+    let allowance = ledger.overdue_after().0;
+    let waits = ledger.waiting().map(|request| sim.now().since(request.since).0);
+    waits.filter(|wait| *wait > allowance).collect()
+}
+
 /// The statistics that a run has even if it discards its records.
 pub(crate) fn counts_without_records(frame: &Frame) -> [RunMetric; 2] {
     let broken =
@@ -307,7 +341,7 @@ pub(crate) fn counts_without_records(frame: &Frame) -> [RunMetric; 2] {
         .map(|(what, value)| RunMetric { name: what.into(), unit: Unit::Count, value: Some(value) })
 }
 
-/// The numbers of operations that succeeded, failed, were given up and are open; and the sorted
+/// The numbers of operations that succeeded, failed, were given up and are open; and the
 /// latencies of all that have ended, also by a timeout.
 fn operations(sim: &dyn Sim) -> ([u64; 4], Vec<u64>) {
     let (known, records) = (sim.position(), sim.records());
@@ -326,7 +360,6 @@ fn operations(sim: &dyn Sim) -> ([u64; 4], Vec<u64>) {
                 .push(records[record.index()].at.since(records[operation.invoked.index()].at).0);
         }
     }
-    by_key(&mut latencies, |it| *it);
     (counts, latencies)
 }
 

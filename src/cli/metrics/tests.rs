@@ -74,7 +74,7 @@ fn json_has_counts_and_ratios() {
     let rows: Vec<Value> = text.lines().map(|it| serde_json::from_str(it).expect("JSON")).collect();
     let api = json!({
         "type": "metrics", "kind": "service", "name": "api", "time": 10_000_000,
-        "requests": 800, "successes": 700, "errors": {}, "outstanding": 100,
+        "requests": 800, "successes": 700, "errors": {}, "outstanding": 100, "overdue": 0,
         "rate": 80.0, "success_rate": 1.0,
         "latency": {"mean": 2_048, "p50": 2_048, "p95": 2_048, "p99": 2_048, "max": 2_048},
         "attempts": null, "amplification": null, "utilisation": 0.666_666,

@@ -3,12 +3,13 @@
 use std::io::{self, Write};
 
 use super::json;
-use pattern::statistics::{Level, Statistics};
+use pattern::statistics::{Level, Statistics, outcomes};
 
 /// Writes the metrics of one part as an object.
 pub fn write(out: &mut dyn Write, it: &Statistics) -> io::Result<()> {
-    let failures: u64 = it.errors.iter().map(|(_, count)| count).sum();
-    let (time, ended) = (it.time.0, it.successes + failures);
+    let outcomes = outcomes(it);
+    let latency = &outcomes.latency;
+    let time = it.time.0;
     json::object(out, |row| {
         row.text("type", "metrics")?;
         row.text("kind", it.kind)?;
@@ -17,15 +18,16 @@ pub fn write(out: &mut dyn Write, it: &Statistics) -> io::Result<()> {
         row.number("requests", it.requests)?;
         row.number("successes", it.successes)?;
         row.object("errors", |row| it.errors.iter().try_for_each(|(why, n)| row.number(why, *n)))?;
-        row.number("outstanding", it.requests.saturating_sub(ended))?;
+        row.number("outstanding", it.requests.saturating_sub(outcomes.ended()))?;
+        row.number("overdue", outcomes.overdue)?;
         ratio(row, "rate", Some((it.requests.saturating_mul(1_000_000), time)))?;
-        ratio(row, "success_rate", Some((it.successes, ended)))?;
+        ratio(row, "success_rate", Some((it.successes, outcomes.total())))?;
         row.object("latency", |row| {
-            row.maybe_number("mean", it.latency.mean().map(|it| it.0))?;
+            row.maybe_number("mean", latency.mean().map(|it| it.0))?;
             for (name, thousandths) in [("p50", 500), ("p95", 950), ("p99", 990)] {
-                row.maybe_number(name, it.latency.quantile(thousandths).map(|it| it.0))?;
+                row.maybe_number(name, latency.quantile(thousandths).map(|it| it.0))?;
             }
-            row.maybe_number("max", (it.latency.count() > 0).then_some(it.latency.max().0))
+            row.maybe_number("max", (latency.count() > 0).then_some(latency.max().0))
         })?;
         row.maybe_number("attempts", it.attempts)?;
         ratio(row, "amplification", it.attempts.map(|attempts| (attempts, it.requests)))?;

@@ -80,7 +80,8 @@ JSON output:
     {"type":"question","text"}
     {"type":"summary","repairs","changes","runs","records"}
 
-    FIGURES: {"loads":[{"name","requests","ended","succeeded","p99"}],"replicas","dead_letters"}"#;
+    FIGURES: {"loads":[{"name","requests","ended","succeeded","overdue","p99"}],
+              "replicas","dead_letters"}"#;
 
 /// The unit of the budget, in records.
 pub const MILLION: u64 = 1_000_000;

@@ -92,6 +92,6 @@ For a design, an object for each load, block and edge comes last. --metrics prin
 Ratios are rounded down to six decimals, and what a part does not have is null:
 
     {"type":"metrics","kind":"load", "edge" or a block's keyword,"name","time","requests",
-     "successes","errors":{reason:count},"outstanding","rate":per second,"success_rate",
+     "successes","errors":{reason:count},"outstanding","overdue","rate":per second,"success_rate",
      "latency":{"mean","p50","p95","p99","max"},"attempts","amplification","utilisation",
      "queue":{"mean","max"},"lag":{"mean","max"},"hit_ratio"}"#;

@@ -41,7 +41,7 @@ pub struct Metrics {
     pub faults: bool,
     /// The number of seeds under which both versions have them.
     pub seeds: usize,
-    /// The share of the requests that ended.
+    /// The share of the requests that ended or are overdue.
     pub success: Shift,
     /// In microseconds.
     pub p99: Shift,
@@ -119,8 +119,8 @@ impl Lab<'_> {
 pub fn metrics(before: &[Sample], after: &[Sample], faults: bool) -> Vec<Metrics> {
     let of_load = |load: &Load| {
         let values = |sample: &Sample| {
-            let it = sample.loads.iter().find(|it| it.name == load.name && it.ended > 0)?;
-            Some([it.succeeded as f64 / it.ended as f64, it.p99? as f64])
+            let it = sample.loads.iter().find(|it| it.name == load.name && it.total() > 0)?;
+            Some([it.succeeded as f64 / it.total() as f64, it.p99? as f64])
         };
         let runs = before.iter().zip(after).filter_map(|(a, b)| values(a).zip(values(b)));
         let runs: Vec<_> = runs.collect();

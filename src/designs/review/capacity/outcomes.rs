@@ -7,7 +7,7 @@ use kernel::action::Ppm;
 use kernel::time::Duration;
 use language::model::{Claim, Objective};
 use language::promises::PromiseId;
-use pattern::statistics::{Histogram, Statistics};
+use pattern::statistics::{Histogram, Statistics, outcomes};
 use pattern::telemetry::Reason;
 use serde::{Deserialize, Serialize};
 
@@ -63,14 +63,13 @@ impl Window<'_> {
         Share { count: self.errors(part, &|reason| !reason.is_final()), requests: self.ended(part) }
     }
 
-    /// The p99 of the latencies of some parts together.
+    /// The p99 of the latencies of some parts together, with the requests that are overdue at the end.
     pub fn p99(self, parts: &[usize]) -> Option<Duration> {
-        let merged = |metrics: &[Statistics]| {
-            let mut all = Histogram::default();
-            parts.iter().for_each(|part| all.merge(&metrics[*part].latency));
-            all
-        };
-        let (start, end) = (merged(self.start), merged(self.end));
+        let (mut start, mut end) = (Histogram::default(), Histogram::default());
+        for part in parts {
+            start.merge(&self.start[*part].latency);
+            end.merge(&outcomes(&self.end[*part]).latency);
+        }
 
         let mut missing = ((end.count() - start.count()) * 99).div_ceil(100);
         end.since(&start).find_map(|(latency, count)| {

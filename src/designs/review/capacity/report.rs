@@ -100,7 +100,7 @@ pub struct Point {
     pub load: Load,
     /// The requests that succeed.
     pub goodput: u64,
-    /// The p99 of the requests that have ended, of all scaled loads together.
+    /// The p99 of the requests that have ended or are overdue, of all scaled loads together.
     pub p99: Option<Duration>,
 }
 

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use kernel::prose;
 use kernel::time::Duration;
 use pattern::architecture::{Architecture, Kind};
-use pattern::statistics::{Phase, Statistics};
-use pattern::telemetry::Reason;
+use pattern::statistics::{Phase, Statistics, outcomes};
 use serde::{Deserialize, Serialize};
 
 /// The least percentage of its work that a design keeps doing without faults.
@@ -48,38 +47,61 @@ pub struct Load {
     pub ended: u64,
     /// Those that succeeded, or were refused for business reasons.
     pub succeeded: u64,
-    /// The 99th percentile of the latencies of those that ended, in microseconds.
+    /// Those that still waited at the end, and were not merely in flight.
+    pub overdue: u64,
+    /// The 99th percentile of the latencies of those that ended or were overdue, in microseconds.
     pub p99: Option<u64>,
 }
 
 impl Load {
     /// Those of a load or an edge in one run.
     pub fn of(part: &Statistics) -> Load {
-        let errors = |counts: fn(&str) -> bool| -> u64 {
-            part.errors.iter().filter(|it| counts(it.0)).map(|it| it.1).sum()
-        };
+        let outcomes = outcomes(part);
         Load {
             name: part.name.clone(),
             requests: part.requests,
-            ended: part.successes + errors(|_| true),
-            succeeded: part.successes + errors(|it| it == Reason::Rejected.word()),
-            p99: part.latency.quantile(990).map(|it| it.0),
+            ended: outcomes.ended(),
+            succeeded: outcomes.succeeded + outcomes.declined,
+            overdue: outcomes.overdue,
+            p99: outcomes.latency.quantile(990).map(|p99| p99.0),
         }
     }
 
-    /// The share of those that ended that succeeded, in thousandths, rounded down; 0 if none has ended.
+    /// The denominator of its success rate.
+    pub fn total(&self) -> u64 {
+        self.ended + self.overdue
+    }
+
+    /// The success rate in thousandths, rounded down.
     pub fn success(&self) -> u64 {
+        1_000 * self.succeeded / self.total().max(1)
+    }
+
+    /// The same among those that ended; 0 if none has. It limits how many errors a repair may add, so that a queue in the
+    /// original is no licence to turn requests away.
+    pub(super) fn success_of_ended(&self) -> u64 {
         1_000 * self.succeeded / self.ended.max(1)
     }
 
     /// The success rate in words: `99.6%`.
     pub fn success_rate(&self) -> String {
-        prose::share(self.succeeded, self.ended)
+        prose::share(self.succeeded, self.total())
     }
 
     /// The failure rate in words.
     pub(super) fn failure_rate(&self) -> String {
-        failure_rate(self.success(), self.succeeded)
+        failure_rate(self.success_of_ended(), self.succeeded)
+    }
+
+    /// Its name, success rate and p99: `users 40%, p99 15 s (60% still waiting)`.
+    pub(super) fn summary(&self) -> String {
+        let Load { name, overdue, .. } = self;
+        let figures = format!("{name} {}, p99 {}", self.success_rate(), self.latency());
+        match overdue {
+            0 if self.ended == 0 => format!("{name} still in flight"),
+            0 => figures,
+            _ => format!("{figures} ({} still waiting)", prose::share(*overdue, self.total())),
+        }
     }
 
     /// The p99 in words: `120 ms`.
@@ -163,7 +185,8 @@ impl Measurement {
     /// fail with them, 4 for each further replica, and 5 for each doubling of the p99, or 1 if only faults double it.
     pub fn cost(&self, original: &Measurement) -> u64 {
         let pairs = || self.calm.loads.iter().zip(&original.calm.loads);
-        let lost = pairs().map(|(now, before)| before.success().saturating_sub(now.success()));
+        let lost = pairs()
+            .map(|(now, before)| before.success_of_ended().saturating_sub(now.success_of_ended()));
         let doublings = |now: &Figures, before: &Figures| {
             let pairs = now.loads.iter().zip(&before.loads);
             let each = pairs
@@ -192,8 +215,9 @@ impl Figures {
             let (rate, old_rate) = rates(now, before);
             // A scheduled job that no longer overlaps itself begins less often, and fails no more often.
             let begins_less = is_less(self.rate(now.requests), original.rate(before.requests));
-            let only_begins_less =
-                begins_less && now.p99 <= before.p99 && now.success() >= before.success();
+            let only_begins_less = begins_less
+                && now.p99 <= before.p99
+                && now.success_of_ended() >= before.success_of_ended();
             if is_less(rate, old_rate) && !only_begins_less {
                 let share = prose::share(rate, old_rate);
                 return Some(format!(
@@ -203,7 +227,7 @@ impl Figures {
             }
             if is_healthy
                 && now.ended - now.succeeded >= FAILURES_MIN
-                && now.success() + CALM_FAILURES < before.success()
+                && now.success_of_ended() + CALM_FAILURES < before.success_of_ended()
             {
                 let share = now.failure_rate();
                 return Some(format!("{share} of {} fail without the fault", now.name));
@@ -215,7 +239,7 @@ impl Figures {
         };
         let has_bystanders = self.loads.iter().zip(&original.loads).any(|(now, before)| {
             10 * now.requests > self.total(|load| load.requests)
-                && now.success() + CALM_FAILURES >= before.success()
+                && now.success_of_ended() + CALM_FAILURES >= before.success_of_ended()
         });
         // One load may give way to another.
         if success(self) + SHED_MAX < success(original) && !has_bystanders {
@@ -231,13 +255,14 @@ impl Figures {
             // A cache rightly leaves fewer calls, and a retry more that fail.
             let before = original.edges.iter().find(|edge| edge.name == now.name)?;
             let (rate, old_rate) = rates(now, before);
-            (is_less(rate, old_rate) && is_less(now.success(), before.success())).then(|| {
-                format!(
-                    "it stops useful work: {} of the calls {} succeed",
-                    now.success_rate(),
-                    prose::edge(&now.name)
-                )
-            })
+            (is_less(rate, old_rate) && is_less(now.success_of_ended(), before.success_of_ended()))
+                .then(|| {
+                    format!(
+                        "it stops useful work: {} of the calls {} succeed",
+                        now.success_rate(),
+                        prose::edge(&now.name)
+                    )
+                })
         })
     }
 

@@ -175,7 +175,7 @@ fn losses(now: &Measurement, before: &Measurement) -> Vec<String> {
     let when = if now.faulty.is_some() { " without the fault" } else { "" };
     let mut all = Vec::new();
     for (now, before) in now.calm.loads.iter().zip(&before.calm.loads) {
-        if now.success() + CALM_LOSS <= before.success() {
+        if now.success_of_ended() + CALM_LOSS <= before.success_of_ended() {
             all.push(format!("{} of {} fail{when}", now.failure_rate(), now.name));
         }
         if now.p99.zip(before.p99).is_some_and(|(now, before)| now > 2 * before + 1_000) {

@@ -101,9 +101,7 @@ impl Figures {
             loads.sort_by_key(|it| it.success());
         }
         let named = loads.iter().take(LOADS);
-        let mut parts: Vec<String> = named
-            .map(|it| format!("{} {}, p99 {}", it.name, it.success_rate(), it.latency()))
-            .collect();
+        let mut parts: Vec<String> = named.map(|load| load.summary()).collect();
         if loads.len() > LOADS {
             parts.push(count(loads.len() - LOADS, "more load"));
         }

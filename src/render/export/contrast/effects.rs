@@ -1,12 +1,12 @@
 //! How the outcomes of two runs differ for their users.
 
 use kernel::history;
-use pattern::statistics::{self, Counter, Statistics};
+use pattern::statistics::{self, Counter};
 use run::Sim;
 use run::assessment::Assessment;
 use view::text::count;
+use view::timeline::metrics::Quantity;
 use view::timeline::metrics::counters::Harm;
-use view::timeline::metrics::{Quantity, RESPONSES};
 
 /// Two latencies differ notably if one is longer by this factor.
 const NOTABLE: f64 = 1.2;
@@ -52,7 +52,7 @@ fn figures(runs: [Outcome; 2]) -> Vec<String> {
     let counted = |what: &str, [old, new]: [u64; 2]| {
         (old != new).then(|| format!("{what} {} → {}", count(old), count(new)))
     };
-    let loads = runs.map(Outcome::loads);
+    let loads = runs.map(|run| statistics::outcomes_of_loads(&run.sim.statistics()));
     let latency = match loads.each_ref().map(|load| Some(load.latency.quantile(990)?.0 as f64)) {
         [Some(old), Some(new)] if old.max(new) > NOTABLE * old.min(new) => {
             Some(format!("p99 {} → {}", Quantity::Latency.text(old), Quantity::Latency.text(new)))
@@ -70,16 +70,12 @@ fn figures(runs: [Outcome; 2]) -> Vec<String> {
     }
 
     let clauses = [
-        counted("failed requests", loads.each_ref().map(failures)),
+        counted("failed requests", loads.each_ref().map(|load| load.failed)),
+        counted("requests still waiting", loads.each_ref().map(|load| load.overdue)),
         latency,
         counted("successful operations", runs.map(Outcome::successful_operations)),
     ];
     damage.into_iter().chain(clauses).flatten().collect()
-}
-
-fn failures(load: &Statistics) -> u64 {
-    let errors = load.errors.iter().filter(|(reason, _)| !RESPONSES.contains(reason));
-    errors.map(|(_, requests)| requests).sum()
 }
 
 impl Outcome<'_> {
@@ -90,17 +86,6 @@ impl Outcome<'_> {
 
     fn counters(self) -> Vec<Counter> {
         self.sim.statistics().iter().flat_map(statistics::counters).copied().collect()
-    }
-
-    /// All loads of a design together.
-    fn loads(self) -> Statistics {
-        let mut sum = Statistics::default();
-        self.sim
-            .statistics()
-            .iter()
-            .filter(|part| part.kind == "load")
-            .for_each(|load| sum.merge(load));
-        sum
     }
 
     /// Those of a pattern's clients.

@@ -147,10 +147,10 @@ pub mod plan {
 pub mod prelude {
     pub use ::pattern::prelude::{
         Arrangement, Check, Cluster, Cx, Duration, Extended, Extensible, Fault, Illustration, Info,
-        InputSpec, MessageView, Network, NodeId, NodeView, Outline, ParamSpec, Pattern, Ppm,
-        Property, RecordId, Role, Room, Safeguard, Scope, Span, StoryPanel, Telling, Time, Tone,
-        Verdict, charts, choices, collect, gathered, inputs, join, joined, kinds, longer, messages,
-        metrics, ms, params, percent, properties, roles, secs, states, timers,
+        InputKind, InputSpec, MessageView, Network, NodeId, NodeView, Outline, ParamSpec, Pattern,
+        Ppm, Property, RecordId, Role, Room, Safeguard, Scope, Span, StoryPanel, Telling, Time,
+        Tone, Verdict, charts, choices, collect, gathered, inputs, join, joined, kinds, longer,
+        messages, metrics, ms, params, percent, properties, roles, secs, states, timers,
     };
 }
 pub mod scope {

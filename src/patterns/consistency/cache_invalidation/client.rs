@@ -8,6 +8,7 @@ use common::client::Workload;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 type Context<'a, 'w> = common::context::Context<'a, 'w, CacheInvalidation, Disk>;
@@ -16,7 +17,7 @@ type Context<'a, 'w> = common::context::Context<'a, 'w, CacheInvalidation, Disk>
 const POLL: Duration = ms(50);
 
 /// What the history calls the key.
-const KEY: Key = Key(b'x');
+pub(super) const KEY: Key = Key(b'x');
 
 /// How far its request has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -70,6 +71,9 @@ impl Stage {
             let operation = Unhashed(Some(c.cx.invoke(call)));
             *c.disk = Disk { request, operation, began: Unhashed(c.cx.now()), result: None };
             self.enter(stage, c);
+        } else {
+            let class = if input == Input::Read { Class::Read } else { Class::Write };
+            ledger::immediate(c.cx, class, ledger::Outcome::Rejected);
         }
     }
 

@@ -3,7 +3,9 @@
 //! Each passes its commits on until they are acknowledged: the primary to the replica, and the database that serves
 //! queries to the cache, as deletes.
 
+use super::client::KEY;
 use super::{CacheInvalidation, Message, Mode, THE_CACHE, THE_PRIMARY, Timer, Version};
+use pattern::clients::{Sighting, witness};
 use pattern::prelude::*;
 
 type Context<'a, 'w> = common::context::Context<'a, 'w, CacheInvalidation, Disk>;
@@ -52,6 +54,8 @@ impl Database {
                 // A retry is not committed again.
                 if committed[client] < write.request {
                     committed[client] = write.request;
+                    let old = c.disk.version.content;
+                    witness(c.cx, Sighting::Replaced { key: KEY, old, new: write.content() });
                     let number = c.disk.version.number + 1;
                     commit(Version { number, content: Some(write.content()) }, c);
                 }

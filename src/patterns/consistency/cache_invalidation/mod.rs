@@ -414,7 +414,10 @@ impl Pattern for CacheInvalidation {
         audit.observe(cluster, id, cluster.received(Kind::Get));
     }
 
-    fn testify(&self, _: &Evidence<Self>, testimony: &mut Testimony) {
+    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
+        let stored = evidence.cluster.disk(THE_PRIMARY).database.version.content;
+        testimony.count("write", Rule::LostWrites(vec![(client::KEY, stored)]), &[]);
+
         let setting = if self.mode == Mode::Ttl { "mode=ttl" } else { "a lagging replica" };
         testimony
             .count(

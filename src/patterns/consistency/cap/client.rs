@@ -6,6 +6,7 @@ use common::context::Context;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -78,6 +79,7 @@ impl Client {
 
     /// Makes a request, when those before have ended.
     pub(super) fn ask(&mut self, ctx: &mut Context<Cap>, request: Input) {
+        ledger::enqueue(ctx.cx, Class::from(&call(request)));
         self.requests.push(request);
         self.start_next(ctx);
     }

@@ -358,7 +358,7 @@ impl Pattern for Cap {
     }
 
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(evidence, testimony);
+        testimony::give(self, evidence, testimony);
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {

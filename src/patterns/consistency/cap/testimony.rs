@@ -2,10 +2,13 @@
 
 use super::options::Mode;
 use super::{Cap, Message, Node, REGISTER, Version};
-use pattern::clients::{Evidence, Rule, Sighting, Testimony, witness};
+use common::quorum::majority;
+use common::steps::obstacle;
+use pattern::clients::{self, Evidence, Rule, Sighting, Testimony, witness};
+use pattern::ledger;
 use pattern::prelude::*;
 
-pub(super) fn give(evidence: &Evidence<Cap>, testimony: &mut Testimony) {
+pub(super) fn give(rules: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testimony) {
     let cluster = evidence.cluster;
     let allowance = (cluster.options().mode == Mode::Ap).then_some("mode=ap");
 
@@ -26,6 +29,18 @@ pub(super) fn give(evidence: &Evidence<Cap>, testimony: &mut Testimony) {
     testimony
         .count("read", Rule::StaleValues { tombstone: None }, &["linearizable", "ap-linearizable"])
         .allowed_by(allowance);
+
+    let lacks_majority = |client| {
+        let node = rules.node_of(client);
+        let reached =
+            (0..rules.nodes).filter(|other| obstacle(cluster, node, NodeId(*other)).is_none());
+        obstacle(cluster, client, node).is_none() && reached.count() < majority(rules.nodes).into()
+    };
+    let is_explained = cluster.ids().skip(rules.nodes.into()).any(lacks_majority)
+        && ledger::of(testimony).waiting().all(|request| lacks_majority(request.client));
+    if rules.majority && is_explained {
+        clients::obstacle(testimony, "a client's node cannot reach a majority");
+    }
 }
 
 /// A node is about to keep the newer of two copies.
@@ -35,5 +50,7 @@ pub(super) fn witness_choice(cx: &mut Cx<Cap>, copies: [Option<Version>; 2]) {
     {
         let (loser, winner) = (own.min(other).value, own.max(other).value);
         witness(cx, Sighting::Outranked { key: REGISTER, loser, winner });
+    } else if let [None, Some(first)] = copies {
+        witness(cx, Sighting::Held(REGISTER, first.value));
     }
 }

@@ -25,9 +25,11 @@ mod properties;
 pub use properties::Audit;
 
 use crate::shared::gossip::{self, Operation, OperationId, Operations};
+use crate::shared::lag;
 use crate::shared::versions::VersionVector;
 use common::client::Workload;
 use common::unhashed::Unhashed;
+use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
 
 params! {
@@ -251,6 +253,19 @@ impl Pattern for Causal {
         node.state as u8
     }
 
+    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
+        let cluster = evidence.cluster;
+        let stored = cluster.ids().flat_map(|id| cluster.disk(id).all());
+        let buffered = cluster.ids().filter_map(|id| cluster.node(id)).flat_map(|node| &node.held);
+        let in_flight = evidence.in_flight.iter().flat_map(|message| match message {
+            Message::Comment(comment) => std::slice::from_ref(comment),
+            Message::Missed(comments) => comments.as_slice(),
+            Message::Ask(_) => &[],
+        });
+        let kept = lag::distinct(stored.chain(buffered).chain(in_flight));
+        lag::count_destroyed(testimony, "comment", kept);
+    }
+
     fn view(&self, node: &Node, shown: &Disk) -> NodeView {
         let mut view = self.view_disk(shown);
         view.list("holds", node.held.iter().map(told));
@@ -316,6 +331,7 @@ impl Node {
             _ => State::Holding,
         };
         cx.measure(Metric::Held, held);
+        lag::report_applied(cx, shown.vector());
     }
 }
 
@@ -324,6 +340,7 @@ fn write(shown: &mut Disk, reply: bool, cx: &mut Cx<Causal>) {
     let parent = shown.all().last().map(|it| it.id).filter(|_| reply);
     let written = Written { parent, read: shown.vector().clone() };
     let comment = shown.execute(cx.me(), written);
+    lag::accept_write(cx, shown.vector());
     for other in cx.peers() {
         cx.send(other, Message::Comment(comment.clone()));
     }

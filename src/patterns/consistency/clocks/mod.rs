@@ -16,6 +16,7 @@ mod properties;
 mod stamps;
 mod testimony;
 
+use crate::shared::lag;
 use common::client::Workload;
 use common::queue::Queue;
 use common::quorum::NodeSet;
@@ -25,6 +26,7 @@ use kernel::action::Action;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
 use pattern::clients::{Evidence, Testimony};
+use pattern::ledger;
 use pattern::prelude::*;
 use stamps::{Logical, Snowflake, Write};
 
@@ -266,6 +268,8 @@ impl Pattern for Clocks {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Clocks>) -> State {
+        // Writes in their commit wait are on the disk.
+        ledger::survive_crashes(cx);
         if !self.saves_id {
             disk.last_id = None;
         }
@@ -297,6 +301,7 @@ impl Pattern for Clocks {
                 if let Some((_, reached)) = disk.outbox.as_mut().filter(|it| it.0.number == number)
                 {
                     reached.insert(from);
+                    ledger::processed(cx, lag::UPDATE, lag::lane(cx.me(), from), number.into());
                     if reached.len() == self.nodes {
                         cx.cancel_timer(Timer::Resend);
                     }
@@ -457,7 +462,7 @@ fn read_back(disk: &Disk, cx: &mut Cx<Clocks>) {
         [only] => Outcome::Done(Some(only.value.0)),
         siblings => Outcome::Listed(collect(siblings.iter().map(|write| write.value.0))),
     };
-    let operation = cx.invoke(Call::Read(REGISTER));
+    let operation = ledger::internal(cx, Call::Read(REGISTER));
     cx.complete(operation, outcome);
 }
 
@@ -465,6 +470,7 @@ fn read_back(disk: &Disk, cx: &mut Cx<Clocks>) {
 fn replicate(disk: &Disk, cx: &mut Cx<Clocks>) {
     let Some((write, reached)) = &disk.outbox else { return };
     for peer in cx.peers().filter(|it| !reached.contains(*it)) {
+        ledger::accepted(cx, lag::UPDATE, lag::lane(cx.me(), peer), write.number.into());
         cx.send(peer, Message::Replicate(Stamped(write.clone())));
         cx.set_timer(Timer::Resend, RESEND);
     }

@@ -22,7 +22,10 @@ pub(super) fn give(rules: &Clocks, evidence: &Evidence<Clocks>, testimony: &mut 
         Clock::Vector | Clock::TrueTime => None,
     };
     let properties = &["last-writer-wins", "external-consistency", "causality", "converges"];
-    testimony.count("write", Rule::LostWrites(held), properties).allowed_by(allowance);
+    testimony
+        .count("write", Rule::LostWrites(held), properties)
+        .allowed_by(allowance)
+        .assumes_disks();
 
     // Replication is asynchronous, so no clock promises fresh reads.
     testimony.count("read", Rule::StaleValues { tombstone: None }, &[]);
@@ -30,10 +33,15 @@ pub(super) fn give(rules: &Clocks, evidence: &Evidence<Clocks>, testimony: &mut 
 
 /// A node is about to store a write in its register.
 pub(super) fn witness_store(clock: Clock, cx: &mut Cx<Clocks>, register: &[Write], new: &Write) {
+    if register.iter().all(|old| clock.order(old, new).is_none()) {
+        witness(cx, Sighting::Held(REGISTER, new.value.0));
+    }
     for old in register {
         let Some(order) = clock.order(old, new) else { continue };
         // Its own write is not in the journal before this event ends, and is older than no other.
         if order.is_lt() && new.node == cx.me() {
+            witness(cx, Sighting::Held(REGISTER, old.value.0));
+            witness(cx, Sighting::Held(REGISTER, new.value.0));
             continue;
         }
         let (loser, winner) = if order.is_lt() { (old, new) } else { (new, old) };

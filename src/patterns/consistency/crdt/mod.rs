@@ -24,11 +24,14 @@ mod bugs;
 pub mod data;
 mod figure;
 mod properties;
+mod testimony;
 
 use data::Contents;
 
 use crate::shared::gossip;
+use crate::shared::lag;
 use common::client::Workload;
+use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
 
 choices! {
@@ -289,6 +292,8 @@ impl Pattern for Crdt {
             }
         }
         contents.known.increment(me);
+        lag::accept_write(cx, &contents.known);
+        testimony::witness_change(cx, &contents.known);
         disk.done.push(*input);
         for other in cx.peers() {
             cx.send(other, Message::State(disk.contents.clone()));
@@ -302,6 +307,10 @@ impl Pattern for Crdt {
 
     fn state(&self, node: &Node) -> u8 {
         node.state as u8
+    }
+
+    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
+        testimony::give(evidence, testimony);
     }
 
     fn view(&self, _: &Node, disk: &Disk) -> NodeView {
@@ -354,6 +363,7 @@ impl Node {
         let ahead = self.others.is_ahead(disk.done.len() as u32, cx);
         self.state = if ahead { State::Ahead } else { State::Shared };
         cx.measure(Metric::Ahead, ahead.into());
+        lag::report_applied(cx, &disk.contents.known);
     }
 }
 

@@ -25,8 +25,10 @@ mod properties;
 pub use properties::Audit;
 
 use crate::shared::gossip::{self, Operation, OperationId, Operations, Shared};
+use crate::shared::lag;
 use crate::shared::versions::VersionVector;
 use common::client::Workload;
+use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
 
 /// The pattern with its options, as the catalogue lists it.
@@ -274,6 +276,7 @@ impl Pattern for Eventual {
         };
         let operation = disk.operations.execute(cx.me(), change);
         disk.execute(&operation);
+        lag::accept_write(cx, disk.operations.vector());
         match cx.options().publish_delay {
             Duration::ZERO => publish(&operation, cx),
             delay => cx.set_added_timer(options::Pending::Publish(operation.id.number), delay),
@@ -287,6 +290,17 @@ impl Pattern for Eventual {
 
     fn state(&self, node: &Node) -> u8 {
         node.state as u8
+    }
+
+    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
+        let cluster = evidence.cluster;
+        let stored = cluster.ids().flat_map(|id| cluster.disk(id).operations.all());
+        let in_flight = evidence.in_flight.iter().flat_map(|message| match message {
+            Message::Change(change) => std::slice::from_ref(change),
+            Message::Missed(changes) => changes.as_slice(),
+            Message::Applied(_) | Message::Ask(_) => &[],
+        });
+        lag::count_destroyed(testimony, "write", lag::distinct(stored.chain(in_flight)));
     }
 
     fn view(&self, _: &Node, disk: &Disk) -> NodeView {
@@ -357,6 +371,7 @@ impl Node {
         let ahead = self.others.is_ahead(disk.operations.vector().get(cx.me()), cx);
         self.state = if ahead { State::Ahead } else { State::Shared };
         cx.measure(Metric::Ahead, ahead.into());
+        lag::report_applied(cx, disk.operations.vector());
     }
 }
 

@@ -8,6 +8,7 @@ use crate::shared::versions::VersionVector;
 use common::client::Requests;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -138,6 +139,8 @@ impl Client {
 
     /// Makes a request, when those before are answered.
     pub(super) fn ask(&mut self, ctx: &mut Context, request: Asked) {
+        let is_read = matches!(request, Asked::Request(Request::Get(_)));
+        ledger::enqueue(ctx.cx, if is_read { Class::Read } else { Class::Write });
         self.requests.push(request);
         self.start_next(ctx);
     }

@@ -6,6 +6,7 @@
 use std::hash::{Hash, Hasher};
 
 use super::options::Maintenance;
+use super::testimony;
 use super::versions::Siblings;
 use super::{Context, Disk, Quorum, tombstones};
 use kernel::digest::Digest;
@@ -73,7 +74,8 @@ pub(super) fn merge(ctx: &mut Context, from: NodeId, leaves: &[Index], rows: &[(
     for (key, versions) in rows {
         for version in &versions.0 {
             if !tombstones::is_spent(ctx, *key, version) {
-                ctx.disk.versions.get_or_insert_with(*key, Siblings::default).add(version, rules);
+                let stored = ctx.disk.versions.get_or_insert_with(*key, Siblings::default);
+                testimony::store(rules, ctx.cx, stored, *key, version);
             }
         }
     }

@@ -9,6 +9,7 @@ use common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::ids::{OpId, RecordId};
 use kernel::vec_map::VecMap;
+use pattern::loss::under_way;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Quorum>;
@@ -32,7 +33,8 @@ properties! {
     /// Every acknowledged write reaches all replicas of its key
     "reaches-replicas" from "DeCandia et al. 2007, 4.6: hinted handoff":
         each(lacking, awaited_copy, hand_off_time)
-        .subject("no write has been acknowledged", |_, audit, _, _| !audit.written.is_empty());
+        .subject("no write has been acknowledged", |_, audit, _, _| !audit.written.is_empty()),
+        lost_if has_no_copy;
 
     /// Every request gets a response
     "answered" from "DeCandia et al. 2007, 2.3: always writeable":
@@ -275,6 +277,38 @@ fn lacking(it: &Quorum, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Key, V
     collect(kept.flat_map(|(key, version)| {
         lacks(it, cluster, *key, version).map(|replica| (replica, *key, version.clone()))
     }))
+}
+
+/// Finds an acknowledged write that is on no disk, with no coordinator and in no message.
+fn has_no_copy(rules: &Quorum, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    let has_copy = |id, key, version: &Version| {
+        let is_in = |siblings: &Siblings| siblings.has(version, rules);
+        stored(cluster, id, key).is_some_and(is_in)
+            || cluster
+                .disk(id)
+                .hints
+                .iter()
+                .any(|((_, hinted), hint)| *hinted == key && is_in(hint))
+            || matches!(cluster.node(id), Some(Node::Replica(replica))
+                if replica.requests.iter().any(|request| request.op.key() == key && is_in(&request.carried())))
+    };
+    if under_way(cluster).next().is_some() {
+        return Ok(());
+    }
+
+    for (key, writes) in
+        audit.written.iter().filter(|(key, _)| audit.deletes.purged(*key).is_none())
+    {
+        for Witnessed { version, record, .. } in writes {
+            if !rules.ring(*key).any(|id| has_copy(id, *key, version)) {
+                rules.owners(*key).for_each(|id| cluster.blame(id));
+                let reason =
+                    format!("{} was acknowledged, but no node has it any more", version.of(*key));
+                return cluster.violation_since(reason, Some(record.0));
+            }
+        }
+    }
+    Ok(())
 }
 
 fn awaited_copy(

@@ -3,7 +3,7 @@
 
 use super::merkle::Repairs;
 use super::options::{self, ReadRepair};
-use super::testimony::witness_merge;
+use super::testimony;
 use super::tombstones::Grace;
 use super::versions::{Siblings, Version};
 use super::{Context, Copy, Disk, Message, Metric, Op, Quorum, Quorums, Timer};
@@ -308,8 +308,9 @@ fn keep(ctx: &mut Context, copy: &Copy) {
     } else {
         ctx.disk.hints.get_or_insert_with((*replica, *key), Siblings::default)
     };
-    witness_merge(ctx.rules, ctx.cx, stored, copy);
-    stored.merge(versions, ctx.rules);
+    for version in &versions.0 {
+        testimony::store(ctx.rules, ctx.cx, stored, *key, version);
+    }
 }
 
 /// All versions of a key that this node has, for itself or for others.

@@ -7,6 +7,7 @@
 use super::Context;
 use super::options::Maintenance;
 use super::replica::Replica;
+use super::testimony;
 use super::versions::{Siblings, Version};
 use common::quorum::NodeSet;
 use kernel::history::Key;
@@ -85,12 +86,13 @@ pub(super) fn clear(
 ) {
     let rules = ctx.rules;
     if rules.owns(ctx.cx.me(), key) && (is_first || !is_spent(ctx, key, tombstone)) {
-        ctx.disk.versions.get_or_insert_with(key, Siblings::default).add(tombstone, rules);
+        let stored = ctx.disk.versions.get_or_insert_with(key, Siblings::default);
+        testimony::store(rules, ctx.cx, stored, key, tombstone);
     }
     for owner in rules.owners(key) {
         let hint = ctx.disk.hints.get_mut(&(owner, key));
         if let Some(hint) = hint.filter(|it| it.has_older(tombstone, rules)) {
-            hint.add(tombstone, rules);
+            testimony::store(rules, ctx.cx, hint, key, tombstone);
         }
     }
     // A request that has outlived a whole round is stalled, and its client retries it.

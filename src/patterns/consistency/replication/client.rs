@@ -9,6 +9,7 @@ use common::client::{Requests, Workload};
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 type Context<'a, 'w, P> = super::Context<'a, 'w, P, Disk>;
@@ -55,6 +56,8 @@ impl Client {
     }
 
     pub(super) fn request(&mut self, request: Request<Input>, c: &mut Context<impl Edition>) {
+        let is_read = matches!(request, Request::Get(_));
+        ledger::enqueue(c.cx, if is_read { Class::Read } else { Class::Write });
         self.requests.push(request);
         self.start_next(c);
     }

@@ -1,6 +1,6 @@
-//! For the observer: the log of the latest primary, while that runs and is in charge.
+//! For the observer: the log of the latest primary, while that is in charge or all servers have the same log.
 
-use super::{Current, Mode};
+use super::{Current, Message, Mode};
 use kernel::history::Key;
 use kernel::time::Duration;
 use pattern::clients::{Evidence, Rule, Testimony};
@@ -12,7 +12,15 @@ pub(super) fn give(rules: &Current, evidence: &Evidence<Current>, testimony: &mu
     let is_in_charge =
         evidence.cluster.node(primary.id).is_some() && disk.config.epoch == primary.epoch;
     let writes = disk.log.iter().map(|entry| (Key(entry.write.letter()), entry.write.number));
-    let log = is_in_charge.then(|| collect(writes));
+
+    // Otherwise it depends on the next failover which writes survive.
+    let stored = |id| evidence.cluster.disk(id).server.log.iter().map(|entry| entry.write);
+    let is_shipping = evidence
+        .in_flight
+        .iter()
+        .any(|packet| matches!(packet.released(), Some(Message::Append(..))));
+    let is_settled = !is_shipping && rules.servers().all(|id| stored(id).eq(stored(primary.id)));
+    let log = (is_in_charge || is_settled).then(|| collect(writes));
     let without_waiting = match rules.mode {
         Mode::Async => Some("mode=async"),
         _ => (rules.fallback > Duration::ZERO).then_some("the fallback timeout"),

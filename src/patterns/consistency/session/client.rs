@@ -10,6 +10,7 @@ use common::spans::Spans;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -142,7 +143,7 @@ impl Client {
 
     /// The client gives up a read. With a cache, it shows what the cache has.
     pub(super) fn on_read_deadline(&mut self, ctx: &mut Context) {
-        let Some(&Waiting { request: Request::Get(key), since, .. }) = self.requests.waiting()
+        let Some(&Waiting { request: Request::Get(key), op, since, .. }) = self.requests.waiting()
         else {
             return ctx.cx.bug("no read is in flight");
         };
@@ -152,6 +153,7 @@ impl Client {
             ctx.cx.note(format_args!("reaches no server, and reads {key} from its cache"));
             let posts = ctx.disk.memory.cached(key).to_vec();
             self.received.clear();
+            ledger::close_operation(ctx.cx, op, ledger::Outcome::Degraded);
             return self.finish_read(ctx, key, &posts);
         }
         self.turned_away += 1;
@@ -161,6 +163,7 @@ impl Client {
 
     /// Starts a request, after the previous one was answered.
     pub(super) fn ask(&mut self, ctx: &mut Context, request: Request) {
+        ledger::enqueue(ctx.cx, Class::from(&request.call()));
         self.requests.push(request);
         self.start_next(ctx);
     }

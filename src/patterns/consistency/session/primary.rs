@@ -4,6 +4,8 @@
 use super::log::{Entry, Lsn};
 use super::message::{Message, Progress, Written};
 use super::{Context, Disk, Metric, REPLICA, SessionGuarantees, Timer};
+use crate::shared::lag;
+use pattern::ledger;
 use pattern::prelude::*;
 
 states! {
@@ -52,6 +54,7 @@ pub(super) fn take_over(ctx: &mut Context, replica: NodeId) {
 impl Primary {
     /// Starts with the log on the disk, and asks the replicas to subscribe again.
     pub(super) fn boot(ctx: &mut Context) -> Primary {
+        report_backlog(ctx);
         let last = ctx.disk.log.gapless();
         let known = ReplicaStatus { sent: last, ..ReplicaStatus::default() };
         let replicas = vec![known; ctx.rules.replicas.into()];
@@ -120,6 +123,7 @@ impl Primary {
             Some((last, lsn)) if serial == last => lsn,
             Some(_) | None => ctx.disk.log.append(entry),
         };
+        report_backlog(ctx);
         ctx.cx.send(from, Message::WriteResponse(Written { client, serial, lsn }));
         self.ship_to_all(ctx);
     }
@@ -180,5 +184,11 @@ impl Primary {
         each("sent", |it| it.sent);
         each("received", |it| it.has.received);
         each("replayed", |it| it.has.replayed);
+    }
+}
+
+fn report_backlog(ctx: &mut Context) {
+    for replica in ctx.cx.nodes(REPLICA) {
+        ledger::accepted(ctx.cx, lag::UPDATE, replica.0.into(), ctx.disk.log.gapless().into());
     }
 }

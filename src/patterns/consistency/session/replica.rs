@@ -4,6 +4,8 @@
 use super::log::{Entry, Lsn, Post};
 use super::message::{Message, Progress, Written};
 use super::{Context, Disk, THE_PRIMARY, Timer};
+use crate::shared::lag;
+use pattern::ledger;
 use pattern::prelude::*;
 
 states! {
@@ -36,6 +38,7 @@ pub struct Replica {
 impl Replica {
     /// Starts with the data on the disk, and reports its progress to the primary.
     pub(super) fn boot(ctx: &mut Context) -> Replica {
+        report_backlog(ctx);
         let replayed = &ctx.disk.replayed;
         let stored = ctx.disk.log.entries().map(|(lsn, _)| lsn);
         let waiting = collect(stored.filter(|lsn| !replayed.contains(lsn)));
@@ -116,6 +119,7 @@ impl Replica {
         while let Some(index) = self.next(ctx) {
             ctx.disk.replayed.push(self.waiting.remove(index));
         }
+        report_backlog(ctx);
         report_progress(ctx, Message::ReplicateResponse);
         self.answer(ctx);
     }
@@ -180,4 +184,9 @@ pub(super) fn show_replayed(disk: &Disk, view: &mut NodeView) {
     let at = position(disk);
     view.badge(format_args!("@{at}"), format_args!("has replayed the log up to {at}"));
     view.field("replayed", disk.replayed.len());
+}
+
+fn report_backlog(ctx: &mut Context) {
+    let lane = ctx.cx.me().0.into();
+    ledger::processed(ctx.cx, lag::UPDATE, lane, ctx.disk.replayed.len() as u64);
 }

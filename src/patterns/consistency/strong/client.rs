@@ -7,7 +7,11 @@ use common::quorum::NodeSet;
 use common::transaction::Tid;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
+
+/// The ledger's key for the one transfer that a client has open.
+const TRANSFER: u32 = 0;
 
 states! {
     pub enum State {
@@ -31,6 +35,12 @@ pub struct Client {
 
 impl Client {
     pub(super) fn boot(ctx: &mut Context<Strong>) -> Client {
+        // An open transfer is resumed from the disk, so only a wipe ends it.
+        ledger::survive_crashes(ctx.cx);
+        if ctx.disk.open.is_none() {
+            ledger::close(ctx.cx, TRANSFER, ledger::Outcome::Failed);
+        }
+
         ctx.rules.workload().start(ctx.cx);
         let mut client = Client { state: State::Idle };
         client.ask(ctx);
@@ -54,8 +64,12 @@ impl Client {
     pub(super) fn begin(&mut self, ctx: &mut Context<Strong>, order: Order) {
         let tid = Tid::of(ctx.cx.index(), ctx.rules.clients, ctx.disk.begun);
         ctx.disk.begun += 1;
+        ledger::open(ctx.cx, TRANSFER, Class::Write);
         let is_recorded = ctx.cx.options().history == History::Transfers;
-        let ops = Unhashed([is_recorded.then(|| ctx.cx.invoke(Call::Add(Key(b't'), tid.0))), None]);
+        let ops = Unhashed([
+            is_recorded.then(|| ledger::internal(ctx.cx, Call::Add(Key(b't'), tid.0))),
+            None,
+        ]);
         let (balances, written) = ([None; 2], NodeSet::default());
         let since = Unhashed(ctx.cx.monotonic());
         ctx.disk.open = Some(Transfer { tid, order, balances, written, ops, since });
@@ -96,7 +110,8 @@ impl Client {
                         && ctx.cx.options().history == History::Balances
                     {
                         transfer.ops.0 = updates.map(|(account, old, new)| {
-                            Some(ctx.cx.invoke(Call::CompareAndSet(key(account), old, new)))
+                            let update = Call::CompareAndSet(key(account), old, new);
+                            Some(ledger::internal(ctx.cx, update))
                         });
                     }
                     transfer.witness_updates(ctx.cx);
@@ -107,6 +122,14 @@ impl Client {
             Message::Written(tid) if tid == transfer.tid && self.state == State::Writing => {
                 transfer.written.insert(from);
                 if transfer.written.len() == 2 {
+                    let is_covered = transfer.amount() == Some(transfer.order.amount);
+                    let outcome = if is_covered {
+                        ledger::Outcome::Succeeded
+                    } else {
+                        ledger::Outcome::Declined
+                    };
+                    ledger::close(ctx.cx, TRANSFER, outcome);
+
                     let Transfer { ops, since, .. } = *transfer;
                     ctx.disk.open = None;
                     self.state = State::Idle;

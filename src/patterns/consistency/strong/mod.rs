@@ -37,6 +37,7 @@ use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use options::History;
 use pattern::clients::{Access, Evidence, Row, Rule, Sighting, Testimony, witness};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 /// The pattern with its options, as the catalogue lists it.
@@ -231,7 +232,8 @@ impl Pattern for Strong {
             return Node::Client(Client::boot(&mut Context::new(self, disk, cx)));
         }
         if disk.balance.is_none() && cx.options().history == History::Balances {
-            let opening = cx.invoke(Call::Write(options::key(cx.index()), self.balance.into()));
+            let deposit = Call::Write(options::key(cx.index()), self.balance.into());
+            let opening = ledger::internal(cx, deposit);
             cx.complete(opening, Outcome::Done(None));
         }
         if disk.balance.is_none() {
@@ -280,7 +282,10 @@ impl Pattern for Strong {
             (Node::Client(client), Input::Move(order)) if disk.open.is_none() => {
                 client.begin(&mut Context::new(self, disk, cx), *order);
             }
-            (Node::Client(_), _) => cx.note("is busy with another transfer"),
+            (Node::Client(_), _) => {
+                ledger::immediate(cx, Class::Write, ledger::Outcome::Rejected);
+                cx.note("is busy with another transfer");
+            }
             (Node::Account(_), _) => cx.note_reworded(
                 "ignores the input: only clients make transfers",
                 "moves no money: clients do",
@@ -295,8 +300,16 @@ impl Pattern for Strong {
         }
     }
 
-    fn testify(&self, _: &Evidence<Self>, testimony: &mut Testimony) {
+    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony.count("update", Rule::LostUpdates, &["total"]);
+
+        // A balance does not say which transfers it includes, and a wipe of all accounts even restores the total.
+        let mut entries = evidence.journal.entries().iter();
+        if entries
+            .any(|entry| matches!(entry.sighting, Sighting::Wiped) && entry.node.0 < self.accounts)
+        {
+            testimony.count("transfer", Rule::LostItems(None), &[]);
+        }
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {

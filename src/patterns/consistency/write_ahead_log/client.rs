@@ -6,6 +6,7 @@ use common::client::Workload;
 use common::queue::Queue;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
+use pattern::ledger::{self, Class};
 
 /// How many keys the workload uses.
 const KEYS: u64 = 6;
@@ -38,6 +39,7 @@ pub(super) fn on_workload(client: &mut Client, ctx: &mut Context<impl Edition>) 
 }
 
 pub(super) fn request(client: &mut Client, ctx: &mut Context<impl Edition>, call: Call) {
+    ledger::enqueue(ctx.cx, Class::from(&call));
     ctx.disk.queued.push(call);
     start_next(client, ctx);
 }

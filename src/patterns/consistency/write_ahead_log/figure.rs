@@ -1,6 +1,6 @@
 //! The figure of a write-ahead log: a column for each write, and a row for each place that can hold it.
 
-use super::properties::{files, lacks, store};
+use super::properties::{files, is_missing, lacks, left_on_disk, store};
 use super::store::{Files, Store, Table, records};
 use super::{Edition, Message, State, THE_STORE, Timer, Write, WriteAheadLog, released};
 use common::disk::{Damage, Durability};
@@ -25,6 +25,8 @@ pub(super) struct Layers {
     fsyncs: u32,
     /// The first write that a recovery has lost or garbled.
     evidence: Option<(Write, Evidence)>,
+    /// Whether a wipe has destroyed acknowledged writes.
+    is_wiped: bool,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -63,13 +65,14 @@ fn durability(files: &Files, write: Write) -> Option<Durability> {
 }
 
 impl<P: Edition> Illustrator<P> for Layers {
-    fn observe(&mut self, _: &P, cluster: &Cluster<P>, step: &Step<P>) {
+    fn observe(&mut self, edition: &P, cluster: &Cluster<P>, step: &Step<P>) {
         if step.node != THE_STORE {
             return;
         }
         let (files, store) = (files(cluster), store(cluster));
         if files.writes < self.writes.last().map_or(0, |it| it.write.number) {
             // The disk was wiped, and numbers begin again.
+            self.is_wiped |= self.writes.iter().any(|history| history.is_acknowledged);
             self.writes.clear();
         }
         if let Some(record) = files.records.last()
@@ -78,6 +81,10 @@ impl<P: Edition> Illustrator<P> for Layers {
             self.add(record.write);
         }
         let on_disk = store.is_none().then(|| files.after_power_failure());
+        let left = left_on_disk(edition.rules(), cluster);
+        let is_lost = |write| {
+            lacks(cluster, write) || left.as_ref().is_some_and(|table| is_missing(table, write))
+        };
         let fsync = self.fsyncs + 1;
         for it in &mut self.writes {
             let acknowledges =
@@ -94,7 +101,7 @@ impl<P: Edition> Illustrator<P> for Layers {
             let held = store.and_then(|store| holds(&store.table, it.write));
             let evidence = match held {
                 Some(held) if held != it.write => Some(Evidence::Garbage(held.value)),
-                _ => (it.is_acknowledged && lacks(cluster, it.write)).then_some(Evidence::Lost),
+                _ => (it.is_acknowledged && is_lost(it.write)).then_some(Evidence::Lost),
             };
             self.evidence = self.evidence.or(evidence.map(|evidence| (it.write, evidence)));
         }
@@ -145,7 +152,7 @@ fn mark(grid: &mut Grid, (write, evidence): (Write, Evidence)) -> String {
         Evidence::Lost => {
             let text = format!("acknowledged {write} lost|{write} lost");
             grid.violation(column, vec![CLIENT, MEMORY], text);
-            format!("{write} was acknowledged, but recovery could not restore it from the disk")
+            format!("{write} was acknowledged, but recovery cannot restore it from the disk")
         }
         Evidence::Garbage(value) => {
             let read = Write { value, ..write };
@@ -181,6 +188,10 @@ impl Layers {
     }
 
     fn sentence(&self, it: &WriteAheadLog, cluster: &Cluster<impl Edition>) -> String {
+        if self.is_wiped {
+            return "The disk was wiped, so the writes that were acknowledged before are lost"
+                .into();
+        }
         let files = files(cluster);
         let Some(store) = store(cluster) else {
             return "The power has failed: memory and the page cache are gone, and only the disk is left".into();

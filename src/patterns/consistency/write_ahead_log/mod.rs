@@ -281,6 +281,10 @@ common::edition! {
         fn parse_input(&self, text: &str) -> Result<Input, String> {
             parse_released(text, Input::ALL)
         }
+
+        fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+            kind_of(*input)
+        }
     }
 }
 
@@ -321,6 +325,13 @@ impl Pattern for Current {
         }
     }
 
+    fn input_kind(&self, _: NodeId, input: &Self::Input) -> InputKind {
+        match input {
+            Request::Released(input) => kind_of(*input),
+            Request::Get(_) => InputKind::REQUEST,
+        }
+    }
+
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Self::Input, cx: &mut Cx<Self>) {
         match input {
             Request::Released(input) => handlers::on_input(self, node, disk, input, cx),
@@ -337,7 +348,7 @@ impl Pattern for Current {
     }
 
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(evidence, testimony);
+        testimony::give(self, evidence, testimony);
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {
@@ -383,5 +394,13 @@ fn parse_released(text: &str, known: &[InputSpec]) -> Result<Input, String> {
         (_, "fail-fsync") => Ok(Input::FailFsync),
         (_, "flip") => Ok(Input::Flip),
         _ => parse_stall(text).ok_or_else(|| unknown_input(text, known))?.map(Input::Stall),
+    }
+}
+
+fn kind_of(input: Input) -> InputKind {
+    match input {
+        Input::Put(..) | Input::Checkpoint => InputKind::REQUEST,
+        Input::Stall(length) => InputKind::lasting_fault("stalled").ending_after(length),
+        Input::FailFsync | Input::Flip => InputKind::MOMENTARY_FAULT,
     }
 }

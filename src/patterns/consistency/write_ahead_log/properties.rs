@@ -1,7 +1,7 @@
 //! The properties: acknowledged writes survive, recovery reads no garbage, and writes get acknowledged. One disk
 //! cannot guarantee that a write survives a bit flip.
 
-use super::store::{Files, Store};
+use super::store::{Files, Store, Table};
 use super::{
     Edition, Kind, Message, Node, Pending, State, THE_STORE, Write, WriteAheadLog, released,
 };
@@ -117,7 +117,8 @@ common::edition_properties! {
     "durable" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(durable)
         .subject("the store has not recovered after an acknowledged write", |_, audit, cluster, _| {
             has_recovered(audit, cluster) && !audit.acknowledged.is_empty()
-        });
+        }),
+        lost_if is_unrecoverable;
 
     /// Recovery reads no garbage: the store holds only values that clients have written
     "no-garbage" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(no_garbage)
@@ -166,8 +167,7 @@ fn has_recovered(audit: &Audit, cluster: &Cluster<impl Edition>) -> bool {
 
 /// Whether the store has recovered, and has neither this write nor a later one of its key.
 pub(super) fn lacks(cluster: &Cluster<impl Edition>, write: Write) -> bool {
-    recovered(cluster)
-        .is_some_and(|it| it.table.get(&write.key).is_none_or(|it| it.number < write.number))
+    recovered(cluster).is_some_and(|store| is_missing(&store.table, write))
 }
 
 fn report_loss(cluster: &Cluster<impl Edition>, lost: Option<(Write, RecordId)>) -> Verdict {
@@ -188,6 +188,47 @@ fn durable(
         format!("{client} takes {key}={value} for stored, but {store} acknowledged an earlier write with the same serial number")
     })?;
     report_loss(cluster, audit.lost(cluster, false))
+}
+
+/// Finds an acknowledged write that no recovery will restore, so that a store which stays down cannot hide it.
+fn is_unrecoverable(
+    edition: &impl Edition,
+    audit: &mut Audit,
+    cluster: &Cluster<impl Edition>,
+    _: NodeId,
+) -> Verdict {
+    // Losses to bit flips have their own property.
+    let Some(table) =
+        left_on_disk(edition.rules(), cluster).filter(|_| audit.unreadable.is_empty())
+    else {
+        return Ok(());
+    };
+    let mut acknowledged = audit.acknowledged.iter().map(|(_, latest)| *latest);
+    let Some((write, record)) = acknowledged.find(|(write, _)| is_missing(&table, *write)) else {
+        return Ok(());
+    };
+
+    let name = cluster.name(THE_STORE);
+    cluster.violation_since(
+        format!("{name} acknowledged {write}, and does not have it on its disk"),
+        Some(record),
+    )
+}
+
+/// What a recovery will restore, if the store is down and no bit has flipped.
+pub(super) fn left_on_disk(
+    rules: &WriteAheadLog,
+    cluster: &Cluster<impl Edition>,
+) -> Option<Table> {
+    let files = files(cluster);
+    if store(cluster).is_some() || files.log.first(Damage::Flipped).is_some() {
+        return None;
+    }
+    files.after_power_failure().recoverable(rules.checksums)
+}
+
+pub(super) fn is_missing(table: &Table, write: Write) -> bool {
+    table.get(&write.key).is_none_or(|held| held.number < write.number)
 }
 
 fn is_stopped_by_flip(cluster: &Cluster<impl Edition>) -> bool {

@@ -104,6 +104,24 @@ impl Files {
         files
     }
 
+    /// How many records of the log a recovery replays, and whether intact ones follow a damaged one.
+    fn scan(&self, has_checksums: bool) -> (usize, bool) {
+        let is_valid =
+            |record: &Record| !has_checksums || checksum(record.write) == record.checksum;
+        let valid = self.read().take_while(is_valid).count();
+        (valid, self.read().skip(valid).any(|record| is_valid(&record)))
+    }
+
+    /// The table that a recovery would restore, unless it refuses to start.
+    pub(super) fn recoverable(&self, has_checksums: bool) -> Option<Table> {
+        let (valid, is_corrupt) = self.scan(has_checksums);
+        let mut table = self.pages.clone();
+        for Record { write, .. } in self.read().take(valid) {
+            table.insert(write.key, write);
+        }
+        (!is_corrupt).then_some(table)
+    }
+
     pub(super) fn recovery_time(&self) -> Duration {
         STARTUP + REPLAY * self.records.len() as u64
     }
@@ -328,16 +346,15 @@ impl Store {
     /// Loads the data file, and replays the log up to its first damaged record. At the end of the log, that is a
     /// write which was never acknowledged, and is discarded. Before an intact record, it means that data is lost.
     fn recover(&mut self, ctx: &mut Context<impl Edition>) {
-        let is_valid = |it: &Record| !ctx.rules.checksums || checksum(it.write) == it.checksum;
         let mut log = collect(ctx.disk.read());
-        let valid = log.iter().take_while(|it| is_valid(it)).count();
+        let (valid, is_corrupt) = ctx.disk.scan(ctx.rules.checksums);
         self.table = ctx.disk.pages.clone();
         self.sessions = ctx.disk.sessions.clone();
         for Record { write, request: (client, serial), .. } in &log[..valid] {
             self.sessions.insert(*client, (*serial, Some(*write)));
             self.table.insert(write.key, *write);
         }
-        if log[valid..].iter().any(is_valid) {
+        if is_corrupt {
             self.state = State::Corrupt;
             return ctx.cx.note("finds a wrong checksum before intact records: refuses to start");
         } else if valid < log.len() {

@@ -10,6 +10,7 @@ use trees::Trees;
 
 use super::deletes::Deletes;
 use super::options::{Mix, ReadRepair};
+use super::testimony::reachable;
 use super::versions::{Siblings, Version};
 use super::{Message, Node, Op, Quorum, Quorums};
 use crate::shared::accesses::{Accesses, RequestId};
@@ -208,6 +209,17 @@ impl Overlap {
         lost.map(|(id, version)| (*id, version.value))
     }
 
+    /// The last acknowledged value of a key, if no disk has it or a newer one.
+    fn destroyed(&self, rules: &Quorum, cluster: &Cluster, key: Key) -> Option<&Version> {
+        let (_, version) = self.seen.get(&key)?.written[0].as_ref()?;
+        let has_copy = |id| {
+            let mut hints = cluster.disk(id).hints.iter().filter(|((_, hinted), _)| *hinted == key);
+            self.deletes.accounts_for(rules, key, &stored(cluster, id, key), version)
+                || hints.any(|(_, hint)| hint.has(version, rules))
+        };
+        (!version.is_tombstone && !rules.ring(key).any(has_copy)).then_some(version)
+    }
+
     /// How far the delete of a key has come, if that is the last that happened to it.
     fn tombstone(
         &self,
@@ -313,6 +325,13 @@ impl Overlap {
             );
             return (marked(format!("lost write: {key}={value}"), Hue::Violation), sentence);
         }
+        if let Some(version) = self.destroyed(it, cluster, key) {
+            let write = version.of(key);
+            return (
+                marked(format!("no copy of {write}"), Hue::Bad),
+                format!("{write} was acknowledged, but no node has it any more"),
+            );
+        }
         let rule = format!("R + W {} N", if r + w > n { '>' } else { '≤' });
         let sum = marked(
             format!("{rule}: {r} + {w} {} {n}", if r + w > n { '>' } else { '≤' }),
@@ -384,14 +403,6 @@ fn stored(cluster: &Cluster, id: NodeId, key: Key) -> Siblings {
 
 fn values(siblings: &Siblings) -> String {
     join(siblings.0.iter().map(Version::in_words), ",")
-}
-
-/// How many replicas of a key a client reaches through the best coordinator.
-fn reachable(it: &Quorum, cluster: &Cluster, client: NodeId, key: Key) -> u16 {
-    let works = |from, to| obstacle(cluster, from, to).is_none();
-    let coordinators = it.ring(key).filter(|id| works(client, *id));
-    let reached = coordinators.map(|from| it.owners(key).filter(|to| works(from, *to)).count());
-    reached.max().unwrap_or_default() as u16
 }
 
 fn member(

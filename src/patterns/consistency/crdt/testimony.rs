@@ -1,0 +1,27 @@
+//! For the observer: the changes that some replica has merged, or still can.
+
+use super::{Crdt, Message};
+use crate::shared::lag;
+use crate::shared::versions::VersionVector;
+use kernel::history::Key;
+use pattern::clients::{Evidence, Sighting, Testimony, witness};
+use pattern::prelude::*;
+
+pub(super) fn give(evidence: &Evidence<Crdt>, testimony: &mut Testimony) {
+    let mut known = VersionVector::default();
+    for id in evidence.cluster.ids() {
+        known.merge(&evidence.cluster.disk(id).contents.known);
+    }
+    for Message::State(contents) | Message::Merged(contents) in &evidence.in_flight {
+        known.merge(&contents.known);
+    }
+
+    // A wiped replica reuses its numbers. Both changes with one number may have been merged, so both count as kept.
+    let kept = evidence.journal.entries().iter().filter(|entry| matches!(entry.sighting, Sighting::Effect(_, number) if number <= known.get(entry.node)));
+    lag::count_destroyed(testimony, "change", kept.count() as u32);
+}
+
+/// A replica has made a change, which `known` includes.
+pub(super) fn witness_change(cx: &mut Cx<Crdt>, known: &VersionVector) {
+    witness(cx, Sighting::Effect(Key(b'c'), known.get(cx.me())));
+}

@@ -6,6 +6,7 @@ use common::client::Requests;
 use common::context::Context;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -88,6 +89,7 @@ impl Client {
 
     /// Makes a request after those before it: a command, or a query if there is no event.
     pub(super) fn handle(&mut self, ctx: &mut Context<Cqrs>, product: Key, event: Option<Event>) {
+        ledger::enqueue(ctx.cx, if event.is_none() { Class::Read } else { Class::Write });
         self.requests.push(QueuedRequest { product, event, since: Unhashed(ctx.cx.monotonic()) });
         self.start_next(ctx);
     }

@@ -9,7 +9,11 @@ use crate::shared::event_store::Recorded;
 use common::context::Context;
 use common::pool::{Admission, Pool};
 use kernel::history::Key;
+use pattern::ledger;
 use pattern::prelude::*;
+
+/// The backlog of the projections: one for each event and each read model that lacks it.
+const UPDATE: &str = "pending read model update";
 
 states! {
     /// What the write model is doing.
@@ -51,6 +55,7 @@ pub struct Server {
 
 impl Server {
     pub(super) fn boot(ctx: &mut Context<Cqrs>) -> Server {
+        report_backlog(ctx);
         let rows = ctx.disk.rows.last;
         let position = if ctx.rules.position { rows } else { ctx.disk.position };
         if ctx.cx.me() != ctx.rules.writer() && ctx.rules.follow {
@@ -151,6 +156,7 @@ impl Server {
         ctx.disk.handled.insert(client, (id, position));
         if let Some(position) = position {
             ctx.disk.rows.project(position, product, event);
+            report_backlog(ctx);
             if !ctx.rules.follow {
                 self.unpublished.push((position, product, entry));
                 ctx.cx.set_timer(Timer::Publish, ms(5));
@@ -194,6 +200,7 @@ impl Server {
             if events.len() < BATCH && end >= self.position {
                 ctx.disk.rows = ctx.disk.rebuilt.take().unwrap_or_default();
                 (self.position, self.rebuilds) = (end, false);
+                report_backlog(ctx);
             }
         }
         if events.len() == BATCH {
@@ -205,6 +212,7 @@ impl Server {
     pub(super) fn rebuild(&mut self, ctx: &mut Context<Cqrs>) {
         if !ctx.rules.beside {
             (ctx.disk.rows, self.position) = (Rows::default(), 0);
+            report_backlog(ctx);
         }
         ctx.disk.rebuilt = Some(Rows::default());
         self.rebuilds = true;
@@ -223,5 +231,17 @@ fn ask(ctx: &mut Context<Cqrs>, position: u32) {
 /// A read model counts an event in its rows.
 fn count(ctx: &mut Context<Cqrs>, position: u32, product: Key, entry: Entry) {
     ctx.disk.rows.project(position, product, entry.event);
+    report_backlog(ctx);
     ctx.cx.measure_since(Metric::Lag, entry.at);
+}
+
+fn report_backlog(ctx: &mut Context<Cqrs>) {
+    let me = ctx.cx.me();
+    if me == ctx.rules.writer() {
+        for reader in ctx.rules.readers() {
+            ledger::accepted(ctx.cx, UPDATE, reader.0.into(), ctx.disk.log.position().into());
+        }
+    } else {
+        ledger::processed(ctx.cx, UPDATE, me.0.into(), ctx.disk.rows.events.into());
+    }
 }

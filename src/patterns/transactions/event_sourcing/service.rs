@@ -8,6 +8,7 @@ use common::context::Context;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -104,6 +105,8 @@ impl Service {
     }
 
     pub(super) fn handle(&mut self, ctx: &mut Context<EventSourcing>, order: Order) {
+        let is_read = matches!(order.command, Command::Balance(_));
+        ledger::enqueue(ctx.cx, if is_read { Class::Read } else { Class::Write });
         self.requests.push(order);
         self.start_next(ctx);
     }

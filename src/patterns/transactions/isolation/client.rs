@@ -11,7 +11,12 @@ use common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
 use pattern::clients::{Access, Sighting, witness};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
+
+/// The ledger's key for the current request. A request is the statements of one transaction that a user has entered
+/// together, so an open transaction does not count as waiting while its user thinks.
+const BATCH: u32 = 0;
 
 /// A client.
 #[derive(Clone, Debug, Hash)]
@@ -26,6 +31,10 @@ pub struct Client {
     response: Option<Message>,
     /// Its open transaction in the history.
     operation: Unhashed<Option<OpId>>,
+    /// The number of statements in each queued request.
+    batches: Unhashed<VecDeque<usize>>,
+    /// How many statements of the current request are still queued.
+    unsent: Unhashed<usize>,
 }
 
 fn workload(it: &Isolation) -> Workload<Timer> {
@@ -43,6 +52,8 @@ impl Client {
             queue,
             response: None,
             operation: Unhashed(None),
+            batches: Unhashed::default(),
+            unsent: Unhashed(0),
         }
     }
 
@@ -62,6 +73,11 @@ impl Client {
         disk: &mut Disk,
         cx: &mut Cx<Isolation>,
     ) {
+        for batch in statements.split_inclusive(Statement::is_end) {
+            self.batches.0.push_back(batch.len());
+            ledger::enqueue(cx, Class::Request);
+        }
+
         let is_ready = self.pending.is_none() && self.queue.is_empty();
         self.queue.extend(statements.iter().cloned());
         if is_ready {
@@ -72,6 +88,7 @@ impl Client {
     /// Sends the next statement, or skips what is left of an aborted transaction.
     pub(super) fn proceed(&mut self, it: &Isolation, disk: &mut Disk, cx: &mut Cx<Isolation>) {
         while let Some(statement) = self.queue.pop_front() {
+            self.count_statement(cx);
             match self.session {
                 Session::Failed if statement.is_end() => {
                     self.session = Session::Idle;
@@ -85,7 +102,7 @@ impl Client {
                     disk.begun += 1;
                     self.request = Request { transaction: disk.begun, index: 0 };
                     let number = testimony::number(cx.me(), self.request);
-                    self.operation.0 = Some(cx.invoke(Call::Add(TRANSACTIONS, number)));
+                    self.operation.0 = Some(ledger::internal(cx, Call::Add(TRANSACTIONS, number)));
                 }
                 Session::Active | Session::Blocked => self.request.index += 1,
             }
@@ -117,6 +134,7 @@ impl Client {
             self.record_steps(testimony::revealed(statement, rows), cx);
         }
         self.record_outcome(&message, cx);
+        self.end_request(&message, cx);
         (self.session, self.response) = (session, Some(message));
         if session != Session::Blocked {
             self.pending = None;
@@ -140,6 +158,35 @@ impl Client {
         if let Some(operation) = self.operation.0.take() {
             cx.complete(operation, outcome);
         }
+    }
+
+    /// Counts a statement that leaves the queue. The first one of a request begins it.
+    fn count_statement(&mut self, cx: &mut Cx<Isolation>) {
+        if self.unsent.0 == 0 {
+            self.unsent.0 = self.batches.0.pop_front().unwrap_or(1);
+            ledger::open(cx, BATCH, Class::Request);
+        }
+        self.unsent.0 -= 1;
+
+        // The statements of an aborted transaction are skipped, and share its outcome.
+        if let (Session::Failed, Some(abort)) = (self.session, &self.response) {
+            self.end_request(abort, cx);
+        }
+    }
+
+    /// Ends the current request, if this response is its last.
+    fn end_request(&self, response: &Message, cx: &mut Cx<Isolation>) {
+        let outcome = match response {
+            Message::Rows(..) if self.unsent.0 > 0 => return,
+            Message::Execute(..) | Message::Blocked(_) => return,
+            Message::Rows(..) | Message::Committed(_) | Message::Aborted(_, Reason::Rollback) => {
+                ledger::Outcome::Succeeded
+            }
+            Message::Aborted(_, Reason::Crash | Reason::IdleTimeout) => ledger::Outcome::Failed,
+            // Aborting one of two conflicting transactions is the database's job.
+            Message::Aborted(..) => ledger::Outcome::Declined,
+        };
+        ledger::close(cx, BATCH, outcome);
     }
 
     fn think(&self, it: &Isolation, cx: &mut Cx<Isolation>) {

@@ -5,6 +5,7 @@ use super::event::Event;
 use super::message::{Message, TransactionId, rows_listed};
 use super::{BATCH, Context, Metric, Timer};
 use kernel::vec_map::VecMap;
+use pattern::ledger;
 use pattern::prelude::*;
 
 states! {
@@ -51,6 +52,7 @@ impl Broker {
         progress.resize(ctx.rules.consumers.into(), Progress::default());
         progress.iter_mut().for_each(|it| it.delivered = 0);
         let mut broker = Broker { state: State::CaughtUp };
+        report_half_messages(ctx);
         broker.deliver(ctx);
         await_check(ctx);
         broker
@@ -65,6 +67,7 @@ impl Broker {
             Message::Half { id, event } => {
                 let first = ctx.disk.topic.half.is_empty();
                 ctx.disk.topic.half.insert(id, event);
+                report_half_messages(ctx);
                 if first {
                     await_check(ctx);
                 }
@@ -73,6 +76,7 @@ impl Broker {
             Message::EndTransaction { id, commit } => {
                 // A duplicate: the transaction was decided before.
                 let Some(event) = ctx.disk.topic.half.remove(&id) else { return };
+                report_half_messages(ctx);
                 if commit {
                     self.append(ctx, event);
                 }
@@ -123,6 +127,7 @@ impl Broker {
             }
         }
         ctx.cx.measure(Metric::Lag, topic.lag() as u32);
+        ledger::backlog(ctx.cx, "unconsumed event", 0, topic.lag() as u64);
     }
 }
 
@@ -165,4 +170,8 @@ impl Topic {
             view.field("half messages", rows_listed(self.half.iter()));
         }
     }
+}
+
+fn report_half_messages(ctx: &mut Context) {
+    ledger::backlog(ctx.cx, "half message", 0, ctx.disk.topic.half.len() as u64);
 }

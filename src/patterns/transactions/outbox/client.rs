@@ -6,6 +6,7 @@ use super::{Context, Disk, Outbox, Timer};
 use common::client::Requests;
 use common::spans::SpanContext;
 use kernel::history::{Call, Outcome};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -76,6 +77,7 @@ impl Client {
 
     /// Requests a change, when earlier commands are answered.
     pub(super) fn ask(&mut self, ctx: &mut Context, change: Change) {
+        ledger::enqueue(ctx.cx, Class::Write);
         self.requests.push(change);
         self.start_next(ctx);
     }

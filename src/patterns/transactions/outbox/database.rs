@@ -9,6 +9,7 @@ use common::spans::SpanContext;
 use common::unhashed::Unhashed;
 use kernel::history::{self, Call};
 use kernel::vec_map::VecMap;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -178,6 +179,7 @@ impl Database {
     /// transaction is committed.
     pub(super) fn import(&mut self, ctx: &mut Context, change: Change) {
         if self.importing.is_some() || ctx.rules.path() != Path::Outbox {
+            ledger::immediate(ctx.cx, Class::Write, ledger::Outcome::Rejected);
             return ctx.cx.note("cannot import now");
         }
         let op = ctx.cx.invoke(Call::Add(change.key(), change.order.into()));
@@ -225,6 +227,7 @@ impl Database {
         let rows = ctx.disk.tables.rows.len() as u32;
         self.state = if rows > 0 { State::Backlog } else { State::Drained };
         ctx.cx.measure(Metric::Rows, rows);
+        ledger::backlog(ctx.cx, "unrelayed event", 0, rows.into());
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {

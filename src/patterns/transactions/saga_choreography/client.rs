@@ -7,7 +7,11 @@ use common::transaction::Tid;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
+
+/// The ledger's key for a look, which overtakes queued sagas. Their keys are their numbers, from 1.
+const LOOK: u32 = 0;
 
 states! {
     /// Whether it waits for the end of a saga.
@@ -41,6 +45,7 @@ impl Client {
                 let Some((_, op)) = self.sagas.end_if(|(waits, _)| *waits == saga) else { return };
                 ctx.cx.cancel_timer(Timer::Answer);
                 let outcome = if completed { Outcome::Done(None) } else { Outcome::Failed };
+                ledger::close(ctx.cx, ctx.disk.serial, (&outcome).into());
                 ctx.cx.complete(op.0, outcome);
                 self.begin(ctx);
             }
@@ -48,6 +53,7 @@ impl Client {
                 let names = ctx.rules.steps(steps);
                 ctx.cx.note(format_args!("sees of S{saga}: {names}"));
                 self.seen = Unhashed(Some((saga, steps)));
+                ledger::close(ctx.cx, LOOK, ledger::Outcome::Succeeded);
             }
             // These are for the other roles.
             _ => {}
@@ -66,6 +72,7 @@ impl Client {
     /// Queues a saga.
     pub fn add(&mut self, ctx: &mut Context<SagaChoreography>) {
         self.sagas.push(());
+        ledger::open(ctx.cx, ctx.disk.serial + self.sagas.queue().len() as u32, Class::Write);
         self.begin(ctx);
     }
 
@@ -73,7 +80,7 @@ impl Client {
         let Some(()) = self.sagas.start_next() else { return };
         ctx.disk.serial += 1;
         let saga = latest(ctx);
-        let op = Unhashed(ctx.cx.invoke(Call::Add(Key(b's'), saga)));
+        let op = Unhashed(ledger::internal(ctx.cx, Call::Add(Key(b's'), saga)));
         self.sagas.wait((saga, op));
         self.ask(ctx);
     }
@@ -98,7 +105,10 @@ impl Client {
 pub fn look(ctx: &mut Context<SagaChoreography>) {
     match ctx.disk.serial {
         0 => ctx.cx.note("has asked for nothing yet"),
-        _ => ctx.cx.send(ctx.rules.service(0), Message::Look(latest(ctx))),
+        _ => {
+            ledger::open_another(ctx.cx, LOOK, Class::Read);
+            ctx.cx.send(ctx.rules.service(0), Message::Look(latest(ctx)));
+        }
     }
 }
 

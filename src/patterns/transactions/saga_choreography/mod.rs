@@ -417,6 +417,13 @@ impl Pattern for SagaChoreography {
         Input::parse(text)
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Begin | Input::Look => InputKind::REQUEST,
+            Input::Refuse => InputKind::MOMENTARY_FAULT,
+        }
+    }
+
     fn on_input(
         &self,
         node: &mut Node,

@@ -8,7 +8,11 @@ use common::client::Requests;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
+
+/// The ledger's key for a look, which overtakes queued sagas. Their keys are their numbers, from 1.
+const LOOK: u32 = 0;
 
 states! {
     pub enum State {
@@ -93,6 +97,7 @@ impl Client {
     /// Queues a saga.
     pub(super) fn ask(&mut self, ctx: &mut Context) {
         self.requests.push(());
+        ledger::open(ctx.cx, ctx.disk.serial + self.requests.queue().len() as u32, Class::Write);
         self.begin_next(ctx);
     }
 
@@ -100,7 +105,7 @@ impl Client {
         let Some(()) = self.requests.start_next() else { return };
         let saga = saga(ctx, ctx.disk.serial);
         ctx.disk.serial += 1;
-        let op = ctx.cx.invoke(Call::Add(Key(ctx.rules.model.key()), saga.0));
+        let op = ledger::internal(ctx.cx, Call::Add(Key(ctx.rules.model.key()), saga.0));
         ctx.cx.send(THE_ORCHESTRATOR, Message::Begin { saga, op });
         ctx.cx.set_timer(Timer::Request(saga), ctx.rules.client_timeout());
         self.requests.wait((saga, op));
@@ -111,6 +116,7 @@ impl Client {
         // The client may have given up on this one.
         let Some((_, op)) = self.requests.end_if(|(waiting, _)| *waiting == saga) else { return };
         ctx.cx.cancel_timer(Timer::Request(saga));
+        ledger::close(ctx.cx, ctx.disk.serial, (&outcome).into());
         ctx.cx.complete(op, outcome);
         self.begin_next(ctx);
     }
@@ -121,6 +127,7 @@ impl Client {
             return ctx.cx.note("has asked for nothing yet");
         };
         let saga = saga(ctx, serial);
+        ledger::open(ctx.cx, LOOK, Class::Read);
         self.look = Some(Look { saga, answered: 0, there: 0 });
         for step in 0..ctx.rules.length() {
             ctx.cx.send(ctx.rules.service(step), Message::Look(saga));
@@ -141,6 +148,7 @@ impl Client {
             ctx.cx.note(format_args!("sees of {saga}: {}", in_words(&ctx.rules, look.there)));
             self.steps.0.push(Step::Looked(saga, look.there));
             self.look = None;
+            ledger::close(ctx.cx, LOOK, ledger::Outcome::Succeeded);
         }
     }
 

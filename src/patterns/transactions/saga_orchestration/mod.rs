@@ -379,6 +379,13 @@ impl Pattern for SagaOrchestration {
         Input::parse(text)
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Begin | Input::Look => InputKind::REQUEST,
+            Input::Refuse | Input::Stumble => InputKind::MOMENTARY_FAULT,
+        }
+    }
+
     fn on_input(
         &self,
         node: &mut Node,

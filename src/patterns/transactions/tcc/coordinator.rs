@@ -7,8 +7,11 @@ use common::quorum::NodeSet;
 use common::transaction::Tid;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
-use pattern::clients::{Sighting, witness};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
+
+/// The ledger's key for the one trip that a coordinator has open.
+const TRIP: u32 = 0;
 
 /// A coordinator.
 #[derive(Clone, Debug, Hash)]
@@ -18,6 +21,8 @@ pub struct Coordinator {
     pub(super) answered: NodeSet,
     /// Those of them that have booked.
     booked: NodeSet,
+    /// Whether a service has refused to reserve a unit for the open trip.
+    is_sold_out: Unhashed<bool>,
     /// For the checks: the trip that its last event has ended, and whether that is booked; `None` if in part.
     pub(super) ended: Unhashed<Option<(Tid, Option<bool>)>>,
 }
@@ -25,14 +30,20 @@ pub struct Coordinator {
 impl Coordinator {
     /// Goes on with the transaction on its disk.
     pub(super) fn boot(ctx: &mut Context<Tcc>) -> Coordinator {
+        // An open trip is resumed from the disk, so only a wipe ends it.
+        ledger::survive_crashes(ctx.cx);
+        if ctx.disk.open.is_none() {
+            ledger::close(ctx.cx, TRIP, ledger::Outcome::Failed);
+        }
+
         let phase = match ctx.disk.open {
             None => Phase::Idle,
             Some(open) if open.confirm => Phase::Confirming,
             // It does not know whether all services have reserved.
             Some(_) => Phase::Cancelling,
         };
-        let (answered, booked, ended) = Default::default();
-        let coordinator = Coordinator { phase, answered, booked, ended };
+        let (answered, booked, is_sold_out, ended) = Default::default();
+        let coordinator = Coordinator { phase, answered, booked, is_sold_out, ended };
         coordinator.ask(ctx);
         coordinator
     }
@@ -57,7 +68,8 @@ impl Coordinator {
         self.ended = Unhashed(None);
         let tid = Tid::of(ctx.cx.index(), ctx.rules.coordinators, ctx.disk.begun);
         ctx.disk.begun += 1;
-        let op = Unhashed(ctx.cx.invoke(Call::Add(TRIPS, tid.0)));
+        ledger::open(ctx.cx, TRIP, Class::Write);
+        let op = Unhashed(ledger::internal(ctx.cx, Call::Add(TRIPS, tid.0)));
         ctx.disk.open = Some(Open { tid, confirm: false, op });
         self.enter(Phase::Trying, ctx);
     }
@@ -95,8 +107,7 @@ impl Coordinator {
             // A late answer.
             _ if message.tid() != tid => return,
             (Phase::Trying, Message::Refused(_)) => {
-                // Being sold out is no outage.
-                witness(ctx.cx, Sighting::Served);
+                self.is_sold_out.0 = true;
                 return self.enter(Phase::Cancelling, ctx);
             }
             (Phase::Confirming | Phase::Cancelling, Message::Confirmed(_)) => {
@@ -131,6 +142,10 @@ impl Coordinator {
                 (None, Outcome::Unknown, Metric::Partial)
             }
         };
+        // Being sold out is not an outage.
+        let is_declined = std::mem::take(&mut self.is_sold_out.0) && booked == Some(false);
+        let result = if is_declined { ledger::Outcome::Declined } else { (&outcome).into() };
+        ledger::close(ctx.cx, TRIP, result);
         ctx.cx.complete(op.0, outcome);
         ctx.cx.measure(metric, 1);
         self.ended = Unhashed(Some((tid, booked)));

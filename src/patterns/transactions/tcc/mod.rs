@@ -35,6 +35,7 @@ pub use coordinator::Coordinator;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::clients::{Evidence, Testimony};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 use properties::PROPERTIES;
 
@@ -325,12 +326,22 @@ impl Pattern for Tcc {
         Input::parse(text)
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Book => InputKind::REQUEST,
+            Input::Refuse => InputKind::MOMENTARY_FAULT,
+        }
+    }
+
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Tcc>) {
         match (node, input) {
             (Node::Coordinator(it), Input::Book) if it.phase == Phase::Idle => {
                 it.begin(&mut Context::new(self, disk, cx));
             }
-            (Node::Coordinator(_), _) => cx.note("is busy with another trip"),
+            (Node::Coordinator(_), _) => {
+                ledger::immediate(cx, Class::Write, ledger::Outcome::Rejected);
+                cx.note("is busy with another trip");
+            }
             (Node::Service(service), _) => service.refuses = true,
         }
     }

@@ -39,6 +39,7 @@ use common::unhashed::Unhashed;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::clients::{Evidence, Testimony};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 use process::{Process, Round};
 use properties::{Audit, PROPERTIES};
@@ -269,6 +270,13 @@ impl Pattern for ThreePhaseCommit {
         Input::parse(text)
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Begin => InputKind::REQUEST,
+            Input::Refuse => InputKind::MOMENTARY_FAULT,
+        }
+    }
+
     fn on_input(
         &self,
         process: &mut Process,
@@ -279,7 +287,10 @@ impl Pattern for ThreePhaseCommit {
         process.decided = Unhashed(None);
         match input {
             Input::Begin if process.is_idle() => process.begin(&mut Context::new(self, disk, cx)),
-            Input::Begin => cx.note("has another transaction"),
+            Input::Begin => {
+                ledger::immediate(cx, Class::Write, ledger::Outcome::Rejected);
+                cx.note("has another transaction");
+            }
             Input::Refuse => process.refuse(),
         }
     }

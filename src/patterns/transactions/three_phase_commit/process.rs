@@ -8,7 +8,11 @@ use common::transaction::Tid;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
+
+/// The ledger's key for the one transaction that a coordinator has open.
+const TRANSACTION: u32 = 0;
 
 type Context<'a, 'w> = common::context::Context<'a, 'w, ThreePhaseCommit, Disk>;
 
@@ -60,6 +64,12 @@ struct Lead {
 
 impl Process {
     pub(super) fn boot(ctx: &mut Context) -> Process {
+        // An open transaction is resumed from the disk, so only a wipe ends it.
+        ledger::survive_crashes(ctx.cx);
+        if ctx.disk.open.is_none() {
+            ledger::close(ctx.cx, TRANSACTION, ledger::Outcome::Failed);
+        }
+
         let mut process = Process::default();
         if let Some((tid, op)) = ctx.disk.open {
             process.open = Some(Open { recovering: true, ..Open::new(tid, op) });
@@ -90,8 +100,9 @@ impl Process {
     /// Coordinator: begins a transaction.
     pub(super) fn begin(&mut self, ctx: &mut Context) {
         ctx.disk.begun += 1;
+        ledger::open(ctx.cx, TRANSACTION, Class::Write);
         let tid = Tid(ctx.disk.begun);
-        let op = Unhashed(ctx.cx.invoke(Call::Add(TRANSACTIONS, tid.0)));
+        let op = Unhashed(ledger::internal(ctx.cx, Call::Add(TRANSACTIONS, tid.0)));
         self.vote(tid, op, ctx);
         self.lead(Step::Votes, ctx);
     }
@@ -284,6 +295,7 @@ impl Process {
                 true => (Outcome::Done(None), Metric::Committed),
                 false => (Outcome::Failed, Metric::Aborted),
             };
+            ledger::close(ctx.cx, TRANSACTION, (&outcome).into());
             ctx.cx.complete(open.op.0, outcome);
             ctx.cx.measure(metric, 1);
         }

@@ -9,6 +9,7 @@ use common::client::Requests;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -84,6 +85,7 @@ impl Client {
 
     /// Queues a transaction.
     pub(super) fn ask(&mut self, ctx: &mut Context, rows: Rows) {
+        ledger::enqueue(ctx.cx, Class::Write);
         self.requests.push(rows);
         self.begin_next(ctx);
     }
@@ -99,6 +101,7 @@ impl Client {
             Some(Decision::Abort) => Outcome::Failed,
             None => Outcome::Unknown,
         };
+        ledger::close(ctx.cx, serial, (&outcome).into());
         for op in waiting.ops {
             ctx.cx.complete(op, outcome.clone());
         }
@@ -111,7 +114,10 @@ impl Client {
         ctx.disk.serial += 1;
         let (serial, me) = (ctx.disk.serial, ctx.cx.index());
         let value = (serial - 1) * u32::from(ctx.rules.clients) + u32::from(me) + 1;
-        let writes = rows.keys().map(|key| ctx.cx.invoke(Call::Write(key, value)));
+
+        // The history has a write for each row, and together they are one request.
+        ledger::open(ctx.cx, serial, Class::Write);
+        let writes = rows.keys().map(|key| ledger::internal(ctx.cx, Call::Write(key, value)));
         let ops = collect(writes);
         let Some(op) = ops.first().copied() else { return };
         let coordinator = NodeId(me % ctx.rules.coordinators);

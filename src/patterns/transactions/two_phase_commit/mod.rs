@@ -342,6 +342,13 @@ impl Pattern for TwoPhaseCommit {
         }
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Begin(_) => InputKind::REQUEST,
+            Input::Refuse => InputKind::MOMENTARY_FAULT,
+        }
+    }
+
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<TwoPhaseCommit>) -> Node {
         let ctx = &mut Context::new(self, disk, cx);
         let role = match ctx.cx.role() {

@@ -189,6 +189,13 @@ impl Sides {
         {
             return (Some(chip.clone()), sentence.clone());
         }
+        if let Some(Write { value, .. }) =
+            self.writes.iter().rfind(|write| write.ended < Time::NEVER)
+            && cluster.ids().all(|id| cluster.disk(id).copy.is_none())
+        {
+            let sentence = format!("x={value} was acknowledged, but no node has it any more");
+            return (Some(marked(format!("no copy of x={value}"), Hue::Bad)), sentence);
+        }
         let linked = |a, b| obstacle(cluster, a, b).is_none();
         let works = |id| linked(id, id);
         let side = |id| {

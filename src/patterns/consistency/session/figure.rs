@@ -291,6 +291,15 @@ fn lag(it: &SessionGuarantees, cluster: &Cluster) -> String {
     let (primary, end) = (cluster.name(THE_PRIMARY), cluster.disk(THE_PRIMARY).log.gapless());
     let behind = |id| end.saturating_sub(replica::position(cluster.disk(id)));
     let replicas = || (0..it.replicas).map(|index| it.replica(index));
+    if let Some(id) = replicas().find(|id| replica::position(cluster.disk(*id)) > end) {
+        return format!(
+            "The primary {primary} has lost entries that {} has replayed",
+            cluster.name(id)
+        );
+    }
+    if replicas().chain([THE_PRIMARY]).all(|id| !talk(cluster, id, id)) {
+        return "Neither the primary nor any replica is responding".into();
+    }
     if !talk(cluster, THE_PRIMARY, THE_PRIMARY) {
         return format!(
             "The primary {primary} is not responding: writes wait, but replicas still serve reads"

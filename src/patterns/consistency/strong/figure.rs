@@ -153,9 +153,10 @@ impl Illustrator<Strong> for Books {
                 name(id)
             ),
             (.., Some((client, id)), _) => format!(
-                "{} cannot reach {}, so any transfer with that account waits and keeps its locks",
+                "{} cannot reach {}, so any transfer with that account waits{}",
                 name(client),
-                name(id)
+                name(id),
+                if it.locks { " and keeps its locks" } else { "" }
             ),
             (.., Some((id, holder, next))) => format!(
                 "{} waits for the lock of {}, which {} holds",
@@ -172,7 +173,7 @@ impl Illustrator<Strong> for Books {
             .transfers
             .show(&[("transfer", 4), ("balances read|read", 3), ("status", 3)], Vec::new());
         Figure::new(
-            "Accounts and locks",
+            if it.locks { "Accounts and locks" } else { "Accounts, without locks" },
             ledger.show(&[("balance", 9), ("lock", 6), ("waiting", 4)], totals),
             sentence,
         )

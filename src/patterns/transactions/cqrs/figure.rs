@@ -82,6 +82,9 @@ impl Models {
         let (lag, furthest) =
             (writer.log.position().saturating_sub(rows.last), self.furthest.get(&id));
         let wrong = match furthest {
+            _ if rows.last > writer.log.position() => {
+                Some(("ahead of the log|ahead", "has applied events that the log has lost"))
+            }
             _ if rows.events > rows.last => {
                 Some(("counted twice|twice", "has applied an event twice, so its rows are wrong"))
             }
@@ -230,7 +233,9 @@ fn sentence(it: &Cqrs, all: &All) -> String {
     } else if let Some(obstacle) = { clients }.find_map(|id| obstacle(all, id, it.writer()))
         && cut.is_none()
     {
-        return format!("Commands wait while {obstacle}, but read models still serve queries");
+        let is_serving = it.readers().any(|id| steps::stopped(all, id).is_none());
+        let queries = if is_serving { ", but read models still serve queries" } else { "" };
+        return format!("Commands wait while {obstacle}{queries}");
     }
     match (cut, it.readers().find(|id| all.disk(*id).rebuilt.is_some()), behind) {
         (Some((id, obstacle)), ..) => {
@@ -246,6 +251,9 @@ fn sentence(it: &Cqrs, all: &All) -> String {
             "{}, and will catch up from its position in the log",
             stopped.unwrap_or_default()
         ),
+        (_, Some(id), _) if !it.beside => {
+            format!("{} replays the log into the rows that it serves", all.name(id))
+        }
         (_, Some(id), _) => format!(
             "{} replays the log into new rows, and serves queries from the old ones",
             all.name(id)

@@ -87,7 +87,7 @@ impl Illustrator<Isolation> for Dependencies {
         };
         let vertices = collect(ids.iter().filter_map(|id| Some(self.log(*id)?.vertex(cluster))));
         let graph = Graph { vertices, arrows, result: incident.map(|it| it.result.clone()) };
-        let sentence = self.sentence(cluster, incident, waits.first());
+        let sentence = self.sentence(it, cluster, incident, waits.first());
         let title = format!("Transactions (level: {})|Transactions", it.level.word());
         Figure::new(&title, Content::Graph(graph), sentence)
             .and("Row versions", self.versions(table))
@@ -178,12 +178,15 @@ impl Dependencies {
 
     fn sentence(
         &self,
+        rules: &Isolation,
         cluster: &Cluster<Isolation>,
         incident: Option<&Incident>,
         wait: Option<&Wait>,
     ) -> String {
         let db = cluster.name(THE_DATABASE);
-        if database(cluster).is_none() {
+        if database(cluster).is_none() && cluster.disk(THE_DATABASE).outcomes.is_empty() {
+            return format!("{db} is down, and its disk is empty: it has no committed versions");
+        } else if database(cluster).is_none() {
             return format!(
                 "{db} is down: open transactions are lost, and committed versions stay"
             );
@@ -194,9 +197,8 @@ impl Dependencies {
         let trouble = |id| Some((cluster.name(id), silence(cluster, id, THE_DATABASE)?));
         if let Some((id, (client, why))) = open().find_map(|it| Some((it.id, trouble(it.client)?)))
         {
-            format!(
-                "{client} {why}, so T{id} stays open and keeps its locks until the idle timeout"
-            )
+            let locks = if rules.write_locks { " and keeps its locks" } else { "" };
+            format!("{client} {why}, so T{id} stays open{locks} until the idle timeout")
         } else if let Some((client, why)) = cluster.ids().find_map(trouble) {
             format!("{client} {why}, so it cannot run transactions")
         } else if let Some(incident) = incident {

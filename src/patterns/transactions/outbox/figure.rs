@@ -327,8 +327,11 @@ fn held_up(it: &Outbox, all: &All) -> Option<String> {
     let mut consumers = (0..it.consumers).map(|index| it.consumer(index));
     let needs_broker = it.path() != Path::Outbox;
     let peers = [it.database()].into_iter().chain(needs_broker.then(|| it.broker()));
-    let relay = relay_obstacle(it, all)
-        .map(|it| format!("Events wait in the outbox while {it}; none is lost"));
+    // An empty database may have been wiped.
+    let is_empty = all.disk(it.database()).tables.commits.0.is_empty();
+    let kept = if is_empty { "" } else { "; none is lost" };
+    let relay =
+        relay_obstacle(it, all).map(|it| format!("Events wait in the outbox while {it}{kept}"));
     let commands = { peers }.find_map(|id| obstacle(all, it.service(), id));
     let topic = consumers.find_map(|id| obstacle(all, it.broker(), id));
     let commands = commands.map(|it| format!("No command can finish while {it}"));

@@ -190,7 +190,11 @@ impl Past {
         };
         let is_held = |it| matches!(it, Booking::Reserved(_));
         let (held, booked) = (those(&|_, it| is_held(it)), those(&|_, it| it == Booking::Booked));
-        let gone = those(&|_, it| matches!(it, Booking::Expired | Booking::Cancelled));
+        let is_gone = |id: &NodeId| match booking(all, *id, tid) {
+            Some(booking) => matches!(booking, Booking::Expired | Booking::Cancelled),
+            None => self.reserved.contains(*id),
+        };
+        let gone = list(&collect(services(it).filter(is_gone).map(|id| all.name(id))));
         let doubled = those(&|id, of| {
             self.is_doubled(it, id) && matches!(of, Booking::Booked | Booking::Cancelled)
         });

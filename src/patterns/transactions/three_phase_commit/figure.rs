@@ -175,12 +175,18 @@ impl Past {
                 remark,
                 format!("After a crash, {} must ask the others how {tid} ended", list(&recovering)),
             ),
+            Some(obstacle) if !waiting.is_empty() && !it.termination => {
+                (remark, format!("{obstacle}, and only the coordinator can decide {tid}"))
+            }
             Some(obstacle) if !waiting.is_empty() => (
                 remark,
                 format!(
                     "{obstacle}: after a timeout, each process decides {tid} with those that it can reach"
                 ),
             ),
+            _ if !waiting.is_empty() && !it.pre_commit => {
+                (remark, format!("The coordinator commits {tid} as soon as all have voted Yes"))
+            }
             _ if !waiting.is_empty() => (
                 remark,
                 format!(

@@ -283,6 +283,11 @@ impl Past {
                     subject(&doubting, "waits", "wait")
                 ),
             ),
+            (None, .., Some(obstacle))
+                if is_collecting(it, all, tid) && !all.options().aborts_on_error =>
+            {
+                (locks, format!("{tid} needs every vote, but {obstacle}"))
+            }
             (None, .., Some(obstacle)) if is_collecting(it, all, tid) => (
                 locks,
                 format!(

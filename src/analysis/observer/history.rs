@@ -23,23 +23,6 @@ impl<'a> Op<'a> {
         self.acknowledged != NEVER
     }
 
-    /// Whether the system has done its job. That includes refusing to sell what is not in stock.
-    pub fn is_served(&self) -> bool {
-        self.is_acknowledged() || self.outcome == Some(&Outcome::Refused)
-    }
-
-    /// Whether the next operation is of the same transaction, which writes one value to several keys at once.
-    fn shares_request(&self, next: &Op<'a>) -> bool {
-        let (Call::Write(key, value), Call::Write(next_key, next_value)) = (self.call, next.call)
-        else {
-            return false;
-        };
-        self.client == next.client
-            && self.invoked + 1 == next.invoked
-            && key != next_key
-            && value == next_value
-    }
-
     /// What it writes, unless it certainly has no effect.
     pub fn written(&self) -> Option<Item> {
         match *self.call {
@@ -68,9 +51,6 @@ pub(crate) struct History<'a> {
     pub testimony: &'a Testimony,
     /// By id, which is the order of their invocations.
     pub ops: Vec<Op<'a>>,
-    /// The number of requests, with those that are not operations.
-    pub requests: u32,
-    pub served: u32,
     /// The indexes of the operations that write, by item.
     writers: Index,
 }
@@ -79,7 +59,6 @@ impl<'a> History<'a> {
     /// `operations` may go on beyond the cursor; the journal does not.
     pub fn new(testimony: &'a Testimony, operations: &'a [Operation]) -> History<'a> {
         let mut ops: Vec<Op> = Vec::new();
-        let (mut requests, mut served) = (0, 0);
         for (position, entry) in testimony.journal.entries().iter().enumerate() {
             match entry.sighting {
                 Sighting::Invoked(id) => {
@@ -101,19 +80,14 @@ impl<'a> History<'a> {
                     if is_done || testimony.is_fire_and_forget {
                         op.acknowledged = position;
                     }
-                    served += u32::from(op.is_served());
                 }
-                Sighting::Asked => requests += 1,
-                Sighting::Served => served += 1,
                 _ => {}
             }
         }
 
-        requests += ops.chunk_by(Op::shares_request).count() as u32;
-
         let written = ops.iter().enumerate().filter_map(|(index, op)| Some((op.written()?, index)));
         let writers = Index::sorted(written.collect());
-        History { testimony, requests, served, ops, writers }
+        History { testimony, ops, writers }
     }
 
     /// The operations that may have written an item, in order.

@@ -4,6 +4,9 @@
 //! history with what the system holds (`pattern::clients`), by the same rules for all patterns. If m1, m2 and m3 were
 //! acknowledged, and the log is m3 m1 m3, then m2 is lost, m3 is duplicated and m1 is reordered.
 //!
+//! What became of the requests comes from the ledger (`pattern::ledger`). The [`Headline`] puts both together with the
+//! results of the properties, and is the one summary of a run that every surface shows.
+//!
 //! Every count is a lower bound: an operation without a response may take effect at any time or never, and of equal
 //! values the most harmless one is assumed. A count of zero is reported only if a harm could have been seen.
 //!
@@ -13,24 +16,28 @@
 //! aborted it.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
+mod headline;
 mod history;
 mod items;
 mod outage;
 mod registers;
 mod report;
+mod service;
 #[cfg(test)]
 mod tests;
 mod totals;
 mod updates;
 
 use history::History;
-use kernel::action::Action;
-use pattern::clients::{Measure, Rule};
+use pattern::clients::{Measure, Rule, counts_as_loss};
+use pattern::ledger;
 use run::Sim;
 use run::assessment::Assessment;
 
+pub use headline::{Headline, Kind, Tone};
 pub use outage::Gap;
 pub use report::{Count, Harm, Report};
+pub use service::Service;
 pub use totals::Totals;
 
 /// What clients have seen up to the cursor; `None` if there is nothing to say. It reads the whole history.
@@ -43,7 +50,8 @@ pub fn observe(sim: &dyn Sim) -> Option<Report> {
     let stopped_at = last.filter(|_| testimony.journal.is_full()).map(|entry| entry.at);
     let measures = testimony.measures.iter().filter(|_| stopped_at.is_none());
     let mut counts: Vec<Count> = measures.filter_map(|measure| count(measure, &history)).collect();
-    if history.requests == 0 && counts.is_empty() {
+    let service = Service::of(sim, ledger::of(&testimony));
+    if service.requests == 0 && service.backlogs.is_empty() && counts.is_empty() {
         return None;
     }
 
@@ -54,15 +62,13 @@ pub fn observe(sim: &dyn Sim) -> Option<Report> {
         counts.retain(|count| !(found.result.is_broken() && refutes(count)));
     }
 
-    let first_fault = sim.actions().iter().find(|timed| !matches!(timed.action, Action::Input(..)));
-    let end = stopped_at.unwrap_or(sim.now());
-    Some(Report {
-        requests: history.requests,
-        served: (!testimony.is_fire_and_forget).then_some(history.served),
-        counts,
-        longest_gap: outage::longest(&history, first_fault.map(|timed| timed.at), end),
-        stopped_at: stopped_at.map(|at| at.0),
-    })
+    // “No updates lost” must not stand beside the loss of the commits that made them.
+    let is_loss = |count: &Count| count.harm == Harm::Lost;
+    if counts.iter().any(|count| is_loss(count) && !count.is_none_seen()) {
+        counts.retain(|count| !(is_loss(count) && count.is_none_seen()));
+    }
+
+    Some(Report { service, counts, stopped_at: stopped_at.map(|at| at.0) })
 }
 
 /// The result of a rule.
@@ -90,15 +96,19 @@ fn count(measure: &Measure, history: &History) -> Option<Count> {
         Rule::LostWrites(held) => (Harm::Lost, registers::lost(history, held)),
         Rule::LostUpdates => (Harm::Lost, updates::lost(history)),
         Rule::LostIncrements(counter) => {
-            let harmed = history.served.saturating_sub(*counter);
-            (Harm::Lost, Tally { judged: history.served, harmed, is_partial: false })
+            let succeeded = ledger::of(history.testimony).outcomes().succeeded as u32;
+            let harmed = succeeded.saturating_sub(*counter);
+            (Harm::Lost, Tally { judged: succeeded, harmed, is_partial: false })
         }
         Rule::Duplicated(lists) => (Harm::Duplicated, items::duplicated(history, lists)),
         Rule::DuplicatedInReads => (Harm::Duplicated, items::duplicated_in_reads(history)),
         Rule::Reordered(lists) => (Harm::Reordered, items::reordered(history, lists)),
         Rule::StaleValues { tombstone } => (Harm::Stale, registers::stale(history, *tombstone)),
         Rule::StaleLists => (Harm::Stale, items::stale(history)),
-        Rule::Skipped { due, done } => (Harm::Skipped, items::skipped(due, done)),
+        Rule::Skipped { due, done } => {
+            let harm = if counts_as_loss(measure) { Harm::Lost } else { Harm::Skipped };
+            (harm, items::skipped(due, done))
+        }
     };
 
     (tally.judged > 0).then(|| Count {

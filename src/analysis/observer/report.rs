@@ -2,9 +2,10 @@
 
 use std::fmt;
 
-use crate::outage::Gap;
+use crate::outage::{Gap, whole_millis};
+use crate::service::Service;
 use kernel::prose;
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use serde::{Deserialize, Serialize};
 
 /// What can go wrong for a client, besides an outage.
@@ -93,18 +94,13 @@ impl fmt::Display for Count {
 }
 
 /// What the clients of a run have seen.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Report {
-    /// How many requests they have made.
-    pub requests: u32,
-    /// How many of them were served; `None` if clients wait for no response.
-    #[serde(skip)]
-    pub served: Option<u32>,
+    #[serde(flatten)]
+    pub service: Service,
     /// The harms that were looked for. The report says nothing about others.
     pub counts: Vec<Count>,
-    /// The longest time without a success.
-    pub longest_gap: Option<Gap>,
-    /// The time in microseconds at which the observer has stopped, in a run with too many requests.
+    /// The time in microseconds at which the counting of harms has stopped, in a run with too many requests.
     pub stopped_at: Option<u64>,
 }
 
@@ -116,31 +112,41 @@ impl Report {
 
     /// The longest outage, if there was one.
     pub fn outage(&self) -> Option<Gap> {
-        self.longest_gap.filter(|gap| gap.is_outage)
+        self.service.outage()
     }
 
-    /// A line for each harm, and for the longest outage.
+    /// A line for each harm, for the longest outage, and for each backlog.
     pub fn findings(&self) -> Vec<String> {
-        self.harms().map(Count::to_string).chain(self.outage().map(|gap| gap.to_string())).collect()
+        let outage = self.outage().map(|gap| gap.to_string());
+        let backlogs = self.service.backlogs.iter().map(ToString::to_string);
+        self.harms().map(Count::to_string).chain(outage).chain(backlogs).collect()
     }
 
     /// All the rest in one line, if there is any.
     pub fn summary(&self) -> Option<String> {
+        let Service { requests, failed, rejected, degraded, overdue, .. } = self.service;
+        let length = |micros| Duration(whole_millis(micros));
         let mut parts = Vec::new();
-        if self.requests > 0 {
-            let result = if self.served == Some(0) { " without a success" } else { "" };
-            parts.push(format!(
-                "{} {}{result}",
-                self.requests,
-                prose::noun(self.requests, "request")
-            ));
+        if requests > 0 {
+            let result = if self.service.served() == 0 { " without a success" } else { "" };
+            parts.push(format!("{requests} {}{result}", prose::noun(requests, "request")));
+        }
+
+        let outcomes = [(failed, "failed"), (rejected, "rejected"), (degraded, "got a fallback")];
+        let occurred = outcomes.into_iter().filter(|(count, _)| *count > 0);
+        parts.extend(occurred.map(|(count, outcome)| format!("{count} {outcome}")));
+        if overdue > 0 {
+            let wait = length(self.service.longest_open_wait);
+            parts.push(format!("{overdue} still waiting, for up to {wait}"));
         }
         parts.extend(self.counts.iter().filter(|count| count.count == 0).map(Count::phrase));
 
-        let wait = self.longest_gap.filter(|gap| !gap.is_outage && self.served != Some(0));
-        parts.extend(wait.map(|gap| gap.to_string()));
-        let stop =
-            |at| format!("too many requests to count harms, or to observe beyond {}", Time(at));
+        // Beside a request that has waited longer, the slowest success would mislead.
+        let wait = self.service.longest_wait;
+        if wait > 0 && (overdue == 0 || wait >= self.service.longest_open_wait) {
+            parts.push(format!("longest wait for a success: {}", length(wait)));
+        }
+        let stop = |at| format!("too many requests to count harms, from {} on", Time(at));
         parts.extend(self.stopped_at.map(stop));
         (!parts.is_empty()).then(|| parts.join("; "))
     }

@@ -1,7 +1,7 @@
 //! The rules on small histories, each from both sides.
 
 use crate::history::History;
-use crate::{Report, Totals, count, outage};
+use crate::{Report, Totals, count};
 use kernel::history::{Call, Key, Operation, Outcome};
 use kernel::ids::{NodeId, OpId, RecordId};
 use kernel::time::Time;
@@ -11,7 +11,7 @@ const X: Key = Key(b'x');
 
 /// The report on a history with one step each second. A step is a client's letter and what happens there: `w1` and `r`
 /// are requests; `.`, `=12`, `!` and `?` are success, values read, failure and timeout; `>12` replaces 1 by 2; `<12` drops
-/// 1 for 2; `#` is a crash, and `-` nothing.
+/// 1 for 2.
 fn report(steps: &str, rule: Rule) -> Report {
     let mut testimony = Testimony::default();
     let mut operations: Vec<Operation> = Vec::new();
@@ -23,7 +23,6 @@ fn report(steps: &str, rule: Rule) -> Report {
         let values: Vec<u32> = digits.iter().map(|digit| (digit - b'0').into()).collect();
 
         let sighting = match kind {
-            b'#' => Sighting::Crashed,
             b'>' => Sighting::Replaced { key: X, old: Some(values[0]), new: values[1] },
             b'<' => Sighting::Outranked { key: X, loser: values[0], winner: values[1] },
             b'w' | b'r' => {
@@ -49,13 +48,7 @@ fn report(steps: &str, rule: Rule) -> Report {
 
     testimony.count("write", rule, &[]);
     let history = History::new(&testimony, &operations);
-    Report {
-        requests: history.requests,
-        served: Some(history.served),
-        counts: Vec::from_iter(count(&testimony.measures[0], &history)),
-        longest_gap: outage::longest(&history, Some(Time::ZERO), now),
-        stopped_at: None,
-    }
+    Report { counts: Vec::from_iter(count(&testimony.measures[0], &history)), ..Report::default() }
 }
 
 /// The count, if the report states one.
@@ -130,22 +123,6 @@ fn a_later_write_does_not_hide_a_lost_one() {
     assert_eq!(lost("aw1 a. aw2 bw3 b. s>12 a.", Some(3)), Some(0));
     assert_eq!(lost("aw1 a. aw2 a.", None), Some(2));
     assert_eq!(counted("aw1 a.", Rule::LostWrites(Vec::new())), None);
-}
-
-#[test]
-fn an_outage_lasts_only_while_clients_ask() {
-    let outage = |steps| report(steps, Rule::LostItems(None)).findings().concat();
-    assert_eq!(outage("aw1 a. - - - - - - - aw2 a."), "");
-    assert_eq!(outage("aw1 a. aw2 a! - - - - - - - aw3 a."), "");
-    assert_eq!(outage("aw1 a. aw2 a# - - - - - - -"), "");
-    assert_eq!(
-        outage("aw1 a. aw2 a! - aw3 a? - aw4 a! - - aw5 a."),
-        "longest outage: no request succeeded for 7s from 3s"
-    );
-    assert_eq!(
-        outage("aw1 a. aw2 br b=1 br b=1 br b=1"),
-        "longest outage: no write succeeded for 6s from 3s, and none since"
-    );
 }
 
 #[test]

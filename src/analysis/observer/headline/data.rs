@@ -1,0 +1,77 @@
+//! What a headline says about data: the harms that the observer counts in patterns, and the damage that the promises of
+//! designs count.
+
+use kernel::prose::{agree, number};
+use pattern::statistics::{Counted, Damage, DamageClass, Statistics, counters};
+use run::assessment::{Assessment, PropertyResult};
+
+use super::{Clause, Kind, Tone};
+use crate::{Count, Harm, Report};
+
+/// What is known about acknowledged data, apart from counted losses.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Durability {
+    /// All of it was found.
+    NothingLost,
+    /// Some of it could not be read.
+    Unknown,
+    NoClaim,
+}
+
+impl Durability {
+    pub(super) fn of(report: Option<&Report>) -> Durability {
+        let counts = report.map_or(&[][..], |report| &report.counts);
+        let losses = || counts.iter().filter(|count| count.harm == Harm::Lost);
+        if losses().any(|count| count.is_partial) {
+            Durability::Unknown
+        } else if losses().next().is_some() && losses().all(Count::is_none_seen) {
+            Durability::NothingLost
+        } else {
+            Durability::NoClaim
+        }
+    }
+}
+
+/// A clause for each kind of harm that has occurred.
+pub(super) fn harms(parts: &[Statistics], report: Option<&Report>) -> Vec<Clause> {
+    let counted = report.into_iter().flat_map(Report::harms).map(|count| {
+        let (kind, tone) = match count.harm {
+            Harm::Lost | Harm::Duplicated => (Kind::Data, Tone::Harm),
+            Harm::Reordered | Harm::Stale | Harm::Skipped => (Kind::Anomaly, Tone::Warning),
+        };
+        let clause = Clause::new(kind, tone, count.phrase()).about(count.count.into());
+        Clause { detail: count.permission(), ..clause }
+    });
+
+    let damaged = damage(parts).into_iter().map(|(damage, total)| {
+        let lead = format!("{} {}", number(total), agree(total, damage.one, damage.many));
+        Clause::new(Kind::Data, Tone::Harm, lead).about(total)
+    });
+    counted.chain(damaged).collect()
+}
+
+/// The total of each kind of loss or duplication over all blocks of a design.
+fn damage(parts: &[Statistics]) -> Vec<(&'static Damage, u64)> {
+    let mut totals: Vec<(&Damage, u64)> = Vec::new();
+    for counter in parts.iter().flat_map(counters).filter(|counter| counter.total > 0) {
+        let Counted::Damage(_, damage) = counter.subject else { continue };
+        // Other damage can heal, so the promise that it has broken tells it.
+        if damage.class == DamageClass::Other {
+            continue;
+        }
+        match totals.iter_mut().find(|(known, _)| *known == damage) {
+            Some((_, total)) => *total += counter.total,
+            None => totals.push((damage, counter.total)),
+        }
+    }
+    totals
+}
+
+/// Whether a property only denies a counted harm that a setting allows.
+pub(super) fn restates(report: Option<&Report>, assessment: &Assessment) -> bool {
+    let mut harms = report.into_iter().flat_map(Report::harms);
+    assessment.result == PropertyResult::Limitation
+        && harms.any(|count| {
+            count.allowed_by.is_some() && count.properties.contains(&assessment.property.id)
+        })
+}

@@ -1,0 +1,105 @@
+//! What a headline says about the properties.
+
+use std::cmp::Reverse;
+
+use kernel::host::Status;
+use kernel::ids::{NodeId, RecordId};
+use kernel::prose;
+use kernel::time::Time;
+use pattern::labels::Labels;
+use run::Sim;
+use run::assessment::{Assessment, PropertyResult, count, label};
+use run::frame::PropertyStatus;
+
+use super::{Cause, Clause, Kind, Tone};
+
+/// The broken property with the gravest result, and of those the earliest, with its index.
+pub(super) fn gravest(assessments: &[Assessment]) -> Option<(usize, &Assessment)> {
+    let broken = assessments.iter().enumerate().filter(|(_, found)| found.result.is_broken());
+    broken.min_by_key(|(_, found)| (Reverse(found.result), is_over(found), found.broken_at()))
+}
+
+fn is_over(assessment: &Assessment) -> bool {
+    assessment.result == PropertyResult::Limitation && assessment.property.over
+}
+
+pub(super) fn record(assessment: &Assessment) -> Option<RecordId> {
+    match &assessment.property.status {
+        PropertyStatus::Violated(violation) => Some(violation.record),
+        _ => None,
+    }
+}
+
+pub(super) fn broken(assessment: &Assessment, now: Time, labels: &Labels) -> Option<Clause> {
+    // In milliseconds, as the page's clock shows it.
+    let millis = assessment.broken_at()?.0 / 1_000;
+    let mut at = format!("{}.{:03} s", millis / 1_000, millis % 1_000);
+    if assessment.broken_at() > Some(now) {
+        at += " if the run goes on";
+    }
+    let result = label(assessment);
+
+    let (kind, tone, lead) = match assessment.result {
+        PropertyResult::Violated => (Kind::Guarantee, Tone::Harm, format!("{result} at {at}")),
+        PropertyResult::Stuck => (Kind::Guarantee, Tone::Harm, format!("{result} since {at}")),
+        _ if is_over(assessment) => {
+            (Kind::Recovered, Tone::Neutral, format!("{result} at {at}, now over"))
+        }
+        _ if assessment.is_stuck() => {
+            (Kind::Guarantee, Tone::Warning, format!("{result}, stuck since {at}"))
+        }
+        _ => (Kind::Guarantee, Tone::Warning, format!("{result}, at {at}")),
+    };
+    Some(Clause { detail: reason(assessment, labels), ..Clause::new(kind, tone, lead) })
+}
+
+/// The property that a fault has blocked for the longest time.
+pub(super) fn blocked(
+    assessments: &[Assessment],
+    now: Time,
+    faults: Option<&str>,
+    labels: &Labels,
+) -> Option<Clause> {
+    let blocked = assessments.iter().filter_map(|found| Some((found.blocked_since?, found)));
+    let (since, assessment) = blocked.min_by_key(|(since, _)| *since)?;
+
+    let lead = format!("blocked for {}", prose::duration(now.since(since)));
+    let faults = faults.map(|faults| format!(" while {faults}")).unwrap_or_default();
+    let detail = faults + &reason(assessment, labels);
+    Some(Clause { detail, cause: Cause::Given, ..Clause::new(Kind::Blocked, Tone::Warning, lead) })
+}
+
+/// Where nobody makes requests, the service is a leader. A lock that nobody wants has no holder either, so a property
+/// must wait, unless no candidate is left for it to wait for.
+pub(super) fn leaderless(sim: &dyn Sim, assessments: &[Assessment]) -> Option<Clause> {
+    let leading = sim.info().leading;
+    let can_lead = |index: &usize| leading.iter().any(|(role, _)| *role == sim.roles()[*index]);
+    let candidates =
+        (0..sim.roles().len()).filter(can_lead).map(|index| sim.node(NodeId(index as u16)));
+    let mut running = candidates.filter(|node| node.status != Status::Down).peekable();
+
+    let is_wanted = running.peek().is_none() || count(assessments, PropertyResult::Pending) > 0;
+    let has_leader = running.any(|node| leading.contains(&(node.role, node.state)));
+    (!leading.is_empty() && is_wanted && !has_leader).then(|| Clause {
+        cause: Cause::Wanted,
+        ..Clause::new(Kind::Blocked, Tone::Warning, "there is no leader".into())
+    })
+}
+
+/// The clause of a run without requests in which nothing is broken.
+pub(super) fn kept(assessments: &[Assessment]) -> Clause {
+    let has = |result| count(assessments, result) > 0;
+    let (kind, tone, lead) = match (has(PropertyResult::Holds), has(PropertyResult::Pending)) {
+        (true, false) => (Kind::Well, Tone::Good, "no guarantee broken"),
+        (_, true) => (Kind::Undecided, Tone::Neutral, "no guarantee broken so far"),
+        (false, false) => (Kind::Undecided, Tone::Neutral, "nothing to check yet"),
+    };
+    Clause::new(kind, tone, lead.into())
+}
+
+fn reason(assessment: &Assessment, labels: &Labels) -> String {
+    match &assessment.violation {
+        Some(violation) => format!(": {}", labels.substitute(&violation.message)),
+        None => format!(": {}", assessment.property.name),
+    }
+}

@@ -1,0 +1,231 @@
+//! The headline: what the users of a run got, in one sentence that the worst harm leads.
+//!
+//! Three sources each give clauses: the data, the guarantees, and the requests. The clause of the gravest [`Kind`] is
+//! the lead, and the others follow it. So a violation does not hide an outage, and neither hides a loss:
+//!
+//! ```text
+//! 36 acknowledged records lost, as acks=1 allows
+//! No data lost; 1 write has waited for 8 s, since no majority is connected
+//! 7,685 of 8,000 requests failed
+//! ```
+//!
+//! “Since” gives a cause that the pattern has checked. “While” only names the faults that are in force.
+
+mod data;
+mod guarantees;
+mod requests;
+
+use std::fmt;
+
+use kernel::host::Status;
+use kernel::ids::RecordId;
+use kernel::order::by_key;
+use pattern::clients::obstacle_in;
+use pattern::labels::Labels;
+use pattern::ledger;
+use run::Sim;
+use run::assessment::Assessment;
+use serde::Serialize;
+
+use crate::{Report, Service};
+use data::Durability;
+
+/// What a headline leads with, the gravest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Kind {
+    /// Data was lost or duplicated.
+    Data,
+    /// A property is broken, with or without an excuse.
+    Guarantee,
+    /// Reads were stale, or work was reordered or skipped.
+    Anomaly,
+    /// Requests failed, were rejected, or got a fallback.
+    Failures,
+    Outage,
+    /// Requests are or were overdue.
+    Waiting,
+    Backlog,
+    /// A fault keeps a property pending.
+    Blocked,
+    /// A known limitation has shown, and is over.
+    Recovered,
+    /// Nothing is wrong, and nothing has succeeded yet.
+    Undecided,
+    Well,
+}
+
+/// How a headline is coloured, the gravest first. Only [`Tone::Good`] gets a tick.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Tone {
+    Harm,
+    Warning,
+    Neutral,
+    Good,
+}
+
+/// The summary of a run up to its cursor. It displays as a sentence without a full stop, and serializes to the field
+/// `headline` of JSON output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Headline {
+    pub kind: Kind,
+    pub tone: Tone,
+    /// How many operations or requests the lead is about, if it counts any.
+    pub size: Option<u64>,
+    /// The start of the sentence, to be emphasised.
+    pub lead: String,
+    /// The rest, from its punctuation on: `, as acks=1 allows`. It may be empty.
+    pub detail: String,
+    /// The index of the gravest broken property, and the record of its violation.
+    #[serde(skip)]
+    pub property: Option<usize>,
+    #[serde(skip)]
+    pub record: Option<RecordId>,
+}
+
+/// One statement of a headline. It begins in lower case.
+struct Clause {
+    kind: Kind,
+    tone: Tone,
+    size: Option<u64>,
+    lead: String,
+    detail: String,
+    cause: Cause,
+}
+
+/// How a clause relates to the faults in force.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cause {
+    /// It may be about an earlier time.
+    Unrelated,
+    /// It is about the present, so they can follow it with “while”.
+    Wanted,
+    /// It names them, or the obstacle.
+    Given,
+}
+
+impl Clause {
+    fn new(kind: Kind, tone: Tone, lead: String) -> Clause {
+        Clause { kind, tone, size: None, lead, detail: String::new(), cause: Cause::Unrelated }
+    }
+
+    fn about(self, size: u64) -> Clause {
+        Clause { size: Some(size), ..self }
+    }
+
+    fn followed_by(mut self, next: Clause) -> Clause {
+        self.tone = self.tone.min(next.tone);
+        self.detail += &format!("; {}{}", next.lead, next.detail);
+        if self.cause != Cause::Given {
+            self.cause = next.cause;
+        }
+        self
+    }
+
+    /// Says what was checked of the data, unless something worse than a delay has happened.
+    fn add_durability(&mut self, durability: Durability) {
+        match (self.kind, durability) {
+            (Kind::Outage | Kind::Waiting, Durability::NothingLost) => {
+                self.lead.insert_str(0, "no data lost; ");
+            }
+            (Kind::Well, Durability::NothingLost) => self.detail += "; no data lost",
+            (Kind::Well, Durability::Unknown) => {
+                self.tone = Tone::Neutral;
+                self.detail += "; whether data was lost is unknown";
+            }
+            _ => {}
+        }
+    }
+
+    fn add_faults(&mut self, faults: &str) {
+        match self.cause {
+            Cause::Wanted => self.detail += &format!(", while {faults}"),
+            // A loss and a violation have their own reasons.
+            Cause::Unrelated if self.kind > Kind::Guarantee => {
+                self.detail += &format!("; {faults}")
+            }
+            Cause::Unrelated | Cause::Given => {}
+        }
+    }
+}
+
+impl Headline {
+    /// The headline at the cursor, with the labels that pictures give to nodes. Only the counts of harms are taken from
+    /// `report`, because they are expensive; while a run plays it may be a little older.
+    pub fn of(sim: &dyn Sim, assessments: &[Assessment], report: Option<&Report>) -> Headline {
+        Headline::labelled(sim, assessments, report, sim.labels())
+    }
+
+    /// The same with other labels.
+    pub fn labelled(
+        sim: &dyn Sim,
+        assessments: &[Assessment],
+        report: Option<&Report>,
+        labels: &Labels,
+    ) -> Headline {
+        let testimony = sim.testimony();
+        let ledger = ledger::of(&testimony);
+        let service = Service::of(sim, ledger);
+        let parts = sim.statistics();
+        let faults = run::faults::in_force(sim).map(|clause| labels.substitute(&clause));
+        let broken = guarantees::gravest(assessments);
+
+        let mut clauses = data::harms(&parts, report);
+        clauses.extend(requests::troubles(&service, obstacle_in(&testimony), sim.now()));
+        clauses.extend(requests::abandoned_work(&parts));
+
+        // A loss needs no second statement by the property that merely documents it.
+        if let Some((_, assessment)) = broken.filter(|(_, found)| !data::restates(report, found))
+            && let Some(mut clause) = guarantees::broken(assessment, sim.now(), labels)
+        {
+            // The message of a promise counts requests only up to its violation, which would clash with the totals.
+            if sim.language().is_some() && service.failed + service.rejected + service.overdue > 0 {
+                clause.detail = format!(": “{}”", assessment.property.name);
+            }
+            clauses.push(clause);
+        }
+        if clauses.iter().all(|clause| clause.kind > Kind::Blocked) {
+            let blocked = guarantees::blocked(assessments, sim.now(), faults.as_deref(), labels);
+            let is_election = faults.is_some() && service.requests == 0;
+            clauses.extend(
+                blocked
+                    .or_else(|| is_election.then(|| guarantees::leaderless(sim, assessments))?),
+            );
+        }
+        by_key(&mut clauses, |clause| clause.kind as u64);
+
+        let mut sentence = clauses.into_iter().reduce(Clause::followed_by).unwrap_or_else(|| {
+            requests::progress(&service).unwrap_or_else(|| guarantees::kept(assessments))
+        });
+        sentence.add_durability(Durability::of(report));
+        if let Some(faults) = faults {
+            sentence.add_faults(&faults);
+            // If nobody asks any longer, nothing shows that the system still works.
+            if ledger.clients().all(|client| sim.node(client).status != Status::Up) {
+                sentence.tone = sentence.tone.min(Tone::Neutral);
+            }
+        }
+
+        let Clause { kind, tone, size, mut lead, detail, .. } = sentence;
+        if let Some(initial) = lead.get_mut(..1) {
+            initial.make_ascii_uppercase();
+        }
+        let record = broken.and_then(|(_, assessment)| guarantees::record(assessment));
+        Headline {
+            kind,
+            tone,
+            size,
+            lead,
+            detail,
+            property: broken.map(|(index, _)| index),
+            record,
+        }
+    }
+}
+
+impl fmt::Display for Headline {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        write!(f, "{}{}", self.lead, self.detail)
+    }
+}

@@ -1,0 +1,138 @@
+//! What a headline says about the users' requests.
+
+use kernel::prose::{self, agree, count, number};
+use kernel::time::{Duration, Time};
+use pattern::ledger::{Class, OVERDUE_MIN};
+use pattern::statistics::{Counted, Statistics, counters};
+
+use super::{Cause, Clause, Kind, Tone};
+use crate::{Gap, Service};
+
+/// Amid failures or waits, short gaps between successes occur by chance.
+const OUTAGE_MIN_AMID_HARM: Duration = Duration::secs(1);
+
+/// All that went wrong with requests. The last clause about an unserved request names the obstacle.
+pub(super) fn troubles(service: &Service, obstacle: Option<&str>, now: Time) -> Vec<Clause> {
+    let failures = failures(service);
+    let shortest =
+        if failures.is_some() || service.overdue > 0 { OUTAGE_MIN_AMID_HARM } else { OVERDUE_MIN };
+    // If nothing has failed, an outage that lasts consists of the requests that wait, which say it better.
+    let is_waiting = |gap: &Gap| gap.is_ongoing && service.overdue > 0 && failures.is_none();
+    let gap = service.outage().filter(|gap| gap.duration >= shortest.0 && !is_waiting(gap));
+    let is_unserved = service.overdue > 0 || gap.is_some_and(|gap| gap.is_ongoing);
+
+    let mut clauses = Vec::from_iter(failures);
+    clauses.extend(gap.map(|gap| outage(gap, now)));
+    clauses
+        .extend(waiting(service).or_else(|| late_success(service, gap).filter(|_| !is_unserved)));
+    if let Some(last) = clauses.last_mut().filter(|_| is_unserved) {
+        last.detail.extend(obstacle.map(|obstacle| format!(", since {obstacle}")));
+        last.cause = if obstacle.is_some() { Cause::Given } else { Cause::Wanted };
+    }
+
+    let backlog = service.backlogs.iter().max_by_key(|backlog| backlog.size);
+    clauses.extend(backlog.map(|backlog| Clause {
+        cause: Cause::Wanted,
+        ..Clause::new(Kind::Backlog, Tone::Warning, backlog.to_string()).about(backlog.size)
+    }));
+    clauses
+}
+
+/// The work that a design has given up after the response, which no user waits for.
+pub(super) fn abandoned_work(parts: &[Statistics]) -> Vec<Clause> {
+    let nodes = parts.iter().flat_map(|part| &part.nodes);
+    let dead_letters: u64 = nodes.map(|node| u64::from(node.dead_letters)).sum();
+    let calls = parts
+        .iter()
+        .flat_map(counters)
+        .filter(|counter| counter.subject == Counted::UnsuccessfulAsyncCalls);
+
+    let kinds = [
+        (dead_letters, "event", "went to a dead-letter queue"),
+        (
+            calls.map(|counter| counter.total).sum(),
+            "asynchronous call",
+            "failed or got no response",
+        ),
+    ];
+    let clause = |(size, noun, verb): (u64, &str, &str)| {
+        let lead = format!("{} {verb}", count(size, noun));
+        (size > 0).then(|| Clause::new(Kind::Failures, Tone::Warning, lead).about(size))
+    };
+    kinds.into_iter().filter_map(clause).collect()
+}
+
+/// `7 of 80 requests failed and 3 were rejected`.
+fn failures(service: &Service) -> Option<Clause> {
+    let Service { requests, failed, rejected, degraded, .. } = *service;
+    let outcomes = [
+        (failed, "failed"),
+        (rejected, agree(rejected, "was rejected", "were rejected")),
+        (degraded, "got a fallback"),
+    ];
+    let mut occurred = outcomes.into_iter().filter(|(size, _)| *size > 0);
+
+    let (size, verb) = occurred.next()?;
+    let mut parts = vec![format!("{} of {} {verb}", number(size), count(requests, "request"))];
+    parts.extend(occurred.map(|(size, verb)| format!("{} {verb}", number(size))));
+
+    let tone = if failed + rejected > service.served() { Tone::Harm } else { Tone::Warning };
+    Some(Clause::new(Kind::Failures, tone, prose::list(&parts)).about(failed + rejected + degraded))
+}
+
+fn outage(gap: Gap, now: Time) -> Clause {
+    let noun = gap.noun();
+    let from = Time(gap.from);
+    if gap.is_ongoing {
+        let lead = format!("no {noun} has succeeded for {}", prose::duration(now.since(from)));
+        return Clause::new(Kind::Outage, Tone::Harm, lead);
+    }
+    let length = prose::duration(Duration(gap.duration));
+    let lead = format!("no {noun} succeeded for {length} from {}", prose::time(from));
+    Clause::new(Kind::Outage, Tone::Warning, lead)
+}
+
+fn waiting(service: &Service) -> Option<Clause> {
+    let noun = match service.overdue_class {
+        Some(Class::Read) => "read",
+        Some(Class::Write) => "write",
+        Some(Class::Request) | None => "request",
+    };
+    let wait = prose::duration(Duration(service.longest_open_wait));
+    let lead = match service.overdue {
+        0 => return None,
+        1 => format!("1 {noun} has waited for {wait}"),
+        several => format!("{} have waited for up to {wait}", count(several, noun)),
+    };
+    Some(Clause::new(Kind::Waiting, Tone::Warning, lead).about(service.overdue))
+}
+
+/// A long wait that has ended, unless an outage accounts for most of it.
+fn late_success(service: &Service, outage: Option<Gap>) -> Option<Clause> {
+    let is_told = outage.is_some_and(|gap| gap.duration * 2 > service.longest_wait);
+    (service.has_late_success && !is_told).then(|| {
+        let wait = prose::duration(Duration(service.longest_wait));
+        Clause::new(Kind::Waiting, Tone::Warning, format!("the slowest success took {wait}"))
+    })
+}
+
+/// The clause of a run whose requests have no [`troubles`], if it has any requests.
+pub(super) fn progress(service: &Service) -> Option<Clause> {
+    let Service { succeeded, declined, waiting, .. } = *service;
+    let were = agree(declined, "was", "were");
+    let lead = match (succeeded, declined) {
+        (0, 0) => {
+            let lead = format!("{} in flight", count(waiting, "request"));
+            return (waiting > 0)
+                .then(|| Clause::new(Kind::Undecided, Tone::Neutral, lead).about(waiting));
+        }
+        (_, 0) => format!("{} succeeded", count(succeeded, "request")),
+        (0, _) => format!("{} {were} declined", count(declined, "request")),
+        _ => format!(
+            "{} succeeded and {} {were} declined",
+            count(succeeded, "request"),
+            number(declined)
+        ),
+    };
+    Some(Clause::new(Kind::Well, Tone::Good, lead).about(service.served()))
+}

@@ -1,4 +1,4 @@
-//! The verdict on a property in a terminal:
+//! The headline, and the verdict on a property, in a terminal:
 //!
 //! ```text
 //!   ✗ election-safety  violated at 1.2s
@@ -9,12 +9,24 @@
 use std::io::{self, Write};
 
 use console::Style;
+use observer::{Headline, Tone};
 use operations::verdicts::Wording;
 use run::assessment::PropertyResult;
 
 use crate::layout::Layout;
 
 const INDENT: &str = "      ";
+
+pub fn print_headline(headline: &Headline, layout: Layout, out: &mut dyn Write) -> io::Result<()> {
+    let colour = match headline.tone {
+        Tone::Harm => Style::new().red(),
+        Tone::Warning => Style::new().yellow(),
+        Tone::Neutral => Style::new(),
+        Tone::Good => Style::new().green(),
+    };
+    let lead = layout.styled(&headline.lead, colour.bold());
+    layout.hanging("  ", &format!("{lead}{}", headline.detail), out)
+}
 
 /// Prints a verdict. `remark` follows its result.
 pub fn print(

@@ -51,8 +51,9 @@ each property that applies and does not hold, and then how many there are of eac
 property whose subject never occurred is not exercised, and does not count as holding. If a
 promise's deadline is still open at the end, the run goes on without new requests to decide it.
 
-Before them, lines that begin with `clients:` count the operations that were lost, duplicated,
-reordered or stale, and give the longest outage, whether or not the pattern promises otherwise.
+The first line is the headline: what the users got, led by the worst harm. Lines that begin with
+`clients:` count the requests that failed or still wait, and the operations that were lost,
+duplicated, reordered or stale, whether or not the pattern promises otherwise.
 
 In a Markdown document, it checks every faultline fence, or the one that FILE#NAME selects. A fence
 with the attribute expect=violation or expect=ID,ID passes only if that violation occurs.";
@@ -66,10 +67,14 @@ JSON output:
     {"type":"check","file","branch":name or null,"passed","at","records","engine","digest",
      "awaited":condition or null,"reached":id or null,"remarks":[text],
      "idle":[{"at","action","why"}],
-     "clients":{"requests","counts":[{"harm","count","partial","noun","verb","allowed_by"}],
+     "headline":{"kind","tone","size","lead","detail"},
+     "clients":{"requests","succeeded","declined","degraded","rejected","failed","waiting",
+                "overdue","longest_wait","longest_open_wait",
+                "backlogs":[{"noun","size","growing","stalled_for"}],
+                "counts":[{"harm","count","partial","noun","verb","allowed_by"}],
                 "longest_gap":{"from","duration","of","outage","ongoing"},"stopped_at"} or null,
      "properties":[{"id","name","source","standing","why","at","record","blame","result",
-                    "reason","nodes","weak_configuration"}]}
+                    "reason","nodes","weak_configuration","blocked_since"}]}
 
 For a fence of a document, it also has "block":name, "line", "expected":["violation" or id] and
 "unmet":[text], with a sentence for each expected violation that did not occur.
@@ -148,7 +153,8 @@ pub fn print(name: &str, report: &Report, out: &mut dyn Write) -> io::Result<()>
 
 /// What is worth saying about a run. Properties that hold or do not apply are only counted.
 pub fn lines(report: &Report) -> Vec<String> {
-    let mut lines = before_verdicts(report);
+    let mut lines = vec![report.headline.to_string()];
+    lines.extend(before_verdicts(report));
     for property in &report.properties {
         if !matches!(property.result, PropertyResult::Holds | PropertyResult::NotApplicable) {
             let mark = if property.is_expected { "as expected, " } else { "" };
@@ -167,6 +173,7 @@ fn print_for_terminal(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     writeln!(out, "{}", layout.bold(name))?;
+    verdict::print_headline(&report.headline, layout, out)?;
     before_verdicts(report).iter().try_for_each(|line| layout.hanging("  ", line, out))?;
 
     for property in &report.properties {

@@ -10,7 +10,7 @@ use crate::source::{Origin, Source};
 use crate::{crash, parallel, runs, verdicts};
 use export::rows::{IdleRow, PropertyRow, StateRow};
 use run::Sim;
-use run::assessment::{Assessment, PropertyResult};
+use run::assessment::{Assessment, PropertyResult, loss};
 use run::requirements::is_required;
 use scenario::{BranchId, End, Ending, Scenario, drain};
 use serde::{Serialize, Serializer};
@@ -67,6 +67,7 @@ pub struct Report {
     reached: Option<u32>,
     remarks: Vec<String>,
     idle: Vec<IdleRow>,
+    pub headline: observer::Headline,
     /// What its clients have seen, if it has any.
     pub clients: Option<observer::Report>,
     /// All its properties.
@@ -98,6 +99,7 @@ pub struct Property {
     reason: Option<String>,
     nodes: Vec<String>,
     weak_configuration: bool,
+    blocked_since: Option<u64>,
     /// Whether it is broken as its block expects.
     #[serde(skip)]
     pub is_expected: bool,
@@ -197,6 +199,7 @@ impl FinishedRun<'_> {
             unmet: self.unmet(),
         });
 
+        let clients = observer::observe(sim);
         Report {
             origin: request.source.origin(request.branch),
             passed: !fails && ending.is_some(),
@@ -209,7 +212,8 @@ impl FinishedRun<'_> {
             },
             remarks: sim.remarks().to_vec(),
             idle: IdleRow::all(sim, scenario),
-            clients: observer::observe(sim),
+            headline: verdicts::headline(scenario, sim, &self.assessments, clients.as_ref()),
+            clients,
             properties: self
                 .assessments
                 .iter()
@@ -233,8 +237,8 @@ impl FinishedRun<'_> {
             assessment.result == PropertyResult::NotApplicable
                 && is_required(&self.scenario.setup, assessment.property.id)
         };
-        let fails_live =
-            self.ending == Ok(Ending::Missed) || unexpected().any(Assessment::is_stuck);
+        let fails_live = self.ending == Ok(Ending::Missed)
+            || unexpected().any(|found| found.is_stuck() || loss(&found.property).is_some());
         let fails_strict = has(PropertyResult::OutsideFaultModel)
             || self.has_promise(&[PropertyResult::NotExercised, PropertyResult::Pending])
             || self.ignores_setting()
@@ -289,6 +293,7 @@ impl FinishedRun<'_> {
             result: assessment.result,
             reason: assessment.reason.clone(),
             weak_configuration: assessment.is_weak_configuration,
+            blocked_since: assessment.blocked_since.map(|since| since.0),
             nodes: nodes.map(|id| self.sim.names().of(*id).into()).collect(),
             is_expected: self.expects(assessment),
             wording: verdicts::Wording::of(assessment, self.sim, self.scenario),

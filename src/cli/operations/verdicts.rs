@@ -1,13 +1,14 @@
 //! A run as text: the results of its properties, its ending, and the actions without effect.
 
+use kernel::prose;
+use kernel::time::Time;
 use pattern::labels::Labels;
 use run::Sim;
-use run::assessment::{Assessment, PropertyResult};
+use run::assessment::{Assessment, PropertyResult, count};
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
 
-pub(crate) use export::verdict::summary;
-pub use export::verdict::{ending, named_result, result};
+pub use export::verdict::{ending, headline, named_result, result};
 
 /// The parts of what [`named_result`] says, for a layout of several lines.
 pub struct Wording {
@@ -28,17 +29,61 @@ impl Wording {
     pub fn of(assessment: &Assessment, sim: &dyn Sim, scenario: &Scenario) -> Wording {
         let labels = Labels::given(sim.names(), &scenario.given_names);
         let message = assessment.violation.iter().map(|violation| &violation.message);
+        let mut outcome = export::verdict::outcome(assessment);
+        if let Some(blockage) = export::verdict::blockage(assessment, sim) {
+            outcome += &format!(" {}", labels.substitute(&blockage));
+        }
         Wording {
             id: assessment.property.id,
             name: assessment.property.name,
             result: assessment.result,
-            outcome: export::verdict::outcome(assessment),
+            outcome,
             reasons: message
                 .chain(&assessment.reason)
                 .map(|text| labels.substitute(text))
                 .collect(),
         }
     }
+}
+
+/// The results of all properties in one line. It says “no violation” only if nothing that the pattern
+/// guarantees is broken, and counts only the properties that were exercised.
+pub(crate) fn summary(assessments: &[Assessment], now: Time) -> String {
+    let count = |result| count(assessments, result);
+    let properties = |count: usize| prose::count(count, "property");
+    let holding = count(PropertyResult::Holds);
+    let weak = assessments.iter().filter(|found| found.is_weak_configuration).count();
+    let failures = [
+        (count(PropertyResult::Violated), "violated"),
+        (count(PropertyResult::Stuck), "stuck"),
+        (weak, "broken by a weak configuration"),
+        (count(PropertyResult::OutsideFaultModel) - weak, "broken outside the fault model"),
+    ];
+    let failures = failures.into_iter().filter(|(count, _)| *count > 0);
+    let failures: Vec<String> =
+        failures.map(|(count, words)| format!("{} {words}", properties(count))).collect();
+    let is_late = assessments.iter().any(|found| found.broken_at() > Some(now));
+    let period = if is_late { "by the requests up to" } else { "up to" };
+    let mut parts = match (failures.is_empty(), holding) {
+        (true, 0) => vec![format!("no property is shown to hold up to {now}")],
+        (true, _) => vec![format!("no violation of {} up to {now}", properties(holding))],
+        (false, 1) => vec![format!("{} {period} {now}", failures.join(", ")), "1 holds".into()],
+        (false, _) => {
+            vec![format!("{} {period} {now}", failures.join(", ")), format!("{holding} hold")]
+        }
+    };
+    let others = [
+        (
+            PropertyResult::Limitation,
+            &*prose::noun(count(PropertyResult::Limitation), "known limitation"),
+        ),
+        (PropertyResult::Pending, "pending"),
+        (PropertyResult::NotExercised, "not exercised"),
+        (PropertyResult::NotApplicable, "not applicable"),
+    ];
+    let others = others.into_iter().filter(|(result, _)| count(*result) > 0);
+    parts.extend(others.map(|(result, words)| format!("{} {words}", count(result))));
+    parts.join("; ")
 }
 
 /// A line for each parameter that the pattern had to adjust, or for each warning about a design.

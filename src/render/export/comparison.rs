@@ -116,7 +116,7 @@ fn table(
 
     row(0.0, &|side, column| column.write(&names[side], Font::bold(15.0), Colour::Ink));
     row(4.0, &|side, column| {
-        column.write(&wholes[side].result, Font::plain(13.0), Colour::Ink);
+        column.write(&wholes[side].sentence(), Font::plain(13.0), Colour::Ink);
     });
     row(10.0, &|side, column| {
         let own = &differences[side];

@@ -136,7 +136,8 @@ impl<'a> Document<'a> {
 
         // The diagram leaves room for the longest form of the verdict, so that it stays still in an animation.
         chain.iter().for_each(|chain| explain(&mut verdicts, chain));
-        let top = sheet::banner(verdicts.first(), sheet::head(excerpt, title, whole).bottom).bottom;
+        let top =
+            sheet::banner(verdicts.first(), sheet::head(excerpt, title, Some(whole)).bottom).bottom;
         let details = Details::of(excerpt.scenario);
         let plan = Layout::of(&architecture, &details, &Folding::default()).in_column(WIDTH);
 
@@ -186,7 +187,7 @@ impl<'a> Document<'a> {
         let steps = self.chain.as_ref().map_or(Vec::new(), steps);
         let write = |drawn: &[Element]| elements(drawn, palette);
 
-        let head = sheet::head(excerpt, self.title, self.whole);
+        let head = sheet::head(excerpt, self.title, Some(self.whole));
         let banner = sheet::banner(verdicts.first(), head.bottom);
         let texts = [head, banner, self.foot(frame.now, notes)];
         let mut layers: Vec<String> = texts.iter().map(|column| write(&column.drawn)).collect();
@@ -230,7 +231,7 @@ impl<'a> Document<'a> {
 
         let began = chain.steps.first().map_or(Time::ZERO, |step| step.at);
         let is_step = |at| chain.steps.iter().any(|step| step.at == at);
-        if moment::fault_times(excerpt.scenario, sim).all(|at| at < began || is_step(at)) {
+        if moment::fault_times(sim).all(|at| at < began || is_step(at)) {
             explain(&mut verdicts, chain);
         }
         verdicts

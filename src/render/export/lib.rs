@@ -196,15 +196,6 @@ pub struct Goal {
 /// memory.
 const PORTION: u32 = 4_096;
 
-/// The title of a scenario, or else the name of its pattern. It says if a story was edited.
-fn title(scenario: &Scenario, edited: bool) -> String {
-    match (scenario.title.as_str(), edited) {
-        ("", _) => scenario.pattern.info.name.into(),
-        (title, true) => format!("{title} (edited)"),
-        (title, false) => title.into(),
-    }
-}
-
 impl<'a> Excerpt<'a> {
     /// An excerpt from `from` to the cursor of the run.
     pub fn new(sim: &'a mut dyn Sim, scenario: &'a Scenario, from: Time) -> Excerpt<'a> {
@@ -232,7 +223,7 @@ impl<'a> Excerpt<'a> {
     }
 
     fn title(&self) -> String {
-        title(self.scenario, self.edited)
+        scenario::titles::heading(self.scenario, self.edited)
     }
 
     /// The notes of users, and the captions that hold in this run. Formats never read those of the scenario.
@@ -248,7 +239,7 @@ impl<'a> Excerpt<'a> {
         let names = self.sim.names().clone();
         let narrator = Narrator::of(self.scenario, &names);
         self.for_each_line(|sim, record, line| match record.what {
-            EventKind::Acted(index) if !view::timeline::is_request(record, sim.actions()) => {
+            EventKind::Acted(index) if !run::faults::is_request_record(record, sim) => {
                 let text = narrator.action(&sim.actions()[index as usize].action);
                 take(sim, record, &Line { text, ..line.clone() })
             }

@@ -9,6 +9,7 @@ use super::machine::MachineCard;
 use super::verdict::WholeRun;
 use kernel::order::by_key;
 use kernel::time::Time;
+use observer::{Headline, Tone};
 use run::Sim;
 use scenario::captions;
 use scenario::link::{Link, LinkTarget, Stamp};
@@ -119,8 +120,8 @@ pub(crate) fn title_line(title: &str, reserved: f64) -> Element {
     font.write(&font.shorten(title, room), point(MARGIN, 32.0), Colour::Ink).into()
 }
 
-/// The top of a picture: the title, the time, the settings, and the result of the whole run.
-pub(crate) fn head(excerpt: &Excerpt, title: &str, whole: &WholeRun) -> Column {
+/// The top of a picture: the title, the time, the settings, and the headline of the whole run.
+pub(crate) fn head(excerpt: &Excerpt, title: &str, whole: Option<&WholeRun>) -> Column {
     let now =
         Font::plain(15.0).write(&clock(excerpt.to()), point(WIDTH - MARGIN, 32.0), Colour::Ink);
     let mut head = Column { right: WIDTH - MARGIN - 96.0, ..Column::below(9.0) };
@@ -131,7 +132,9 @@ pub(crate) fn head(excerpt: &Excerpt, title: &str, whole: &WholeRun) -> Column {
     head.bottom += 4.0;
     let settings = fitting(&excerpt.scenario.settings(), SETTINGS_MAX);
     head.write(&settings, Font::plain(11.5), Colour::Quiet);
-    head.write(&whole.result, Font::plain(13.0), Colour::Ink);
+    if let Some(whole) = whole {
+        head.write(&whole.sentence(), Font::plain(13.0), Colour::Ink);
+    }
     head.bottom += 12.0;
     head
 }
@@ -141,13 +144,27 @@ pub(crate) fn banner(verdict: Option<&AssessedVerdict>, top: f64) -> Column {
     let Some(assessed @ AssessedVerdict { verdict, .. }) = verdict else {
         return Column::below(top);
     };
+    plate(&format!("{}: {}", assessed.heading(), verdict.why), colour(verdict), top)
+}
+
+/// A headline on a plate below a height.
+pub(crate) fn headline(headline: &Headline, top: f64) -> Column {
+    let colour = match headline.tone {
+        Tone::Harm => Colour::Violation,
+        Tone::Warning => Colour::Amber,
+        Tone::Neutral => Colour::Quiet,
+        Tone::Good => Colour::Good,
+    };
+    plate(&headline.to_string(), colour, top)
+}
+
+fn plate(sentence: &str, colour: Colour, top: f64) -> Column {
     let (left, right) = (MARGIN, WIDTH - MARGIN);
     let mut banner = Column { left: left + 12.0, right: right - 12.0, ..Column::below(top + 3.0) };
-    let sentence = format!("{}: {}", assessed.heading(), verdict.why);
-    banner.write(&sentence, Font::plain(13.5), colour(verdict));
+    banner.write(sentence, Font::plain(13.5), colour);
 
     let area = Rect { left, top, right, bottom: banner.bottom + 12.0 };
-    let plate = Path::rounded(area, 6.0).filled(Colour::Card).stroked(colour(verdict), 1.0);
+    let plate = Path::rounded(area, 6.0).filled(Colour::Card).stroked(colour, 1.0);
     banner.drawn.insert(0, plate.into());
     banner.bottom = area.bottom + 8.0;
     banner

@@ -13,6 +13,7 @@ use super::verdict::WholeRun;
 use super::{Excerpt, moment};
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
+use observer::Headline;
 use run::Sim;
 use view::cluster::svg::picture;
 use view::drawing::svg::elements;
@@ -70,9 +71,14 @@ pub(crate) fn still(
     }
 
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let verdicts = assessed_verdicts(&sim.assess(), sim.labels());
-    let head = sheet::head(excerpt, title, whole);
-    let banner = sheet::banner(verdicts.first(), head.bottom);
+    let results = sim.assess();
+    let verdicts = assessed_verdicts(&results, sim.labels());
+    let headline = match sim.now() == whole.until {
+        true => whole.headline.clone(),
+        false => Headline::of(sim, &results, observer::observe(sim).as_ref()),
+    };
+    let head = sheet::head(excerpt, title, Some(whole).filter(|_| whole.headline != headline));
+    let banner = sheet::headline(&headline, head.bottom);
     let stage = stage(sim, &for_drawing(&verdicts), banner.bottom, &axes.figure_tops, palette);
 
     let records = sim.records().range(0..sim.position() as usize);

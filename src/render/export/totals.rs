@@ -1,4 +1,4 @@
-//! What the users of a design have seen over a run.
+//! What the users of a design have seen over a run, load by load. This stands below the headline.
 //!
 //! A promise about a share of requests is violated as soon as chance cannot explain the misses, so its message counts
 //! only the first few. The totals say how large the harm became.
@@ -8,7 +8,7 @@ use kernel::prose::{agree, noun};
 use kernel::time::Duration;
 use language::model::{Claim, Objective};
 use pattern::architecture::Kind;
-use pattern::statistics::{Histogram, Statistics};
+use pattern::statistics::{Histogram, Statistics, overdue};
 use run::Sim;
 use run::assessment::Assessment;
 use scenario::Scenario;
@@ -17,8 +17,6 @@ use view::timeline::metrics::RESPONSES;
 
 /// The most loads that are listed. Of more, the least harmed are added up.
 const LOADS_MAX: usize = 4;
-/// Some requests are always in flight. They hang if there are this many, and more than begin in a second.
-const HANGING_MIN: u64 = 4;
 
 /// The broken promises about a share of requests, each with the index of its property.
 pub(crate) fn missed_objectives(
@@ -54,7 +52,7 @@ pub(crate) fn qualified(scenario: &Scenario, mut assessments: Vec<Assessment>) -
 }
 
 /// The outcomes of all requests up to the cursor, as a sentence; `None` if no load of a design has sent any.
-pub(crate) fn sentence(scenario: &Scenario, sim: &dyn Sim, is_complete: bool) -> Option<String> {
+pub(crate) fn sentence(scenario: &Scenario, sim: &dyn Sim) -> Option<String> {
     let architecture = scenario.architecture()?;
     let missed = missed_objectives(scenario, &sim.assess());
     let mut loads = Vec::new();
@@ -67,7 +65,9 @@ pub(crate) fn sentence(scenario: &Scenario, sim: &dyn Sim, is_complete: bool) ->
         }
     }
 
-    by_key(&mut loads, |load| u64::MAX - load.failed().max(load.late()));
+    by_key(&mut loads, |load| {
+        u64::MAX - load.failed().max(load.late()).max(overdue(&load.statistics).count())
+    });
     if loads.len() > LOADS_MAX {
         let others = loads.split_off(LOADS_MAX);
         let last = &mut loads[LOADS_MAX - 1];
@@ -76,11 +76,8 @@ pub(crate) fn sentence(scenario: &Scenario, sim: &dyn Sim, is_complete: bool) ->
         last.deadline = None;
     }
 
-    let length = Duration(sim.now().0);
-    let clauses: Vec<String> = loads.iter().map(|load| load.clause(length)).collect();
-    let period =
-        if is_complete { "Over the whole run" } else { &format!("In the first {}", span(length)) };
-    (!clauses.is_empty()).then(|| format!("{period}, {}.", clauses.join("; ")))
+    let clauses: Vec<String> = loads.iter().map(Load::clause).collect();
+    (!clauses.is_empty()).then(|| format!("Over the whole run, {}.", clauses.join("; ")))
 }
 
 struct Load {
@@ -109,9 +106,8 @@ impl Load {
         buckets.filter(|(latency, _)| *latency > deadline).map(|(_, requests)| requests).sum()
     }
 
-    /// Its outcomes in a run of this length.
-    fn clause(&self, length: Duration) -> String {
-        let Statistics { requests, successes, .. } = self.statistics;
+    fn clause(&self) -> String {
+        let requests = self.statistics.requests;
         let (failed, rejected) = (self.failed(), self.errors(true));
         let noun = noun(requests, "request");
         let mut parts = vec![format!(
@@ -128,9 +124,10 @@ impl Load {
         if let Some(deadline) = self.deadline.filter(|_| self.late() > 0) {
             parts.push(format!("about {} took longer than {}", count(self.late()), span(deadline)));
         }
-        let open = requests.saturating_sub(successes + failed + rejected);
-        if open >= HANGING_MIN && open * length.0 > requests * Duration::secs(1).0 {
-            parts.push(format!("{} were still waiting at the end", count(open)));
+        let waiting = overdue(&self.statistics).count();
+        if waiting > 0 {
+            let verb = agree(waiting, "was", "were");
+            parts.push(format!("{} {verb} still waiting at the end", count(waiting)));
         }
 
         let last = parts.pop().unwrap_or_default();

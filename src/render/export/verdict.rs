@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use super::{Excerpt, moment, totals};
 use kernel::prose;
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
+use observer::{Headline, Report};
 use pattern::labels::Labels;
 use run::Sim;
-use run::assessment::{Assessment, PropertyResult, count};
+use run::assessment::{Assessment, PropertyResult};
 use run::monitor::Sample;
 use scenario::{End, Ending, Scenario, drain};
 use view::text::capital;
@@ -18,7 +19,7 @@ const AHEAD_MAX: u32 = 2_000_000;
 
 /// The result of a whole run. Its texts are plain, and contain the user's names.
 pub struct Verdict {
-    /// What clients have suffered, if anything, and then the results of all properties in one sentence.
+    /// Its headline, with a full stop.
     pub sentence: String,
     /// A line for each broken property, the gravest first, and for an expected ending that the run has missed.
     pub broken: Vec<String>,
@@ -34,7 +35,9 @@ pub struct Verdict {
 pub fn of(scenario: &Scenario) -> Result<Verdict, String> {
     let (sim, reached) = run_to(scenario, &scenario.end())?;
     let sim = sim.as_ref();
-    let assessments = totals::qualified(scenario, drain::results(scenario, sim));
+    let results = drain::results(scenario, sim);
+    let headline = headline(scenario, sim, &results, observer::observe(sim).as_ref());
+    let assessments = totals::qualified(scenario, results);
 
     let mut broken: Vec<_> = assessments.iter().filter(|found| found.result.is_broken()).collect();
     broken.sort_by_key(|found| (std::cmp::Reverse(found.result), found.broken_at()));
@@ -42,9 +45,9 @@ pub fn of(scenario: &Scenario) -> Result<Verdict, String> {
     let missed = ending(scenario, &scenario.end(), &reached).filter(|_| reached == Ending::Missed);
 
     Ok(Verdict {
-        sentence: sentence(&assessments, sim),
+        sentence: format!("{headline}."),
         broken: lines.chain(missed).map(|line| capital(&line)).collect(),
-        totals: totals::sentence(scenario, sim, true),
+        totals: totals::sentence(scenario, sim),
         moment: moment::telling(scenario, sim),
         assessments,
     })
@@ -73,8 +76,8 @@ pub fn run_to(scenario: &Scenario, end: &End) -> Result<(Box<dyn Sim>, Ending), 
 pub(crate) struct WholeRun {
     /// The end of the run, or of its part that could be computed.
     pub until: Time,
-    /// The results of the properties and the totals, in sentences that say which time they cover.
-    pub result: String,
+    /// The headline at that time.
+    pub headline: Headline,
     /// The result of each property.
     pub results: Vec<Assessment>,
     /// The metrics of a design.
@@ -99,23 +102,48 @@ impl WholeRun {
 
         let results =
             if is_complete { drain::results(scenario, sim.as_ref()) } else { sim.assess() };
-        let mut result = sentence(&results, sim.as_ref());
-        let totals = totals::sentence(scenario, sim.as_ref(), is_complete);
-        result.extend(totals.map(|totals| format!(" {totals}")));
+        let results = totals::qualified(scenario, results);
+        let report = observer::observe(sim.as_ref());
+        let headline = Headline::of(sim.as_ref(), &results, report.as_ref());
         let samples = sim.samples().iter().take_while(|sample| sample.to <= sim.now());
-        Ok(WholeRun { until: sim.now(), result, results, samples: samples.cloned().collect(), sim })
+        Ok(WholeRun {
+            until: sim.now(),
+            headline,
+            results,
+            samples: samples.cloned().collect(),
+            sim,
+        })
+    }
+
+    /// The headline as a sentence that says which time it covers.
+    pub fn sentence(&self) -> String {
+        format!("After {}: {}.", prose::duration(Duration(self.until.0)), self.headline)
     }
 }
 
-fn sentence(results: &[Assessment], sim: &dyn Sim) -> String {
-    let mut sentences = observer::observe(sim).map(|report| report.findings()).unwrap_or_default();
-    sentences.push(summary(results, sim.now()));
-    pattern::view::join(sentences.iter().map(|text| capital(text) + "."), " ")
+/// The headline for texts, in which nodes have the names that the scenario uses or gives.
+pub fn headline(
+    scenario: &Scenario,
+    sim: &dyn Sim,
+    results: &[Assessment],
+    report: Option<&Report>,
+) -> Headline {
+    let labels = Labels::given(sim.names(), &scenario.given_names);
+    Headline::labelled(sim, &totals::qualified(scenario, results.to_vec()), report, &labels)
+}
+
+/// For how long a property has been blocked, and under which faults: `for 8 s, while n0 is down`.
+pub fn blockage(assessment: &Assessment, sim: &dyn Sim) -> Option<String> {
+    let length = prose::duration(sim.now().since(assessment.blocked_since?));
+    let faults = run::faults::in_force(sim).map(|faults| format!(", while {faults}"));
+    Some(format!("for {length}{}", faults.unwrap_or_default()))
 }
 
 /// A property and its result, in one line, with the names that the scenario gives to nodes.
 pub fn named_result(assessment: &Assessment, sim: &dyn Sim, scenario: &Scenario) -> String {
-    Labels::given(sim.names(), &scenario.given_names).substitute(&result(assessment))
+    let mut line = result(assessment);
+    line.extend(blockage(assessment, sim).map(|blockage| format!(" ({blockage})")));
+    Labels::given(sim.names(), &scenario.given_names).substitute(&line)
 }
 
 /// A property and its result, in one line.
@@ -139,43 +167,6 @@ pub fn outcome(assessment: &Assessment) -> String {
         (Some(at), _) => format!(" at {at}"),
     };
     format!("{}{when}", run::assessment::label(assessment))
-}
-
-/// The results of all properties in one line. It says “no violation” only if nothing that the pattern
-/// guarantees is broken, and counts only the properties that were exercised.
-pub fn summary(assessments: &[Assessment], now: Time) -> String {
-    let count = |result| count(assessments, result);
-    let properties = |count: usize| prose::count(count, "property");
-    let holding = count(PropertyResult::Holds);
-    let weak = assessments.iter().filter(|found| found.is_weak_configuration).count();
-    let failures = [
-        (count(PropertyResult::Violated), "violated"),
-        (count(PropertyResult::Stuck), "stuck"),
-        (weak, "broken by a weak configuration"),
-        (count(PropertyResult::OutsideFaultModel) - weak, "broken outside the fault model"),
-    ];
-    let failures = failures.into_iter().filter(|(count, _)| *count > 0);
-    let failures: Vec<String> =
-        failures.map(|(count, words)| format!("{} {words}", properties(count))).collect();
-    let is_late = assessments.iter().any(|found| found.broken_at() > Some(now));
-    let period = if is_late { "by the requests up to" } else { "up to" };
-    let mut parts = match (failures.is_empty(), holding) {
-        (true, 0) => vec![format!("no property is shown to hold up to {now}")],
-        (true, _) => vec![format!("no violation of {} up to {now}", properties(holding))],
-        (false, 1) => vec![format!("{} {period} {now}", failures.join(", ")), "1 holds".into()],
-        (false, _) => {
-            vec![format!("{} {period} {now}", failures.join(", ")), format!("{holding} hold")]
-        }
-    };
-    let others = [
-        (PropertyResult::Limitation, "broken by design"),
-        (PropertyResult::Pending, "pending"),
-        (PropertyResult::NotExercised, "not exercised"),
-        (PropertyResult::NotApplicable, "not applicable"),
-    ];
-    let others = others.into_iter().filter(|(result, _)| count(*result) > 0);
-    parts.extend(others.map(|(result, words)| format!("{} {words}", count(result))));
-    parts.join("; ")
 }
 
 /// The ending of a run, if its scenario expects one.

@@ -30,8 +30,8 @@ fn assert_reports(scenario: &str, words: &str) {
 #[test]
 fn an_allowed_loss_comes_before_the_verdicts() {
     let checked = out(&["check", "-"], FIRE_AND_FORGET);
-    assert!(checked.starts_with(&format!("-: clients: {LOSS}\n")), "{checked}");
-    assert!(out(&["run", "-"], FIRE_AND_FORGET).contains(&format!("\n\nclients: {LOSS}\n")));
+    assert!(checked.starts_with(&format!("-: {LOSS}\n-: clients: {LOSS}\n")), "{checked}");
+    assert!(out(&["run", "-"], FIRE_AND_FORGET).contains(&format!("\n\n{LOSS}\nclients: {LOSS}\n")));
     assert!(out(&["export", "-", "--as", "svg"], FIRE_AND_FORGET).contains(LOSS));
 }
 
@@ -50,7 +50,7 @@ fn a_store_that_is_down_is_not_said_to_have_lost_nothing() {
     let written = "write-ahead-log every=0ms\nat 1s input c0 put x=1";
     assert_reports(&format!("{written}\nuntil 3s"), "no acknowledged writes lost");
     assert_reports(
-        &format!("{written}\nat 2s crash s0\nuntil 3s"),
+        "replication mode=async\nat 2s crash n1\nat 3s crash m0 n0\nuntil 4s",
         "acknowledged writes lost: unknown",
     );
 }

@@ -78,10 +78,13 @@ fn print_run(
     if let Some(ending) = ending.and_then(|it| verdicts::ending(scenario, end, it)) {
         writeln!(out, "{ending} at {}", sim.now())?;
     }
-    for line in observer::observe(sim).iter().flat_map(observer::Report::lines) {
+    let clients = observer::observe(sim);
+    let results = drain::results(scenario, sim);
+    writeln!(out, "{}", verdicts::headline(scenario, sim, &results, clients.as_ref()))?;
+    for line in clients.iter().flat_map(observer::Report::lines) {
         writeln!(out, "{line}")?;
     }
-    for property in drain::results(scenario, sim) {
+    for property in results {
         if layout == Layout::Plain {
             writeln!(out, "{}", verdicts::named_result(&property, sim, scenario))?;
         } else {

@@ -217,7 +217,7 @@ impl Exhibit {
             let sentence = picture::verdict(branch).map_err(located)?.sentence;
             details.push(escape(&format!("Branch “{}”: {sentence}", scenario.branch_name(id))));
         }
-        let title = if scenario.title.is_empty() { scenario.info().name } else { &scenario.title };
+        let title = scenario::titles::of(scenario);
         let kind = if shot.animated { "Animation" } else { "Picture" };
         let alt = match shot.at {
             None => format!("{kind} of “{title}”. {}", verdict.sentence),

@@ -95,7 +95,7 @@ impl Cover {
 
 impl Run {
     fn title(&self) -> String {
-        crate::title(&self.scenario, self.edited)
+        scenario::titles::heading(&self.scenario, self.edited)
     }
 
     /// The run at a time, or else at its end.

@@ -1,11 +1,11 @@
 //! The figure of a load balancer: the workers and the queue of each server with its share of the traffic, and a
 //! histogram of the latency that clients see.
 
+use super::latencies::Latencies;
 use super::properties::balancer;
 use super::{Balancing, LoadBalancer, Message, Node, THE_BALANCER, Timer};
 use common::pool_figure::{RECENT, idle, outage, row, silence, solid};
 use kernel::vec_map::VecMap;
-use pattern::figure::histogram::Histogram;
 use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
@@ -15,8 +15,6 @@ type Cluster<'a> = pattern::declare::Cluster<'a, LoadBalancer>;
 
 /// The most events that shares and errors are counted from.
 const EVENTS: usize = 400;
-/// The most requests in the histogram.
-const REQUESTS: usize = 400;
 
 /// The classes of bodies.
 const OPEN: u8 = 0;
@@ -28,8 +26,7 @@ pub(super) struct Servers {
     /// The server of each open request.
     open: VecMap<u32, NodeId>,
     events: VecDeque<(Time, NodeId, Event)>,
-    /// The latest requests as their clients saw them: the latency, and 1 for an error.
-    latencies: VecDeque<(Duration, u8)>,
+    latencies: Latencies,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -42,11 +39,7 @@ enum Event {
 impl Illustrator<LoadBalancer> for Servers {
     fn observe(&mut self, _: &LoadBalancer, cluster: &Cluster, step: &Step<LoadBalancer>) {
         let now = cluster.now;
-        if let Some((_, it @ (Message::Response(sent) | Message::Error(sent)))) = step.received() {
-            let latency = cluster.clock(step.node).since(sent.0);
-            self.latencies.push_back((latency, matches!(it, Message::Error(_)).into()));
-            self.latencies.drain(..self.latencies.len().saturating_sub(REQUESTS));
-        }
+        self.latencies.observe(cluster, step);
         if step.node != THE_BALANCER {
             return;
         } else if cluster.node(THE_BALANCER).is_none() {
@@ -77,12 +70,7 @@ impl Illustrator<LoadBalancer> for Servers {
             solid("queued", Hue::Trying),
             Chip::new("timed out or lost|lost", Hue::Violation, Fill::Dashed),
         ];
-        let outcomes = vec![solid("served", Hue::Good), solid("errors", Hue::Bad)];
-        let histogram = Histogram::of(outcomes, collect(self.latencies.iter().copied()));
-        let title = match self.latencies.len() {
-            ..2 => "Latency".into(),
-            count => format!("Latency of the last {count} requests|Latency"),
-        };
+        let (title, histogram) = self.latencies.histogram(cluster.now);
         Figure::new(
             "Queues and workers of the servers|Queues and workers",
             Content::Pools(Pools { rows, classes }),
@@ -220,6 +208,8 @@ impl Servers {
             format!("{} is slow, and {name} sends it only {share}% of the traffic", row.label)
         } else if it.balancing == Balancing::Weighted && it.weights {
             format!("{name} gives each server a share of the requests in proportion to its weight")
+        } else if !it.health_check {
+            format!("Every server works, and {name} spreads the requests over them")
         } else {
             format!(
                 "Every server passes its health checks, and {name} spreads the requests over them"

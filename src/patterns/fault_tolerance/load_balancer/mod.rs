@@ -18,6 +18,7 @@ mod balancer;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
+mod latencies;
 mod options;
 mod properties;
 
@@ -28,7 +29,7 @@ use common::pool::{Admission, Pool};
 use common::unhashed::Unhashed;
 use kernel::action::Action;
 use kernel::vec_map::VecMap;
-use pattern::clients::{Sighting, witness};
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 use properties::{Audit, PROPERTIES};
 
@@ -126,6 +127,11 @@ messages! {
 
 /// When a client has sent its request, by its own clock.
 type Sent = Unhashed<Time>;
+
+/// A response tells nothing else about its request.
+fn ledger_key(Unhashed(Time(sent)): Sent) -> u64 {
+    sent
+}
 
 timers! {
     pub enum Timer {
@@ -342,6 +348,14 @@ impl Pattern for LoadBalancer {
         is_cut_short.then(|| format!("a slow start ends before warm_up={}", self.warm_up))
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Request => InputKind::REQUEST,
+            Input::Fail => InputKind::lasting_fault("failing"),
+            Input::Recover => InputKind::repair(&["failing"]),
+        }
+    }
+
     fn undo(&self, _: NodeId, input: &Input) -> Option<String> {
         (*input == Input::Fail).then(|| "recover".into())
     }
@@ -385,13 +399,13 @@ impl Pattern for LoadBalancer {
             }
             (Node::Client(it), Message::Response(sent)) => {
                 (it.served, it.failing) = (it.served + 1, false);
-                witness(ctx.cx, Sighting::Served);
+                ledger::close(ctx.cx, ledger_key(sent), ledger::Outcome::Succeeded);
                 ctx.cx.measure(Metric::Served, 1);
                 ctx.cx.measure_since(Metric::Took, sent.0);
             }
             (Node::Client(it), Message::Error(sent)) => {
                 (it.refused, it.failing) = (it.refused + 1, true);
-                witness(ctx.cx, Sighting::Failed);
+                ledger::close(ctx.cx, ledger_key(sent), ledger::Outcome::Failed);
                 ctx.cx.measure(Metric::Refused, 1);
                 ctx.cx.measure_since(Metric::Took, sent.0);
             }
@@ -499,7 +513,7 @@ impl LoadBalancer {
         let popular = cx.rng().chance(self.popular);
         let key = if popular { 0 } else { cx.rng().below(KEYS) as u16 };
         let sent = Unhashed(cx.now());
-        witness(cx, Sighting::Asked);
+        ledger::open_another(cx, ledger_key(sent), Class::Request);
         cx.send(THE_BALANCER, Message::Request(key, sent));
     }
 }

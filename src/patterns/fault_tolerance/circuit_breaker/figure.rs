@@ -308,6 +308,9 @@ fn sentence(it: &CircuitBreaker, cluster: &Cluster) -> String {
     let (counts, busy) = (caller.breaker.counts(), caller.pool.busy().count());
     let (options, queued) = (cluster.options(), cluster.disk(THE_CALLER).deferred.orders.len());
     match caller.breaker.last_state() {
+        _ if stuck(it, caller, cluster) > 0 && !it.breaker => {
+            format!("Without a timeout, {name} keeps waiting for {dependency}")
+        }
         _ if stuck(it, caller, cluster) > 0 => format!(
             "Without a timeout, {name} keeps waiting for {dependency}, and the breaker sees no failure"
         ),
@@ -318,10 +321,11 @@ fn sentence(it: &CircuitBreaker, cluster: &Cluster) -> String {
             format!("{cause}; the circuit is open, so calls fail fast until the reset timeout")
         }
         State::Open => format!("{cause}; a breaker would be open by now, but {name} keeps calling"),
+        _ if !it.breaker => format!("{cause}; {name} has no breaker, so every call goes through"),
         State::HalfOpen if caller.reported != State::HalfOpen => {
             "The circuit is half-open and lets probes through, but operators see it as open".into()
         }
-        State::HalfOpen if it.breaker && counts.failures > 0 => format!(
+        State::HalfOpen if counts.failures > 0 => format!(
             "{cause}; the circuit is still half-open, because a failed probe does not open it again"
         ),
         State::HalfOpen => format!(

@@ -317,7 +317,12 @@ impl Attempts {
         let policy = Policy(it, cluster.options());
         let ([first, retries, rejected, _], [timely, late, ..]) =
             (self.requests.since(since), self.responses.since(since));
-        let then = match (it.timeouts, it.strategy != Strategy::None && it.max_attempts > 1) {
+        let is_retried = it.strategy != Strategy::None
+            && (it.max_attempts > 1 || !it.attempt_limit)
+            && (it.reserve > 0 || !it.budget);
+        let backs_off = is_retried && it.strategy != Strategy::Immediate;
+        let then = match (it.timeouts, is_retried) {
+            (true, true) if !backs_off => "attempts time out, and are retried immediately",
             (true, true) => "attempts time out, and are retried after a back-off",
             (true, false) => "calls time out, and are not retried",
             (false, _) => "without a timeout, clients keep waiting",
@@ -335,7 +340,8 @@ impl Attempts {
             format!("{name} {why}: {then}")
         } else if matches!(cluster.node(THE_SERVER), Some(Node::Server(it)) if it.state == State::Restarting)
         {
-            format!("{name} is restarting and refuses connections, so its clients back off")
+            let result = if backs_off { "its clients back off" } else { "attempts fail" };
+            format!("{name} is restarting and refuses connections, so {result}")
         } else if let Some(id) = cluster.ids().skip(1).find(is_cut) {
             let then = if policy.1.hops > 1 && it.timeouts && !policy.retries(policy.layer(id)) {
                 "its calls time out, and this layer does not retry"
@@ -371,6 +377,9 @@ impl Attempts {
                         "{client} got a 429, and waits for its Retry-After of {} plus a back-off",
                         call.deferred.0
                     )
+                }
+                Stage::BackingOff if call.previous > it.cap && !it.capped => {
+                    format!("Without a cap, {client} backs off for {}", ms(call.previous.0 / 1_000))
                 }
                 Stage::BackingOff if call.previous > it.cap => {
                     format!(

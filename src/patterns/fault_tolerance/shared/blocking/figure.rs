@@ -180,7 +180,10 @@ impl ThreadPools {
         let threads: u16 = first.pools.iter().map(|it| it.size()).sum();
         let busy: usize = kinds::<P>().map(|it| first.busy_with(it)).sum();
         let fault = kinds::<P>().find_map(|kind| Some((kind, culprit(it, cluster, FIRST, kind)?)));
-        let is_open = first.breaker.as_ref().is_some_and(|it| it.last_state() == Circuit::Open);
+        // A breaker that is switched off still counts, for the checks.
+        let obeys = |kind| it.terms(FIRST, kind).breaker.is_some_and(|(_, obeys)| obeys);
+        let is_open = kinds::<P>().any(obeys)
+            && first.breaker.as_ref().is_some_and(|it| it.last_state() == Circuit::Open);
         let Some((kind, (id, why))) = fault else {
             let jobs = || first.pools.iter().flat_map(|it| it.busy()).map(|it| it.1);
             let stuck = jobs().filter(|job| is_stuck(it, cluster, FIRST, job)).count();
@@ -202,8 +205,7 @@ impl ThreadPools {
             };
         };
         let (cause, blocked) = (format!("{} {why}", cluster.name(id)), first.busy_with(kind));
-        let is_obeyed = it.terms(FIRST, kind).breaker.is_some_and(|it| it.1);
-        if is_open && is_obeyed {
+        if is_open && obeys(kind) {
             format!(
                 "{cause}; {name} has opened its circuit, so new calls fail fast and hold no thread"
             )

@@ -2,7 +2,7 @@
 //! the call ends, so a dependency that hangs takes the threads away from everything else; unless a
 //! circuit breaker lets calls fail before they are made.
 
-use super::fallback::{REPLAY_PAUSE, fall_back};
+use super::fallback::{FIRST_SENT, REPLAY_PAUSE, fall_back};
 use super::message::{Answer, Message};
 use super::options::{Added, AddedTimer, RequestId, Substitute};
 use super::{CircuitBreaker, Context, Disk, Metric, Policy, THE_DEPENDENCY, Timer};
@@ -14,6 +14,8 @@ use common::window::Outcome;
 use kernel::history;
 use kernel::history::Key;
 use kernel::ids::OpId;
+use pattern::clients::{Sighting, witness};
+use pattern::ledger;
 use pattern::prelude::*;
 
 /// A running caller. The number of its last call is on its [`Disk`].
@@ -202,6 +204,9 @@ impl Caller {
         let (user, context) = (ctx.cx.me(), SpanContext::default());
         let job = Job { user, number: ctx.disk.deferred.done, order: true, context, call: None };
         let number = self.begin_call(ctx, thread, job, permit);
+        if ctx.disk.deferred.orders[0].is_none() {
+            witness(ctx.cx, Sighting::Effect(FIRST_SENT, 0));
+        }
         let first_call = *ctx.disk.deferred.orders[0].get_or_insert(number);
         let key = if ctx.cx.options().request_id { first_call } else { number };
         let id = RequestId { key, first_call: Unhashed(first_call) };
@@ -224,7 +229,7 @@ impl Caller {
         ctx.disk.counter += 1;
         let number = ctx.disk.counter;
         let context = job.context.open(ctx.cx, "call");
-        let op = ctx.cx.invoke(history::Call::Read(Key(b'd')));
+        let op = ledger::internal(ctx.cx, history::Call::Read(Key(b'd')));
         let call = Call { number, op, permit, began: ctx.cx.monotonic(), context };
         self.pool.start(thread, Job { call: Some(call), ..job });
         if ctx.rules.timeouts {
@@ -329,6 +334,9 @@ impl Caller {
     fn end(&mut self, ctx: &mut Context, (metrics, generation): Levels) {
         self.replay(ctx);
         let (options, state) = (ctx.cx.options(), self.breaker.last_state());
+        if options.fallback == Substitute::Queued {
+            ledger::backlog(ctx.cx, "queued order", 0, ctx.disk.deferred.orders.len() as u64);
+        }
         if state != State::HalfOpen || options.reports_half_open {
             self.reported = state;
         }

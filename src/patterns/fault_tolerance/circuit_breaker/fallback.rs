@@ -3,14 +3,20 @@
 //! A queued order is kept on disk and sent later through the breaker, one at a time. A call that has timed out may have
 //! been executed, so the order keeps the number of its first call as its id, and the dependency executes each id once.
 
-use super::Context;
 use super::message::Answer;
 use super::options::Substitute;
+use super::{CircuitBreaker, Context, THE_CALLER};
 use common::queue::Queue;
+use kernel::history::Key;
+use pattern::clients::{Evidence, Rule, Sighting, Testimony, count_as_loss, witness};
 use pattern::prelude::*;
 
 /// How long the caller waits before it sends a queued order again.
 pub(super) const REPLAY_PAUSE: Duration = ms(100);
+
+/// In the journal: an order was queued without a call, and such an order got its first call.
+const QUEUED_UNSENT: Key = Key(b'q');
+pub(super) const FIRST_SENT: Key = Key(b's');
 
 /// The orders that the caller has promised to process, the oldest first.
 #[derive(Clone, Debug, Default, Hash)]
@@ -57,9 +63,25 @@ pub(super) fn fall_back(ctx: &mut Context, call: Option<u32>, cached: Option<Tim
             let has_room = orders.len() < options.fallback_queue.into();
             if has_room {
                 orders.push(call);
+                if call.is_none() {
+                    witness(ctx.cx, Sighting::Effect(QUEUED_UNSENT, 0));
+                }
             }
             has_room
         }
     };
     if has_fallback { Answer::Fallback } else { Answer::Failed }
+}
+
+/// Counts the queued orders that went with the caller's disk before their first call. Whether the others were executed
+/// is unknown, so a count of zero is not reported.
+pub(super) fn testify(evidence: &Evidence<CircuitBreaker>, testimony: &mut Testimony) {
+    if evidence.cluster.options().fallback != Substitute::Queued {
+        return;
+    }
+    let [queued, sent] = [QUEUED_UNSENT, FIRST_SENT].map(|key| evidence.journal.effects(key).len());
+    let orders = &evidence.cluster.disk(THE_CALLER).deferred.orders;
+    let kept = orders.iter().filter(|call| call.is_none()).count();
+    let due = collect((sent + kept..queued).map(|number| (QUEUED_UNSENT, number as u32)));
+    count_as_loss(testimony.count("queued order", Rule::Skipped { due, done: Vec::new() }, &[]));
 }

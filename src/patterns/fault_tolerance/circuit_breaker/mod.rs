@@ -39,6 +39,7 @@ use user::User;
 
 use common::breaker::{self, Config, Trip};
 use common::client::Workload;
+use pattern::clients::{Evidence, Testimony};
 use pattern::extension::Extended;
 use pattern::prelude::*;
 
@@ -317,6 +318,15 @@ impl Pattern for CircuitBreaker {
     type Input = Input;
     type Audit = properties::Audit;
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Order | Input::Page => InputKind::REQUEST,
+            Input::Slow => InputKind::lasting_fault("slow").replacing(&["failing"]),
+            Input::Fail => InputKind::lasting_fault("failing").replacing(&["slow"]),
+            Input::Recover => InputKind::repair(&["slow", "failing"]),
+        }
+    }
+
     fn undo(&self, _: NodeId, input: &Input) -> Option<String> {
         matches!(input, Input::Slow | Input::Fail).then(|| "recover".into())
     }
@@ -406,6 +416,10 @@ impl Pattern for CircuitBreaker {
 
     fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
         audit.observe(self, cluster, node);
+    }
+
+    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
+        fallback::testify(evidence, testimony);
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {

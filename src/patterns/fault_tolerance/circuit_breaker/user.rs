@@ -5,6 +5,7 @@ use super::message::{Answer, Message};
 use super::{Context, Disk, Metric, THE_CALLER, Timer};
 use common::spans::SpanContext;
 use common::unhashed::Unhashed;
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 
 states! {
@@ -61,6 +62,8 @@ impl User {
             let trace = number.saturating_mul(SAMPLED.into()) + u32::from(index);
             context = SpanContext::begin(ctx.cx, trace, format_args!("order {number}"));
         }
+        // Separate classes keep served pages from hiding an outage of orders.
+        ledger::open(ctx.cx, number, if order { Class::Write } else { Class::Read });
         self.open.push((number, context, order));
         ctx.cx.set_timer(Timer::Patience(number), ctx.rules.patience);
         ctx.cx.send(THE_CALLER, Message::Request { number, order, context });
@@ -68,13 +71,13 @@ impl User {
 
     /// The caller answers. If the user has given up, the answer is ignored.
     pub(super) fn on_response(&mut self, ctx: &mut Context, id: u32, answer: Answer) {
-        let (metric, tone) = match answer {
-            Answer::Served => (Metric::Served, Tone::Good),
-            Answer::Fallback => (Metric::Fallback, Tone::Bad),
-            Answer::Failed => (Metric::Failed, Tone::Bad),
-            Answer::TurnedAway => (Metric::TurnedAway, Tone::Bad),
+        let (metric, outcome) = match answer {
+            Answer::Served => (Metric::Served, Outcome::Succeeded),
+            Answer::Fallback => (Metric::Fallback, Outcome::Degraded),
+            Answer::Failed => (Metric::Failed, Outcome::Failed),
+            Answer::TurnedAway => (Metric::TurnedAway, Outcome::Rejected),
         };
-        if let Some(order) = self.end(ctx, id, tone) {
+        if let Some(order) = self.end(ctx, id, outcome) {
             self.orders_served.0 += u32::from(order && answer == Answer::Served);
             self.answers[answer as usize] += 1;
             ctx.cx.measure(metric, 1);
@@ -83,18 +86,19 @@ impl User {
 
     /// The user gives up.
     pub(super) fn give_up(&mut self, ctx: &mut Context, id: u32) {
-        if self.end(ctx, id, Tone::Bad).is_some() {
+        if self.end(ctx, id, Outcome::Failed).is_some() {
             self.lost += 1;
             ctx.cx.measure(Metric::Lost, 1);
         }
     }
 
     /// Ends a request, and returns whether it was an order; `None` if it has ended before.
-    fn end(&mut self, ctx: &mut Context, id: u32, tone: Tone) -> Option<bool> {
+    fn end(&mut self, ctx: &mut Context, id: u32, outcome: Outcome) -> Option<bool> {
         let index = self.open.iter().position(|(open, ..)| *open == id)?;
         ctx.cx.cancel_timer(Timer::Patience(id));
         let (_, context, order) = self.open.remove(index);
-        context.close(ctx.cx, tone);
+        context.close(ctx.cx, if outcome == Outcome::Succeeded { Tone::Good } else { Tone::Bad });
+        ledger::close(ctx.cx, id, outcome);
         Some(order)
     }
 

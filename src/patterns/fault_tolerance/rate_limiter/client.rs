@@ -3,7 +3,7 @@
 
 use super::message::Message;
 use super::{Context, Disk, GATEWAY, Metric};
-use pattern::clients::{Sighting, witness};
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 
 states! {
@@ -28,11 +28,26 @@ impl Client {
         Client::default()
     }
 
+    pub(super) fn on_admitted(&mut self, ctx: &mut Context, limiter: NodeId, number: u32) {
+        self.admitted += 1;
+        ledger::close(ctx.cx, ledger_key(number, limiter), Outcome::Succeeded);
+    }
+
+    pub(super) fn on_rejected(&mut self, ctx: &mut Context, limiter: NodeId, number: u32) {
+        self.rejected += 1;
+        ledger::close(ctx.cx, ledger_key(number, limiter), Outcome::Rejected);
+    }
+
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         view.field("requests", disk.counter);
         view.field("admitted", self.admitted);
         view.field("rejected", self.rejected);
     }
+}
+
+/// The limiters are alternatives that decide independently, so each copy of a request has its own outcome.
+fn ledger_key(number: u32, limiter: NodeId) -> u64 {
+    u64::from(number) << u16::BITS | u64::from(limiter.0)
 }
 
 /// The next request is due.
@@ -46,18 +61,19 @@ pub(super) fn on_workload(ctx: &mut Context) {
 pub(super) fn ask(ctx: &mut Context, requests: u16) {
     for _ in 0..requests {
         ctx.disk.counter += 1;
-        witness(ctx.cx, Sighting::Asked);
         ctx.cx.measure(Metric::Arrivals, 1);
         let number = ctx.disk.counter;
         let request = Message::Request { number, sent: ctx.cx.now() };
         for role in 0..GATEWAY {
             for limiter in ctx.cx.nodes(role) {
+                ledger::open(ctx.cx, ledger_key(number, limiter), Class::Request);
                 ctx.cx.send(limiter, request.clone());
             }
         }
         let gateways: Vec<NodeId> = ctx.cx.nodes(GATEWAY).collect();
         let chosen = (number + u32::from(ctx.cx.index())) as usize % gateways.len().max(1);
         if let Some(gateway) = gateways.get(chosen) {
+            ledger::open(ctx.cx, ledger_key(number, *gateway), Class::Request);
             ctx.cx.send(*gateway, request);
         }
     }

@@ -39,7 +39,6 @@ use common::limiter::gcra::Quota;
 use common::limiter::leaky_bucket::Leak;
 use common::limiter::rate::Rate;
 use common::limiter::token_bucket::Bucket;
-use pattern::clients::{Sighting, witness};
 use pattern::prelude::*;
 
 params! {
@@ -313,14 +312,11 @@ impl Pattern for RateLimiter {
                 it.on_count(ctx, from, question, window, count);
             }
             (Node::Store(it), message) => it.on_message(ctx, from, &message),
-            (Node::Client(it), Message::Admitted(_)) => {
-                it.admitted += 1;
-                witness(ctx.cx, Sighting::Served);
+            (Node::Client(client), Message::Admitted(number)) => {
+                client.on_admitted(ctx, from, number)
             }
-            (Node::Client(it), Message::Rejected(_)) => {
-                it.rejected += 1;
-                // A limiter that rejects a request is doing its job.
-                witness(ctx.cx, Sighting::Served);
+            (Node::Client(client), Message::Rejected(number)) => {
+                client.on_rejected(ctx, from, number)
             }
             // All other messages are for other roles.
             (Node::Limiter(_) | Node::Gateway(_) | Node::Client(_), _) => {}

@@ -17,6 +17,7 @@ use common::unhashed::Unhashed;
 use kernel::history;
 use kernel::history::Outcome;
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 use pattern::widget::BucketView;
 
@@ -329,6 +330,8 @@ impl Client {
         let id = ctx.disk.counter + 1;
         // Each call of each client appends a different value to one list.
         let value = policy(ctx).call_id(ctx.cx.me(), id);
+        // To its user it is a call, not a write.
+        ledger::enqueue(ctx.cx, Class::Request);
         let op = ctx.cx.invoke(history::Call::Append(super::CALLS, value));
         // Behind services, only the id of the trace says whose call a request belongs to.
         let trace = if ctx.cx.options().hops > 1 { value } else { op.0 };
@@ -423,6 +426,9 @@ impl Client {
         let call = &mut self.calls[index];
         let Some((backoff, wait)) = backoff.zip(wait) else {
             call.measure(ctx, Metric::GivenUp);
+            if call.upstream.is_none() {
+                ledger::close_operation(ctx.cx, call.op, final_outcome(failure, advice));
+            }
             let outcome = if call.doubtful { Outcome::Unknown } else { Outcome::Failed };
             return self.end(ctx, index, outcome);
         };
@@ -476,6 +482,15 @@ impl Client {
             Outcome::Failed => ctx.cx.send(caller, Message::Failure(attempt, error)),
             _ => ctx.cx.send_added(caller, Added::GatewayTimeout(attempt)),
         }
+    }
+}
+
+/// What the failure of its last attempt makes of a call.
+fn final_outcome(failure: Failure, advice: Advice) -> ledger::Outcome {
+    match advice {
+        Advice::RetryAfter(_) | Advice::DoNotRetry => ledger::Outcome::Rejected,
+        Advice::None if failure.is_transient() => ledger::Outcome::Failed,
+        Advice::None => ledger::Outcome::Declined,
     }
 }
 

@@ -324,6 +324,13 @@ impl Pattern for Retry {
         Input::parse(text)
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Call | Input::CallInvalid => InputKind::REQUEST,
+            Input::Restart => InputKind::lasting_fault("restarting").ending_after(self.restart),
+        }
+    }
+
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Retry>) {
         let ctx = &mut Context::new(self, disk, cx);
         match node {

@@ -54,6 +54,14 @@ macro_rules! handlers {
             }
         }
 
+        fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+            match input {
+                Input::Request => InputKind::REQUEST,
+                Input::Slow => InputKind::lasting_fault("slow"),
+                Input::Recover => InputKind::repair(&["slow"]),
+            }
+        }
+
         fn undo(&self, _: NodeId, input: &Input) -> Option<String> {
             (*input == Input::Slow).then(|| "recover".into())
         }

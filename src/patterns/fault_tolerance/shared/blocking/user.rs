@@ -8,6 +8,7 @@ use kernel::history;
 use kernel::history::Key;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 /// A user.
@@ -35,6 +36,8 @@ impl User {
         let (id, index) = (ctx.disk.counter, ctx.cx.index());
         let wanted = index % P::WANTED.len() as u16;
         let (_, patience) = ctx.rules.users();
+        // The history has every request as a read, which an order is not.
+        ledger::enqueue(ctx.cx, Class::Request);
         let op = ctx.cx.invoke(history::Call::Read(Key(b'a' + wanted as u8)));
         let mut trace = SpanContext::default();
         if index < TRACED {

@@ -2,10 +2,11 @@
 //! with the same number until it is executed.
 
 use super::group::{Command, Reply};
-use super::{Config, Contacts, Context, Message, Shard, THE_CONTROLLER, Timer, key};
+use super::{Config, Contacts, Context, Group, Message, Shard, THE_CONTROLLER, Timer, key};
 use common::client::Requests;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -58,6 +59,7 @@ impl Client {
     }
 
     pub(super) fn ask(&mut self, ctx: &mut Context, asked: Operation) {
+        ledger::enqueue(ctx.cx, Class::from(&call(asked)));
         self.requests.push(asked);
         self.start_next(ctx);
     }
@@ -124,6 +126,12 @@ impl Client {
     /// The request that has no response yet.
     pub(super) fn waits_for(&self) -> Option<(OpId, Call)> {
         self.requests.waiting().map(|(asked, op)| (*op, call(*asked)))
+    }
+
+    /// The group to which it sends that request.
+    pub(super) fn awaited_group(&self) -> Option<Group> {
+        let ((shard, _), _) = self.requests.waiting()?;
+        Some(self.config.owners[usize::from(*shard)])
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {

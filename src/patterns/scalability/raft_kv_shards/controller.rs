@@ -136,6 +136,14 @@ impl Controller {
         }
     }
 
+    /// The shards whose contents it is passing to their new owners.
+    pub(super) fn installing(&self) -> impl Iterator<Item = (Shard, &Contents)> {
+        self.moves.iter().filter_map(|(shard, step)| match step {
+            Step::Install(contents) => Some((*shard, contents)),
+            Step::Freeze | Step::Delete => None,
+        })
+    }
+
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         let Config { number, owners } = &disk.config;
         view.badge(format_args!("#{number}"), format_args!("configuration {number} is in force"));

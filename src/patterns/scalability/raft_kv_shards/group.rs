@@ -3,8 +3,8 @@
 
 use std::fmt;
 
-use super::{Context, Disk, Entry, Message, Metric, RaftKvShards, Shard, key};
-use common::replicated::{self, Port, Replica, Timeout};
+use super::{Context, Disk, Entry, Group, Message, Metric, Node, RaftKvShards, Shard, key};
+use common::replicated::{self, DiskExt, Port, Replica, Timeout};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
@@ -102,12 +102,7 @@ impl Server {
     pub(super) fn boot(ctx: &mut Context) -> Server {
         let Context { rules, disk, cx } = ctx;
         let group = cx.role() as u16 - 1;
-        let owners = rules.first_config().owners;
-        let holding = |owner| {
-            let serves = owner == group;
-            Holding { number: 1, serves, contents: serves.then(Contents::default) }
-        };
-        let shards = owners.into_iter().map(holding).collect();
+        let shards = first_holdings(rules, group);
         let me = NodeId(cx.index());
         let replica =
             Replica::boot(me, rules.servers, rules.heartbeat, &mut disk.log, &mut Peers::of(cx));
@@ -154,53 +149,12 @@ impl Server {
             let Some(entry) = entry else { continue };
             let has_forwarded = self.forwarded.extract_if(.., |it| *it == entry).count() > 0;
             let (client, command) = entry;
-            let reply = self.execute(ctx.rules, client, command);
+            let reply = execute(ctx.rules, &mut self.shards, client, command);
             if own && matches!(reply, Reply::Done(..)) {
                 ctx.cx.measure(Metric::AtX as u8 + ctx.cx.role() - 1, 1);
             }
             if own || has_forwarded {
                 ctx.cx.send(client, Message::Reply(reply));
-            }
-        }
-    }
-
-    fn execute(&mut self, rules: &RaftKvShards, client: NodeId, command: Command) -> Reply {
-        let shard = command.shard();
-        let holding = &mut self.shards[usize::from(shard)];
-        let is_new = |number, last| number > last || !rules.numbers;
-        match command {
-            Command::Client { serial, append, .. } => {
-                let Some(contents) = holding.contents.as_mut().filter(|_| holding.serves) else {
-                    return Reply::WrongGroup(serial);
-                };
-                let last = contents.sessions.get_or_insert_with(client, || 0);
-                if serial > *last {
-                    *last = serial;
-                    contents.list.extend(append);
-                }
-                Reply::Done(serial, contents.list.clone())
-            }
-            Command::Freeze(number, _) => {
-                if is_new(number, holding.number) {
-                    (holding.number, holding.serves) = (number, holding.serves && !rules.freezes);
-                }
-                // If the controller has crashed, it may ask again when everything is done here.
-                Reply::Frozen(number, shard, holding.contents.clone().unwrap_or_default())
-            }
-            Command::Install(number, _, mut contents) => {
-                if is_new(number, holding.number) {
-                    if !rules.sessions_move {
-                        contents.sessions = VecMap::default();
-                    }
-                    *holding = Holding { number, serves: true, contents: Some(contents) };
-                }
-                Reply::Installed(number, shard)
-            }
-            Command::Delete(number, _) => {
-                if number == holding.number || !rules.numbers {
-                    (holding.serves, holding.contents) = (false, None);
-                }
-                Reply::Deleted(number, shard)
             }
         }
     }
@@ -215,6 +169,78 @@ impl Server {
             Some(format!("{word} {}: {list}", key(shard)))
         });
         view.list("shards", shards);
+    }
+}
+
+fn first_holdings(rules: &RaftKvShards, group: Group) -> Vec<Holding> {
+    let owners = rules.first_config().owners;
+    let holding = |owner| {
+        let serves = owner == group;
+        Holding { number: 1, serves, contents: serves.then(Contents::default) }
+    };
+    owners.into_iter().map(holding).collect()
+}
+
+/// What a server would have after executing its whole log, also while it is down.
+pub(super) fn holdings_after_log(
+    rules: &RaftKvShards,
+    cluster: &Cluster<RaftKvShards>,
+    id: NodeId,
+) -> Vec<Holding> {
+    let (mut shards, applied) = match cluster.node(id) {
+        Some(Node::Server(server)) => (server.shards.clone(), server.replica.applied),
+        _ => (first_holdings(rules, rules.group_of(id)), 0),
+    };
+    let log = &cluster.disk(id).log;
+    for (client, command) in (applied + 1..=log.length()).filter_map(|index| log.command(index)) {
+        execute(rules, &mut shards, *client, command.clone());
+    }
+    shards
+}
+
+fn execute(
+    rules: &RaftKvShards,
+    shards: &mut [Holding],
+    client: NodeId,
+    command: Command,
+) -> Reply {
+    let shard = command.shard();
+    let holding = &mut shards[usize::from(shard)];
+    let is_new = |number, last| number > last || !rules.numbers;
+    match command {
+        Command::Client { serial, append, .. } => {
+            let Some(contents) = holding.contents.as_mut().filter(|_| holding.serves) else {
+                return Reply::WrongGroup(serial);
+            };
+            let last = contents.sessions.get_or_insert_with(client, || 0);
+            if serial > *last {
+                *last = serial;
+                contents.list.extend(append);
+            }
+            Reply::Done(serial, contents.list.clone())
+        }
+        Command::Freeze(number, _) => {
+            if is_new(number, holding.number) {
+                (holding.number, holding.serves) = (number, holding.serves && !rules.freezes);
+            }
+            // If the controller has crashed, it may ask again when everything is done here.
+            Reply::Frozen(number, shard, holding.contents.clone().unwrap_or_default())
+        }
+        Command::Install(number, _, mut contents) => {
+            if is_new(number, holding.number) {
+                if !rules.sessions_move {
+                    contents.sessions = VecMap::default();
+                }
+                *holding = Holding { number, serves: true, contents: Some(contents) };
+            }
+            Reply::Installed(number, shard)
+        }
+        Command::Delete(number, _) => {
+            if number == holding.number || !rules.numbers {
+                (holding.serves, holding.contents) = (false, None);
+            }
+            Reply::Deleted(number, shard)
+        }
     }
 }
 

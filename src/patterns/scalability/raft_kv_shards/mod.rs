@@ -26,6 +26,7 @@ mod controller;
 mod figure;
 mod group;
 mod properties;
+mod testimony;
 
 use client::Client;
 use common::client::{Workload, parse_call};
@@ -33,7 +34,7 @@ use common::replicated::{self, Role as ServerRole, Timeout};
 use controller::Controller;
 use group::{Command, Reply, Server};
 use kernel::history::{Call, Key};
-use pattern::clients::{Evidence, Rule, Testimony};
+use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
 
 params! {
@@ -398,11 +399,8 @@ impl Pattern for RaftKvShards {
         audit.observe(self, cluster, id);
     }
 
-    fn testify(&self, _: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony
-            .count("append", Rule::DuplicatedInReads, &["linearizable"])
-            .verb("duplicated in a read");
-        testimony.count("read", Rule::StaleLists, &["linearizable"]);
+    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
+        testimony::give(self, evidence, testimony);
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {

@@ -113,6 +113,18 @@ fn chip(it: &ServiceDiscovery, cluster: &Nodes, list: NodeSet) -> Chip {
     }
 }
 
+/// A running client that cannot talk to its proxy, and why.
+fn stranded_client(rules: &ServiceDiscovery, cluster: &Nodes) -> Option<(NodeId, String)> {
+    let first_proxy = 1 + rules.instances;
+    let last_index = rules.proxies().checked_sub(1)?;
+    (0..rules.clients).find_map(|index| {
+        let client = NodeId(first_proxy + rules.proxies() + index);
+        let proxy = NodeId(first_proxy + index.min(last_index));
+        let reason = obstacle(cluster, client, proxy)?;
+        stopped(cluster, client).is_none().then_some((client, reason))
+    })
+}
+
 fn sentence(it: &ServiceDiscovery, cluster: &Nodes) -> String {
     let (name, listed) = (|id| cluster.name(id), cluster.disk(THE_REGISTRY).listed);
     let lists = || keepers(it).filter_map(|id| Some((id, list(cluster, id)?)));
@@ -125,7 +137,9 @@ fn sentence(it: &ServiceDiscovery, cluster: &Nodes) -> String {
     let copies = || lists().skip(1);
     let unreached =
         copies().find_map(|(id, list)| Some((id, list.iter().find(|it| cluster.is_cut(id, *it))?)));
-    if let Some((keeper, gone)) = stale {
+    if let Some((client, reason)) = stranded_client(it, cluster) {
+        format!("{reason}, so the calls of {} fail", name(client))
+    } else if let Some((keeper, gone)) = stale {
         format!(
             "{} is gone, but {} still lists it, so calls to it are lost",
             name(gone),

@@ -31,7 +31,7 @@ use common::unhashed::Unhashed;
 use directory::Directory;
 use instance::{Instance, Phase};
 use kernel::action::Action;
-use pattern::clients::{Sighting, witness};
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 use registry::Registry;
 
@@ -345,6 +345,14 @@ impl Pattern for ServiceDiscovery {
         })
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Call => InputKind::REQUEST,
+            Input::Stop => InputKind::lasting_fault("out of service"),
+            Input::Start => InputKind::repair(&["out of service"]),
+        }
+    }
+
     fn undo(&self, _: NodeId, input: &Input) -> Option<String> {
         (*input == Input::Stop).then(|| "start".into())
     }
@@ -479,6 +487,7 @@ impl Pattern for ServiceDiscovery {
             Node::Instance(instance) => instance.on_input(ctx, *input),
             Node::Client(Calling::Waiting, it) => {
                 it.called = Default::default();
+                ledger::immediate(ctx.cx, Class::Request, Outcome::Rejected);
                 ctx.cx.note_reworded(
                     "is still waiting for the response to its last call",
                     "waits for the answer to its last call",
@@ -562,7 +571,7 @@ impl ServiceDiscovery {
 /// A client calls the service: through its proxy, if it has one.
 fn begin(state: &mut Calling, directory: &mut Directory, ctx: &mut Context) {
     ctx.disk.number += 1;
-    witness(ctx.cx, Sighting::Asked);
+    ledger::open(ctx.cx, ctx.disk.number, Class::Request);
     *state = Calling::Waiting;
     ctx.cx.set_timer(Timer::Call, ctx.rules.call_timeout);
     let call = Call { client: ctx.cx.me(), number: ctx.disk.number };
@@ -579,7 +588,8 @@ fn end(state: &mut Calling, ctx: &mut Context, how: Calling) {
         *state = how;
         ctx.cx.cancel_timer(Timer::Call);
         let failed = how == Calling::Failed;
-        witness(ctx.cx, if failed { Sighting::Failed } else { Sighting::Served });
+        let outcome = if failed { Outcome::Failed } else { Outcome::Succeeded };
+        ledger::close(ctx.cx, ctx.disk.number, outcome);
         ctx.disk.successes.0 += u32::from(!failed);
         ctx.cx.measure(if failed { Metric::Failed } else { Metric::Answered }, 1);
     }

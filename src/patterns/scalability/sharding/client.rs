@@ -8,6 +8,7 @@ use common::client::Requests;
 use common::spans::SpanContext;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger::{self, Class};
 use pattern::prelude::*;
 
 states! {
@@ -74,6 +75,7 @@ impl Client {
 
     /// A request of the user, or of the workload.
     pub(super) fn submit(&mut self, ctx: &mut Context, op: Op) {
+        ledger::enqueue(ctx.cx, if matches!(op, Op::Put(..)) { Class::Write } else { Class::Read });
         self.requests.push(op);
         self.start_next(ctx);
     }
@@ -87,6 +89,9 @@ impl Client {
             Op::Put(key, value) => Some(Call::Write(letter(key), value)),
             Op::Scan => None,
         };
+        if call.is_none() {
+            ledger::open(ctx.cx, serial, Class::Read);
+        }
         self.requests.wait(Waiting {
             request: Request { client, serial, op, epoch: 0 },
             op: call.map(|call| ctx.cx.invoke(call)),
@@ -127,8 +132,9 @@ impl Client {
         let Some(Waiting { op, since, span, .. }) = waiting else { return false };
         ctx.cx.cancel_timer(Timer::Request(serial));
         ctx.cx.measure_since(took, since);
-        if let Some(op) = op {
-            ctx.cx.complete(op, Outcome::Done(value));
+        match op {
+            Some(op) => ctx.cx.complete(op, Outcome::Done(value)),
+            None => ledger::close(ctx.cx, serial, ledger::Outcome::Succeeded),
         }
         span.close(ctx.cx, Tone::Good);
         self.start_next(ctx);

@@ -1,19 +1,33 @@
-//! For the observer: the value of each key on which all shards that have it agree.
+//! For the observer: the values of each key on the shards, or else in transfers between them.
 
 use super::Sharding;
-use super::map::letter;
+use super::map::{KeyId, letter};
+use super::message::Message;
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
 pub(super) fn give(rules: &Sharding, evidence: &Evidence<Sharding>, testimony: &mut Testimony) {
-    let cluster = evidence.cluster;
-    let held = collect((0..rules.keys as u8).filter_map(|key| {
-        let mut values =
-            cluster.ids().filter_map(|id| Some(cluster.disk(id).items.get(&key)?.value));
-        let first = values.next()?;
-        values.all(|value| value == first).then_some((letter(key), first))
-    }));
-
+    let mut held = Vec::new();
+    for key in 0..rules.keys as KeyId {
+        held.extend(copies(evidence, key).into_iter().map(|value| (letter(key), value)));
+    }
     testimony.count("write", Rule::LostWrites(held), &["no-key-lost", "one-owner", "linearizable"]);
     testimony.count("read", Rule::StaleValues { tombstone: None }, &["linearizable"]);
+}
+
+fn copies(evidence: &Evidence<Sharding>, key: KeyId) -> Vec<Option<u32>> {
+    let cluster = evidence.cluster;
+    let mut values =
+        collect(cluster.ids().filter_map(|id| Some(cluster.disk(id).items.get(&key)?.value)));
+    if values.is_empty() {
+        // Unless a transfer still carries it, the key is known to be gone, and its writes with it.
+        values.push(None);
+        for message in &evidence.in_flight {
+            let Message::Transfer(_, items) = message else { continue };
+            values.extend(
+                items.iter().filter(|(moved, _)| *moved == key).map(|(_, item)| item.value),
+            );
+        }
+    }
+    values
 }

@@ -3,7 +3,7 @@
 
 use super::{GATEWAY, Message, Metric, Request, Timer, Tracing, Work};
 use common::unhashed::Unhashed;
-use pattern::clients::{Sighting, witness};
+use pattern::ledger::{self, Class, Outcome};
 use pattern::prelude::*;
 
 type Context<'a, 'w> = common::context::Context<'a, 'w, Tracing>;
@@ -47,18 +47,18 @@ impl Client {
         ctx.rules.workload().due(ctx.cx);
         if self.waiting.is_none() {
             ctx.cx.workload("get");
+            self.ask(ctx);
         }
-        self.ask(ctx);
     }
 
     /// Sends a request, unless one is on its way.
     pub(super) fn ask(&mut self, ctx: &mut Context) {
         if self.waiting.is_some() {
-            return;
+            return ledger::immediate(ctx.cx, Class::Request, Outcome::Rejected);
         }
-        witness(ctx.cx, Sighting::Asked);
         ctx.disk.requests += 1;
         let number = ctx.disk.requests;
+        ledger::open(ctx.cx, number, Class::Request);
         self.waiting = Some((number, ctx.cx.monotonic()));
         let request = Request { client: ctx.cx.index(), number };
         let message = Message::Call { job: number, work: Work::Get, request, context: None };
@@ -86,11 +86,12 @@ impl Client {
 
     /// Ends the request, and returns its latency.
     fn end(&mut self, how: Metric, cx: &mut Cx<Tracing>) -> Option<Duration> {
-        let (_, since) = self.waiting.take()?;
+        let (number, since) = self.waiting.take()?;
         let took = cx.monotonic().since(since);
         self.successes.0 += u32::from(how == Metric::Answered);
         cx.cancel_timer(Timer::Request);
-        witness(cx, if how == Metric::Answered { Sighting::Served } else { Sighting::Failed });
+        let outcome = if how == Metric::Answered { Outcome::Succeeded } else { Outcome::Failed };
+        ledger::close(cx, number, outcome);
         cx.measure(how, 1);
         cx.measure(Metric::ResponseTime, (took.0 / 1_000) as u32);
         Some(took)

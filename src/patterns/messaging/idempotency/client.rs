@@ -7,6 +7,7 @@ use common::client::Requests;
 use common::spans::Spans;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
+use pattern::ledger;
 use pattern::prelude::*;
 
 states! {
@@ -95,6 +96,8 @@ impl Client {
 
     /// Makes a payment, when those before it are made.
     pub(super) fn pay(&mut self, ctx: &mut Context, payment: Payment, amount: Amount) {
+        let is_read = ctx.rules.method() == Method::Get;
+        ledger::enqueue(ctx.cx, if is_read { ledger::Class::Read } else { ledger::Class::Write });
         self.requests.push((payment, amount));
         self.start_next(ctx);
     }

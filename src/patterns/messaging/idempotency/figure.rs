@@ -41,6 +41,12 @@ fn waiting() -> Chip {
 
 impl Illustrator<Idempotency> for Attempts {
     fn observe(&mut self, it: &Idempotency, cluster: &Cluster, step: &Step<Idempotency>) {
+        if step.node == it.store() && cluster.disk(step.node).books.ledger.len() < self.charges.0 {
+            let sentence = "The store has lost its disk, and with it all earlier charges".into();
+            self.wrong = Some(("charges lost|lost", sentence));
+            self.charges = (0, 0);
+        }
+
         match cluster.node(step.node) {
             Some(Node::Client(_)) => self.observe_client(it, cluster, step),
             Some(Node::Store(_)) => self.observe_store(cluster, step),
@@ -241,9 +247,11 @@ impl Attempts {
         });
         match (&self.wrong, retrying, self.recognised) {
             (Some((_, sentence)), ..) => sentence.clone(),
-            (_, Some((name, payment)), _) if it.keyed() => format!(
-                "{name} has no final response for payment {payment}, so it retries with the same key"
-            ),
+            (_, Some((name, payment)), _) if it.keyed() && it.strategy != Strategy::Version => {
+                format!(
+                    "{name} has no final response for payment {payment}, so it retries with the same key"
+                )
+            }
             (_, Some((name, payment)), _) => {
                 format!("{name} cannot know whether payment {payment} was charged, so it retries")
             }

@@ -410,6 +410,13 @@ impl Pattern for Idempotency {
         }
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Pay(_) | Input::PayAmount(..) => InputKind::REQUEST,
+            Input::Fail => InputKind::MOMENTARY_FAULT,
+        }
+    }
+
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Idempotency>) {
         let ctx = &mut Context::new(self, disk, cx);
         match (node, *input) {

@@ -5,7 +5,11 @@ use super::{Delivery, Item, Message, Metric, Timer};
 use common::broker::{Subscription, Topic};
 use common::context::Context;
 use common::quorum::NodeSet;
+use pattern::ledger;
 use pattern::prelude::*;
+
+/// What the ledger calls a message that some group has not acknowledged.
+const BACKLOG: &str = "unprocessed message";
 
 states! {
     /// Whether messages are with consumers.
@@ -33,6 +37,7 @@ pub struct Broker {
 impl Broker {
     pub(super) fn boot(ctx: &mut Context<Delivery>) -> Broker {
         ctx.disk.topic.boot(ctx.rules.partitions, ctx.rules.groups);
+        ledger::backlog(ctx.cx, BACKLOG, 0, ctx.disk.topic.lag().into());
         Broker { state: State::Idle, asking: NodeSet::default() }
     }
 
@@ -104,7 +109,9 @@ impl Broker {
 
 /// Reports how many messages some group has not acknowledged.
 fn count(ctx: &mut Context<Delivery>) {
-    ctx.cx.measure(Metric::Waiting, ctx.disk.topic.lag());
+    let lag = ctx.disk.topic.lag();
+    ctx.cx.measure(Metric::Waiting, lag);
+    ledger::backlog(ctx.cx, BACKLOG, 0, lag.into());
 }
 
 pub fn view(topic: &Topic<Item>, view: &mut NodeView) {

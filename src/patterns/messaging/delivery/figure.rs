@@ -172,11 +172,13 @@ impl Partitions {
             let obstacle = |id| {
                 obstacle(all, id, THE_BROKER).or_else(|| obstacle(all, id, it.database(of.group)))
             };
+            let has_consumer = consumers(it, of.group).any(|id| obstacle(id).is_none());
             let receiver = self.receivers.get(of).filter(|_| progress.hidden > 0);
             if let Some(obstacle) = receiver.and_then(|id| obstacle(*id)) {
-                return format!(
-                    "{obstacle}, so {item} stays unacknowledged and will be redelivered"
-                );
+                let is_last = it.dead_letters && progress.deliveries >= it.attempts;
+                let outlook =
+                    if has_consumer && !is_last { " and will be redelivered" } else { "" };
+                return format!("{obstacle}, so {item} stays unacknowledged{outlook}");
             } else if progress.deliveries > 1 {
                 let times = progress.deliveries;
                 return format!(

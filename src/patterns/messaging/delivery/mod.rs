@@ -37,6 +37,7 @@ use kernel::ids::OpId;
 use kernel::prose;
 use kernel::vec_map::VecMap;
 use pattern::clients::{Evidence, Testimony};
+use pattern::ledger;
 use pattern::prelude::*;
 use properties::PROPERTIES;
 
@@ -386,10 +387,18 @@ impl Pattern for Delivery {
         Input::parse(text)
     }
 
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Publish => InputKind::REQUEST,
+            Input::Poison => InputKind::MOMENTARY_FAULT,
+        }
+    }
+
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Delivery>) {
         let Node::Producer(messages) = node else {
             return cx.note("only the producer publishes");
         };
+        ledger::enqueue(cx, ledger::Class::Write);
         messages.push(*input == Input::Poison);
         publish_next(messages, &mut Context::new(self, disk, cx));
     }

@@ -2,11 +2,13 @@
 
 use super::{Delivery, Item, Kind, Mode, Node, THE_BROKER, THE_PRODUCER};
 use common::allowance::{fails_over, is_stopped, milestones};
+use common::broker::Subscription;
 use common::checked::Checked;
 use common::unhashed::Unhashed;
 use kernel::ids::RecordId;
 use kernel::prose;
 use kernel::vec_map::VecMap;
+use pattern::loss::under_way;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Delivery>;
@@ -32,7 +34,8 @@ properties! {
     "never-lost" from "Apache Kafka: message delivery semantics":
         each(missing, awaited, within, backlog)
         .only_if(NOT_AT_MOST_ONCE, |it| it.mode != Mode::AtMostOnce)
-        .despite(a_consumer_works);
+        .despite(a_consumer_works),
+        lost_if gone;
 
     /// At least once: no message takes effect twice
     "at-least-once-repeats" from "Amazon SQS: at-least-once delivery": always(once)
@@ -45,6 +48,7 @@ properties! {
         each(missing, awaited, within, backlog)
         .only_if("only with mode=at-most-once", |it| it.mode == Mode::AtMostOnce)
         .undecided(abandoned),
+        lost_if gone,
         limitation "a message is acknowledged before it is processed, and is never redelivered";
 
     /// Durability: the broker keeps a confirmed message until every group has dealt with it
@@ -74,6 +78,8 @@ pub struct Audit {
     confirmed: Option<(Item, RecordId)>,
     /// When each message first took effect at each database.
     effects: VecMap<(NodeId, u32), RecordId>,
+    /// The message that no node keeps for a group, and since when.
+    dropped: Unhashed<Option<((Item, u16), Time)>>,
 }
 
 /// What the checks remember of a group.
@@ -215,7 +221,8 @@ fn awaited(it: &Delivery, all: &Cluster, (item, group): (Item, Option<u16>)) -> 
     let broker = all.name(THE_BROKER);
     let Some(group) = group else { return format!("{item} is not confirmed by {broker}") };
     let database = all.name(it.database(group));
-    let waits = all.disk(THE_BROKER).topic.waiting().any(|(_, other)| *other == item);
+    let subscription = Subscription { group, partition: it.partition(&item) };
+    let waits = all.disk(THE_BROKER).topic.unacknowledged(subscription).contains(&item);
     let index = match waits {
         true => "waits at",
         false if is_in_topic(it, all, &item) => "is acknowledged at",
@@ -226,16 +233,50 @@ fn awaited(it: &Delivery, all: &Cluster, (item, group): (Item, Option<u16>)) -> 
 
 /// A message that neither the broker nor a consumer has any more gets no tick, however long the timeouts are.
 fn abandoned(rules: &Delivery, audit: &Audit, all: &Cluster) -> Option<String> {
+    let (item, group) = dropped(rules, audit, all)?;
+    Some(awaited(rules, all, (item, Some(group))))
+}
+
+/// The oldest message that a group lacks, with that group, if no node will send it again.
+fn dropped(rules: &Delivery, audit: &Audit, all: &Cluster) -> Option<(Item, u16)> {
     (0..rules.groups).find_map(|group| {
         let item = *audit.unsettled(group).first()?;
-        let works_on_it = |id| match all.node(id) {
-            Some(Node::Consumer(consumer)) => consumer.unfinished().any(|other| other == item),
-            _ => false,
-        };
-        let waits = all.disk(THE_BROKER).topic.waiting().any(|(_, other)| *other == item);
-        let is_kept = waits || consumers(rules, group).any(works_on_it);
-        (!is_kept).then(|| awaited(rules, all, (item, Some(group))))
+        let subscription = Subscription { group, partition: rules.partition(&item) };
+        let works_on_it =
+            |id| matches!(all.node(id), Some(Node::Consumer(consumer)) if consumer.has(item));
+        let is_kept = all.disk(THE_BROKER).topic.unacknowledged(subscription).contains(&item)
+            || consumers(rules, group).any(works_on_it)
+            || publishing(all) == Some(item);
+        (!is_kept).then_some((item, group))
     })
+}
+
+/// A dropped message is lost for good once nothing is under way that could carry it.
+fn gone(rules: &Delivery, audit: &mut Audit, all: &Cluster, _: NodeId) -> Verdict {
+    // A producer that has lost its disk reuses numbers, so the broker mistakes its messages for retries.
+    if let Some((item, record)) = audit.confirmed
+        && record == all.record
+        && rules.numbers
+        && item.number <= all.disk(THE_BROKER).serial
+        && !audit.stored.iter().rev().any(|stored| *stored == item)
+    {
+        return all.violation(format!(
+            "{} has confirmed {item} without storing it",
+            all.name(THE_BROKER)
+        ));
+    }
+
+    let before = audit.dropped.0.take();
+    let Some((item, group)) = dropped(rules, audit, all) else { return Ok(()) };
+    let since =
+        before.filter(|(same, _)| *same == (item, group)).map_or(all.now, |(_, since)| since);
+    audit.dropped.0 = Some(((item, group), since));
+
+    let carriers = [Kind::Publish, Kind::Deliver, Kind::Transaction].map(|kind| kind as u8);
+    let may_arrive = under_way(all).any(|flight| {
+        carriers.contains(&flight.kind) && (flight.sent <= since || flight.id.copy > 0)
+    });
+    if may_arrive { Ok(()) } else { all.violation(awaited(rules, all, (item, Some(group)))) }
 }
 
 /// The groups in which nothing has taken effect since the producer began a message, with the message before.

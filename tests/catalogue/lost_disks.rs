@@ -48,10 +48,7 @@ fn the_event_of_an_import_can_be_lost() {
 
 #[test]
 fn the_leader_of_a_reused_epoch_needs_the_acknowledged_records() {
-    assert_lost_disk_breaks(
-        "durable",
-        "b0 leads without it",
-        "pattern kafka brokers=2 pipeline=at-least-once every=200ms
+    let lines = "pattern kafka brokers=2 pipeline=at-least-once every=200ms
          seed 9y
          at 0.093853s wipe b0
          at 0.699431s restart b0
@@ -63,8 +60,12 @@ fn the_leader_of_a_reused_epoch_needs_the_acknowledged_records() {
          at 3.582308s restart b1
          at 3.631547s restart b0
          at 4.140702s partition c0 b1 k0 g0 | p0 b0 k1 d0
-         until 5s",
-    );
+         until 5s";
+    assert_lost_disk_breaks("durable", "no broker has it any more", lines);
+
+    // The loss comes first, so only the log shows that the new leader is checked too.
+    let log = run(lines).lines(0..u32::MAX);
+    assert!(log.iter().any(|line| line.text.contains("b0 leads without it")));
 }
 
 #[test]

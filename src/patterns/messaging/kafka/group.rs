@@ -2,8 +2,10 @@
 
 use super::controller::names;
 use super::message::{Batch, Error};
-use super::{Ctx, Edition, Kafka, Message, Metric, Packet, Post, Timer};
+use super::testimony::{UNCONSUMED, UNREAD};
+use super::{Ctx, Edition, Kafka, Message, Metric, Packet, Pipeline, Post, Timer};
 use common::quorum::NodeSet;
+use pattern::ledger;
 use pattern::prelude::*;
 
 states! {
@@ -137,6 +139,10 @@ pub(super) fn commit(ctx: &mut Ctx<impl Edition>, from: NodeId, batch: Batch) ->
     if batch.generation != group.committed.generation || batch > group.committed {
         ctx.cx.measure(Metric::Committed, batch.end.saturating_sub(group.committed.end));
         group.committed = batch;
+        ledger::processed(ctx.cx, UNCONSUMED, 0, batch.end.into());
+        if ctx.rules.pipeline != Pipeline::Off {
+            ledger::accepted(ctx.cx, UNREAD, 0, batch.end.into());
+        }
     }
     Ok(())
 }

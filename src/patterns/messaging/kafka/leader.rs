@@ -2,9 +2,11 @@
 
 use super::log::{Entry, Record, Topic};
 use super::message::{Error, Position};
+use super::testimony::UNCONSUMED;
 use super::{Acks, Ctx, Edition, Message, Packet, Post, THE_CONTROLLER, Timer};
 use common::quorum::NodeSet;
 use kernel::vec_map::VecMap;
+use pattern::ledger;
 use pattern::prelude::*;
 
 /// The most records in a response to a follower or to the reader.
@@ -56,6 +58,7 @@ impl Leader {
         }
         let mut leader =
             Leader { topic, followers, uncommitted: Vec::new(), polls: VecMap::default() };
+        leader.report_backlog(ctx, None);
         leader.advance(ctx);
         leader
     }
@@ -186,10 +189,29 @@ impl Leader {
 
     /// Does whatever has become possible.
     fn advance(&mut self, ctx: &mut Ctx<impl Edition>) {
+        let mark = ctx.disk.replica(self.topic).high_water_mark;
         self.commit(ctx);
+        self.report_backlog(ctx, Some(mark));
         self.replicate(ctx);
         self.serve_polls(ctx);
         self.propose_isr(ctx);
+    }
+
+    /// Tells the ledger how many records the group has to consume. A deposed leader's high-water mark stands still, so
+    /// it does not contradict its successor.
+    fn report_backlog(&self, ctx: &mut Ctx<impl Edition>, earlier_mark: Option<u32>) {
+        if self.topic != Topic::Input || ctx.rules.consumers == 0 {
+            return;
+        }
+
+        let replica = ctx.disk.replica(self.topic);
+        let can_commit = ctx.disk.metadata.of(self.topic).isr.len() >= ctx.rules.min_isr;
+        if !can_commit && ctx.rules.acks_of(self.topic) != Acks::All {
+            // The producer is done with records that consumers cannot read yet.
+            ledger::accepted(ctx.cx, UNCONSUMED, 0, replica.end().into());
+        } else if earlier_mark != Some(replica.high_water_mark) {
+            ledger::accepted(ctx.cx, UNCONSUMED, 0, replica.high_water_mark.into());
+        }
     }
 
     /// The controller may have accepted the proposal already, so its members count as in sync too.

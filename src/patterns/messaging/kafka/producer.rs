@@ -8,6 +8,7 @@ use common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
+use pattern::ledger;
 use pattern::prelude::*;
 
 states! {
@@ -51,7 +52,11 @@ impl Producer {
         let operation = ctx.cx.invoke(Call::Enqueue(Key(b't'), number));
         self.client.write(ctx, Value::Event(number));
         match ctx.rules.acks {
-            Acks::Nobody => ctx.cx.complete(operation, Outcome::Unknown),
+            Acks::Nobody => {
+                // The application is told of success, although nobody knows whether the record arrives.
+                ledger::close_operation(ctx.cx, operation, ledger::Outcome::Succeeded);
+                ctx.cx.complete(operation, Outcome::Unknown);
+            }
             Acks::Leader | Acks::All => _ = self.operations.0.insert(number, operation),
         }
     }

@@ -10,6 +10,7 @@ use super::{
 use common::checked::Checked;
 use common::unhashed::Unhashed;
 use kernel::vec_map::VecMap;
+use pattern::loss::under_way;
 use pattern::prelude::*;
 
 const ACKS_ALL: &str = "only with acks=all";
@@ -24,7 +25,8 @@ common::edition_properties! {
     "durable" from "KIP-101": always(durable)
         .assumes(writes_are_synced)
         .only_if(ACKS_ALL, |it| it.acks == Acks::All)
-        .subject(NO_ACK, acknowledges);
+        .subject(NO_ACK, acknowledges),
+        lost_if gone;
 
     /// Replication: an acknowledged record is on at least min.insync.replicas brokers
     "replicated" from "Apache Kafka: replication": always(|it, _, all, id| copies(it, all, id, it.min_isr))
@@ -75,6 +77,7 @@ common::edition_properties! {
         .subject("no record has been stored", |_, audit, _, _| audit.leader.end > 0)
         .undecided(overdue)
         .despite(brokers_fail_over),
+        lost_if gone,
         limitation "the producer does not wait until a record is replicated";
 
     /// With acks=0 or 1: the partition has each record once
@@ -108,10 +111,14 @@ pub struct Audit {
     pub(super) leader: LeaderLog,
     /// When each record was first acknowledged to the producer, by its number.
     acknowledged: VecMap<u32, RecordId>,
-    /// The first of them that a leader lacked, and that leader.
+    /// Those of them that the producer still waited for. It forgets its records in a crash.
+    confirmed: Unhashed<VecMap<u32, ()>>,
+    /// The first acknowledged record that a leader lacked, and that leader.
     lost: Option<(u32, NodeId)>,
     /// The first record that the leader lacks, and since when it has been sent and the first.
     lacking: Unhashed<Option<(u32, Time)>>,
+    /// The record that was found to be lost for good.
+    pub(super) gone: Unhashed<Option<u32>>,
     /// The highest committed offset of the group, and when it was reached.
     offset: (u32, Option<RecordId>),
     /// The lowest offset to which a leader has sent a consumer back.
@@ -193,6 +200,11 @@ impl Audit {
         let acknowledged = acknowledgement(all, id).map(Value::number);
         if let Some(number) = acknowledged {
             self.acknowledged.get_or_insert_with(number, || all.record);
+            if let Some((_, Message::Produced(record, _))) = all.message().and_then(released)
+                && record.epoch == all.disk(id).boots
+            {
+                self.confirmed.0.insert(number, ());
+            }
         }
         if id == THE_PRODUCER {
             self.sent.0.observe(it.acks, all.disk(id).sent, acknowledged);
@@ -216,8 +228,24 @@ impl Audit {
 
     /// Whether the leader has fewer records with this number than the producer is done with.
     fn lacks(&self, number: u32) -> bool {
-        let due = self.sent.0.uses.get(&number).map_or(1, Vec::len);
-        self.leader.copies.0.get(&number).is_none_or(|copies| *copies < due)
+        self.leader.copies.0.get(&number).is_none_or(|copies| *copies < self.due(number))
+    }
+
+    /// The first record that the producer is done with, and that the leader lacks now.
+    fn first_missing(&self, acks: Acks) -> Option<u32> {
+        if acks == Acks::Nobody {
+            return self.first_lacking();
+        }
+
+        // A retry that was under way may have brought the record to the new leader since.
+        let first = self.lost.and_then(|_| self.first_lacking())?;
+        let confirmed = self.confirmed.0.iter().map(|(number, _)| *number);
+        confirmed.filter(|number| *number >= first).find(|number| self.lacks(*number))
+    }
+
+    /// How many records with this number the producer is done with.
+    fn due(&self, number: u32) -> usize {
+        self.sent.0.uses.get(&number).map_or(1, Vec::len)
     }
 
     fn first_lacking(&self) -> Option<u32> {
@@ -336,12 +364,15 @@ pub(super) fn writes_are_synced(edition: &impl Edition, _: Network) -> Result<()
 
 fn durable(_: &impl Edition, audit: &mut Audit, all: &All<impl Edition>, _: NodeId) -> Verdict {
     let Some((number, leader)) = audit.lost else { return Ok(()) };
-    let [producer, leader] = [THE_PRODUCER, leader].map(|id| all.name(id));
-    let reason = format!("m{number} was acknowledged to {producer}, but {leader} leads without it");
     all.violation_since(
-        reason,
+        led_without(all, number, leader),
         audit.acknowledged.get(&number).copied().filter(|it| *it != all.record),
     )
+}
+
+fn led_without(all: &All<impl Edition>, number: u32, leader: NodeId) -> String {
+    let [producer, leader] = [THE_PRODUCER, leader].map(|id| all.name(id));
+    format!("m{number} was acknowledged to {producer}, but {leader} leads without it")
 }
 
 /// The record that was just acknowledged is on so many disks.
@@ -432,11 +463,70 @@ fn repetition(it: &Kafka, all: &All<impl Edition>, found: Option<(Value, NodeId)
 
 /// The first record that the producer does not send again, and that the leader lacks.
 fn missing(edition: &impl Edition, audit: &Audit, _: &All<impl Edition>) -> Option<u32> {
-    let it = edition.rules();
-    match it.acks {
-        Acks::Nobody => audit.first_lacking(),
-        Acks::Leader | Acks::All => audit.lost.map(|it| it.0),
+    audit.first_missing(edition.rules().acks)
+}
+
+/// A record that the producer is done with, and whose last copy was on a lost disk. There may never be another leader
+/// that lacks it.
+fn wiped(kafka: &Kafka, audit: &Audit, all: &All<impl Edition>) -> Option<u32> {
+    let replica = |broker| all.disk(broker).replica(Topic::Input);
+    let (_, leader) = audit.leader.leadership?;
+    if replica(leader).end() >= audit.leader.end {
+        return None;
     }
+
+    let is_done = |number| kafka.acks == Acks::Nobody || audit.confirmed.0.get(number).is_some();
+    let (latest, _) = audit
+        .sent
+        .0
+        .uses
+        .iter()
+        .rev()
+        .find(|(number, _)| is_done(number) && !audit.lacks(*number))?;
+    let has_copy =
+        kafka.broker_ids().any(|broker| replica(broker).find(Value::Event(*latest)).is_some())
+            || under_way(all).any(|flight| flight.kind == Kind::Fetched as u8);
+    (!has_copy).then_some(*latest)
+}
+
+/// A missing record is lost for good if no request with it is under way, and no in-sync replica has it.
+fn gone(edition: &impl Edition, audit: &mut Audit, all: &All<impl Edition>, _: NodeId) -> Verdict {
+    let kafka = edition.rules();
+    let wiped = wiped(kafka, audit, all);
+    // With acks=all, the check of durability finds a leader without a record.
+    let missing = || audit.first_missing(kafka.acks).filter(|_| kafka.acks != Acks::All);
+    let Some(number) = wiped.or_else(missing) else { return Ok(()) };
+
+    // The producer sends nothing again that it is done with, but the network can duplicate it later.
+    let acknowledged = audit.acknowledged.get(&number).copied().filter(|_| audit.due(number) == 1);
+    let sent_by =
+        audit.lacking.0.filter(|_| kafka.acks == Acks::Nobody).map_or(all.now, |(_, since)| since);
+    let may_arrive = under_way(all).any(|flight| {
+        let is_early = acknowledged.map_or(flight.sent <= sent_by, |ack| flight.record < ack);
+        flight.kind == Kind::Produce as u8
+            && flight.id.from == THE_PRODUCER
+            && (is_early || flight.id.copy > 0)
+    });
+    let has_it = |broker| {
+        let log = &all.disk(broker).replica(Topic::Input).log;
+        log.iter().filter(|entry| entry.record.value.number() == number).count()
+            >= audit.due(number)
+    };
+    if may_arrive || all.disk(THE_CONTROLLER).metadata.of(Topic::Input).isr.iter().any(has_it) {
+        return Ok(());
+    }
+
+    audit.gone.0 = Some(number);
+    let producer = all.name(THE_PRODUCER);
+    let done = if kafka.acks == Acks::Nobody { "sent by" } else { "acknowledged to" };
+    let reason = match audit.leader.leadership {
+        _ if wiped.is_some() => {
+            format!("m{number} was {done} {producer}, but no broker has it any more")
+        }
+        Some((_, leader)) if kafka.acks == Acks::Leader => led_without(all, number, leader),
+        _ => awaited_record(edition, all, number),
+    };
+    all.violation_since(reason, acknowledged.filter(|record| *record != all.record))
 }
 
 /// A missing record that has had the time to arrive gets no tick, however long the timeouts are.

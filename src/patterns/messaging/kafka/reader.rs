@@ -2,7 +2,9 @@
 
 use super::client::{Client, Response};
 use super::log::{Topic, Value};
+use super::testimony::UNREAD;
 use super::{Ctx, Edition, Packet};
+use pattern::ledger;
 use pattern::prelude::*;
 
 states! {
@@ -35,6 +37,9 @@ pub(super) fn boot(ctx: &mut Ctx<impl Edition>) -> Client {
 
 pub(super) fn on_message(client: &mut Client, ctx: &mut Ctx<impl Edition>, packet: Packet) {
     if let Some(Response::Records(results, next)) = client.on_message(ctx, packet) {
+        if let Some(&Value::Result(_, offset)) = results.last() {
+            ledger::processed(ctx.cx, UNREAD, 0, u64::from(offset) + 1);
+        }
         ctx.disk.read.results.extend(results);
         ctx.disk.read.offset = next;
         ctx.disk.read.leader_epoch = client.leader_epoch;

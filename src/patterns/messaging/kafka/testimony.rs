@@ -1,15 +1,19 @@
 //! For the observer: the log of the partition's leader, and what consumers have made of it.
 
 use super::log::{Replica, Topic, Value};
-use super::{Acks, Current, Kafka, Message, Pipeline};
+use super::{Acks, Current, Kafka, Message, Pipeline, THE_CONTROLLER};
 use kernel::history::Key;
-use pattern::clients::{Evidence, Item, Rule, Testimony};
+use pattern::clients::{self, Evidence, Item, Rule, Testimony};
 use pattern::view::collect;
 
 /// The input topic in the history, and the effect of processing one of its records.
 pub(super) const RECORDS: Key = Key(b't');
 /// The offset of each such effect.
 pub(super) const OFFSETS: Key = Key(b'o');
+/// The backlog of the consumer group.
+pub(super) const UNCONSUMED: &str = "unconsumed record";
+/// The backlog of the reader.
+pub(super) const UNREAD: &str = "unread result";
 
 pub(super) fn give(rules: &Kafka, evidence: &Evidence<Current>, testimony: &mut Testimony) {
     let weak_acks = match rules.acks {
@@ -19,6 +23,9 @@ pub(super) fn give(rules: &Kafka, evidence: &Evidence<Current>, testimony: &mut 
     };
     testimony.is_fire_and_forget = rules.acks == Acks::Nobody;
     testimony.consumed_queue = Some(RECORDS);
+    if let Some(clause) = obstacle(rules, evidence) {
+        clients::obstacle(testimony, clause);
+    }
 
     let replica = leading_replica(evidence);
     let log = collect(
@@ -32,7 +39,8 @@ pub(super) fn give(rules: &Kafka, evidence: &Evidence<Current>, testimony: &mut 
         }
         _ => None,
     });
-    let held = replica.map(|_| collect(log.iter().copied().chain(in_flight)));
+    let stored = if replica.is_some() { Some(log.clone()) } else { remains(rules, evidence) };
+    let held = stored.map(|stored| collect(stored.into_iter().chain(in_flight)));
 
     testimony
         .count("record", Rule::LostItems(held), &["durable", "weak-acks-lose"])
@@ -54,6 +62,20 @@ pub(super) fn give(rules: &Kafka, evidence: &Evidence<Current>, testimony: &mut 
     if rules.consumers > 0 {
         count_consumption(rules, evidence, committed, testimony);
     }
+}
+
+/// Why no broker can acknowledge a record now.
+fn obstacle(rules: &Kafka, evidence: &Evidence<Current>) -> Option<&'static str> {
+    let cluster = evidence.cluster;
+    let partition = |id| cluster.disk(id).metadata.of(Topic::Input);
+    let leads = |id| cluster.node(id).is_some() && partition(id).leader == Some(id);
+    if !rules.broker_ids().any(leads) {
+        return Some("the partition has no running leader");
+    }
+
+    // Only a controller that has lost its disk has an empty ISR.
+    let is_short = (1..rules.min_isr).contains(&partition(THE_CONTROLLER).isr.len());
+    (is_short && rules.acks_of(Topic::Input) == Acks::All).then_some("too few replicas are in sync")
 }
 
 fn count_consumption(
@@ -92,6 +114,15 @@ fn count_consumption(
     testimony
         .count("record", Rule::Skipped { due, done: processed }, &["consumed"])
         .verb("skipped by consumers");
+}
+
+/// The records on all disks, if they prove a loss. They cannot prove the opposite, which depends on the next leader.
+fn remains(rules: &Kafka, evidence: &Evidence<Current>) -> Option<Vec<Item>> {
+    let gone = (RECORDS, evidence.audit.gone.0?);
+    let entries =
+        rules.broker_ids().flat_map(|id| &evidence.cluster.disk(id).replica(Topic::Input).log);
+    Some(collect(entries.map(|entry| item(entry.record.value))))
+        .filter(|stored| !stored.contains(&gone))
 }
 
 fn item(value: Value) -> Item {

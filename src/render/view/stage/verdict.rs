@@ -64,7 +64,7 @@ impl Severity {
     pub fn name(self) -> &'static str {
         match self {
             Severity::Over => "known limitation, now over",
-            Severity::Limitation => "known limitation, by design",
+            Severity::Limitation => "known limitation",
             Severity::Beyond => BEYOND,
             Severity::Stuck => "stuck",
             Severity::Violated => "violated",
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_violated_after_the_loss_of_a_disk_is_not_by_design() {
+    fn what_is_violated_after_the_loss_of_a_disk_is_no_known_limitation() {
         let (verdicts, _) = final_verdicts(
             "faultline 1\npattern raft\nseed 1\nat 1s wipe n0 n1 n2 n3 n4\n\
              at 1.1s restart n0 n1 n2 n3 n4\nuntil 3s\n",

@@ -114,7 +114,7 @@ chunk! {
     /// Loads the chunk for sharing.
     pub fn share() -> Result<&'static Share, LoadError> {
         static SHARE: Share = Share {
-            dialog: |page| dialog(&page.model.sharing, &page.pane().session, &page.send.run),
+            dialog: |page| dialog(&page.model.sharing, &page.pane().title(), &page.send.run),
             exporter: &EXPORTER,
             save_html: html_file::save,
         };

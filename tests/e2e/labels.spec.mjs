@@ -56,12 +56,13 @@ test("a changed story marks its title and loses its captions", async ({ page }) 
   await open(page);
   await page.getByRole("button", { name: "Stories" }).click();
   await page.getByRole("menuitem", { name: "Leader election" }).click();
-  await expect(page.locator(".bar .edited")).toHaveCount(0);
+  await expect(page.locator(".bar .origin")).toBeHidden();
   await show(page, "Setup");
   // Firefox reports no change of a field that a script has filled.
   await page.locator("#seed").pressSequentially("z");
   await page.keyboard.press("Enter");
-  await expect(page.locator(".bar .edited")).toHaveText("edited");
+  await expect(page.locator(".bar .origin")).toHaveText("from:");
+  await expect(page).toHaveTitle(/^from: Leader election/);
   await show(page, "Faults");
   await expect(page.getByText("Explain what happens")).toBeVisible();
   await expect(page.locator("[data-note]")).toHaveCount(0);

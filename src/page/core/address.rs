@@ -43,7 +43,7 @@ impl Model {
             (Some(open), _) => format!("{} · {NAME}", gallery::address::title(open.table)),
             (None, opening::TITLE) => NAME.into(),
             (None, "") => format!("{} · {NAME}", session.info().name),
-            (None, title) => format!("{title} · {} · {NAME}", session.info().name),
+            (None, _) => format!("{} · {} · {NAME}", self.left_pane().title(), session.info().name),
         };
         self.emit(Effect::SetTitle(title));
     }

@@ -6,7 +6,7 @@ use kernel::prose::agree;
 use page_core::command::Command;
 use page_core::gallery::thumbnails::Thumbnails;
 use page_core::storage::command::StorageCommand;
-use page_core::storage::recent::{Item, NAME, RECENT, Recent, SHOWN, title, title_button};
+use page_core::storage::recent::{Item, NAME, RECENT, Recent, SHOWN, title_button};
 use scenario::Scenario;
 use view::icons;
 use wasm_bindgen::JsCast;
@@ -51,9 +51,10 @@ fn row(item: &Item, recent: &Recent, shown: &RecentProps, act: &Callback<Storage
     let entry = &item.entry;
     let key = entry.key.clone();
     let on_page = shown.current == Some(&key);
-    let (name, under) = match &item.read {
-        Ok(scenario) => (title(scenario), about(scenario, item, on_page)),
-        Err(sentence) => ("A scenario that cannot be read", sentence.clone()),
+    let name = item.name.as_str();
+    let under = match &item.read {
+        Ok(scenario) => about(scenario, item, on_page),
+        Err(sentence) => sentence.clone(),
     };
     // A scenario that this version cannot read can be downloaded for another version.
     let (hint, open) = match &item.read {

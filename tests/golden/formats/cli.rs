@@ -60,13 +60,13 @@ fn a_moving_picture_is_of_a_stretch_that_is_neither_empty_nor_too_long() {
 }
 
 #[test]
-fn a_picture_of_a_changed_story_says_that_it_was_edited() {
+fn a_picture_of_a_changed_story_names_it_as_its_origin() {
     let story = story("raft", "Leader election").to_text();
     let other_seed = story.replace("\nseed ", "\nseed x");
     for (format, end) in [("svg", "--at"), ("animated-svg", "--to"), ("spacetime-svg", "--to")] {
         for (text, edited) in [(&story, false), (&other_seed, true)] {
             let (_, picture, _) = export(&["-", "--as", format, end, "0.2s"], text);
-            assert_eq!(picture.contains(" (edited)</title>"), edited, "{format}");
+            assert_eq!(picture.contains("<title>from: Leader election"), edited, "{format}");
         }
     }
 }

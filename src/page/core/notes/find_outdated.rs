@@ -6,10 +6,14 @@
 
 use crate::notes::outdated::Outdated;
 use crate::pane::Pane;
-use kernel::time::Time;
-use scenario::{BranchId, Scenario, captions, same_run_until};
+use scenario::{BranchId, Scenario, captions, same_run_until, titles};
 
 impl Pane {
+    /// What the shown run is called in headings.
+    pub fn title(&self) -> String {
+        titles::heading(self.session.document(), self.edited)
+    }
+
     /// Compares the shown scenario with those from which it has its notes and its title: the story with
     /// this title, the document as it was opened, and the trunk.
     pub fn find_outdated(&mut self) {
@@ -19,7 +23,7 @@ impl Pane {
         let originals = [self.session.opened(), document];
         let changed = outdated(shown, originals.into_iter());
         let told = self.story().map(|story| story.scenario().notes.clone()).unwrap_or_default();
-        self.edited = story.is_some_and(|story| captions::departure(story, shown) < Time::NEVER);
+        self.edited = story.is_some_and(|story| titles::is_overtaken(story, shown));
         let opened = self.session.opened();
         let branches =
             (0..opened.branches.len()).filter_map(|it| opened.branch(BranchId::Branch(it)));

@@ -263,13 +263,9 @@ impl Model {
             let pane = self.panes.on(side).unwrap_or(self.panes.active());
             let session = &pane.session;
             let (scenario, frame) = (session.scenario(), session.frame());
-            let title = match (&session.document().title, pane.edited) {
-                (title, true) => format!("{title} (edited)"),
-                (title, false) => title.clone(),
-            };
             let story = pane.story().map(|story| story.scenario());
             let mut slides = slides::slides(
-                &title,
+                &pane.title(),
                 scenario,
                 story,
                 &pane.outdated,

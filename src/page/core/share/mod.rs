@@ -11,7 +11,6 @@ mod tests;
 pub mod time_range;
 pub mod update;
 
-use crate::session::Session;
 use crate::share::command::{CopyTarget, HtmlStatus, ShareTab};
 use crate::share::export_file::{ExportFile, Exporter};
 use crate::share::hosting::{Audience, Hosting};
@@ -25,12 +24,6 @@ pub const SHARE_LINK: &str = "link";
 
 /// The id of the button that saves the HTML file.
 pub const SAVE_HTML: &str = "save-html";
-
-/// The title of the scenario, or a default.
-pub fn title(session: &Session) -> String {
-    let title = &session.document().title;
-    if title.is_empty() { session.info().name.into() } else { title.clone() }
-}
 
 /// The dialog's state.
 #[derive(Default)]

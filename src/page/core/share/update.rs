@@ -12,9 +12,7 @@ use crate::notices::Notice;
 use crate::share::command::{Copied, CopyTarget, HtmlRequest, HtmlStatus, ShareCommand, ShareTab};
 use crate::share::hosting::Audience;
 use crate::share::releases::{self, ReleaseOffer};
-use crate::share::{
-    SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, stamp, time_range, title,
-};
+use crate::share::{SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, stamp, time_range};
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
 use compare::Side;
@@ -160,7 +158,7 @@ impl Model {
             }
             ShareCommand::OpenPerfetto => {
                 if let Some(Ok(export_file)) = &shared.export_file {
-                    let title = self.panes.active().session.document().title.clone();
+                    let title = self.panes.active().title();
                     let bytes = Rc::clone(&export_file.bytes);
                     self.emit(Effect::OpenPerfetto(bytes, title));
                 }
@@ -224,7 +222,7 @@ impl Model {
 
     fn copy(&mut self, what: CopyTarget) {
         let Some(shared) = &self.sharing.shared else { return };
-        let title = title(&self.panes.active().session);
+        let title = self.panes.active().title();
         let text = match what {
             CopyTarget::Link => shared.address(),
             CopyTarget::Markdown => link::markdown(&title, &shared.address()),

@@ -43,6 +43,8 @@ pub struct Item {
     pub read: Result<Rc<Scenario>, String>,
     /// The title of the right pane, for a comparison.
     pub beside: Option<String>,
+    /// What the list calls it.
+    pub name: String,
     /// Whether the page has crashed on it, or on one of its panes. It is not run for a picture then.
     pub crashed: bool,
     /// Whether it was deleted.
@@ -54,13 +56,19 @@ impl Recent {
     /// place.
     pub fn renew(&mut self, mut saved: Vec<Entry>, now_ms: u64) {
         let crashed = Crashed::among(&saved);
-        let item = |entry: Entry, gone: bool| Item {
-            ago: entry::ago(now_ms.saturating_sub(entry.edited_ms())),
-            read: entry.scenario(),
-            beside: entry.right().map(|it| title(&it).into()),
-            crashed: crashed.is_in_value(&entry.value),
-            entry,
-            gone,
+        let item = |entry: Entry, gone: bool| {
+            let read = entry.scenario();
+            Item {
+                ago: entry::ago(now_ms.saturating_sub(entry.edited_ms())),
+                name: read
+                    .as_ref()
+                    .map_or("A scenario that cannot be read".into(), |scenario| name(scenario)),
+                read,
+                beside: entry.right().map(|scenario| name(&scenario)),
+                crashed: crashed.is_in_value(&entry.value),
+                entry,
+                gone,
+            }
         };
         let before = std::mem::take(&mut self.items).into_iter().map(|it| it.entry);
         let removed = before.filter(|it| saved.iter().all(|other| other.key != it.key));
@@ -74,9 +82,9 @@ impl Recent {
     }
 }
 
-/// The title of a scenario in lists.
-pub fn title(scenario: &Scenario) -> &str {
-    if scenario.title.is_empty() { "Untitled" } else { &scenario.title }
+/// The title of a scenario, or its origin if it is an edited story.
+fn name(scenario: &Scenario) -> String {
+    if scenario.title.is_empty() { "Untitled".into() } else { scenario::titles::of(scenario) }
 }
 
 /// The id of the button that edits the title of the scenario saved under a key.

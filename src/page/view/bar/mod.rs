@@ -14,7 +14,7 @@ use page_core::comparison::command::ComparisonCommand;
 use page_core::present::command::PresentCommand;
 use page_core::shared::ByAddress;
 use scenario::Scenario;
-use scenario::sandbox;
+use scenario::{sandbox, titles};
 use std::rc::Rc;
 use view::icons;
 use yew::prelude::*;
@@ -78,11 +78,12 @@ impl MemoView for Bar {
                     <span>{ self.pattern }</span>{ icon(icons::MORE) }
                 </button>
                 <span class="slash" aria-hidden="true">{ "/" }</span>
-                <input id="title" class="title quiet-field" aria-label="Title" placeholder="Untitled" title={&self.title}
+                // Always there, so that the field keeps its place among its siblings, and with it the focus.
+                <span class="origin" id="origin" title="This run began as that story, and has been edited">
+                    { for self.edited.then_some(titles::ORIGIN) }
+                </span>
+                <input id="title" aria-describedby={self.edited.then_some("origin")} class="title quiet-field" aria-label="Title" placeholder="Untitled" title={&self.title}
                     maxlength="120" value={typed("title", self.title.clone())} onchange={title} />
-                if self.edited {
-                    <span class="edited" title="This story has been edited">{ "edited" }</span>
-                }
                 { stories(self) }
                 <span class="gap" />
                 if self.undo.is_some() || self.redo.is_some() {

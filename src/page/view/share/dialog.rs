@@ -3,7 +3,6 @@
 use crate::view::controls::icon;
 use crate::view::share::{link, pages};
 use page_core::command::Command;
-use page_core::session::Session;
 use page_core::share::command::{CopyTarget, ShareCommand, ShareTab};
 use page_core::share::hosting::Audience;
 use page_core::share::{SHARE_DIALOG, ShareContent, Sharing, TABS};
@@ -12,7 +11,7 @@ use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 /// The dialog; empty while it is closed.
-pub fn dialog(sharing: &Sharing, session: &Session, run: &Callback<Command>) -> Html {
+pub fn dialog(sharing: &Sharing, title: &str, run: &Callback<Command>) -> Html {
     let act = run.reform(Command::Sharing);
     let oncancel = act.reform(|_| ShareCommand::Close);
     // The shortcuts of the page do not apply here.
@@ -31,7 +30,7 @@ pub fn dialog(sharing: &Sharing, session: &Session, run: &Callback<Command>) -> 
             close.emit(event);
         }
     });
-    let body = sharing.shared.as_ref().map(|shared| body(sharing, shared, session, &act));
+    let body = sharing.shared.as_ref().map(|shared| body(sharing, shared, title, &act));
     html! {
         <dialog id={SHARE_DIALOG} class="share" aria-labelledby="share-title" {oncancel} {onkeydown} {onclick}>
             { body.unwrap_or_default() }
@@ -42,7 +41,7 @@ pub fn dialog(sharing: &Sharing, session: &Session, run: &Callback<Command>) -> 
 fn body(
     sharing: &Sharing,
     shared: &ShareContent,
-    session: &Session,
+    title: &str,
     act: &Callback<ShareCommand>,
 ) -> Html {
     let page = sharing.page;
@@ -58,7 +57,7 @@ fn body(
     });
     let name = TABS.iter().find(|it| it.0 == page).map_or("", |it| it.1);
     let shown = match page {
-        ShareTab::Link => link::tab(sharing, shared, session, act),
+        ShareTab::Link => link::tab(sharing, shared, title, act),
         ShareTab::Picture => pages::picture(sharing, shared, act),
         ShareTab::Animation => pages::animation(shared, act),
         ShareTab::Export => pages::export(sharing, shared, act),

@@ -2,20 +2,18 @@
 
 use crate::view::controls::{checked_of, icon};
 use crate::view::share::pages::file_size;
-use page_core::session::Session;
 use page_core::share::command::{CopyTarget, HtmlStatus, ShareCommand};
 use page_core::share::hosting::Audience;
-use page_core::share::{SAVE_HTML, SHARE_LINK, ShareContent, Sharing, link, title};
+use page_core::share::{SAVE_HTML, SHARE_LINK, ShareContent, Sharing, link};
 use view::{icons, text};
 use yew::prelude::*;
 
 pub fn tab(
     sharing: &Sharing,
     shared: &ShareContent,
-    session: &Session,
+    title: &str,
     act: &Callback<ShareCommand>,
 ) -> Html {
-    let title = title(session);
     let address = shared.address();
     let has_link = shared.audience != Audience::ThisFile;
     html! {
@@ -28,8 +26,8 @@ pub fn tab(
             { html_file(shared, act) }
             if has_link {
                 <h3>{ "For documents" }</h3>
-                { copied(sharing, CopyTarget::Markdown, "Markdown", &link::markdown(&title, &address), act) }
-                { copied(sharing, CopyTarget::Frame, "Embed (iframe)", &link::frame(&title, &address), act) }
+                { copied(sharing, CopyTarget::Markdown, "Markdown", &link::markdown(title, &address), act) }
+                { copied(sharing, CopyTarget::Frame, "Embed (iframe)", &link::frame(title, &address), act) }
             }
             <div class="file">
                 <button type="button" class="button" onclick={act.reform(|_| ShareCommand::Scenario)}>

@@ -122,7 +122,7 @@ test("slides have a timeline, and their verdict covers no settings", async ({
 	await expect(page.locator("#deck")).toBeFocused();
 	await page.keyboard.press("End");
 	const parts = [
-		"button.verdict",
+		".verdict",
 		"#stage .settings",
 		"#timeline",
 		".deck .words p",

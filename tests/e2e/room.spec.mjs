@@ -130,13 +130,13 @@ test("lanes, legend and panel open on request, and stay open", async ({
 	await expect(page.getByRole("button", { name: "Details" })).toBeFocused();
 });
 
-test("the properties are counted in a line, which opens them, as Break opens its tab", async ({
+test("the headline opens the properties, which are counted there, as Break opens its tab", async ({
 	page,
 }) => {
 	await open(page, `${written(RAFT)}&t=1s`);
-	const line = page.getByRole("button", { name: /properties hold/ });
-	const counted = Number.parseInt(await line.textContent(), 10);
-	await line.click();
+	await page.getByRole("button", { name: "Explain the result" }).click();
+	const counts = await page.locator(".property-counts").textContent();
+	const counted = Number(/(\d+) hold/.exec(counts)[1]);
 	await expect(page.locator('[data-standing="holds"]')).toHaveCount(counted);
 
 	await page.keyboard.press("w");

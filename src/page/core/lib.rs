@@ -21,6 +21,7 @@
 //! - **The page knows no foreign format** (`src/page/core/importing`). Whatever is not a scenario, a link or saved work
 //!   goes to the import, so the page accepts and rejects the same files as the command line.
 
+pub mod account;
 pub mod address;
 pub mod announcements;
 pub mod architecture;

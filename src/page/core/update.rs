@@ -57,6 +57,7 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
     // While the run plays, animation frames do this in their own time.
     let changed = changed | (!(is_frame && model.playback.playing) && model.narrate());
     let seeking = model.is_seeking();
+    let changed = changed || !seeking && model.has_stale_account();
     let pane = model.panes.active();
     let moving = model.playback.playing
         || seeking

@@ -18,8 +18,7 @@ use yew::prelude::*;
 impl Page<'_> {
     pub fn embedded(&self) -> Html {
         let info = self.pane().session.info();
-        let title = &self.pane().session.document().title;
-        let title = if title.is_empty() { info.name } else { title };
+        let title = self.pane().title();
         // If the link cannot be opened, no other run is shown, because readers would think that it
         // is the linked one.
         let failed = !self.model.linked;
@@ -27,7 +26,7 @@ impl Page<'_> {
             <div class={classes!("app", "embed", self.model.presenting())} ref={self.refs.root.clone()}>
                 <header class="bar">
                     <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
-                    <h1>{ if failed { "Faultline" } else { title } }</h1>
+                    <h1>{ if failed { "Faultline" } else { title.as_str() } }</h1>
                     if !failed { <span class="of">{ info.name }</span> }
                     <span class="gap" />
                     { self.way_out() }
@@ -56,7 +55,8 @@ impl Page<'_> {
             return html! { <div class="shown" inert=true>{ stage(Side::A) }</div> };
         }
         let halves = Side::BOTH.map(|side| {
-            let name = self.model.panes.on(side).map(|pane| names::name(&pane.session));
+            let name =
+                self.model.panes.on(side).map(|pane| names::name(&pane.session, pane.edited));
             html! {
                 <div class="half" key={divergence::word(side)}>
                     <p class="named">{ name.unwrap_or_default() }</p>

@@ -116,9 +116,8 @@ impl Page<'_> {
         let form = || self.note_form().or_else(|| self.name_field());
         let over = here.then(form).flatten().or_else(|| self.menu(side));
         let run = self.send.on(side, self.model.comparison.pair.is_some()).0;
-        let verdicts = pane.verdicts();
-        let strip = self.strip(side, &verdicts, hint);
-        let verdicts = view::stage::verdict::for_drawing(&verdicts);
+        let verdicts = pane.session.verdicts();
+        let strip = self.strip(side, hint);
         let foot = surroundings::foot(pane, run);
         // The stage of an embedded page is inert, so its captions are below it.
         let caption = if self.model.browser.embedded {

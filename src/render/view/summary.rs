@@ -1,6 +1,7 @@
 //! Describes a moment in sentences: states, partitions, messages and properties. Screen readers
 //! read them, and the page announces changes while a run plays.
 
+use super::cluster::state;
 use super::text;
 use super::timeline::{Moment, MomentKind};
 use kernel::host::Status;
@@ -8,7 +9,7 @@ use kernel::ids::{Names, NodeId};
 use kernel::prose;
 use kernel::time::Time;
 use pattern::declare::Info;
-use run::assessment::{Assessment, PropertyResult, count};
+use run::assessment::{Assessment, PropertyResult};
 use run::frame::{Frame, NodeFrame};
 
 /// The maximum number of nodes that are named individually.
@@ -30,11 +31,12 @@ pub fn describe(
     for (role, kind) in info.roles.iter().enumerate() {
         let members = frame.nodes.iter().filter(|it| usize::from(it.role) == role);
         let members: Vec<&NodeFrame> = members.collect();
-        let states = kind.diagram.states.iter().enumerate().filter_map(|(state, declared)| {
-            let is = |it: &&&NodeFrame| usize::from(it.state) == state && it.status != Status::Down;
-            let those: Vec<NodeId> = members.iter().filter(is).map(|it| it.id).collect();
-            (!those.is_empty())
-                .then(|| format!("{}: {}", declared.name, list(names, &those, kind.name)))
+        let states = state::all(kind).zip(0..).filter_map(|((name, _), index)| {
+            let is = |node: &&&NodeFrame| {
+                state::index(kind, node) == index && node.status != Status::Down
+            };
+            let those: Vec<NodeId> = members.iter().filter(is).map(|node| node.id).collect();
+            (!those.is_empty()).then(|| format!("{name}: {}", list(names, &those, kind.name)))
         });
         let states: Vec<String> = states.collect();
         if !states.is_empty() {
@@ -127,7 +129,7 @@ fn flights(info: &Info, frame: &Frame) -> String {
     }
 }
 
-/// Describes the results of the properties, with reasons.
+/// Describes the properties that do not hold, with reasons.
 fn properties(assessments: &[Assessment]) -> Vec<String> {
     let mut text = Vec::new();
     for it in assessments {
@@ -142,13 +144,6 @@ fn properties(assessments: &[Assessment]) -> Vec<String> {
         let (when, reason) =
             (when.unwrap_or_default(), sentence(reason.map_or("", |reason| reason)));
         text.push(format!("{what}{when}: {}. {reason}.", it.property.name));
-    }
-    let all = assessments.len() - count(assessments, PropertyResult::NotApplicable);
-    match count(assessments, PropertyResult::Holds) {
-        0 => {}
-        1 => text.push("One property holds.".into()),
-        holding if holding == all => text.push(format!("All {holding} properties hold.")),
-        holding => text.push(format!("{holding} of {all} properties hold.")),
     }
     text
 }

@@ -2,17 +2,14 @@
 
 use crate::pane::Pane;
 use crate::session::Session;
-use scenario::{BranchId, Difference, Scenario, differences};
+use scenario::{BranchId, Difference, Scenario, differences, titles};
 
 /// The title or the pattern of a session, with the name of the shown branch.
-pub fn name(session: &Session) -> String {
+pub fn name(session: &Session, is_edited: bool) -> String {
     let document = session.document();
-    let title = match document.title.as_str() {
-        "" => session.info().name,
-        title => title,
-    };
+    let title = titles::heading(document, is_edited);
     match session.branch() {
-        BranchId::Trunk => title.into(),
+        BranchId::Trunk => title,
         branch => format!("{title}: {}", document.branch_name(branch)),
     }
 }

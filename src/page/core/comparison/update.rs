@@ -266,7 +266,7 @@ impl Model {
         let [one, two] = &mut pair.statistics;
         table::count(one, left);
         table::count(two, right);
-        let names = [&left, &right].map(|pane| names::name(&pane.session));
+        let names = [&left, &right].map(|pane| names::name(&pane.session, pane.edited));
         let metrics = table::counted([(left, &one.1), (right, &two.1)]);
         let divergence = pair.divergence.clone();
         Some(Rc::new(table::ComparisonTable { names, settings, metrics, divergence, now, here }))

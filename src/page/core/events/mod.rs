@@ -11,7 +11,6 @@ use kernel::narrate::Line;
 use kernel::time::Time;
 use view::events;
 use view::events::{EventCategory, EventRows, EventText, Filter, TextSearch};
-use view::timeline::is_request;
 
 /// A time in seconds with three decimals, without a unit.
 pub fn clock(at: Time) -> String {
@@ -170,7 +169,7 @@ impl EventTable {
         let position = sim.position();
         let mut done = true;
         if visible {
-            done &= self.rows.extend_with(sim.records(), sim.info(), sim.actions(), PORTION);
+            done &= events::extend_rows(&mut self.rows, sim, PORTION);
             done &= self.search.as_mut().is_none_or(|search| search.resume(sim, late));
         }
         let ids: &[u32] = match &self.search {
@@ -214,7 +213,7 @@ impl EventTable {
             Row {
                 record: *id,
                 at: record.at,
-                look: if is_request(record, sim.actions()) {
+                look: if run::faults::is_request_record(record, sim) {
                     "noted"
                 } else {
                     events::class(record)

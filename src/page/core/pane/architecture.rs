@@ -9,26 +9,11 @@ use view::architecture::notes;
 use view::architecture::readings::Readings;
 use view::architecture::scene::{self, Overlay};
 use view::geometry::{Point, Rect};
-use view::stage::verdict::{AssessedVerdict, assessed_verdicts};
 
 impl Pane {
     /// Whether the stage shows an architecture diagram, and not single nodes.
     pub fn is_design(&self) -> bool {
         self.session.architecture().is_some()
-    }
-
-    /// The properties that do not hold, with the cause if it is known.
-    pub fn verdicts(&self) -> Vec<AssessedVerdict> {
-        let mut verdicts =
-            assessed_verdicts(self.session.assessments(), &self.session.frame().labels);
-        if let Some(chain) = &self.chain {
-            export::design::explain(&mut verdicts, chain);
-        }
-
-        // The run of a finding is about one property, whatever else has broken earlier.
-        let property = self.session.example().and_then(|example| example.property);
-        kernel::order::by_key(&mut verdicts, |verdict| u64::from(Some(verdict.index) != property));
-        verdicts
     }
 
     /// The point of the stage at which a node is drawn.

@@ -89,7 +89,7 @@ impl Pane {
         let shown = Some(Charted {
             edition: self.session.edition(),
             until: self.session.scenario().until,
-            stuck: self.session.frame().stuck().map(|(_, since)| since).min(),
+            unrecorded: self.session.unrecorded_verdicts().map(|(_, at, _)| at).max(),
             chain: self.chain.as_ref().map(|it| Rc::as_ptr(it).addr()),
             known,
             size,

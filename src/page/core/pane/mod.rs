@@ -12,6 +12,7 @@ pub mod lost;
 mod machine;
 pub mod scene;
 
+use crate::account::Account;
 use crate::architecture::Diagram;
 use crate::command::Selection;
 use crate::long_seek::LongSeek;
@@ -88,6 +89,8 @@ pub struct Pane {
     pub pattern: &'static Entry,
     /// The stories of that pattern.
     pub stories: ByAddress<Vec<Rc<Scenario>>>,
+    /// The headline above the stage.
+    pub account: Account,
     /// The caption line.
     pub narration: Narration,
     /// The sandbox, and the requests of the run.
@@ -158,8 +161,8 @@ pub struct Charted {
     /// The width of the timeline, and the height of the window.
     size: (f64, f64),
     visible: VisiblePart,
-    /// Since when something is stuck.
-    stuck: Option<Time>,
+    /// The time of the latest verdict that has no record.
+    unrecorded: Option<Time>,
     subject: Subject,
     /// The address of the chain of causes.
     chain: Option<usize>,
@@ -205,6 +208,7 @@ impl Pane {
             blamed: (0, Vec::new()),
             pattern,
             stories: ByAddress::new(Vec::new()),
+            account: Account::default(),
             narration: Narration::default(),
             sandbox: Sandbox::default(),
             outdated: Vec::new(),

@@ -4,6 +4,7 @@
 use crate::pane::Pane;
 use kernel::time::Time;
 use view::narration::Narrator;
+use view::stage::verdict::Severity;
 use view::timeline::{Moment, MomentKind};
 use view::{summary, timeline};
 
@@ -28,8 +29,8 @@ enum Reason {
     Lesson,
     /// An action; its index. The run may not have reached it.
     Action(usize),
-    /// A property is stuck since then; its index.
-    Stuck(usize),
+    /// A property is broken since then, without a record; its index.
+    Broken(usize, Severity),
     /// A node changed its state, or a property was violated.
     Happened(Moment),
 }
@@ -62,13 +63,14 @@ impl Pane {
         let happened = before.into_iter().chain(after).map(|it| (it.at, Reason::Happened(*it)));
         let notes = scenario.notes.iter().enumerate();
         let actions = scenario.setup.actions.iter().enumerate();
-        let stuck = frame.stuck().map(|(index, since)| (since, Reason::Stuck(index)));
+        let broken = self.session.unrecorded_verdicts();
+        let broken = broken.map(|(index, at, severity)| (at, Reason::Broken(index, severity)));
         let beats = self.narration.script.as_ref().map_or(&[][..], |it| it.trusted());
         let lesson = beats.last().filter(|it| it.note.is_none());
         let all = (notes.map(|(index, it)| (it.at, Reason::Note(index))))
             .chain(actions.map(|(index, it)| (it.at, Reason::Action(index))))
             .chain(lesson.map(|it| (it.at, Reason::Lesson)))
-            .chain(stuck)
+            .chain(broken)
             .chain(happened);
         let mut found: [Option<(Time, Reason)>; 2] = [None, None];
         for it in all.filter(|it| it.0 != now) {
@@ -89,7 +91,9 @@ impl Pane {
             Reason::Action(index) => {
                 Narrator::of(scenario, &self.names).action(&scenario.setup.actions[index].action)
             }
-            Reason::Stuck(index) => format!("stuck: {}", frame.properties[index].name),
+            Reason::Broken(index, severity) => {
+                format!("{}: {}", severity.name(), frame.properties[index].name)
+            }
             Reason::Happened(moment) => {
                 let roles: Vec<u8> = frame.nodes.iter().map(|node| node.role).collect();
                 let (info, actions) = (self.session.info(), &scenario.setup.actions);

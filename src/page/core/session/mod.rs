@@ -33,13 +33,13 @@ use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use pattern::declare::Info;
 use run::Sim;
-use run::assessment::Assessment;
-use run::frame::Frame;
+use run::assessment::{Assessment, loss};
+use run::frame::{Frame, is_unanswered};
 use run::idle::{IdleAction, idle};
 use scenario::{BranchId, Scenario};
 use std::rc::Rc;
 use std::sync::Arc;
-use view::stage::verdict::{Verdict, verdicts_of};
+use view::stage::verdict::{Severity, Verdict, verdicts_of};
 
 /// How far ahead of the cursor the run is computed, so that the timeline shows what is coming.
 const LOOK_AHEAD: Duration = Duration::secs(10);
@@ -229,6 +229,16 @@ impl Session {
     /// The properties that are broken in that frame, the most serious first.
     pub fn verdicts(&self) -> Vec<Verdict> {
         verdicts_of(&self.assessments, &self.frame.labels)
+    }
+
+    /// The properties that are broken without a record of that, because they are stuck or their work is lost: the
+    /// index, the time and the severity of each.
+    pub fn unrecorded_verdicts(&self) -> impl Iterator<Item = (usize, Time, Severity)> {
+        let stuck = self.frame.stuck().map(|(index, since)| (index, since, Severity::Stuck));
+        let lost = self.frame.properties.iter().enumerate().filter_map(|(index, property)| {
+            Some((index, loss(property)?.at, Severity::of_violation(property)))
+        });
+        stuck.chain(lost)
     }
 
     /// A number that changes whenever records or branches may have changed.
@@ -517,6 +527,18 @@ impl Session {
             self.make_frame();
         }
         outdated
+    }
+
+    /// Creates a new frame if a response has become overdue while only time has passed. Finding that out costs a frame,
+    /// so [`Session::refresh`] does not.
+    pub fn refresh_overdue(&mut self) {
+        if self.frame.now == self.now() || self.frame.records != self.sim.position() {
+            return;
+        }
+        let current = self.sim.frame();
+        if !current.nodes.iter().map(is_unanswered).eq(self.frame.nodes.iter().map(is_unanswered)) {
+            self.make_frame();
+        }
     }
 
     /// Sets the nodes in node groups for which frames contain details.

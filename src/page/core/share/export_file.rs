@@ -69,6 +69,8 @@ pub fn create(
         _ => read(time_range, session)?,
     };
     let scenario = Rc::clone(session.scenario());
+    // A branch can have a title of its own, which is about its run.
+    let edited = edited && scenario.title == session.document().title;
     let sim = session.sim();
     let mut bytes = Vec::new();
     let written = recall(sim, format, [from, to]).and_then(|()| {
@@ -150,7 +152,7 @@ fn side<'a>(
     scenario: &'a Scenario,
     dark: bool,
 ) -> Result<Side<'a>, String> {
-    let name = names::name(session) + if edited { " (edited)" } else { "" };
+    let name = names::name(session, edited);
     let now = session.now();
     session.sim().seek(now)?;
 
@@ -248,7 +250,7 @@ mod tests {
             "title Two\npattern raft nodes=3\nseed 1\nat 0.5s crash n0\nat 2s crash n1\nuntil 3s\n",
         ]);
         assert!(picture.lines().next().is_some_and(|root| root.contains("width=\"830\"")));
-        for text in [">1. One<", ">2. Two (edited)<", ">nodes: 5<", ">nodes: 3<", ">at 2.000 s: "] {
+        for text in [">1. One<", ">2. from: Two<", ">nodes: 5<", ">nodes: 3<", ">at 2.000 s: "] {
             assert!(picture.contains(text), "{text}");
         }
         assert!(!picture.contains(">seed: ") && !picture.contains(">at 0.500 s: "));

@@ -39,9 +39,11 @@ pub struct Snapshot {
     pub owners: Owners,
     /// The results of the properties then.
     pub assessments: Rc<[Assessment]>,
+    /// For each of them that is blocked, for how long and under which faults.
+    pub blockages: Vec<Option<String>>,
     /// A sentence for each parameter that does not run as it is written.
     pub remarks: Vec<String>,
-    /// What clients have seen, while the properties are visible.
+    /// What clients have seen.
     pub clients: Clients,
     /// The cursor's time.
     pub now: Time,
@@ -166,6 +168,7 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         services: Vec::new(),
         asked: session.is_asked(),
         clients: Clients::default(),
+        blockages: Vec::new(),
         misplaced: Vec::new(),
         history: HistoryChart::default(),
         situation: Vec::new(),

@@ -7,16 +7,15 @@ use crate::panels::layout::Panel;
 use crate::shared::ByAddress;
 use crate::snapshot::{Clients, Snapshot, snapshot};
 use compare::services::services;
+use export::verdict::blockage;
 use std::rc::Rc;
 use view::charts::history::faults;
 use view::summary;
 
-/// The observer reads the whole history, so beyond this many records it waits until the cursor rests.
-const OBSERVED_LIVE_MAX: u32 = 200_000;
-
 impl Model {
     /// Computes the data for the panels.
     pub fn take_snapshot(&mut self) {
+        self.renew_accounts();
         let fault_error = self.panels.fault_error.clone();
         let editor = self.editor_shown();
         let edition = self.panes.active().session.edition();
@@ -46,7 +45,14 @@ impl Model {
         let (info, now) = (pane.session.info(), pane.session.now());
         let situation =
             summary::describe(info, &pane.names, (&frame, pane.session.assessments()), now);
-        let situation = situation.iter().map(|it| frame.labels.substitute(it)).collect();
+        let mut situation: Vec<String> =
+            situation.iter().map(|it| frame.labels.substitute(it)).collect();
+        if let Some(headline) = &pane.account.headline {
+            // The first sentence names the pattern and the time.
+            situation.insert(1, format!("{headline}."));
+        }
+        let results = pane.session.assessments().iter();
+        let blockages = results.map(|result| blockage(result, pane.session.run())).collect();
         let snapshot = snapshot(pane);
         self.snapshot = ByAddress::new(Snapshot {
             fault_error,
@@ -63,29 +69,15 @@ impl Model {
             past,
             because,
             clients,
+            blockages,
             misplaced,
             situation,
             ..snapshot
         });
     }
 
-    fn clients_seen(&mut self) -> Clients {
-        let is_shown = self.shows(Panel::Properties);
-        let is_moving = self.playback.playing || self.is_seeking();
-        let sim = self.panes.active_mut().session.sim();
-        if !is_shown || sim.language().is_some() {
-            return Clients::default();
-        }
-        if is_moving && sim.position() > OBSERVED_LIVE_MAX {
-            let summary = self
-                .snapshot
-                .clients
-                .summary
-                .as_ref()
-                .map(|_| "pause this long run to count".into());
-            return Clients { findings: Vec::new(), summary };
-        }
-        let report = observer::observe(sim);
+    fn clients_seen(&self) -> Clients {
+        let report = self.panes.active().account.report.as_ref();
         report
             .map(|report| Clients { findings: report.findings(), summary: report.summary() })
             .unwrap_or_default()

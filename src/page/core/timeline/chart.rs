@@ -360,14 +360,17 @@ fn marks(session: &Session, timeline: &Timeline, scale: &Scale) -> Vec<(Marker, 
         };
         Some(MarkedEvent { at: it.at, what })
     });
-    let stuck = frame.stuck().map(|(index, at)| {
-        let what = MarkedKind::Verdict(Severity::Stuck, index as u8);
+    let broken = session.unrecorded_verdicts().map(|(index, at, severity)| {
+        let what = MarkedKind::Verdict(severity, index as u8);
         MarkedEvent { at, what }
     });
     let marks =
-        markers::markers(notes.chain(acted).chain(happened).chain(stuck).collect(), scale, SIZE);
+        markers::markers(notes.chain(acted).chain(happened).chain(broken).collect(), scale, SIZE);
+    let fault_model = session.run().fault_model();
     let is_fault = |spot: &MarkedEvent| match spot.what {
-        MarkedKind::Action(index) => timeline::is_fault(&actions(session)[index].action),
+        MarkedKind::Action(index) => {
+            !run::faults::is_request(&actions(session)[index].action, &fault_model)
+        }
         MarkedKind::Note(_) | MarkedKind::Verdict(..) => false,
     };
     let described = |it: Marker| {

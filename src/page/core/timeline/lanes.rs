@@ -70,9 +70,11 @@ impl LaneSource<'_> {
 
     /// How many nodes of a group are in each state, stacked between two y coordinates.
     fn layers(&self, group: &StateCounts, between: (f64, f64)) -> impl Iterator<Item = Element> {
-        let states = self.info.roles[usize::from(group.role)].diagram.states;
+        let role = &self.info.roles[usize::from(group.role)];
         let area = move |layer: Layer| {
-            let tone = states.get(usize::from(layer.state)).map_or(Tone::Quiet, |state| state.tone);
+            let state = role.diagram.states.get(usize::from(layer.state));
+            let tone =
+                state.map_or(Tone::Quiet, |state| view::cluster::state::of_period(role, state).1);
             let path = Path::new(layer.path);
             Element::from(match (layer.status, tone) {
                 (Status::Up, Tone::Quiet) => path.filled(Colour::Track),

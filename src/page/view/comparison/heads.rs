@@ -1,8 +1,7 @@
 //! The headings of a comparison: the change, its effect, the first difference and whether faults affect both panes;
-//! and for each pane its title, its own settings, and the status of its properties.
+//! and for each pane its title and its own settings.
 
 use crate::view::controls::{checked_of, icon};
-use crate::view::stage::verdict::sign;
 use compare::Side;
 use page_core::command::Command;
 use page_core::comparison::Pair;
@@ -10,9 +9,7 @@ use page_core::comparison::command::ComparisonCommand;
 use page_core::comparison::divergence::word;
 use page_core::comparison::names::name;
 use page_core::pane::Pane;
-use run::assessment::{Assessment, PropertyResult, count};
 use scenario::Difference;
-use view::stage::verdict::Severity;
 use view::{icons, text};
 use yew::prelude::*;
 
@@ -70,7 +67,7 @@ pub fn head(
         html! { <li key={it.what.clone()} title={words.clone()}>{ words }</li> }
     });
     let more = describe.len().saturating_sub(NAMED);
-    let name = name(&pane.session);
+    let name = name(&pane.session, pane.edited);
     html! {
         <header class={classes!("side-head", here.then_some("here"))}>
             <button type="button" class="side-name" aria-pressed={here.to_string()} title={format!("{name}: make this side active")} onclick={turn}>
@@ -81,34 +78,8 @@ pub fn head(
                 { for chips }
                 if more > 0 { <li key="more">{ format!("{more} more") }</li> }
             </ul>
-            { violations(pane.session.assessments()) }
             <button type="button" class="button plain" title={format!("Close the other scenario, and continue with the {} one", word(side))}
                 aria-label={format!("Keep only the {} one", word(side))} onclick={keep}>{ icon(icons::EXPAND) }</button>
         </header>
-    }
-}
-
-/// The status of the properties: an icon and a few words.
-fn violations(assessments: &[Assessment]) -> Html {
-    let worst = assessments.iter().map(|it| it.result).max().unwrap_or(PropertyResult::Holds);
-    let (shown, class, words, sign) = match worst {
-        PropertyResult::Violated => (worst, "violated", "violated", sign(Severity::Violated)),
-        PropertyResult::Stuck => (worst, "violated", "stuck", sign(Severity::Stuck)),
-        PropertyResult::OutsideFaultModel => {
-            (worst, "limitation", "broken", sign(Severity::Beyond))
-        }
-        PropertyResult::Limitation => (worst, "limitation", "known", sign(Severity::Limitation)),
-        PropertyResult::Pending => (worst, "", "pending", Html::default()),
-        _ if count(assessments, PropertyResult::Holds) == 0 => {
-            (PropertyResult::NotExercised, "", "not exercised", Html::default())
-        }
-        _ => (PropertyResult::Holds, "holds", "hold", icon(icons::CHECK)),
-    };
-    let those = assessments.iter().filter(|it| it.result == shown);
-    let names: Vec<&str> = those.map(|it| it.property.name).collect();
-    html! {
-        <span class={classes!("promises", class)} title={names.join("; ")}>
-            { sign }{ format!("{} {words}", names.len()) }
-        </span>
     }
 }

@@ -147,7 +147,7 @@ pub fn variables(info: &Info, snapshot: &Snapshot, run: &Callback<Command>) -> H
 /// Describes the state of a node.
 fn status(info: &Info, node: &NodeFrame) -> String {
     let role = &info.roles[usize::from(node.role)];
-    let state = role.diagram.states.get(usize::from(node.state)).map_or("", |state| state.name);
+    let state = view::cluster::state::name(role, node);
     match node.status {
         Status::Up => state.to_string(),
         Status::Paused => format!("{state}, paused, events queued: {}", node.waiting),

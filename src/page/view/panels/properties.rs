@@ -4,6 +4,8 @@ use crate::view::controls::icon;
 use crate::view::memo::memo_of;
 use crate::view::stage::verdict::sign;
 use kernel::ids::RecordId;
+use kernel::order::by_key;
+use kernel::prose;
 use kernel::verdicts::ViolationEvent;
 use page_core::command::Command;
 use page_core::panels::command::PanelCommand;
@@ -30,18 +32,19 @@ pub fn properties(snapshot: &ByAddress<Snapshot>, run: &Callback<Command>) -> Ht
     let data = (assessments.clone(), remarks.clone(), labels, blamed.clone(), misplaced.clone());
     let data = (data, scenario::requirements::of(&snapshot.scenario).join(" "));
     let (snapshot, run) = (snapshot.clone(), run.clone());
-    memo_of((data, snapshot.clients.clone()), move || {
-        let applies = |it: &&Assessment| {
+    memo_of((data, snapshot.clients.clone(), snapshot.blockages.clone()), move || {
+        let applies = |(_, it): &(usize, &Assessment)| {
             it.result != PropertyResult::NotApplicable
                 || is_required(&snapshot.scenario.setup, it.property.id)
         };
-        let properties = snapshot.assessments.iter().filter(applies);
+        let properties = snapshot.assessments.iter().enumerate().filter(applies);
         html! {
             <>
                 { remarks_of(&snapshot) }
                 { clients(&snapshot.clients) }
+                <p class="property-counts">{ counts(&snapshot.assessments) }</p>
                 <ul class="properties">
-                    { for properties.map(|property| item(property, &snapshot, &run)) }
+                    { for properties.map(|(index, property)| item(index, property, &snapshot, &run)) }
                 </ul>
             </>
         }
@@ -68,7 +71,32 @@ fn clients(Clients { findings, summary }: &Clients) -> Html {
     }
 }
 
-fn item(it: &Assessment, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
+/// How many properties have each result, the gravest first: `1 violated · 4 hold`.
+fn counts(assessments: &[Assessment]) -> String {
+    let mut applicable: Vec<&Assessment> =
+        assessments.iter().filter(|found| found.result != PropertyResult::NotApplicable).collect();
+    by_key(&mut applicable, |found| !(found.result as u64));
+
+    let mut parts: Vec<String> = Vec::new();
+    for found in &applicable {
+        let name = run::assessment::label(found);
+        let number =
+            applicable.iter().filter(|other| run::assessment::label(other) == name).count();
+        let part = match found.result {
+            PropertyResult::Holds if number > 1 => format!("{number} hold"),
+            _ if found.result == PropertyResult::Limitation || found.is_weak_configuration => {
+                prose::count(number, name)
+            }
+            _ => format!("{number} {name}"),
+        };
+        if !parts.contains(&part) {
+            parts.push(part);
+        }
+    }
+    parts.join(" · ")
+}
+
+fn item(index: usize, it: &Assessment, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let (property, labels) = (&it.property, &snapshot.frame.labels);
     let severity = Severity::of(it).map(|it| it.max(Severity::Limitation));
     let (class, sign) = match (severity, it.result) {
@@ -96,6 +124,9 @@ fn item(it: &Assessment, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                 </button>
             } else {
                 <div class="property" {title}>{ heading }</div>
+            }
+            if let Some(Some(blockage)) = snapshot.blockages.get(index) {
+                <p class="blockage">{ format!("Blocked {}", labels.substitute(blockage)) }</p>
             }
             if let Some(violation) = &it.violation {
                 <div class="why">

@@ -166,7 +166,7 @@ impl Grip {
             id,
             name: Arc::clone(&node.name),
             status: node.status,
-            state: info.roles[usize::from(node.role)].diagram.states[usize::from(node.state)].name,
+            state: view::cluster::state::name(&info.roles[usize::from(node.role)], node),
             target: measures.target(build),
             ring: (ring(layout, id), stage.owners.look(info, node).body),
         };

@@ -12,7 +12,6 @@ pub mod menu;
 pub mod naming;
 pub mod note;
 pub mod props;
-mod status;
 pub mod surroundings;
 pub mod verdict;
 use crate::dom::pointer;

@@ -1,11 +1,10 @@
-//! The rows above the stage: the verdict or a hint and the tools, and on request the legend with the buttons
+//! The rows above the stage: a hint, the headline and the tools, and on request the legend with the buttons
 //! for zooming. This is loaded with the interactive chunk.
 
 use crate::view::controls::icon;
 use crate::view::memo::{MemoView, memo};
 use crate::view::props::Page;
 use crate::view::stage::architecture::tools::{self, Finder};
-use crate::view::stage::status::status;
 use crate::view::stage::verdict;
 use compare::Side;
 use page_core::command::Command;
@@ -15,7 +14,6 @@ use page_core::stage::command::StageCommand;
 use pattern::declare::Info;
 use run::frame::Frame;
 use view::layout::partition_line::LABEL;
-use view::stage::verdict::AssessedVerdict;
 use view::stage::zoom::Zoom;
 use view::symbol::Symbol;
 use view::timeline::message_kinds::MessageKinds;
@@ -23,22 +21,21 @@ use view::{glyphs, icons, text};
 use yew::prelude::*;
 
 impl Page<'_> {
-    /// The row above a pane's stage. `hint` is shown, and the properties are counted, while none is broken.
-    pub fn strip(&self, side: Side, verdicts: &[AssessedVerdict], hint: Html) -> Html {
+    /// The row above a pane's stage.
+    pub fn strip(&self, side: Side, hint: Html) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let is_compared = self.model.comparison.pair.is_some();
         let run = self.send.on(side, is_compared).0;
-        let verdict = verdict::banner(verdicts, run);
         let finder = |diagram| memo(Finder::of(diagram, side == self.model.panes.side(), run));
 
         html! {
             <>
                 if self.has_sandbox(side) {
                     { self.sandbox_controls(side) }
-                } else if verdict.is_none() {
+                } else {
                     <p class="hint">{ hint }</p>
                 }
-                { verdict.unwrap_or_else(|| status(pane, run)) }
+                { verdict::headline(pane.account.headline.as_ref(), run) }
                 { for pane.diagram.as_ref().map(finder) }
                 { memo(Tools {
                     heals: pane.session.frame().can_heal(),

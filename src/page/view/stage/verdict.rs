@@ -1,22 +1,35 @@
-//! The verdict as a sentence above the stage, and its sign.
+//! The headline above the stage, and the signs of verdicts.
 
+use crate::view::controls::icon;
+use page_core::account::{Headline, Tone};
 use page_core::command::Command;
-use view::stage::verdict::{AssessedVerdict, Severity};
+use page_core::panels::tab::Tab;
+use view::icons;
+use view::stage::verdict::Severity;
 use yew::prelude::*;
 
-/// The most serious verdict as a sentence. It leads to the moment of the violation.
-pub fn banner(verdicts: &[AssessedVerdict], run: &Callback<Command>) -> Option<Html> {
-    let (worst, heading) = verdicts.first().map(|first| (&first.verdict, first.heading()))?;
-    let more = verdicts.iter().filter(|other| other.verdict.severity == worst.severity).count() - 1;
-    let onclick = worst.record.map(|it| run.reform(move |_: MouseEvent| Command::Show(it)));
-    Some(html! {
-        <button type="button" class={classes!("verdict", worst.severity.class())} title={worst.property}
-            disabled={onclick.is_none()} {onclick}>
-            { sign(worst.severity) }
-            <span><strong>{ heading }</strong>{ format!(": {}", worst.why) }</span>
-            if more > 0 { <span class="more">{ format!("+{more}") }</span> }
-        </button>
-    })
+/// The headline of a run. It leads to the moment of its violation, or else to the properties.
+pub fn headline(headline: Option<&Headline>, run: &Callback<Command>) -> Html {
+    let Some(headline) = headline else {
+        return html! { <div class="verdict calm"><p>{ "…" }</p></div> };
+    };
+    let (class, sign) = match headline.tone {
+        Tone::Harm => ("violated", sign(Severity::Violated)),
+        Tone::Warning => ("limitation", sign(Severity::Limitation)),
+        Tone::Neutral => ("calm", Html::default()),
+        Tone::Good => ("calm good", icon(icons::CHECK)),
+    };
+    let command = headline.record.map_or(Command::Tab(Tab::Watch), Command::Show);
+
+    // The button covers the sentence. If it contained it, its name would change several times a second.
+    html! {
+        <div class={classes!("verdict", class, headline.property.map(|_| "broken"))}>
+            { sign }
+            <p><strong>{ &headline.lead }</strong><span>{ &headline.detail }</span></p>
+            <button type="button" aria-label="Explain the result" title={headline.to_string()}
+                onclick={run.reform(move |_| command.clone())} />
+        </div>
+    }
 }
 
 /// The sign of a severity, as an icon.

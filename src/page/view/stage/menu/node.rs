@@ -28,7 +28,7 @@ pub fn body(menu: &Menu, node: &NodeFrame) -> Html {
     let run = menu.run;
     let role = &menu.info.roles[usize::from(node.role)];
     let state = match node.status {
-        Status::Up => role.diagram.states[usize::from(node.state)].name,
+        Status::Up => view::cluster::state::name(role, node),
         Status::Paused => "paused",
         Status::Down => "down",
     };

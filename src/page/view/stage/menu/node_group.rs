@@ -115,7 +115,8 @@ fn found<'a>(menu: &'a Menu, node_group: &NodeGroup) -> Vec<&'a NodeFrame> {
 
 fn member(menu: &Menu, node: &NodeFrame) -> Html {
     let role = &menu.info.roles[usize::from(node.role)];
-    let count = Count { status: node.status, state: node.state, count: 1 };
+    let state = view::cluster::state::index(role, node);
+    let count = Count { status: node.status, state, count: 1 };
     let (id, at) = (node.id, menu.at);
     let onclick = menu.run.reform(move |_| Command::Open(Selection::Node(id), at));
     html! {

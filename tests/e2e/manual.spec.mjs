@@ -56,7 +56,7 @@ test("tutorial: break Raft and share it", async ({ page, browser }) => {
   await drag(page, leader, { x: 30, y: 330 });
   await drag(page, follower, await middle(page, leader));
   await tutorial.press("Write x=2");
-  await expect(caption(page)).toContainText("“put x=2” at the client succeeded");
+  await expect(caption(page)).toContainText("“Write x=2” at the client succeeded");
   await expect.poll(() => servers(page, "Leader")).toHaveLength(2);
   await picture(page, "raft-partition");
   expect(await log(page, leader)).toContainEqual({ entry: "x2", committed: false });

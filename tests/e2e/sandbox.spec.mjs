@@ -3,7 +3,7 @@
 
 import AxeBuilder from "@axe-core/playwright";
 import { expect, open, running, test } from "./fixtures.mjs";
-import { menu, moment } from "./page.mjs";
+import { drag, menu, middle, moment } from "./page.mjs";
 
 const button = (page, name) => page.locator(".sandbox").getByRole("button", { name });
 const caption = (page) => page.getByRole("group", { name: "Caption" });
@@ -23,12 +23,12 @@ test("a request runs until it is answered or blocked", { tag: "@main" }, async (
   await expect(page).toHaveURL(/#raft\/sandbox$/);
 
   await button(page, "Write x=1").click();
-  await expect(caption(page)).toContainText("“put x=1” at the client succeeded");
+  await expect(caption(page)).toContainText("“Write x=1” at the client succeeded");
   await button(page, "Edit the requests").click();
   const form = page.getByRole("form", { name: "Read x" });
   await form.getByLabel("Node").selectOption("n1");
   await form.getByLabel("Request").press("Enter");
-  await expect(caption(page)).toContainText("“get x” at n1 returned 1");
+  await expect(caption(page)).toContainText("“Read x” at n1 returned 1");
   await expect(button(page, "Read x n1")).toBeVisible();
 
   await page.locator(".sandbox").getByLabel("Servers").selectOption("3");
@@ -44,11 +44,31 @@ test("a request runs until it is answered or blocked", { tag: "@main" }, async (
   await menu(page, "c0");
   await page.getByRole("button", { name: "Isolate" }).click();
   await button(page, "Write x=2").click();
-  await expect(caption(page)).toContainText("“put x=2” at the client waits for a response");
+  await expect(caption(page)).toContainText("“Write x=2” at the client waits for a response");
 
   await page.reload();
   await running(page);
   await expect(button(page, "Write x=3")).toBeVisible();
+});
+
+test("a lost record leads the headline, also on a phone", async ({ page }) => {
+  await open(page, "kafka/sandbox");
+  await page.locator(".sandbox").getByRole("combobox").first().selectOption("1");
+  const stage = await page.locator("#stage").boundingBox();
+  await drag(page, "b0", { x: stage.x + 30, y: stage.y + stage.height - 40 });
+  await expect(page.locator(".network-tools .heal")).toBeEnabled();
+  await drag(page, "p0", await middle(page, "b0"));
+  await button(page, "Send").click();
+  await page.locator("#stage").focus();
+  await page.keyboard.press("End");
+
+  const headline = page.locator(".verdict.violated");
+  await expect(headline.locator("strong")).toHaveText("1 acknowledged record lost");
+  await expect(headline).toContainText("as acks=1 allows");
+  await expect(page.getByRole("region", { name: "In words" })).toContainText("1 acknowledged record lost");
+
+  await page.setViewportSize({ width: 390, height: 664 });
+  await expect(headline.locator("strong")).toBeInViewport({ ratio: 0.9 });
 });
 
 test("two consoles interleave their transactions", async ({ page }) => {
@@ -75,7 +95,7 @@ test.describe("with motion", () => {
   test("a request plays, and then the run pauses again", async ({ page }) => {
     await open(page, "quorum/sandbox");
     await button(page, "Write x=1").click();
-    await expect(caption(page)).toContainText("“put x=1” at client 0 succeeded");
+    await expect(caption(page)).toContainText("“Write x=1” at client 0 succeeded");
     await expect.poll(async () => (await moment(page)).state).toBe("paused");
     expect((await moment(page)).now).toBeLessThan(200_000);
   });

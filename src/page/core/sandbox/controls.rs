@@ -93,6 +93,29 @@ impl Controls {
     }
 }
 
+/// The label of the button for the input with this index among the actions, if there is such a button.
+pub(super) fn label(
+    scenario: &Scenario,
+    action: u32,
+    declaration: &Declaration,
+    info: &Info,
+    nodes: &[NodeFrame],
+) -> Option<String> {
+    let Action::Input(node, input) = &scenario.setup.actions.get(action as usize)?.action else {
+        return None;
+    };
+
+    // Buttons change with each request: `pay 1` first makes a payment, and then repeats it.
+    let mut before = scenario.clone();
+    before.setup.actions.truncate(action as usize);
+    let buttons = Controls::of(&before, declaration, info, nodes).buttons;
+
+    let pressed = buttons.iter().find(|button| button.node == *node && button.input == *input);
+    let is_alike = |button: &&Button| verb(&button.input) == verb(input);
+    let name = pressed.or_else(|| buttons.iter().find(is_alike))?.name.clone();
+    Some(Button { name, node: *node, input: input.clone() }.label())
+}
+
 /// Whether a node of a scenario accepts an input.
 pub fn accepts(scenario: &Scenario, node: NodeId, input: &str) -> bool {
     (scenario.pattern.check_input)(&scenario.setup, node, input).is_ok()

@@ -1,7 +1,7 @@
 //! The sandbox of a pattern, and the requests that users enter there or in any other scenario.
 //!
 //! A request is an ordinary `input` action, so links, undo and exports need nothing of this module. All that is shown
-//! about it is read from the scenario and the records of its run:
+//! about it is read from the scenario, and from the ledger and the records of its run:
 //!
 //! | module | what it finds |
 //! |---|---|

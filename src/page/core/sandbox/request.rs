@@ -2,6 +2,7 @@
 
 use kernel::ids::{NodeId, RecordId};
 use kernel::time::{Duration, Time};
+use pattern::ledger::Outcomes;
 
 /// A request without a response for so long counts as blocked. That outlasts the elections, leases and retries of the
 /// patterns' defaults.
@@ -26,8 +27,12 @@ pub struct Request {
     pub blocked: Option<Event>,
     /// When and how it ended, if it does in the computed part of the run.
     pub end: Option<End>,
-    /// What the node did when it began.
-    pub(super) handling: Handling,
+    /// Its index among the inputs of the ledger, once the node has handled it.
+    pub(super) entry: Option<usize>,
+    /// The first crash of its node after it was entered.
+    pub(super) crash: Option<Event>,
+    /// What its button is called, once that has been needed.
+    pub(super) label: Option<String>,
     /// The text of the event that ended it, once that has been needed.
     pub(super) detail: Option<String>,
 }
@@ -53,51 +58,18 @@ pub struct End {
 /// How a request ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EndKind {
-    /// The node has handled it, and expects no response.
+    /// The input has made no request, so nobody waits for a response.
     Effect,
-    /// The node has sent it, but the records do not show which response belongs to it.
-    Sent,
-    /// The node has a response, or has given up.
+    /// All requests of the input have ended, with these outcomes.
+    Settled(Outcomes),
+    /// The statement has a response.
     Response,
-    /// The node has left its waiting state for this one.
-    Moved(u8),
-    /// Its messages were lost, and the node does not retry.
-    Lost,
     /// The node has crashed.
     Crash,
     /// The statement was not sent, because its transaction is aborted.
     Skipped,
     /// The statement has ended a transaction that was aborted.
     Closed,
-}
-
-/// What a node did in the event in which it began a request. That decides what the request waits for.
-#[derive(Debug, Default)]
-pub(super) struct Handling {
-    /// The first operation that it added to the history.
-    pub operation: Option<u32>,
-    /// The first span that it opened, if it is a client.
-    pub span: Option<u32>,
-    /// Whether it went from rest into a state of trying.
-    pub is_trying: bool,
-    /// The number of messages that it sent.
-    pub sent: usize,
-    /// The kinds of the messages that have come back for them.
-    pub replies: Vec<u8>,
-    /// The number of those messages, or of their replies, that were lost.
-    pub lost: usize,
-}
-
-impl Handling {
-    /// Whether only the replies to its messages show when the request ends.
-    pub fn counts_replies(&self) -> bool {
-        self.sent > 0 && !self.has_own_end()
-    }
-
-    /// Whether the node itself records when the request ends.
-    pub fn has_own_end(&self) -> bool {
-        self.operation.is_some() || self.is_trying || self.span.is_some()
-    }
 }
 
 impl Event {
@@ -118,7 +90,9 @@ impl Request {
             begun: None,
             blocked: None,
             end: None,
-            handling: Handling::default(),
+            entry: None,
+            crash: None,
+            label: None,
             detail: None,
         }
     }
@@ -135,12 +109,5 @@ impl Request {
 
     pub(super) fn finish(&mut self, event: Event, kind: EndKind) {
         self.end = Some(End { event, kind });
-    }
-
-    /// Whether records of a time can change its end. A slow node handles an input long after it got it.
-    pub(super) fn is_open(&self, now: Time) -> bool {
-        self.end.is_none_or(|End { event, kind }| {
-            matches!(kind, EndKind::Effect | EndKind::Sent) && now < event.at + PATIENCE
-        })
     }
 }

@@ -4,13 +4,13 @@ use crate::command::{Command, Edit};
 use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::effect::Effect;
 use crate::model::{Browser, Model};
+use crate::pane::Pane;
 use crate::sandbox::controls::{Button, CONTROLS_MAX, Controls};
 use crate::sandbox::transcript;
 use crate::startup::update::StartupSources;
 use crate::update::{settle, update};
 use kernel::action::Action;
 use kernel::time::{Duration, Time};
-use pattern::declare::Outline;
 use scenario::sandbox::Declaration;
 
 fn open_in(browser: Browser, fragment: &str) -> Model {
@@ -31,7 +31,13 @@ fn now(model: &Model) -> Time {
 }
 
 fn waiting(model: &Model) -> usize {
-    model.panes.active().waiting_requests()
+    waiting_in(model.panes.active())
+}
+
+/// The number of requests and statements that have no response at the cursor.
+fn waiting_in(pane: &Pane) -> usize {
+    let position = pane.session.run().position();
+    pane.sandbox.tracker.requests.iter().filter(|request| request.waits_at(position)).count()
 }
 
 /// Carries out a command that has to be valid, and returns the sentence about the latest request.
@@ -129,7 +135,7 @@ fn every_sandbox_is_quiet_and_each_of_its_controls_works() {
                 act(&mut model, Command::Seek(later));
             }
             assert!(
-                response.contains(&button.input) && !response.contains("no effect"),
+                response.contains(&button.label()) && !response.contains("no effect"),
                 "{id}: {response}"
             );
             assert_eq!(waiting(&model), 0, "{id}: {response}");
@@ -153,8 +159,7 @@ fn a_client_that_is_cut_off_gets_no_response() {
         let mut model = open(entry.info.id);
         let Some(button) = controls(&model).buttons.into_iter().next() else { continue };
         let pane = model.panes.active();
-        let is_client =
-            super::tracker::role(pane.session.run(), button.node).outline == Outline::Square;
+        let is_client = super::tracker::is_client(pane.session.run(), button.node);
         let others = pane.names.ids().filter(|node| *node != button.node).collect();
         act(
             &mut model,
@@ -162,10 +167,12 @@ fn a_client_that_is_cut_off_gets_no_response() {
         );
 
         let response = press(&mut model, &button);
-        assert!(response.contains(&button.input), "{}: {response}", entry.info.id);
+        assert!(response.contains(&button.label()), "{}: {response}", entry.info.id);
         assert_eq!(
             waiting(&model),
-            usize::from(response.ends_with("waits for a response")),
+            usize::from(
+                response.ends_with("waits for a response") || response.ends_with("is queued")
+            ),
             "{response}"
         );
         let is_served =
@@ -177,17 +184,21 @@ fn a_client_that_is_cut_off_gets_no_response() {
 #[test]
 fn a_request_waits_without_a_majority_and_the_next_one_queues() {
     let mut model = open("raft");
-    assert!(enter(&mut model, "c0 put x=5").starts_with("“put x=5” at c0 succeeded after "));
-    assert!(enter(&mut model, "c0 get x").starts_with("“get x” at c0 returned 5 after "));
-    assert!(caption(&model).starts_with("“get x” at the client returned 5"), "{}", caption(&model));
+    assert!(enter(&mut model, "c0 put x=5").starts_with("“Write x=5” at c0 succeeded after "));
+    assert!(enter(&mut model, "c0 get x").starts_with("“Read x” at c0 returned 5 after "));
+    assert!(
+        caption(&model).starts_with("“Read x” at the client returned 5"),
+        "{}",
+        caption(&model)
+    );
 
     type_action(&mut model, "crash n0 n1 n2");
-    assert_eq!(enter(&mut model, "c0 put x=6"), "“put x=6” at c0 waits for a response");
-    assert_eq!(enter(&mut model, "c0 get x"), "“get x” at c0 is queued");
+    assert_eq!(enter(&mut model, "c0 put x=6"), "“Write x=6” at c0 waits for a response");
+    assert_eq!(enter(&mut model, "c0 get x"), "“Read x” at c0 is queued");
     assert_eq!(waiting(&model), 2);
 
     type_action(&mut model, "restart n0");
-    assert!(enter(&mut model, "c0 get y").starts_with("“get y” at c0 returned no value"));
+    assert!(enter(&mut model, "c0 get y").starts_with("“Read y” at c0 returned no value"));
     assert_eq!(waiting(&model), 0);
     assert!(model.panes.active().session.document().branches.is_empty());
 }
@@ -196,11 +207,11 @@ fn a_request_waits_without_a_majority_and_the_next_one_queues() {
 fn a_request_to_a_paused_or_crashed_node_says_so() {
     let mut model = open("raft");
     type_action(&mut model, "pause c0");
-    assert_eq!(enter(&mut model, "c0 get x"), "“get x” at c0 is queued");
-    assert_eq!(type_action(&mut model, "resume c0"), "“get x” at c0 waits for a response");
+    assert_eq!(enter(&mut model, "c0 get x"), "“Read x” at c0 is queued");
+    assert_eq!(type_action(&mut model, "resume c0"), "“Read x” at c0 waits for a response");
     assert_eq!(
         type_action(&mut model, "crash c0"),
-        "“get x” at c0 has no response, because c0 crashed"
+        "“Read x” at c0 has no response, because c0 crashed"
     );
     assert!(
         enter(&mut model, "c0 get y").ends_with("had no effect: c0 is down and receives nothing")
@@ -209,10 +220,50 @@ fn a_request_to_a_paused_or_crashed_node_says_so() {
 }
 
 #[test]
+fn a_request_succeeds_only_when_all_of_it_has() {
+    let response = enter(&mut open("fencing"), "w0 update");
+    assert!(response.starts_with("“Lock and write” at w0 succeeded"), "{response}");
+
+    let mut model = open("fencing");
+    type_action(&mut model, "crash s0");
+    let response = enter(&mut model, "w0 update");
+    assert!(
+        response.starts_with("“Lock and write” at w0") && !response.contains("succeeded"),
+        "{response}"
+    );
+}
+
+#[test]
+fn a_burst_counts_its_outcomes() {
+    let response = enter(&mut open("rate-limiter"), "c0 burst 20");
+    assert!(
+        response.contains(" succeeded and ") && response.ends_with(" were rejected"),
+        "{response}"
+    );
+}
+
+#[test]
+fn the_same_input_is_named_after_the_button_that_made_it() {
+    let mut model = open("idempotency");
+    assert!(enter(&mut model, "c0 pay 1").starts_with("“Make payment 1”"));
+    assert!(enter(&mut model, "c0 pay 1").starts_with("“Repeat payment 1”"));
+}
+
+#[test]
+fn an_input_that_was_never_handled_does_not_take_the_outcome_of_the_next() {
+    let mut model = open("raft");
+    for action in ["pause c0", "input c0 put x=1", "crash c0", "input c0 put x=2", "restart c0"] {
+        type_action(&mut model, action);
+    }
+    assert!(enter(&mut model, "c0 get x").starts_with("“Read x” at c0 returned no value"));
+    assert_eq!(waiting(&model), 0);
+}
+
+#[test]
 fn a_replica_that_is_cut_off_does_not_wait() {
     let mut model = open("crdt");
     type_action(&mut model, "partition n0 | n1 n2");
-    assert_eq!(enter(&mut model, "n0 add A"), "“add A” at n0 took effect");
+    assert_eq!(enter(&mut model, "n0 add A"), "“Add A” at n0 succeeded");
 }
 
 #[test]
@@ -220,10 +271,10 @@ fn a_request_plays_visibly_and_the_next_one_follows_it() {
     let mut model = open_in(Browser { reduced_motion: false, ..Browser::still() }, "#raft/sandbox");
     let begun = now(&model);
     assert!(!model.playback.playing);
-    assert_eq!(enter(&mut model, "c0 put x=1"), "“put x=1” at c0 waits for a response");
+    assert_eq!(enter(&mut model, "c0 put x=1"), "“Write x=1” at c0 waits for a response");
     assert!(model.playback.playing && now(&model) == begun);
 
-    assert_eq!(enter(&mut model, "c0 get x"), "“get x” at c0 waits for a response");
+    assert_eq!(enter(&mut model, "c0 get x"), "“Read x” at c0 waits for a response");
     assert_eq!(waiting(&model), 1);
     let frames = (0..200).take_while(|frame| {
         update(&mut model, Command::Frame(f64::from(*frame) * 16.0));
@@ -268,7 +319,7 @@ fn a_request_in_a_comparison_is_answered_on_both_sides() {
     enter(&mut model, "c0 put x=1");
     let responses: Vec<&str> = model.panes.iter().map(|pane| &*pane.sandbox.response).collect();
     assert!(model.panes.are_two() && responses[1].contains("succeeded"), "{responses:?}");
-    assert!(model.panes.iter().all(|pane| pane.waiting_requests() == 0));
+    assert!(model.panes.iter().all(|pane| waiting_in(pane) == 0));
 }
 
 #[test]

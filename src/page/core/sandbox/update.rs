@@ -8,7 +8,7 @@ use crate::pane::Pane;
 use crate::playback::{OPENING_SPEED, SPEEDS};
 use crate::sandbox::request::{PATIENCE, Request};
 use crate::sandbox::tracker::Tracker;
-use crate::sandbox::{stop, transcript, words};
+use crate::sandbox::{controls, stop, transcript, words};
 use crate::shared::ByAddress;
 use kernel::action::Action;
 use kernel::time::Time;
@@ -43,16 +43,6 @@ impl Pane {
         self.sandbox.declaration.is_some()
     }
 
-    /// The number of inputs that have no response at the cursor.
-    pub fn waiting_requests(&self) -> usize {
-        let position = self.session.run().position();
-        let waiting =
-            self.sandbox.tracker.requests.iter().filter(|request| request.waits_at(position));
-        let mut actions: Vec<u32> = waiting.filter_map(|request| request.action).collect();
-        actions.dedup();
-        actions.len()
-    }
-
     /// Starts over if the run has changed; true if it has.
     fn renew_sandbox(&mut self) -> bool {
         let edition = Some(self.session.edition());
@@ -68,7 +58,7 @@ impl Pane {
 
         let declaration = Declaration::of(shown.pattern);
         let has_consoles = declaration.lines("consoles").next().is_some();
-        self.sandbox.tracker = Tracker::new(has_consoles, is_quiet(shown));
+        self.sandbox.tracker = Tracker::new(has_consoles);
         self.sandbox.declaration = is_sandbox.then(|| ByAddress::new(declaration));
         true
     }
@@ -81,16 +71,29 @@ impl Pane {
         let is_told = self.session.opened().title == TITLE
             || self.sandbox.entered_in == Some(self.session.document_id());
         let is_read = (is_told || self.is_sandbox()) && self.session.goal().is_none();
+        let scenario = Rc::clone(self.session.scenario());
+        let frame = Rc::clone(self.session.frame());
         let (sandbox, sim) = (&mut self.sandbox, self.session.sim());
-        sandbox.tracker.follow(sim);
+        sandbox.tracker.read_records(sim);
         sandbox.response.clear();
         if !is_read {
             return;
         }
 
+        sandbox.tracker.read_ledger(sim);
         let (requests, position) = (&mut sandbox.tracker.requests, sim.position());
         if is_told {
-            sandbox.response = words::latest(requests, sim).unwrap_or_default();
+            let info = sim.info();
+            let label = |action| {
+                controls::label(
+                    &scenario,
+                    action,
+                    sandbox.declaration.as_ref()?,
+                    info,
+                    &frame.nodes,
+                )
+            };
+            sandbox.response = words::latest(requests, sim, &label).unwrap_or_default();
         }
         let ended =
             |request: &&mut Request| request.is_statement && request.end_before(position).is_some();
@@ -103,8 +106,14 @@ impl Pane {
     fn stop_time(&mut self) -> Time {
         self.renew_sandbox();
         let (tracker, sim) = (&mut self.sandbox.tracker, self.session.sim());
-        sim.look_ahead(sim.now() + PATIENCE, RECORDS_AHEAD);
-        tracker.follow(sim);
+        let horizon = sim.now() + PATIENCE;
+        sim.look_ahead(horizon, RECORDS_AHEAD);
+        tracker.read_records(sim);
+
+        // A ledger ends at its cursor. If the copy reaches a limit, its ledger is still valid up to there.
+        let mut ahead = sim.fork();
+        let _ = ahead.seek_bounded(horizon, RECORDS_AHEAD);
+        tracker.read_ledger(&*ahead);
         stop::stop_time(&tracker.requests, sim)
     }
 }

@@ -1,21 +1,27 @@
 //! The sentence about a request: its response, or that it waits. Nodes have their names, which the caption replaces.
 
 use crate::sandbox::request::{End, EndKind, Request};
-use crate::sandbox::tracker::{REST, role};
+use crate::sandbox::tracker::is_client;
 use kernel::action::Action;
 use kernel::history::{Call, Operation, Outcome};
+use kernel::prose::{self, agree};
 use kernel::record::EventKind;
-use kernel::span::SpanStatus;
 use kernel::time::Duration;
-use pattern::declare::{Outline, Tone};
+use pattern::declare::Tone;
+use pattern::ledger::Outcomes;
 use run::Sim;
 use view::text;
 
 /// For how long a response is told. The run stops within this time after it, when the last messages have arrived.
 const TOLD: Duration = Duration::millis(500);
 
-/// The sentence about the request to which something has happened last; `None` if that is old news.
-pub fn latest(requests: &mut [Request], sim: &mut dyn Sim) -> Option<String> {
+/// The sentence about the request to which something has happened last; `None` if that is old news. `label` gives
+/// the label of the button for an action.
+pub fn latest(
+    requests: &mut [Request],
+    sim: &mut dyn Sim,
+    label: &dyn Fn(u32) -> Option<String>,
+) -> Option<String> {
     let (now, position) = (sim.now(), sim.position());
     let entered = requests
         .iter_mut()
@@ -31,8 +37,13 @@ pub fn latest(requests: &mut [Request], sim: &mut dyn Sim) -> Option<String> {
     })?;
 
     let node = sim.names().of(request.node).to_string();
-    let subject = format!("“{}” at {node}", request.text);
-    let Some(end) = request.end_before(position) else {
+    let label = request.label.get_or_insert_with(|| {
+        let action = request.action.filter(|_| !request.is_statement);
+        action.and_then(label).unwrap_or_else(|| request.text.clone())
+    });
+    let subject = format!("“{label}” at {node}");
+    // A slow node can handle an input without a record of its own, so the position alone does not tell.
+    let Some(end) = request.end_before(position).filter(|end| end.event.at <= now) else {
         return Some(format!("{subject} {}", waits(request, position)));
     };
 
@@ -73,57 +84,78 @@ fn waits(request: &Request, position: u32) -> &'static str {
 }
 
 fn ended(request: &Request, end: End, node: &str, sim: &dyn Sim) -> String {
-    if let Some(miss) = sim.misses().iter().find(|miss| Some(miss.action) == request.action) {
-        return format!("had no effect: {}", miss.why);
+    let miss = sim.misses().iter().find(|miss| Some(miss.action) == request.action);
+    let has_sent =
+        || effects(request, end, sim).any(|effect| matches!(effect, EventKind::Sent { .. }));
+    match (end.kind, miss) {
+        (EndKind::Settled(outcomes), _) => settled(request, end, outcomes, sim),
+        (_, Some(miss)) => format!("had no effect: {}", miss.why),
+        (EndKind::Response, _) => response("got a response", request, end, request.detail.as_ref()),
+        (EndKind::Crash, _) => format!("has no response, because {node} crashed"),
+        (EndKind::Effect, _) if is_client(sim, request.node) && has_sent() => "was sent".into(),
+        (EndKind::Effect, _) => "took effect".into(),
+        (EndKind::Skipped, _) => "was skipped, because the transaction is aborted".into(),
+        (EndKind::Closed, _) => "ended the aborted transaction".into(),
     }
-
-    let predicate = match end.kind {
-        EndKind::Response | EndKind::Moved(_) => return response(request, end, sim),
-        EndKind::Crash => return format!("has no response, because {node} crashed"),
-        EndKind::Effect => "took effect",
-        EndKind::Sent => "was sent",
-        EndKind::Lost => "has no response, because a message was lost",
-        EndKind::Skipped => "was skipped, because the transaction is aborted",
-        EndKind::Closed => "ended the aborted transaction",
-    };
-    predicate.into()
 }
 
-fn response(request: &Request, end: End, sim: &dyn Sim) -> String {
-    let operation = request.handling.operation.and_then(|index| sim.history().get(index as usize));
-    let answered = operation.and_then(|operation| {
-        let (record, outcome) = operation.answer.as_ref()?;
-        (sim.records().get(record.index())?.cause == end.event.record)
-            .then_some((operation, outcome))
-    });
-    let span = request.handling.span.and_then(|index| sim.spans().get(index as usize)?.closed);
-    let is_timer = sim.records().get(end.event.record.index());
-    let is_timer = is_timer.is_some_and(|record| matches!(record.what, EventKind::Expired { .. }));
-    let role = role(sim, request.node);
+/// What the node did in the event that has ended a request.
+fn effects(request: &Request, end: End, sim: &dyn Sim) -> impl Iterator<Item = EventKind> {
+    let causes = [end.event.record, request.entered.record];
+    let following = sim.records().entries(end.event.record.index() + 1).map(|(_, record)| record);
+    following.take_while(move |record| causes.contains(&record.cause)).map(|record| record.what)
+}
 
-    let mut sentence = match (answered, span, end.kind) {
-        (Some((operation, outcome)), ..) => result(request, operation, outcome),
-        (None, Some((_, SpanStatus::Ok)), EndKind::Response) => "succeeded".into(),
-        (None, Some((_, SpanStatus::Error)), EndKind::Response) => "failed".into(),
-        (None, _, EndKind::Moved(state)) if state != REST || role.outline != Outline::Square => {
-            format!(
-                "led to the state {}",
-                text::words(role.diagram.states[usize::from(state)].name)
-            )
+/// The outcome that the ledger has for an input. The records only add a value or a reason to it.
+fn settled(request: &Request, end: End, outcomes: Outcomes, sim: &dyn Sim) -> String {
+    let Outcomes { requests, succeeded, declined, degraded, rejected, failed } = outcomes;
+    let verbs = [
+        (succeeded, "succeeded"),
+        (declined, agree(declined, "was declined", "were declined")),
+        (degraded, "got a fallback"),
+        (rejected, agree(rejected, "was rejected", "were rejected")),
+        (failed, "failed"),
+    ];
+    let mut occurred = verbs.into_iter().filter(|(count, _)| *count > 0);
+    if requests > 1 {
+        let parts: Vec<String> =
+            occurred.map(|(count, verb)| format!("{} {verb}", prose::number(count))).collect();
+        return format!("{}: {}", response("ended", request, end, None), prose::list(&parts));
+    }
+
+    let mut completed = effects(request, end, sim).filter_map(|effect| match effect {
+        EventKind::Completed(index) => sim.history().get(index as usize),
+        _ => None,
+    });
+    // One of several operations does not stand for the request.
+    let operation = completed.next().filter(|_| completed.next().is_none());
+    let logged = effects(request, end, sim).find_map(|effect| match effect {
+        EventKind::Noted(index) if operation.is_none() => sim.notes().get(index as usize),
+        _ => None,
+    });
+
+    let verb = match operation {
+        Some(Operation { answer: Some((_, Outcome::Unknown)), .. }) if failed > 0 => {
+            "ended with an unknown outcome"
         }
-        _ if is_timer => "timed out".into(),
-        _ => "got a response".into(),
+        _ => occurred.next().map_or("ended", |(_, verb)| verb),
     };
+    let successful = operation.filter(|_| succeeded > 0);
+    let value = successful.and_then(|operation| returned(request, operation));
+
+    // The message adds nothing to the result of a plain read or write.
+    let is_plain = successful.is_some_and(|operation| is_literal(request, operation));
+    let detail = logged.or(request.detail.as_ref()).filter(|_| !is_plain);
+    response(value.as_deref().unwrap_or(verb), request, end, detail)
+}
+
+/// `failed after 2 s (timeout)`.
+fn response(verb: &str, request: &Request, end: End, detail: Option<&String>) -> String {
+    let mut sentence = verb.to_string();
     if end.event.at > request.entered.at {
         sentence += &format!(" after {}", text::span(end.event.at.since(request.entered.at)));
     }
-
-    // The message adds nothing to the result of a plain read or write.
-    let is_plain = answered.is_some_and(|(operation, outcome)| {
-        is_literal(request, operation) && matches!(outcome, Outcome::Done(_) | Outcome::Listed(_))
-    });
-    let detail = detail(request, end, sim);
-    if !is_plain && !detail.is_empty() {
+    if let Some(detail) = detail.filter(|detail| !detail.is_empty()) {
         sentence += &format!(" ({detail})");
     }
     sentence
@@ -134,46 +166,19 @@ fn is_literal(request: &Request, operation: &Operation) -> bool {
     operation.call.to_string() == request.text
 }
 
-fn result(request: &Request, operation: &Operation, outcome: &Outcome) -> String {
+/// What a read has returned.
+fn returned(request: &Request, operation: &Operation) -> Option<String> {
     let is_read = matches!(operation.call, Call::Read(_));
-    match outcome {
-        Outcome::Done(Some(value)) if is_read => format!("returned {value}"),
-        Outcome::Done(None) if is_read && is_literal(request, operation) => {
-            "returned no value".into()
-        }
-        Outcome::Listed(values) if values.is_empty() => "returned an empty list".into(),
+    let (_, outcome) = operation.answer.as_ref()?;
+    let value = match outcome {
+        Outcome::Done(Some(value)) if is_read => value.to_string(),
+        Outcome::Done(None) if is_read && is_literal(request, operation) => "no value".into(),
+        Outcome::Listed(values) if values.is_empty() => "an empty list".into(),
         Outcome::Listed(values) => {
             let values: Vec<String> = values.iter().map(u32::to_string).collect();
-            format!("returned {}", text::fitting(&values, 40))
+            text::fitting(&values, 40)
         }
-        Outcome::Done(_) => "succeeded".into(),
-        Outcome::Failed => "failed".into(),
-        Outcome::Refused => "was rejected".into(),
-        Outcome::Unknown => "ended with an unknown outcome".into(),
-    }
-}
-
-/// What the node has logged at the end; otherwise the numbers of its replies, or the last message or timer.
-fn detail(request: &Request, end: End, sim: &dyn Sim) -> String {
-    let handling = &request.handling;
-    let handled = sim.records().entries(end.event.record.index() + 1);
-    let logged = handled.take_while(|(_, record)| record.cause == end.event.record).find_map(
-        |(_, record)| {
-            let EventKind::Noted(index) = record.what else { return None };
-            sim.notes().get(index as usize)
-        },
-    );
-    if let Some(logged) = logged.filter(|_| handling.operation.is_none() && !request.is_statement) {
-        return logged.clone();
-    }
-    if handling.replies.len() + handling.lost < 2 {
-        return request.detail.clone().unwrap_or_default();
-    }
-
-    let kinds = sim.info().messages.iter().zip(0..);
-    let counts = kinds.map(|(kind, index)| {
-        (handling.replies.iter().filter(|reply| **reply == index).count(), kind.name)
-    });
-    let counts = counts.chain([(handling.lost, "lost")]).filter(|(count, _)| *count > 0);
-    counts.map(|(count, name)| format!("{count} × {name}")).collect::<Vec<_>>().join(", ")
+        _ => return None,
+    };
+    Some(format!("returned {value}"))
 }

@@ -9,12 +9,14 @@
 //! Cargo compiles a crate once more for its unit tests. So `catalogue`, `conformance` and `page` have none (`test =
 //! false`). The three test binaries and the unit tests of `src/page/core` cover them.
 
+mod account;
 mod clients;
 #[path = "../common/mod.rs"]
 mod common;
 mod conformance;
 mod contradictions;
 mod designs;
+mod drag;
 mod excuses;
 mod figures;
 mod gallery;

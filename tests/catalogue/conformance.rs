@@ -2,6 +2,8 @@
 //!
 //! `FAULTLINE_SETTINGS=0..500` chooses the random settings of each pattern by their numbers.
 
+mod ledger;
+
 use std::fs;
 use std::path::Path;
 

@@ -23,6 +23,9 @@ const CONFORMANCE_TESTS: &str = "conformance::";
 /// The longest of them.
 const SETTINGS_TEST: &str = "conformance::random_settings";
 
+/// The tests that judge the headline under every lasting fault.
+const DRAG_TESTS: &str = "drag::";
+
 pub struct Part {
     /// A slash separates the name of a group from that of its member.
     pub name: &'static str,
@@ -50,8 +53,9 @@ pub const ALL: &[Part] = &[
     }),
     part("seeds/settings", |report| more_seeds(report, "--test=catalogue", &[SETTINGS_TEST])),
     part("seeds/catalogue", |report| {
-        more_seeds(report, "--test=catalogue", &["--skip", CONFORMANCE_TESTS])
+        more_seeds(report, "--test=catalogue", &["--skip", CONFORMANCE_TESTS, "--skip", DRAG_TESTS])
     }),
+    part("drag", |report| more_seeds(report, "--test=catalogue", &[DRAG_TESTS])),
     part("repairs", |report| slow_unit_tests(report, "Repairs of broken designs", &REPAIRS_TESTS)),
     part("capacity", |report| slow_unit_tests(report, "Capacity against theory", &CAPACITY_TESTS)),
     part("evidence", |report| slow_unit_tests(report, "Evidence for red cells", &[EVIDENCE_TEST])),

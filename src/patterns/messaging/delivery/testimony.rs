@@ -1,4 +1,4 @@
-//! For the observer: the effects of messages in each group. A dead letter is not lost.
+//! For the observer: the effects of messages in each group. A dead letter is skipped, not lost.
 
 use std::iter::repeat_n;
 
@@ -35,6 +35,16 @@ pub(super) fn give(rules: &Delivery, evidence: &Evidence<Delivery>, testimony: &
     testimony
         .count("message", duplicated, &["never-twice", "at-least-once-repeats"])
         .allowed_by((rules.mode == Mode::AtLeastOnce).then_some("mode=at-least-once"));
+
+    // A slow consumer can still give effect to a message that the broker has given up.
+    let cluster = evidence.cluster;
+    let unprocessed = cluster.disk(THE_BROKER).topic.dead().iter().filter(|(group, item)| {
+        cluster.disk(rules.database(*group)).effects.get(&item.number).is_none()
+    });
+    let due = collect(unprocessed.map(|(_, item)| (Key(b'q'), item.number)));
+    testimony
+        .count("message", Rule::Skipped { due, done: Vec::new() }, &[])
+        .verb("left unprocessed in the dead-letter queue");
 }
 
 /// How many there are of each message, by its number.

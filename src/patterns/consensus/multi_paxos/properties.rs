@@ -4,6 +4,7 @@ use super::{Command, Disk, Kind, MultiPaxos, Node, Proposal};
 use check::online::registers;
 use common::checked::{Agreed, Difference};
 use common::quorum::{first, hubs};
+use pattern::loss::under_way;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, MultiPaxos>;
@@ -18,7 +19,8 @@ properties! {
     "one-command" from "Lamport 2001, sections 2.1 and 3": always(one_command)
         .subject("no two servers have learned a command", |_, _, cluster, id| {
             cluster.another(id, |it| cluster.disk(it).decided > 0).is_some()
-        });
+        }),
+        lost_if has_no_copy;
 
     /// Linearizability: clients see the store as if there were one copy
     "linearizable" from "Lamport 2001, section 3; Herlihy and Wing 1990": history(registers)
@@ -55,6 +57,32 @@ fn one_command(_: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, id: NodeId)
         let (name, other, slot) = (cluster.name(id), cluster.name(by), place + 1);
         format!("{name} has learned {item} for slot {slot}, and {other} {first}")
     })
+}
+
+/// Once all copies of a decided command are wiped, nothing keeps the next leader from filling its slot with another.
+fn has_no_copy(rules: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    // The hint is exact, and takes no pass over the log. Only a wipe gets past this test.
+    let (decided, _) = audit.items().size_hint();
+    let servers = || (0..rules.servers).map(NodeId);
+    if servers().any(|id| cluster.disk(id).decided as usize >= decided) {
+        return Ok(());
+    }
+
+    let Some(Some(command)) = audit.items().last() else { return Ok(()) };
+    let is_copy = |proposal: &Option<Proposal>| {
+        proposal.as_ref().is_some_and(|proposal| proposal.command == *command)
+    };
+    let has_copy = |id| {
+        cluster.disk(id).log.get(decided - 1).is_some_and(is_copy)
+            || matches!(cluster.node(id), Some(Node::Server(server)) if server.found.iter().any(is_copy))
+    };
+    let carriers = [Kind::Promise as u8, Kind::Accept as u8];
+    if servers().any(has_copy) || under_way(cluster).any(|flight| carriers.contains(&flight.kind)) {
+        return Ok(());
+    }
+    cluster.violation(format!(
+        "{command} was decided for slot {decided}, but no server has it any more, so the slot is free for another command"
+    ))
 }
 
 /// The commands that wait for a response.

@@ -35,7 +35,7 @@ pub struct Server {
     promises: NodeSet,
     /// Phase 1: of what these have accepted, the proposals with the highest ballots, from the first
     /// slot on that this server does not know to be decided.
-    found: Vec<Option<Proposal>>,
+    pub(super) found: Vec<Option<Proposal>>,
     /// Leader: for each slot that is not decided, the servers that have accepted its proposal.
     accepted: Queue<NodeSet>,
     /// Leader: how long the log was at the last heartbeat.

@@ -23,7 +23,7 @@ pub(super) fn give(rules: &Raft, evidence: &Evidence<Raft>, testimony: &mut Test
         Some(leader) => {
             (vec![leader.machine.clone()], &["leader-completeness", "state-machine-safety"])
         }
-        // A loss violates these properties only when the next leader is elected.
+        // While some server has a copy, a loss violates these properties only when the next leader is elected.
         None => {
             let electable = first(rules.nodes).iter().filter(|id| can_lead(rules, cluster, *id));
             (collect(electable.map(|id| store_at(cluster, id, evidence.audit.applied.0))), &[])
@@ -41,7 +41,7 @@ pub(super) fn give(rules: &Raft, evidence: &Evidence<Raft>, testimony: &mut Test
 }
 
 /// The last index that a server has, or will have when it restarts.
-fn last_kept(cluster: &Cluster<Raft>, id: NodeId) -> Index {
+pub(super) fn last_kept(cluster: &Cluster<Raft>, id: NodeId) -> Index {
     let log = &cluster.disk(id).log;
     if cluster.node(id).is_some() { log.last_index() } else { log.recoverable() }
 }

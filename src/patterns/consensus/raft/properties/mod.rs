@@ -43,7 +43,8 @@ properties! {
     /// Leader Completeness: later leaders have all committed entries
     "leader-completeness" from "Ongaro and Ousterhout 2014, 5.4: Leader Completeness":
         always(safety::leader_completeness)
-        .subject("no commit was followed by a leader of a later term", safety::leads_after_a_commit);
+        .subject("no commit was followed by a leader of a later term", safety::leads_after_a_commit),
+        lost_if safety::has_no_copy;
 
     /// State Machine Safety: all servers apply the same commands
     "state-machine-safety" from "Ongaro and Ousterhout 2014, 5.4.3: State Machine Safety":

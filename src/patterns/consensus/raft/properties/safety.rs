@@ -3,13 +3,16 @@
 
 use super::super::log::{Entry, Index, Log, Term};
 use super::super::machine::Op;
+use super::super::message::Kind;
 use super::super::quorum::Config;
+use super::super::testimony::last_kept;
 use super::super::{Disk, Raft};
 use super::{Audit, Cluster, PerServer, leader, server};
 use common::unhashed::Unhashed;
 use kernel::blocks::Blocks;
 use kernel::ids::RecordId;
 use kernel::vec_map::VecMap;
+use pattern::loss::under_way;
 use pattern::prelude::*;
 
 /// What these checks remember of the run. Lists by index begin at index 1.
@@ -35,6 +38,8 @@ pub struct Memory {
     applied: Blocks<First<(Entry, u64)>>,
     /// How far each server was last seen to have applied its log.
     seen: PerServer<Index>,
+    /// Whether a crash has left a committed entry on no server, but perhaps in a message.
+    is_loss_suspected: Unhashed<bool>,
 }
 
 /// Something about an entry, and the first server of which it was true.
@@ -211,6 +216,33 @@ fn has_committed(
          {earlier}"
     );
     cluster.violation_since(reason, Some(lost.record))
+}
+
+/// No later leader can have a committed entry whose last copy a crash has destroyed.
+pub fn has_no_copy(rules: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Memory { committed, is_loss_suspected, .. } = &mut audit.safety;
+    if cluster.node(id).is_some() && !is_loss_suspected.0 {
+        return Ok(());
+    }
+
+    // A log with the last committed entry has all earlier ones.
+    let Some(last) = committed.last() else { return Ok(()) };
+    let index = committed.len() as Index;
+    let has_copy = |server| {
+        let log = &cluster.disk(server).log;
+        log.base().index > index
+            || log.chain(index) == Some(last.chain) && index <= last_kept(cluster, server)
+    };
+    is_loss_suspected.0 = !(0..rules.nodes).map(NodeId).any(has_copy);
+
+    let carriers = [Kind::AppendEntries as u8, Kind::InstallSnapshot as u8];
+    if !is_loss_suspected.0 || under_way(cluster).any(|flight| carriers.contains(&flight.kind)) {
+        return Ok(());
+    }
+    let (leader, (entry, _)) = (cluster.name(last.node), last.what);
+    let reason =
+        format!("{leader} committed “{entry}” at index {index}, but no server has it any more");
+    cluster.violation_since(reason, Some(last.record))
 }
 
 /// State Machine Safety (5.4.3): if a server has applied a log entry at a given index to its state

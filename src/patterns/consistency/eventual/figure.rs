@@ -1,5 +1,6 @@
 //! The figure of eventual consistency: the writes of each replica, how they spread, and what each replica shows.
 
+use super::properties::is_publishing;
 use super::{Change, Disk, Eventual, Message, Title};
 use crate::shared::exchange::{broadcast, interruption};
 use crate::shared::gossip::OperationId;
@@ -99,7 +100,7 @@ impl Illustrator<Eventual> for Spreading {
         self.events.reach(node, &|node, number| disk.operations.has(OperationId { node, number }));
     }
 
-    fn figure(&self, _: &Eventual, cluster: &Cluster) -> Figure {
+    fn figure(&self, rules: &Eventual, cluster: &Cluster) -> Figure {
         let mut all = VersionVector::default();
         cluster.ids().for_each(|id| all.merge(cluster.disk(id).operations.vector()));
         let lacks = |id: &NodeId| !cluster.disk(*id).operations.vector().covers(&all);
@@ -107,22 +108,31 @@ impl Illustrator<Eventual> for Spreading {
             |id: &NodeId| self.replicas.get(id).is_some_and(|it| it.likes.0 != it.likes.1);
         // The first property is that replicas converge.
         let is_stuck = cluster.is_stuck(0);
+        let has_diverged = |id: &NodeId| {
+            let has = cluster.disk(*id).operations.vector();
+            let has_missed =
+                |origin| has.get(origin) < all.get(origin) && !is_publishing(cluster, origin, *id);
+            is_stuck && lacks(id) || !rules.anti_entropy && cluster.ids().any(has_missed)
+        };
+        let diverged = cluster.ids().find(has_diverged);
         let lanes = cluster.ids().map(|node| {
             let text = shows(cluster.disk(node));
             let (state, remark) = match lacks(&node) {
                 _ if miscounts(&node) => (marked(text, Hue::Violation), "too many"),
-                true if is_stuck => (marked(text, Hue::Violation), "diverged"),
+                true if has_diverged(&node) => (marked(text, Hue::Violation), "diverged"),
                 true => (Chip::new(text, Hue::Trying, Fill::Dashed), "stale"),
                 false => (marked(text, Hue::Good), ""),
             };
             Lane { node, label: cluster.name(node).into(), state, remark }
         });
-        let (behind, cut) =
-            (cluster.ids().find(lacks).map(|id| cluster.name(id)), interruption(cluster, "writes"));
+        let (behind, cut) = (
+            diverged.or(cluster.ids().find(lacks)).map(|id| cluster.name(id)),
+            interruption(cluster, "writes"),
+        );
         let sentence = match (cluster.ids().find(miscounts), cut, behind, self.lost) {
             (Some(id), ..) => format!("{} has counted the same like twice", cluster.name(id)),
             (_, Some(sentence), ..) => sentence,
-            (.., Some(name), _) if is_stuck => {
+            (.., Some(name), _) if diverged.is_some() => {
                 format!("{name} has missed a write, and nothing sends it again")
             }
             (.., Some((lost, won))) => format!(
@@ -134,7 +144,7 @@ impl Illustrator<Eventual> for Spreading {
             _ => "All replicas have the same writes, so they have converged".into(),
         };
         let violation = behind
-            .filter(|_| is_stuck)
+            .filter(|_| diverged.is_some())
             .map(|name| format!("{name} never gets the lost write|a write never arrives"));
         Figure::new(
             "Writes and how they spread",

@@ -28,6 +28,7 @@ use crate::shared::gossip::{self, Operation, OperationId, Operations, Shared};
 use crate::shared::lag;
 use crate::shared::versions::VersionVector;
 use common::client::Workload;
+use common::unhashed::Unhashed;
 use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
 
@@ -164,6 +165,8 @@ pub struct Node {
     /// Which of them it has asked last.
     round: u16,
     state: State,
+    /// For the checks: how many of its changes wait for `publish_delay`.
+    unpublished: Unhashed<u32>,
 }
 
 /// A title with its timestamp and its operation, in the order of precedence.
@@ -203,7 +206,12 @@ impl Pattern for Eventual {
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Eventual>) -> Node {
         cx.set_staggered(Timer::Gossip, self.gossip_every);
         self.workload().start(cx);
-        let mut node = Node { others: Shared::default(), round: 0, state: State::Shared };
+        let mut node = Node {
+            others: Shared::default(),
+            round: 0,
+            state: State::Shared,
+            unpublished: Unhashed(0),
+        };
         node.update(disk, cx);
         node
     }
@@ -279,7 +287,10 @@ impl Pattern for Eventual {
         lag::accept_write(cx, disk.operations.vector());
         match cx.options().publish_delay {
             Duration::ZERO => publish(&operation, cx),
-            delay => cx.set_added_timer(options::Pending::Publish(operation.id.number), delay),
+            delay => {
+                node.unpublished.0 += 1;
+                cx.set_added_timer(options::Pending::Publish(operation.id.number), delay);
+            }
         }
         node.update(disk, cx);
     }

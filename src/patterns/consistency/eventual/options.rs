@@ -31,8 +31,15 @@ impl Extensible for Eventual {
     const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_TIMERS: &'static [pattern::declare::TimerKind] = Pending::ALL;
 
-    fn on_added_timer(&self, _: &mut Node, disk: &mut Disk, timer: Pending, cx: &mut Cx<Eventual>) {
+    fn on_added_timer(
+        &self,
+        node: &mut Node,
+        disk: &mut Disk,
+        timer: Pending,
+        cx: &mut Cx<Eventual>,
+    ) {
         let Pending::Publish(number) = timer;
+        node.unpublished.0 -= 1;
         let id = OperationId { node: cx.me(), number };
         if let Some(operation) = disk.operations.all().iter().rfind(|it| it.id == id) {
             super::publish(operation, cx);

@@ -3,7 +3,9 @@
 use super::{Change, Disk, Eventual, Kind, Title};
 use crate::shared::spread::{Spread, WriteId};
 use kernel::vec_map::VecMap;
+use pattern::loss::under_way;
 use pattern::prelude::*;
+use pattern::scope::is_too_lossy;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Eventual>;
 
@@ -11,7 +13,8 @@ properties! {
     pub const ALL: [Property<Eventual>];
 
     /// Eventual consistency: every write takes effect at every replica
-    "converges" from "Vogels 2009: eventual consistency": each(divergences, awaited, within);
+    "converges" from "Vogels 2009: eventual consistency": each(divergences, awaited, within),
+        lost_if never_arrives;
 
     /// A replica counts each like exactly once
     "counts-once" from "Terry et al. 1995, section 5.1": always(counts_once)
@@ -109,6 +112,37 @@ fn awaited(_: &Eventual, cluster: &Cluster, divergence: Divergence) -> String {
             format!("the post at {} does not match the writes that it has", cluster.name(id))
         }
     }
+}
+
+/// A write never reaches a replica if no message can carry it and no replica will send it.
+fn never_arrives(rules: &Eventual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    // Such a network would excuse a loss with any cause. A wait that gets stuck is judged by its cause.
+    if is_too_lossy(cluster.network().settings()) {
+        return Ok(());
+    }
+    let carriers = [Kind::Change as u8, Kind::Missed as u8];
+    let may_arrive = |replica, write @ (origin, _): WriteId| {
+        if rules.anti_entropy {
+            cluster.ids().any(|id| !audit.spread.lacks(id, write))
+                || under_way(cluster).any(|flight| carriers.contains(&flight.kind))
+        } else {
+            is_publishing(cluster, origin, replica)
+        }
+    };
+
+    let lost = audit.spread.ends_of_gaps().find(|(replica, write)| !may_arrive(*replica, *write));
+    cluster.violation_if(lost, |(replica, write)| {
+        let gap = awaited(rules, cluster, Divergence::Lacks(replica, write));
+        format!("{gap}, and no replica will send it")
+    })
+}
+
+/// Whether a change of one replica is on its way to another, or has yet to be sent.
+pub(super) fn is_publishing(cluster: &Cluster, from: NodeId, to: NodeId) -> bool {
+    cluster.node(from).is_some_and(|node| node.unpublished.0 > 0)
+        || under_way(cluster).any(|flight| {
+            flight.kind == Kind::Change as u8 && (flight.id.from, flight.id.to) == (from, to)
+        })
 }
 
 /// Time to ask all others.

@@ -74,6 +74,14 @@ impl Spread {
         self.lacking.get(&(replica, origin)).is_some_and(|it| it.binary_search(&position).is_ok())
     }
 
+    /// Each replica with the oldest and the newest write that it lacks of each origin.
+    pub(crate) fn ends_of_gaps(&self) -> impl Iterator<Item = (NodeId, WriteId)> {
+        self.lacking.iter().flat_map(|((replica, origin), positions)| {
+            let ends = positions.first().into_iter().chain(positions.last());
+            ends.map(|position| (*replica, (*origin, *position)))
+        })
+    }
+
     /// Each replica with each write that it lacks.
     pub(crate) fn outstanding(&self) -> impl Iterator<Item = (NodeId, WriteId)> {
         self.lacking.iter().flat_map(|((replica, origin), positions)| {

@@ -1,10 +1,11 @@
 //! The properties of the sharded store: the groups together behave like one list for each key, each shard has one
 //! owner, and moves and requests end.
 
+use super::testimony::servers;
 use super::{Disk, Group, Kind, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
 use check::online::registers;
 use common::checked::Committed;
-use common::replicated::{can_elect, failover};
+use common::replicated::{can_elect, failover, limitation};
 use kernel::history::Call;
 use kernel::ids::OpId;
 use pattern::prelude::*;
@@ -25,12 +26,14 @@ properties! {
     "moves-end" from "MIT 6.5840, Lab 5": each(moves, move_awaited, within)
         .subject("no shard has moved", |_, _, cluster, id| cluster.disk(id).config.number > 1)
         .assumes(elects)
-        .despite(is_available);
+        .despite(is_available),
+        limitation_if why_no_move;
 
     /// Every request gets a response
     "answered" from "MIT 6.5840, Lab 5": each(requests, response_awaited, within)
         .assumes(elects)
-        .despite(is_available);
+        .despite(is_available),
+        limitation_if why_no_response;
 }
 
 /// What the checks remember.
@@ -114,10 +117,29 @@ fn elects(it: &RaftKvShards, network: Network) -> Result<(), String> {
 fn is_available(it: &RaftKvShards, _: &Audit, cluster: &Cluster) -> bool {
     let is_client = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Client(_)));
     let callers = collect(cluster.ids().filter(is_client).chain([THE_CONTROLLER]));
-    let servers = |group| collect((0..it.servers).map(|index| it.server(group, index)));
+    let members = |group| collect(servers(it, group).iter());
     !cluster.has_gray_failure()
         && callers.iter().all(|id| cluster.are_connected(*id, THE_CONTROLLER))
-        && (0..it.groups).all(|group| cluster.majority_reaches(&servers(group), &callers))
+        && (0..it.groups).all(|group| cluster.majority_reaches(&members(group), &callers))
+}
+
+/// The known limitation, if it applies to each group that a move needs and that does not work.
+fn why_no_move(rules: &RaftKvShards, _: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    let Disk { config, next, .. } = cluster.disk(THE_CONTROLLER);
+    let moves = config.owners.iter().zip(next).filter(|(from, to)| from != to);
+    let needed = moves.flat_map(|(from, to)| [*from, *to]).map(|group| servers(rules, group));
+    needed
+        .filter(|group| !cluster.majority_reaches(&collect(group.iter()), &[THE_CONTROLLER]))
+        .map(|group| limitation(cluster, group, &[THE_CONTROLLER]))
+        .reduce(Option::and)?
+}
+
+/// The known limitation, if it applies to the group that the oldest request waits for.
+fn why_no_response(rules: &RaftKvShards, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    let waiting = requests(rules, audit, cluster).into_iter();
+    let (id, _) = waiting.min_by_key(|(_, (operation, _))| operation.0)?;
+    let Node::Client(client) = cluster.node(id)? else { return None };
+    limitation(cluster, servers(rules, client.awaited_group()?), &[id])
 }
 
 /// Time for a failover. Then each of the three steps of a move, and a request that waits for them, may have

@@ -78,6 +78,6 @@ fn all_wait_for_a_majority(rules: &RaftKvShards, cluster: &Cluster) -> bool {
     !awaited.is_empty() && !awaited.iter().any(can_commit)
 }
 
-fn servers(rules: &RaftKvShards, group: Group) -> NodeSet {
+pub(super) fn servers(rules: &RaftKvShards, group: Group) -> NodeSet {
     (0..rules.servers).map(|index| rules.server(group, index)).collect()
 }

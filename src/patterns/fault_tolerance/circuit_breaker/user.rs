@@ -62,8 +62,7 @@ impl User {
             let trace = number.saturating_mul(SAMPLED.into()) + u32::from(index);
             context = SpanContext::begin(ctx.cx, trace, format_args!("order {number}"));
         }
-        // Separate classes keep served pages from hiding an outage of orders.
-        ledger::open(ctx.cx, number, if order { Class::Write } else { Class::Read });
+        ledger::open(ctx.cx, number, Class::Request);
         self.open.push((number, context, order));
         ctx.cx.set_timer(Timer::Patience(number), ctx.rules.patience);
         ctx.cx.send(THE_CALLER, Message::Request { number, order, context });

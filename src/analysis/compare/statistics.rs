@@ -234,9 +234,13 @@ pub(crate) fn rows(runs: Vec<Vec<RunMetric>>) -> Vec<Row> {
         for RunMetric { name, unit, value } in figures {
             let known = rows.iter().position(|it| it.name.key == name.key && it.unit == unit);
             let at = known.unwrap_or_else(|| {
-                rows.insert(index, Row { name, unit, values: vec![None; count] });
+                rows.insert(index, Row { name: name.clone(), unit, values: vec![None; count] });
                 index
             });
+            // A caveat in the title of one run applies to the row.
+            if name.title != name.key {
+                rows[at].name = name;
+            }
             rows[at].values[run] = value;
             index = at + 1;
         }
@@ -306,9 +310,13 @@ pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> 
                     sorted.extend(waits.iter().map(|wait| wait / 1_000));
                 }
                 by_key(&mut sorted, |it| *it);
+                let omits_waits = !has_loads && metric.unit == "ms" && !waits.is_empty();
+                let caveat = if omits_waits { " (completed only)" } else { "" };
                 for (rank, of_thousand) in [("median", 500), ("p99", 990)] {
                     let value = quantile(&sorted, of_thousand);
-                    rows.push(figure(&format!("{}, {rank}", capital(name)), unit, value));
+                    let key = format!("{}, {rank}", capital(name));
+                    let name = MetricName { title: format!("{key}{caveat}"), key };
+                    rows.push(RunMetric { name, unit, value });
                 }
             }
         }

@@ -283,7 +283,7 @@ const INFO: Info = Info {
             "database queries", Trying, delivered Kind::Row;
         }
         /// What does a miss cost? In a stampede, queries wait for each other.
-        "Read latency, in ms": Lines, every ms(500) => {
+        "Latency of completed reads, in ms": Lines, every ms(500) => {
             "median", Quiet, quantile Metric::Latency, 500;
             "p99", Trying, quantile Metric::Latency, 990;
         }

@@ -223,7 +223,7 @@ at 1s input c0 get x",
             "stale", Bad, count Metric::Old;
         }
         /// How long do clients wait? As long as the slowest member of the quorum takes.
-        "Request latency, in ms": Lines, every ms(500) => {
+        "Latency of completed requests, in ms": Lines, every ms(500) => {
             "median", Quiet, quantile Metric::Latency, 500;
             "p99", Trying, quantile Metric::Latency, 990;
         }

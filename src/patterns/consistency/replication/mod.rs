@@ -259,7 +259,7 @@ const INFO: Info = Info {
             "rejected", Bad, delivered Kind::ReadOnly;
         }
         /// What does waiting for replicas cost? A round trip, or one hop for each database of a chain.
-        "Write latency, in ms": Lines, every ms(500) => {
+        "Latency of completed writes, in ms": Lines, every ms(500) => {
             "median", Quiet, quantile Metric::Latency, 500;
             "p99", Trying, quantile Metric::Latency, 990;
         }

@@ -198,7 +198,7 @@ at 1s input c0 append 2 to t",
             "nobody", Bad, count Metric::TurnedAway;
         }
         /// How long clients wait for a server that has caught up, including the reads that they give up.
-        "Read latency, in ms": Lines, every ms(500) => {
+        "Latency of completed reads, in ms": Lines, every ms(500) => {
             "median", Quiet, quantile Metric::ReadLatency, 500;
             "p99", Trying, quantile Metric::ReadLatency, 990;
         }

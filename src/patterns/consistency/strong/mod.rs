@@ -152,7 +152,7 @@ at 1s input c1 move 20 a1 a0",
             "transfers", Good, count Metric::Done;
         }
         /// How long do transfers take? The longest have waited for locks.
-        "Transfer latency, in ms": Lines, every ms(500) => {
+        "Latency of completed transfers, in ms": Lines, every ms(500) => {
             "median", Quiet, quantile Metric::Took, 500;
             "maximum", Bad, quantile Metric::Took, 1_000;
         }

@@ -225,7 +225,7 @@ const INFO: Info = Info {
     telling: StoryPanel::Chart(0),
     charts: charts! {
         /// What does durability cost? Every write waits for an fsync, and for the one that is running.
-        "Write latency, in ms": Lines, every ms(250) => {
+        "Latency of completed writes, in ms": Lines, every ms(250) => {
             "median", Quiet, quantile Metric::Latency, 500;
             "p99", Bad, quantile Metric::Latency, 990;
         }

@@ -260,7 +260,7 @@ at 1s input c0 request",
     telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How long do clients wait, errors and timeouts included? The p99 shows a slow server that the median hides.
-        "Latency, in ms": Lines, every ms(500) => {
+        "Latency of completed requests, in ms": Lines, every ms(500) => {
             "median", Good, quantile Metric::Took, 500;
             "p99", Bad, quantile Metric::Took, 990;
         }

@@ -226,7 +226,7 @@ at 1s input c1 pay 7",
             "503", Bad, sent Kind::Failed;
         }
         /// What retrying costs the client in time.
-        "Payment latency including retries, in ms": Lines, every secs(1) => {
+        "Latency of completed payments with their retries, in ms": Lines, every secs(1) => {
             "median", Good, quantile Metric::Delay, 500;
             "p99", Bad, quantile Metric::Delay, 990;
         }

@@ -241,7 +241,7 @@ at 1s input c0 get a",
             "s6", Trying, count Metric::RequestsAtS6; "s7", Good, count Metric::RequestsAtS7;
         }
         /// What a scan costs compared with a single key: it takes as long as the slowest shard.
-        "Median latency, in ms": Lines, every ms(500) => {
+        "Median latency of completed requests, in ms": Lines, every ms(500) => {
             "single key", Good, quantile Metric::Latency, 500;
             "scan", Bad, quantile Metric::ScanLatency, 500;
         }

@@ -224,7 +224,7 @@ const INFO: Info = Info {
     telling: StoryPanel::Trace,
     charts: charts! {
         /// How long do clients wait, failures and timeouts included? A trace shows which service they wait for.
-        "Latency, in ms": Lines, every ms(500) => {
+        "Latency of completed requests, in ms": Lines, every ms(500) => {
             "median", Leading, quantile Metric::ResponseTime, 500;
             "p99", Bad, quantile Metric::ResponseTime, 990;
         }

@@ -182,7 +182,7 @@ at 1s input c0 show a",
     telling: StoryPanel::History,
     charts: charts! {
         /// How long do clients wait? Requests queue at a busy server.
-        "Latency, in ms": Lines, every ms(500) => {
+        "Latency of completed requests, in ms": Lines, every ms(500) => {
             "query, median", Good, quantile Metric::Query, 500;
             "query, p99", Trying, quantile Metric::Query, 990;
             "command, median", Leading, quantile Metric::Command, 500;

@@ -71,6 +71,11 @@ pub fn observe(sim: &dyn Sim) -> Option<Report> {
     Some(Report { service, counts, stopped_at: stopped_at.map(|at| at.0) })
 }
 
+/// What has become of the requests up to the cursor. Unlike [`observe`], this reads only the ledger.
+pub fn service(sim: &dyn Sim) -> Service {
+    Service::of(sim, ledger::of(&sim.testimony()))
+}
+
 /// The result of a rule.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Tally {

@@ -5,7 +5,7 @@ use std::fmt;
 use kernel::prose;
 use kernel::time::{Duration, Time};
 use pattern::ledger::{Class, Ledger, OVERDUE_MIN, Outcomes, Waiting};
-use pattern::statistics::outcomes_of_loads;
+use pattern::statistics::{Histogram, outcomes_of_loads};
 use run::Sim;
 use serde::Serialize;
 
@@ -42,9 +42,11 @@ pub struct Service {
     /// The class of the overdue requests, if they share one.
     #[serde(skip)]
     pub(crate) overdue_class: Option<Class>,
-    /// Whether the slowest served request was overdue.
+    /// About how many served requests took longer than the allowance, after which a request is overdue.
     #[serde(skip)]
-    pub(crate) has_late_success: bool,
+    pub(crate) late: u64,
+    #[serde(skip)]
+    pub(crate) allowance: Duration,
 }
 
 /// A backlog that keeps growing, is far behind, or that a fault has stalled.
@@ -109,7 +111,12 @@ impl Service {
                 .filter_map(|backlog| Backlog::if_unusual(backlog, has_lasting_fault, now))
                 .collect(),
             overdue_class: overdue().next().map(|request| request.class).filter(is_shared),
-            has_late_success: ledger.latency().max() > allowance,
+            late: ledger
+                .latency()
+                .since(&Histogram::default())
+                .filter_map(|(latency, count)| (latency > allowance).then_some(count))
+                .sum(),
+            allowance,
         }
     }
 

@@ -13,16 +13,17 @@ use crate::{Count, Harm, Report};
 pub(super) enum Durability {
     /// All of it was found.
     NothingLost,
-    /// Some of it could not be read.
+    /// Some of it could not be read, or nothing checks what a lost disk held.
     Unknown,
     NoClaim,
 }
 
 impl Durability {
-    pub(super) fn of(report: Option<&Report>) -> Durability {
+    pub(super) fn of(report: Option<&Report>, has_wipe: bool) -> Durability {
         let counts = report.map_or(&[][..], |report| &report.counts);
         let losses = || counts.iter().filter(|count| count.harm == Harm::Lost);
-        if losses().any(|count| count.is_partial) {
+        let is_unchecked = has_wipe && report.is_some() && losses().next().is_none();
+        if is_unchecked || losses().any(|count| count.is_partial) {
             Durability::Unknown
         } else if losses().next().is_some() && losses().all(Count::is_none_seen) {
             Durability::NothingLost
@@ -33,14 +34,17 @@ impl Durability {
 }
 
 /// A clause for each kind of harm that has occurred.
-pub(super) fn harms(parts: &[Statistics], report: Option<&Report>) -> Vec<Clause> {
+pub(super) fn harms(parts: &[Statistics], report: Option<&Report>, has_wipe: bool) -> Vec<Clause> {
+    // After a wipe, the setting that allows a harm need not be its cause. Otherwise it is named once.
+    let mut named = None;
     let counted = report.into_iter().flat_map(Report::harms).map(|count| {
         let (kind, tone) = match count.harm {
             Harm::Lost | Harm::Duplicated => (Kind::Data, Tone::Harm),
             Harm::Reordered | Harm::Stale | Harm::Skipped => (Kind::Anomaly, Tone::Warning),
         };
         let clause = Clause::new(kind, tone, count.phrase()).about(count.count.into());
-        Clause { detail: count.permission(), ..clause }
+        let is_new = named.replace(&count.allowed_by) != Some(&count.allowed_by);
+        if is_new && !has_wipe { Clause { detail: count.permission(), ..clause } } else { clause }
     });
 
     let damaged = damage(parts).into_iter().map(|(damage, total)| {

@@ -11,12 +11,14 @@
 //!
 //! “Since” gives a cause that the pattern has checked. “While” only names the faults that are in force.
 
+mod blocks;
 mod data;
 mod guarantees;
 mod requests;
 
 use std::fmt;
 
+use kernel::action::Action;
 use kernel::host::Status;
 use kernel::ids::RecordId;
 use kernel::order::by_key;
@@ -25,6 +27,7 @@ use pattern::labels::Labels;
 use pattern::ledger;
 use run::Sim;
 use run::assessment::Assessment;
+use run::faults::Episode;
 use serde::Serialize;
 
 use crate::{Report, Service};
@@ -171,19 +174,27 @@ impl Headline {
         let faults = run::faults::in_force(sim).map(|clause| labels.substitute(&clause));
         let broken = guarantees::gravest(assessments);
 
-        let mut clauses = data::harms(&parts, report);
-        clauses.extend(requests::troubles(&service, obstacle_in(&testimony), sim.now()));
-        clauses.extend(requests::abandoned_work(&parts));
+        let is_wipe =
+            |episode: &Episode| matches!(sim.actions()[episode.action].action, Action::Wipe(_));
+        let has_wipe = run::faults::of(sim).iter().any(is_wipe);
 
-        // A loss needs no second statement by the property that merely documents it.
-        if let Some((_, assessment)) = broken.filter(|(_, found)| !data::restates(report, found))
-            && let Some(mut clause) = guarantees::broken(assessment, sim.now(), labels)
-        {
-            // The message of a promise counts requests only up to its violation, which would clash with the totals.
-            if sim.language().is_some() && service.failed + service.rejected + service.overdue > 0 {
-                clause.detail = format!(": “{}”", assessment.property.name);
+        let mut troubles = requests::troubles(&service, obstacle_in(&testimony), sim.now());
+        if let Some(failures) = troubles.iter_mut().find(|clause| clause.kind == Kind::Failures) {
+            failures.lead.extend(blocks::hidden_load(&parts, &service));
+            // The message of a promise counts requests only up to its violation.
+            if sim.language().is_some() && broken.is_some() {
+                failures.lead.insert_str(0, "in all, ");
             }
-            clauses.push(clause);
+        }
+
+        let mut clauses = data::harms(&parts, report, has_wipe);
+        // A loss needs no second statement by the property that merely documents it.
+        let news = broken.filter(|(_, assessment)| !data::restates(report, assessment));
+        clauses.extend(news.and_then(|(_, found)| guarantees::broken(found, sim.now(), labels)));
+        clauses.extend(troubles);
+        clauses.extend(blocks::abandoned_work(&parts));
+        if clauses.is_empty() {
+            clauses.extend(blocks::failing_block(&parts));
         }
         if clauses.iter().all(|clause| clause.kind > Kind::Blocked) {
             let blocked = guarantees::blocked(assessments, sim.now(), faults.as_deref(), labels);
@@ -198,7 +209,7 @@ impl Headline {
         let mut sentence = clauses.into_iter().reduce(Clause::followed_by).unwrap_or_else(|| {
             requests::progress(&service).unwrap_or_else(|| guarantees::kept(assessments))
         });
-        sentence.add_durability(Durability::of(report));
+        sentence.add_durability(Durability::of(report, has_wipe));
         if let Some(faults) = faults {
             sentence.add_faults(&faults);
             // If nobody asks any longer, nothing shows that the system still works.

@@ -3,13 +3,14 @@
 use kernel::prose::{self, agree, count, number};
 use kernel::time::{Duration, Time};
 use pattern::ledger::{Class, OVERDUE_MIN};
-use pattern::statistics::{Counted, Statistics, counters};
 
 use super::{Cause, Clause, Kind, Tone};
 use crate::{Gap, Service};
 
 /// Amid failures or waits, short gaps between successes occur by chance.
 const OUTAGE_MIN_AMID_HARM: Duration = Duration::secs(1);
+/// Fewer late requests than this are not counted, since each client has one after any outage.
+const MANY_MIN: u64 = 10;
 
 /// All that went wrong with requests. The last clause about an unserved request names the obstacle.
 pub(super) fn troubles(service: &Service, obstacle: Option<&str>, now: Time) -> Vec<Clause> {
@@ -36,30 +37,6 @@ pub(super) fn troubles(service: &Service, obstacle: Option<&str>, now: Time) -> 
         ..Clause::new(Kind::Backlog, Tone::Warning, backlog.to_string()).about(backlog.size)
     }));
     clauses
-}
-
-/// The work that a design has given up after the response, which no user waits for.
-pub(super) fn abandoned_work(parts: &[Statistics]) -> Vec<Clause> {
-    let nodes = parts.iter().flat_map(|part| &part.nodes);
-    let dead_letters: u64 = nodes.map(|node| u64::from(node.dead_letters)).sum();
-    let calls = parts
-        .iter()
-        .flat_map(counters)
-        .filter(|counter| counter.subject == Counted::UnsuccessfulAsyncCalls);
-
-    let kinds = [
-        (dead_letters, "event", "went to a dead-letter queue"),
-        (
-            calls.map(|counter| counter.total).sum(),
-            "asynchronous call",
-            "failed or got no response",
-        ),
-    ];
-    let clause = |(size, noun, verb): (u64, &str, &str)| {
-        let lead = format!("{} {verb}", count(size, noun));
-        (size > 0).then(|| Clause::new(Kind::Failures, Tone::Warning, lead).about(size))
-    };
-    kinds.into_iter().filter_map(clause).collect()
 }
 
 /// `7 of 80 requests failed and 3 were rejected`.
@@ -107,13 +84,24 @@ fn waiting(service: &Service) -> Option<Clause> {
     Some(Clause::new(Kind::Waiting, Tone::Warning, lead).about(service.overdue))
 }
 
-/// A long wait that has ended, unless an outage accounts for most of it.
+/// Long waits that have ended, unless they are few and an outage accounts for them.
 fn late_success(service: &Service, outage: Option<Gap>) -> Option<Clause> {
+    let are_many = service.late >= MANY_MIN;
     let is_told = outage.is_some_and(|gap| gap.duration * 2 > service.longest_wait);
-    (service.has_late_success && !is_told).then(|| {
-        let wait = prose::duration(Duration(service.longest_wait));
-        Clause::new(Kind::Waiting, Tone::Warning, format!("the slowest success took {wait}"))
-    })
+    if service.late == 0 || is_told && !are_many {
+        return None;
+    }
+
+    let wait = prose::duration(Duration(service.longest_wait));
+    let served = if service.degraded > 0 { "fallback or success" } else { "success" };
+    let mut clause =
+        Clause::new(Kind::Waiting, Tone::Warning, format!("the slowest {served} took {wait}"));
+    if are_many {
+        let allowance = prose::duration(service.allowance);
+        clause.detail =
+            format!(", and about {} took longer than {allowance}", number(service.late));
+    }
+    Some(clause)
 }
 
 /// The clause of a run whose requests have no [`troubles`], if it has any requests.

@@ -1,6 +1,6 @@
 //! How the outcomes of two runs differ for their users.
 
-use kernel::history;
+use observer::Service;
 use pattern::statistics::{self, Counter};
 use run::Sim;
 use run::assessment::Assessment;
@@ -69,11 +69,15 @@ fn figures(runs: [Outcome; 2]) -> Vec<String> {
         }
     }
 
+    let services = runs.map(|run| observer::service(run.sim));
+    let requests = |what, size: fn(&Service) -> u64| counted(what, services.each_ref().map(size));
     let clauses = [
-        counted("failed requests", loads.each_ref().map(|load| load.failed)),
-        counted("requests still waiting", loads.each_ref().map(|load| load.overdue)),
+        requests("failed requests", |service| service.failed + service.rejected),
+        requests("requests still waiting", |service| service.overdue),
         latency,
-        counted("successful operations", runs.map(Outcome::successful_operations)),
+        // A pattern's client that waits makes no further requests, so only its successes show the size of an outage.
+        requests("successful requests", |service| service.succeeded)
+            .filter(|_| runs[0].sim.language().is_none()),
     ];
     damage.into_iter().chain(clauses).flatten().collect()
 }
@@ -86,15 +90,5 @@ impl Outcome<'_> {
 
     fn counters(self) -> Vec<Counter> {
         self.sim.statistics().iter().flat_map(statistics::counters).copied().collect()
-    }
-
-    /// Those of a pattern's clients.
-    fn successful_operations(self) -> u64 {
-        let responses = self.sim.history().iter().filter_map(|operation| operation.answer.as_ref());
-        let successes = responses.filter(|(record, outcome)| {
-            record.0 < self.sim.position()
-                && matches!(outcome, history::Outcome::Done(_) | history::Outcome::Listed(_))
-        });
-        successes.count() as u64
     }
 }

@@ -1,7 +1,7 @@
 //! Tests lanes, moments and faults of small hand-written runs.
 
 use super::*;
-use crate::compat::inputs::is_fault;
+use crate::compat::is_fault;
 use crate::test_cluster::{INFO, roles};
 use kernel::action::{Action, Link};
 use kernel::ids::RecordId;

@@ -38,6 +38,7 @@ pub struct Backlog {
     /// When it last shrank, or was empty.
     pub progressed_at: Time,
     lanes: VecMap<u32, Lane>,
+    grew_at: Time,
     empty_at: Time,
     /// How much was done since then.
     done: u64,
@@ -54,6 +55,7 @@ impl Backlog {
             size: 0,
             progressed_at: Time::ZERO,
             lanes: VecMap::default(),
+            grew_at: Time::ZERO,
             empty_at: Time::ZERO,
             done: 0,
             interval: INTERVAL_MIN,
@@ -78,7 +80,9 @@ impl Backlog {
     /// How far behind the work is: the time to clear it at the pace so far, but no longer than it has existed.
     pub fn lag(&self, now: Time) -> Duration {
         let age = now.since(self.empty_at);
-        (Duration(age.0 / self.done.max(1)) * self.size).min(age)
+        let to_clear = Duration(age.0 / self.done.max(1)) * self.size;
+        // Even the newest piece has waited since the backlog last grew.
+        if self.size == 0 { Duration::ZERO } else { to_clear.max(now.since(self.grew_at)).min(age) }
     }
 
     pub(super) fn set_held(&mut self, now: Time, lane: u32, holder: NodeId, size: u64) {
@@ -116,6 +120,9 @@ impl Backlog {
         }
         if self.size == 0 || size < self.size {
             self.progressed_at = now;
+        }
+        if size > self.size {
+            self.grew_at = now;
         }
 
         while now.since(self.empty_at) >= self.interval * (self.floors.len() as u64 + 1) {

@@ -1,0 +1,91 @@
+//! The worst harm leads the headline, and a lesser one is not hidden behind it.
+
+use crate::common::run;
+use observer::{Headline, Kind, Tone};
+
+fn headline(lines: &str) -> Headline {
+    let sim = run(&format!("pattern {lines}"));
+    Headline::of(sim.as_ref(), &sim.assess(), observer::observe(sim.as_ref()).as_ref())
+}
+
+#[test]
+fn each_kind_leads_where_nothing_is_worse() {
+    for (lines, kind, words) in [
+        (
+            "kafka acks=1\nat 2s partition p0 b0 | c0 b1 b2 k0 k1 g0\nuntil 20s",
+            Kind::Data,
+            "36 acknowledged records lost, as acks=1 allows",
+        ),
+        ("bully\nat 1s partition n4 | n0 n1 n2 n3\nuntil 8s", Kind::Guarantee, "both lead"),
+        (
+            "load-balancer clients=40 servers=1\nuntil 20s",
+            Kind::Failures,
+            "7,685 of 8,000 requests failed",
+        ),
+        ("sharding\nat 3s crash s0\nat 25s restart s0\nuntil 30s", Kind::Outage, "succeeded for 2"),
+        (
+            "raft nodes=3 request_every=0ms\nat 1s input c0 put x=1\nat 2s partition n0 c0 | n1 | n2\n\
+             at 3s input c0 put x=2\nuntil 11s",
+            Kind::Waiting,
+            "No data lost; 1 write has waited for 8 s, since no majority is connected",
+        ),
+        ("delivery processing=400ms every=50ms\nuntil 20s", Kind::Backlog, "keeps growing"),
+        (
+            "raft nodes=3 clients=0\nat 0s crash n0 n1\nuntil 9s",
+            Kind::Blocked,
+            "n0 and n1 are down",
+        ),
+        (
+            "bully\nat 1s partition n4 | n0 n1 n2 n3\nat 5s heal\nuntil 12s",
+            Kind::Recovered,
+            "now over",
+        ),
+        (
+            "raft request_every=0ms\nat 1s input c0 put x=1\nuntil 1.001s",
+            Kind::Undecided,
+            "1 request in flight",
+        ),
+        ("raft\nuntil 12s", Kind::Well, "30 requests succeeded; no data lost"),
+    ] {
+        let headline = headline(lines);
+        assert_eq!(headline.kind, kind, "{headline}");
+        assert_eq!(headline.tone == Tone::Good, kind == Kind::Well, "{headline}");
+        assert!(headline.to_string().contains(words), "{headline}");
+    }
+}
+
+#[test]
+fn a_broken_promise_is_followed_by_the_size_of_the_harm() {
+    let headline = headline("gocardless-migration\nuntil 12s");
+    assert_eq!(headline.kind, Kind::Guarantee);
+    assert!(headline.detail.contains("in all, 156 of 457 requests failed"), "{headline}");
+}
+
+#[test]
+fn harm_behind_successful_requests_gets_no_tick() {
+    let design = "design\nload staff every 50ms\n  do write wiki[request]\nstore wiki";
+    assert_eq!(headline(&format!("{design}\nuntil 4s")).tone, Tone::Good);
+
+    for (lines, words) in [
+        ("store deeds\nat 1s wipe deeds\nat 2s restart deeds", "whether data was lost is unknown"),
+        ("cron payroll every 1s\n  do bank.pay\nexternal bank errors=100%", "from payroll)"),
+        (
+            "load signups every 200ms\n  do publish q.welcome\nbroker q\nservice mailer\n  \
+             on q.welcome commit=before: smtp.mail\nexternal smtp errors=100%",
+            "calls to mailer failed",
+        ),
+    ] {
+        let headline = headline(&format!("{design}\n{lines}\nuntil 4s"));
+        assert!(headline.tone != Tone::Good && headline.to_string().contains(words), "{headline}");
+    }
+}
+
+#[test]
+fn a_store_that_only_serves_reads_is_down_for_its_writers() {
+    let sim = run(
+        "pattern quorum nodes=3 read_quorum=1 write_quorum=3 request_every=0ms\nat 2s crash n2\n\
+         at 3s input c0 put x=1\nat 6s input c1 get x\nat 9s input c1 get x\nuntil 12s",
+    );
+    let outage = observer::observe(sim.as_ref()).unwrap().outage().unwrap().to_string();
+    assert!(outage.contains("no write succeeded") && outage.ends_with("none since"), "{outage}");
+}

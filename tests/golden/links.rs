@@ -313,7 +313,7 @@ fn every_published_link_opens() {
 
 #[test]
 fn a_link_to_an_earlier_version_of_a_story_is_edited_only_if_its_run_was_changed() {
-    for fragment in include_str!("../links/earlier-stories.txt").lines().skip(1) {
+    for fragment in include_str!("../links/earlier-stories.links").lines().skip(1) {
         let link = Link::decode(fragment).expect("a link");
         let mut scenario = Scenario::parse(&link.text, catalogue::ALL).expect("a scenario");
         assert!(!is_edited(&scenario, catalogue::ALL), "{}", scenario.title);

@@ -34,7 +34,7 @@ fn all_scenarios_are_checked_also_after_one_that_fails() {
     let sound = file("sound.faultline", SOUND);
     let (status, out, err) = printed(&["check", &broken, &sound], "");
     assert_eq!((status, err.as_str()), (Some(1), ""));
-    assert!(out.starts_with(&format!("{broken}: violated at 0.6")), "{out}");
+    assert!(out.contains(&format!("\n{broken}: violated at 0.6")), "{out}");
     assert!(out.contains(&format!("\n{sound}: no violation of ")), "{out}");
     let (status, out, err) = printed(&["check", &mistaken, &broken, "no/such", &sound], "");
     assert_eq!(status, Some(2));
@@ -143,8 +143,8 @@ fn json_and_pictures_tell_a_weak_configuration_from_a_fault() {
             assert_eq!(said.contains(r#""weak_configuration":true"#), is_weak);
         }
 
-        let picture = out(&["export", "-", "--as", "svg"], &text);
-        assert_eq!(picture.contains("Weak configuration, at"), is_weak);
-        assert_eq!(picture.contains("Outside the fault model, at"), !is_weak);
+        let picture = out(&["export", "-", "--as", "svg"], &text).to_lowercase();
+        assert_eq!(picture.contains("weak configuration, "), is_weak);
+        assert_eq!(picture.contains("outside the fault model, "), !is_weak);
     }
 }

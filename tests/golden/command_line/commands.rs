@@ -89,7 +89,7 @@ fn a_check_fails_with_the_reason_when_a_property_is_violated() {
     let output = faultline(&["check", "-"], BROKEN);
     let printed = String::from_utf8(output.stdout).expect("text");
     assert_eq!(output.status.code(), Some(1));
-    assert!(printed.starts_with("-: violated at 0.6"), "{printed}");
+    assert!(printed.contains("\n-: violated at 0.6"), "{printed}");
     assert!(
         printed
             .contains(": Election Safety: at most one leader per term: n2 was elected leader of"),
@@ -287,11 +287,11 @@ fn a_run_ends_with_what_is_awaited_and_fails_where_it_does_not_come() {
 #[test]
 fn a_check_tells_what_did_not_come_and_judges_properties_only() {
     let printed = out(&["check", "-", "--until", "anything is broken"], &fixed());
-    assert!(printed.starts_with("-: ended before: anything is broken at 0.7s\n"), "{printed}");
+    assert!(printed.contains("\n-: ended before: anything is broken at 0.7s\n"), "{printed}");
     let output = faultline(&["check", "-", "--until", "election-safety is broken"], BROKEN);
     let printed = String::from_utf8(output.stdout).expect("text");
     assert_eq!(output.status.code(), Some(1));
-    assert!(printed.starts_with("-: ended: election-safety is broken at 0.6"), "{printed}");
+    assert!(printed.contains("\n-: ended: election-safety is broken at 0.6"), "{printed}");
 }
 
 #[test]

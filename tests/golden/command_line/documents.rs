@@ -182,7 +182,7 @@ fn an_expected_violation_must_occur_and_no_other() {
     let check =
         |attributes, scenario| printed(&["check", "-", "--live"], &fenced(attributes, scenario));
     let (status, text, _) = check("expect=violation", BROKEN);
-    assert!(status == Some(0) && text.starts_with("-:1: as expected, violated at 0.6"), "{text}");
+    assert!(status == Some(0) && text.contains("\n-:1: as expected, violated at 0.6"), "{text}");
     let (status, text, _) = check("expect=violation", SOUND);
     assert!(status == Some(1) && text.ends_with("-:1: expected a violation, but there is none\n"));
     assert_eq!(check("expect=promise-1,promise-2", SLOW).0, Some(0));

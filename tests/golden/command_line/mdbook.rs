@@ -88,8 +88,7 @@ fn real_mdbook_builds_a_book_and_its_sources_stay_untouched() {
     assert!(is_built && !log.contains("WARN"), "{log}");
     // `mdbook serve` builds again whenever one of these changes.
     assert!(files(&root.join("src")) == sources);
-    for (page, verdict) in
-        [("a", "<strong>1 property violated"), ("part/b", "<strong>No violation")]
+    for (page, verdict) in [("a", "<strong>Violated at"), ("part/b", "<strong>No guarantee broken")]
     {
         let html = fs::read_to_string(root.join(format!("book/{page}.html"))).expect("a page");
         assert_eq!((pictures(&html).len(), html.matches(verdict).count()), (2, 1), "{page}");

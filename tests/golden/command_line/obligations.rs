@@ -44,7 +44,7 @@ fn every_command_reports_a_deadline_that_is_missed_after_the_end() {
         (&["run", "-"], 0, "not mailed within"),
         (&["run", "-", "--json"], 0, r#""result":"violated""#),
         (&["run", "-", "--seeds", "2", "--json"], 0, r#""violated":2"#),
-        (&["export", "-", "--as", "svg"], 0, "1 property violated"),
+        (&["export", "-", "--as", "svg"], 0, "if the run goes on"),
         (&["review", "-", "--seeds", "1", "--no-capacity"], 1, "without any fault"),
         (&["why", "-", "--trace"], 1, "not mailed within"),
     ] {
@@ -147,8 +147,12 @@ fn young_work_of_a_pattern_holds_only_if_it_finishes() {
         )
     };
     assert_eq!(spread(""), "holds");
-    assert_eq!(spread("without anti-entropy"), "pending");
-    assert_eq!(spread("without anti-entropy\nrequire converges"), "stuck");
+    assert_eq!(spread("without anti-entropy"), "violated");
+
+    // Here a later request could still bring the write, so only running on shows that none does.
+    let missed = "pattern cap every=0ms\nwithout gossip\nat 0s cut n0-n2\nat 10ms input c0 put x=1\nat 250ms heal\nuntil 300ms";
+    assert_eq!(result(missed, "converges"), "pending");
+    assert_eq!(result(&format!("{missed}\nrequire converges"), "converges"), "stuck");
 }
 
 #[test]

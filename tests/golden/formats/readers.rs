@@ -43,7 +43,7 @@ fn numbers(picture: &str, attribute: &str) -> Vec<f64> {
 fn a_still_shows_the_outage_with_the_totals_of_the_whole_run() {
     let shown = words(OUTAGE, &["--telling"]);
     assert!(shown.contains(" 0% succeed") && shown.contains("because desk is down"), "{shown}");
-    assert!(shown.contains("126 of 386 requests from guests failed"), "{shown}");
+    assert!(shown.contains("126 of 386 requests failed"), "{shown}");
     assert!(out(&["run", "-", "--metrics"], &without_promise()).contains("timeout 126"));
 }
 
@@ -75,10 +75,10 @@ fn a_given_time_keeps_the_totals_and_calls_no_healthy_block_down() {
 fn the_totals_count_requests_that_are_late_or_hang() {
     let patient = OUTAGE.replace("timeout=500ms", "timeout=60s").replace("crash", "pause");
     let late = patient.replace("restart", "resume").replace("succeed", "answered within 1s");
-    assert!(words(&late, &["--telling"]).contains("took longer than 1 s."));
+    assert!(words(&late, &["--telling"]).contains("took longer than 500 ms."));
 
     let hanging = patient.replace("at 9s restart desk\n", "");
-    assert!(words(&hanging, &["--telling"]).contains("were still waiting at the end."));
+    assert!(words(&hanging, &["--telling"]).contains("requests have waited for up to 17 s"));
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn a_still_of_a_pattern_shows_its_violation_and_keeps_later_notes() {
     let scenario = "faultline 1\npattern split-brain\nseed 1\nat 1.2s partition n0 n1 | n2 n3 n4\n\
                     at 3.5s heal\nat 3.8s note - Ask the network team\nuntil 4s\n";
     let shown = words(scenario, &["--telling"]);
-    assert!(shown.contains("by design, at 1.557 s"), "{shown}");
+    assert!(shown.contains("Known limitation, at 1.557 s"), "{shown}");
     assert!(shown.contains("Ask the network team"), "{shown}");
 }
 

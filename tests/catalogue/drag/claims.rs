@@ -33,7 +33,7 @@ impl Claims {
         let mut claims = Claims::default();
         for clause in sentence.to_lowercase().split("; ") {
             // Causes name nodes and settings, whose digits are not sizes.
-            let causes = [", since ", " while ", ", as ", ": "];
+            let causes = [" (", ", since ", " while ", ", as ", ": "];
             let cause = causes.iter().filter_map(|link| clause.find(link)).min();
             claims.read(&clause[..cause.unwrap_or(clause.len())], end);
         }

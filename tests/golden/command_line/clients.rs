@@ -31,7 +31,9 @@ fn assert_reports(scenario: &str, words: &str) {
 fn an_allowed_loss_comes_before_the_verdicts() {
     let checked = out(&["check", "-"], FIRE_AND_FORGET);
     assert!(checked.starts_with(&format!("-: {LOSS}\n-: clients: {LOSS}\n")), "{checked}");
-    assert!(out(&["run", "-"], FIRE_AND_FORGET).contains(&format!("\n\n{LOSS}\nclients: {LOSS}\n")));
+    assert!(
+        out(&["run", "-"], FIRE_AND_FORGET).contains(&format!("\n\n{LOSS}\nclients: {LOSS}\n"))
+    );
     assert!(out(&["export", "-", "--as", "svg"], FIRE_AND_FORGET).contains(LOSS));
 }
 

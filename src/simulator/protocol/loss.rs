@@ -1,7 +1,7 @@
 //! Losses: work that a liveness property waits for, and that can no longer happen.
 //!
 //! Waiting would only find such a property stuck after its allowance, and never while a fault lasts. So
-//! [`properties!`](crate::properties) takes `, lost_if check` after the clauses of a liveness property. That check runs
+//! [`properties!`](crate::properties) takes `.lost_if(check)` among the clauses of a liveness property. That check runs
 //! after every event and crash, and its first failure violates the property. A safety property can have one too, for
 //! a loss that its own check would see only later.
 //!
@@ -12,13 +12,6 @@ use kernel::host::Pending;
 
 use crate::Pattern;
 use crate::cluster::Cluster;
-use crate::declare::AlwaysCheck;
-use crate::scope::Scope;
-
-/// The scope of a property with its `lost_if` check.
-pub const fn lost_if<P: Pattern>(scope: Scope<P>, check: Option<AlwaysCheck<P>>) -> Scope<P> {
-    Scope { lost_if: check, ..scope }
-}
 
 /// The messages that are in flight, are held, or wait at a paused or slow node. What they carry is not lost yet.
 pub fn under_way<'a, P: Pattern>(cluster: &Cluster<'a, P>) -> impl Iterator<Item = &'a Flight> {

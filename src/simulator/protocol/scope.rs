@@ -115,6 +115,18 @@ impl<P: Pattern> Scope<P> {
         Scope { despite: Some(enough_works), ..self }
     }
 
+    /// The property is violated as soon as this check finds that what it needs is lost for good. The check runs after
+    /// every event and crash, and leaves no record.
+    pub const fn lost_if(self, check: AlwaysCheck<P>) -> Scope<P> {
+        Scope { lost_if: Some(check), ..self }
+    }
+
+    /// This is asked when a fault has blocked a liveness property for a whole allowance. If it gives a reason, the
+    /// property is stuck, as a known limitation.
+    pub const fn limitation_if(self, reason: Limitation<P>) -> Scope<P> {
+        Scope { limitation_if: Some(reason), ..self }
+    }
+
     /// A safety property is also checked when a node crashes or loses its disk.
     pub const fn after_crashes(self) -> Scope<P> {
         Scope { after_crashes: true, ..self }
@@ -175,12 +187,6 @@ impl<P: Pattern> Scope<P> {
     pub fn is_checked_after_crashes(&self) -> bool {
         self.after_crashes
     }
-}
-
-/// The scope of a liveness property with its `limitation_if` clause. That is asked when a fault has blocked the property
-/// for a whole allowance. If it gives a reason, the property is stuck, as a known limitation.
-pub const fn limitation_if<P: Pattern>(scope: Scope<P>, reason: Option<Limitation<P>>) -> Scope<P> {
-    Scope { limitation_if: reason, ..scope }
 }
 
 /// The network of a run, without the faults of single links.

@@ -49,8 +49,8 @@ properties! {
     "partition-led" from "KIP-631, Broker State Machine": eventually(unled, awaited_leader, within)
         .subject("no broker has led the partition", |_, _, cluster, id| leads_partition(cluster, id))
         .despite(|it, audit, cluster| working_brokers(it, audit, cluster).is_some())
-        .assumes(stable_leaders),
-        limitation_if why_unled;
+        .assumes(stable_leaders)
+        .limitation_if(why_unled);
 
     /// The consumer keeps being served
     "consumer-served" from "KIP-320": eventually(unserved, awaited_records, |it| {
@@ -64,8 +64,8 @@ properties! {
         .assumes(|it, network| {
             stable_leaders(it, network)?;
             if it.brokers == 1 { Ok(()) } else { network.outlasts("read_every", it.read_every, 1) }
-        }),
-        limitation_if why_unserved;
+        })
+        .limitation_if(why_unserved);
 }
 
 fn leads(cluster: &Cluster, id: NodeId) -> bool {

@@ -19,8 +19,8 @@ properties! {
     "one-command" from "Lamport 2001, sections 2.1 and 3": always(one_command)
         .subject("no two servers have learned a command", |_, _, cluster, id| {
             cluster.another(id, |it| cluster.disk(it).decided > 0).is_some()
-        }),
-        lost_if has_no_copy;
+        })
+        .lost_if(has_no_copy);
 
     /// Linearizability: clients see the store as if there were one copy
     "linearizable" from "Lamport 2001, section 3; Herlihy and Wing 1990": history(registers)
@@ -31,8 +31,8 @@ properties! {
         each(unanswered, awaited, within, retries)
         .only_if(NO_CLIENTS, |it| it.clients > 0)
         .despite(|it, _, cluster| has_majority(it, cluster) && disruptive(it, cluster).is_none())
-        .assumes(stable_leader),
-        limitation_if why_no_response;
+        .assumes(stable_leader)
+        .limitation_if(why_no_response);
 
     /// Every command gets a response even while a server is only partly connected with the majority
     "partial-connectivity" from "Ng, Haridi and Carbone 2023, Omni-Paxos":

@@ -13,8 +13,8 @@ properties! {
     pub const ALL: [Property<Eventual>];
 
     /// Eventual consistency: every write takes effect at every replica
-    "converges" from "Vogels 2009: eventual consistency": each(divergences, awaited, within),
-        lost_if never_arrives;
+    "converges" from "Vogels 2009: eventual consistency": each(divergences, awaited, within)
+        .lost_if(never_arrives);
 
     /// A replica counts each like exactly once
     "counts-once" from "Terry et al. 1995, section 5.1": always(counts_once)

@@ -33,8 +33,8 @@ properties! {
     /// Every acknowledged write reaches all replicas of its key
     "reaches-replicas" from "DeCandia et al. 2007, 4.6: hinted handoff":
         each(lacking, awaited_copy, hand_off_time)
-        .subject("no write has been acknowledged", |_, audit, _, _| !audit.written.is_empty()),
-        lost_if has_no_copy;
+        .subject("no write has been acknowledged", |_, audit, _, _| !audit.written.is_empty())
+        .lost_if(has_no_copy);
 
     /// Every request gets a response
     "answered" from "DeCandia et al. 2007, 2.3: always writeable":

@@ -117,8 +117,8 @@ common::edition_properties! {
     "durable" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(durable)
         .subject("the store has not recovered after an acknowledged write", |_, audit, cluster, _| {
             has_recovered(audit, cluster) && !audit.acknowledged.is_empty()
-        }),
-        lost_if is_unrecoverable;
+        })
+        .lost_if(is_unrecoverable);
 
     /// Recovery reads no garbage: the store holds only values that clients have written
     "no-garbage" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(no_garbage)

@@ -23,8 +23,8 @@ properties! {
     "leader-found" from "etcd API: Lease": eventually(vacant, awaited, within)
         .subject("no candidate has led", |_, _, cluster, id| leads(cluster, id))
         .assumes_with(|it, options, network| it.renews_in_time(&options, network))
-        .despite(|it, _, cluster| it.terms().is_available(cluster)),
-        limitation_if |rules, _, cluster| rules.terms().limitation(cluster);
+        .despite(|it, _, cluster| it.terms().is_available(cluster))
+        .limitation_if(|rules, _, cluster| rules.terms().limitation(cluster));
 
     /// At most one candidate believes it is the leader
     "one-leader" from "Kleppmann 2016, How to do distributed locking": always(one_leader)

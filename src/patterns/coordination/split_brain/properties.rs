@@ -72,8 +72,8 @@ properties! {
         .assumes(|it, network| {
             longer("timeout", it.timeout, "beat plus a message delay", it.beat + network.delay())
         })
-        .despite(|it, _, cluster| majority_side(it, cluster).is_some()),
-        limitation_if why_no_primary;
+        .despite(|it, _, cluster| majority_side(it, cluster).is_some())
+        .limitation_if(why_no_primary);
 }
 
 fn has_committed(_: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>, id: NodeId) -> bool {

@@ -27,8 +27,8 @@ properties! {
     "leader-found" from "ZooKeeper Recipes, Leader Election": eventually(vacant, awaited, within)
         .subject("no candidate has led", |_, _, cluster, id| leads(cluster, id))
         .assumes(|it, network| it.terms().suit(["tick", "session_timeout"], network))
-        .despite(|it, _, cluster| it.terms().is_available(cluster)),
-        limitation_if |rules, _, cluster| rules.terms().limitation(cluster);
+        .despite(|it, _, cluster| it.terms().is_available(cluster))
+        .limitation_if(|rules, _, cluster| rules.terms().limitation(cluster));
 
     /// At most one candidate believes it is the leader
     "one-leader" from "Kleppmann 2016, How to do distributed locking": always(one_leader)

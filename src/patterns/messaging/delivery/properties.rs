@@ -34,8 +34,8 @@ properties! {
     "never-lost" from "Apache Kafka: message delivery semantics":
         each(missing, awaited, within, backlog)
         .only_if(NOT_AT_MOST_ONCE, |it| it.mode != Mode::AtMostOnce)
-        .despite(a_consumer_works),
-        lost_if gone;
+        .despite(a_consumer_works)
+        .lost_if(gone);
 
     /// At least once: no message takes effect twice
     "at-least-once-repeats" from "Amazon SQS: at-least-once delivery": always(once)
@@ -47,8 +47,8 @@ properties! {
     "at-most-once-loses" from "Apache Kafka: message delivery semantics":
         each(missing, awaited, within, backlog)
         .only_if("only with mode=at-most-once", |it| it.mode == Mode::AtMostOnce)
-        .undecided(abandoned),
-        lost_if gone,
+        .undecided(abandoned)
+        .lost_if(gone),
         limitation "a message is acknowledged before it is processed, and is never redelivered";
 
     /// Durability: the broker keeps a confirmed message until every group has dealt with it

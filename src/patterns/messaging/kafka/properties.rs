@@ -25,8 +25,8 @@ common::edition_properties! {
     "durable" from "KIP-101": always(durable)
         .assumes(writes_are_synced)
         .only_if(ACKS_ALL, |it| it.acks == Acks::All)
-        .subject(NO_ACK, acknowledges),
-        lost_if gone;
+        .subject(NO_ACK, acknowledges)
+        .lost_if(gone);
 
     /// Replication: an acknowledged record is on at least min.insync.replicas brokers
     "replicated" from "Apache Kafka: replication": always(|it, _, all, id| copies(it, all, id, it.min_isr))
@@ -76,8 +76,8 @@ common::edition_properties! {
         .only_if("only with acks=0 or 1", |it| it.acks != Acks::All)
         .subject("no record has been stored", |_, audit, _, _| audit.leader.end > 0)
         .undecided(overdue)
-        .despite(brokers_fail_over),
-        lost_if gone,
+        .despite(brokers_fail_over)
+        .lost_if(gone),
         limitation "the producer does not wait until a record is replicated";
 
     /// With acks=0 or 1: the partition has each record once

@@ -26,14 +26,14 @@ properties! {
     "moves-end" from "MIT 6.5840, Lab 5": each(moves, move_awaited, within)
         .subject("no shard has moved", |_, _, cluster, id| cluster.disk(id).config.number > 1)
         .assumes(elects)
-        .despite(is_available),
-        limitation_if why_no_move;
+        .despite(is_available)
+        .limitation_if(why_no_move);
 
     /// Every request gets a response
     "answered" from "MIT 6.5840, Lab 5": each(requests, response_awaited, within)
         .assumes(elects)
-        .despite(is_available),
-        limitation_if why_no_response;
+        .despite(is_available)
+        .limitation_if(why_no_response);
 }
 
 /// What the checks remember.

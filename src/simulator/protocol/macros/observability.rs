@@ -156,8 +156,6 @@ macro_rules! properties {
             $(#[doc = $name:literal])+
             $id:literal from $source:literal: $check:ident($($part:expr),+)
                 $(.$clause:ident($($argument:expr),* $(,)?))*
-                $(, lost_if $lost:expr)?
-                $(, limitation_if $limited:expr)?
                 $(, limitation $limitation:literal $(, until $until:expr)?)?;
         )+
     ) => {
@@ -179,13 +177,7 @@ macro_rules! properties {
             /// The scopes of the properties.
             #[allow(dead_code)]
             pub(crate) const SCOPES: &'static [$crate::macros::support::Scope<$pattern>] = &[$(
-                $crate::scope::limitation_if(
-                    $crate::loss::lost_if(
-                        $crate::properties!(@scope $pattern, $check $($part),+)$(.$clause($($argument),*))*,
-                        $crate::properties!(@optional $($lost)?),
-                    ),
-                    $crate::properties!(@optional $($limited)?),
-                ),
+                $crate::properties!(@scope $pattern, $check $($part),+)$(.$clause($($argument),*))*,
             )+];
         }
     };

@@ -43,8 +43,8 @@ properties! {
     /// Leader Completeness: later leaders have all committed entries
     "leader-completeness" from "Ongaro and Ousterhout 2014, 5.4: Leader Completeness":
         always(safety::leader_completeness)
-        .subject("no commit was followed by a leader of a later term", safety::leads_after_a_commit),
-        lost_if safety::has_no_copy;
+        .subject("no commit was followed by a leader of a later term", safety::leads_after_a_commit)
+        .lost_if(safety::has_no_copy);
 
     /// State Machine Safety: all servers apply the same commands
     "state-machine-safety" from "Ongaro and Ousterhout 2014, 5.4.3: State Machine Safety":
@@ -59,16 +59,16 @@ properties! {
         eventually(progress::leaderless, progress::leader_awaited, progress::election_time)
         .subject("no leader has been elected", leads)
         .assumes(availability::timing)
-        .despite(availability::can_elect),
-        limitation_if availability::why_no_leader;
+        .despite(availability::can_elect)
+        .limitation_if(availability::why_no_leader);
 
     /// Every command gets a response
     "commands-answered" from "Ongaro and Ousterhout 2014, 5.5 and 8":
         each(progress::unanswered, progress::answer_awaited, progress::response_time, progress::catch_up)
         .assumes(availability::timing)
         .assumes_with(availability::disk_timing)
-        .despite(availability::can_respond),
-        limitation_if availability::why_no_response;
+        .despite(availability::can_respond)
+        .limitation_if(availability::why_no_response);
 
     /// PreVote: no election while a majority hears the leader
     "undisturbed" from "Ongaro 2014, 9.6": always(undisturbed::check)

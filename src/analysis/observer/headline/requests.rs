@@ -86,7 +86,8 @@ fn waiting(service: &Service) -> Option<Clause> {
 
 /// Long waits that have ended, unless they are few and an outage accounts for them.
 fn late_success(service: &Service, outage: Option<Gap>) -> Option<Clause> {
-    let are_many = service.late >= MANY_MIN;
+    // Beside more failures, their number would only lengthen the sentence.
+    let are_many = service.late >= MANY_MIN.max(service.failed + service.rejected);
     let is_told = outage.is_some_and(|gap| gap.duration * 2 > service.longest_wait);
     if service.late == 0 || is_told && !are_many {
         return None;

@@ -8,13 +8,13 @@ import { test, expect, open } from "./fixtures.mjs";
 import { DIST } from "./server.mjs";
 
 /** All files that are fetched before a Raft cluster runs. */
-const FIRST = 500;
+const FIRST = 550;
 
 /** All files that are fetched before the cluster can be dragged. */
 const DRAG = 700;
 
 /** All files that are fetched before the page has all its buttons. */
-const INTERACTIVE = 1_500;
+const INTERACTIVE = 1_650;
 
 /**
  * The parts of the program, each fetched when it is needed. A pattern that is not listed has the

@@ -286,6 +286,9 @@ impl Pattern for Isolation {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Isolation>) {
         match (node, input) {
             (Node::Database(db), Input::Load(rows)) => Server::new(self, db, disk, cx).load(rows),
+            (Node::Client(_), Input::Run(all)) if all.is_empty() => {
+                cx.note("sends nothing for “begin”: a transaction starts with its first statement")
+            }
             (Node::Client(client), Input::Run(all)) => client.enqueue(self, all, disk, cx),
             _ => cx.bug("an input is for another role"),
         }

@@ -16,6 +16,7 @@ pub(super) const INPUTS: &[InputSpec] = &[
     of_client("put x=1", "Updates a row, or inserts it."),
     of_client("add 1 to x", "Adds a number to the value of rows, in one statement."),
     of_client("delete x", "Deletes the rows, which are selected as for get."),
+    of_client("begin", "Optional: as in PostgreSQL, the first statement takes the snapshot."),
     of_client("commit", "Commits the transaction, which began with its first statement."),
     of_client("rollback", "Discards the writes of the transaction."),
     of_client("get x, put y=1, commit", "Queues several statements, which are sent one at a time."),
@@ -165,7 +166,7 @@ impl Input {
             }
             format!(
                 "“{}” is not a statement: write get ROWS, get ROWS for update, put x=1, add 1 to ROWS, delete \
-                 ROWS, commit, rollback or load x=1, where ROWS is all, where value>5, or names of up to 8 \
+                 ROWS, begin, commit, rollback or load x=1, where ROWS is all, where value>5, or names of up to 8 \
                  lower-case letters",
                 text.trim()
             )
@@ -174,7 +175,10 @@ impl Input {
             let rows = rows.split_whitespace().map(assignment).collect::<Option<_>>();
             return rows.map(|it| Input::Load(Values(it))).ok_or_else(|| unknown(text));
         }
-        let statements = text.split(',').map(|it| Statement::parse(it).ok_or_else(|| unknown(it)));
+
+        // `begin` takes neither a snapshot nor a lock, so the database need not hear of it.
+        let sent = text.split(',').filter(|part| part.trim() != "begin");
+        let statements = sent.map(|part| Statement::parse(part).ok_or_else(|| unknown(part)));
         statements.collect::<Result<_, _>>().map(Input::Run)
     }
 }

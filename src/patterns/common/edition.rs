@@ -96,6 +96,10 @@ macro_rules! edition {
                 Current::of(self).state(node)
             }
 
+            fn allows(&self, role: u8, edge: &Edge) -> bool {
+                Current::of(self).allows(role, edge)
+            }
+
             fn view(&self, node: &Node, disk: &Disk) -> NodeView {
                 Current::of(self).view(node, disk)
             }

@@ -18,8 +18,8 @@ use crate::{HasKind, Pattern};
 /// Why a check runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Trigger {
-    /// A message of this kind was handled.
-    Message(u8),
+    /// A message of this kind and from this node was handled.
+    Message(u8, NodeId),
     /// A timer of this kind has expired.
     Timer(u8),
     /// A deadline of the check has come.
@@ -44,7 +44,7 @@ impl<P: Pattern> Cause<P> {
     pub fn of(event: &Event<P>) -> Cause<P> {
         match event {
             Event::Message(from, message) => Cause {
-                trigger: Trigger::Message(message.kind()),
+                trigger: Trigger::Message(message.kind(), *from),
                 message: P::CHECKS_MESSAGES.then(|| (*from, message.clone())),
             },
             Event::Timer(timer) => Cause { trigger: Trigger::Timer(timer.kind()), message: None },
@@ -149,7 +149,8 @@ impl<'a, P: Pattern> Cluster<'a, P> {
 
     /// Whether the checked event is a message of this kind.
     pub fn received(&self, kind: impl Into<u8>) -> bool {
-        self.trigger == Trigger::Message(kind.into())
+        let kind = kind.into();
+        matches!(self.trigger, Trigger::Message(handled, _) if handled == kind)
     }
 
     /// The sender and the message, if the checked event is one. It needs [`Pattern::CHECKS_MESSAGES`].
@@ -320,6 +321,14 @@ impl<'a, P: Pattern> Cluster<'a, P> {
     /// Adds a node to those that the violation concerns, if the current check fails. Pictures mark them.
     pub fn blame(&self, id: NodeId) {
         add_once(&mut self.requests.named.borrow_mut(), id);
+    }
+}
+
+/// Blames the sender of the checked message, for a check that finds a wrong response at a client. Call it before
+/// naming that client, so that pictures mark only the sender.
+pub fn blame_sender<P: Pattern>(cluster: &Cluster<P>) {
+    if let Trigger::Message(_, sender) = cluster.trigger {
+        cluster.blame(sender);
     }
 }
 

@@ -7,7 +7,7 @@ use kernel::history::HistoryChecker;
 use kernel::ids::NodeId;
 
 use crate::Pattern;
-use crate::declare::{Check, Info, Param, SafeguardInfo, StatementError};
+use crate::declare::{Check, Edge, Info, Param, SafeguardInfo, StatementError};
 use crate::fault_model::FaultModel;
 use crate::instance::{ErasedPattern, Instance};
 use crate::language::Language;
@@ -34,6 +34,10 @@ pub trait DynPattern {
     /// [`Pattern::UNUSED`].
     fn unused(&self) -> &'static [Unused] {
         &[]
+    }
+    /// [`Pattern::allows`].
+    fn allows_transition(&self, _role: u8, _edge: &Edge) -> bool {
+        true
     }
     /// [`Pattern::adjust`].
     fn adjust_params(&mut self) -> Vec<String> {
@@ -89,6 +93,10 @@ impl<P: Pattern> DynPattern for P {
 
     fn unused(&self) -> &'static [Unused] {
         P::UNUSED
+    }
+
+    fn allows_transition(&self, role: u8, edge: &Edge) -> bool {
+        self.allows(role, edge)
     }
 
     fn language(&self) -> Option<&'static dyn Language> {

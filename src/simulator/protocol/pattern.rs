@@ -12,7 +12,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::clients::{Evidence, Journal, Testimony};
 use crate::declare::{
-    Cluster, Info, InputSpec, ParamSpec, Property, Safeguard, StatementError, StatementSpec, Tone,
+    Cluster, Edge, Info, InputSpec, ParamSpec, Property, Safeguard, StatementError, StatementSpec,
+    Tone,
 };
 use crate::editor::Editor;
 use crate::extension::Host;
@@ -181,6 +182,11 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
 
     /// The state of a node, as an index into the role's state diagram.
     fn state(&self, node: &Self::Node) -> u8;
+    /// Whether a transition of a role can occur with these parameters and safeguards, under any fault or input.
+    /// Pictures omit the others, and the states that only those connect. It has no effect on the run.
+    fn allows(&self, _role: u8, _edge: &Edge) -> bool {
+        true
+    }
     /// Updates what several checks remember, after each event of a node and when it crashes or loses its
     /// disk. It runs before the checks, and unlike them also after their properties are violated.
     #[inline]

@@ -1,7 +1,8 @@
 //! The names that almost every pattern uses: `use crate::prelude::*;`.
 
+pub use crate::cluster::blame_sender;
 pub use crate::declare::{
-    Arrangement, Check, Cluster, Info, InputSpec, Outline, ParamSpec, Property, Role, Room,
+    Arrangement, Check, Cluster, Edge, Info, InputSpec, Outline, ParamSpec, Property, Role, Room,
     Safeguard, StoryPanel, Tone,
 };
 #[doc(hidden)]
@@ -10,8 +11,8 @@ pub use crate::fault::Fault;
 #[doc(hidden)]
 pub use crate::figure::Illustration;
 pub use crate::macros::{
-    charts, choices, inputs, kinds, messages, metrics, ms, params, percent, properties, roles,
-    secs, states, timers,
+    charts, choices, inputs, kinds, messages, metrics, ms, only_if, params, percent, properties,
+    roles, secs, states, timers,
 };
 pub use crate::scope::{Network, Scope, longer};
 pub use crate::unused::Unused;

@@ -38,7 +38,7 @@ use kernel::time::{Duration, Time};
 use kernel::trace::{NoOpAction, Trace};
 use kernel::world::Env;
 use pattern::Pattern;
-use pattern::declare::{Cluster, Info};
+use pattern::declare::{Cluster, Edge, Info};
 use pattern::dyn_pattern::DynPattern;
 use pattern::fault_model::FaultModel;
 use pattern::figure::Figure;
@@ -62,6 +62,8 @@ pub struct Run {
     /// What the pattern calls single nodes, each after the name of the node.
     called: Vec<(String, String)>,
     fault_model: FaultModel,
+    /// For each role, the transitions that the settings allow.
+    transitions: Rc<Vec<Vec<&'static Edge>>>,
     origin: Rc<origin::Origin>,
     /// What all clocks show at the start.
     epoch: Duration,
@@ -491,6 +493,10 @@ impl Sim for Run {
 
     fn remarks(&self) -> &[String] {
         &self.remarks
+    }
+
+    fn transitions(&self, role: u8) -> Vec<&'static Edge> {
+        self.transitions[usize::from(role)].clone()
     }
 
     fn warnings(&self) -> &[String] {

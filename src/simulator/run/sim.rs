@@ -18,7 +18,7 @@ use kernel::span::TraceSpan;
 use kernel::time::Time;
 use kernel::trace::NoOpAction;
 use pattern::clients::Testimony;
-use pattern::declare::Info;
+use pattern::declare::{Edge, Info};
 use pattern::fault_model::FaultModel;
 use pattern::figure::Figure;
 use pattern::labels::Labels;
@@ -53,6 +53,10 @@ pub trait Sim {
     fn roles(&self) -> &[u8];
     /// The state of each node after it has booted. Records only contain later changes.
     fn first_states(&self) -> Vec<u8>;
+    /// The transitions of a role that the settings allow: see [`pattern::Pattern::allows`].
+    fn transitions(&self, role: u8) -> Vec<&'static Edge> {
+        self.info().roles[usize::from(role)].diagram.edges.iter().collect()
+    }
     /// The actions, in order of time.
     fn actions(&self) -> &[Timed];
 

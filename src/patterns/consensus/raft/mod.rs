@@ -436,6 +436,12 @@ impl Pattern for Raft {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; SERVER in server::State {
+            PreCandidate: self.pre_vote == Switch::On && self.asks_first;
+        })
+    }
+
     fn fingerprint(&self, node: &Node, disk: &Disk) -> Option<Digest> {
         Some(match node {
             Node::Server(it) => it.fingerprint(disk),

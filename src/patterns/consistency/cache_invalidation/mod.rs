@@ -410,6 +410,19 @@ impl Pattern for CacheInvalidation {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        let is_aside = self.mode == Mode::CacheAside;
+        only_if!(role, edge; CACHE in Holding {
+            Leased: self.leases;
+            Cached -> Leased: self.mode == Mode::WriteThrough;
+            Empty -> Cached: !self.leases || is_aside && !self.delete;
+        } CLIENT in Requesting {
+            Waiting: self.leases && self.wait;
+            Invalidating: is_aside;
+            Writing -> Idle: !is_aside;
+        })
+    }
+
     fn observe(&self, audit: &mut Audit, cluster: &Cluster<Self>, id: NodeId) {
         audit.observe(cluster, id, cluster.received(Kind::Get));
     }

@@ -357,6 +357,12 @@ impl Pattern for Cap {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; NODE in Serving {
+            Asking: self.majority;
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony::give(self, evidence, testimony);
     }

@@ -253,6 +253,13 @@ impl Pattern for Causal {
         node.state as u8
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; REPLICA in State {
+            Holding: self.checks;
+            Unordered: !self.checks;
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         let cluster = evidence.cluster;
         let stored = cluster.ids().flat_map(|id| cluster.disk(id).all());

@@ -336,6 +336,12 @@ impl Pattern for Clocks {
         *state as u8
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; NODE in State {
+            Waiting: self.clock == Clock::TrueTime && self.waits;
+        })
+    }
+
     fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Clocks>, id: NodeId) {
         audit.order.observe(self.clock, cluster, id, cluster.message());
         audit.remember_acknowledged(cluster, id);

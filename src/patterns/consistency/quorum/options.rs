@@ -174,6 +174,15 @@ impl Extensible for Quorum {
         (delay * 2 > gc_grace)
             .then(|| format!("a message may be delayed for more than half of gc_grace={gc_grace}"))
     }
+
+    fn allows_with(&self, options: &Options, role: u8, edge: &Edge) -> bool {
+        let purges = options.gc_grace > Duration::ZERO;
+        only_if!(role, edge; super::NODE in super::replica::State {
+            Siblings: self.vectors;
+            Agreed -> Empty: purges;
+            Siblings -> Empty: purges;
+        })
+    }
 }
 
 impl Options {

@@ -377,6 +377,12 @@ impl Pattern for Current {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; SERVER in Serving {
+            Degraded: self.fallback > Duration::ZERO && self.wait_for_replica;
+        })
+    }
+
     fn memory(&self, audit: &Audit, cluster: &Cluster<Self>) -> u64 {
         audit.memory(self, cluster)
     }

@@ -369,6 +369,12 @@ impl Pattern for SessionGuarantees {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; CLIENT in client::State {
+            HeldBack: self.mechanism() == Some(Mechanism::Token);
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony::give(evidence, testimony);
     }

@@ -347,6 +347,13 @@ impl Pattern for Current {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; STORE in State {
+            Serving -> Recovering: self.stops_on_error;
+            Corrupt: self.checksums;
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony::give(self, evidence, testimony);
     }

@@ -366,6 +366,13 @@ impl Pattern for EtcdElection {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; CANDIDATE in Electing {
+            Waiting: self.compares;
+            Leader -> Campaigning: !self.keeps_alive;
+        })
+    }
+
     fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<EtcdElection>, id: NodeId) {
         audit.observe(cluster, id);
     }

@@ -363,6 +363,12 @@ impl Pattern for Fencing {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; WORKER in Working {
+            Writing -> Holding: self.writes > 1;
+        })
+    }
+
     fn observe(&self, audit: &mut Audit, cluster: &Cluster<Fencing>, id: NodeId) {
         audit.observe(self, cluster, id);
     }

@@ -368,6 +368,14 @@ impl Pattern for RedisLock {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; SERVER in server::State {
+            Replica: self.replicas > 0;
+        } WORKER in worker::State {
+            Reading -> Releasing: self.fencing;
+        })
+    }
+
     fn observe(&self, audit: &mut Audit, cluster: &Cluster<RedisLock>, id: NodeId) {
         audit.observe(cluster, id);
     }

@@ -352,6 +352,12 @@ impl Pattern for Redlock {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; MASTER in Keeping {
+            Waiting: self.delayed_restart;
+        })
+    }
+
     fn observe(&self, audit: &mut Audit, cluster: &Cluster<Redlock>, id: NodeId) {
         audit.observe(cluster, id);
     }

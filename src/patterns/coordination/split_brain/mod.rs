@@ -287,6 +287,12 @@ impl Pattern for SplitBrain {
         node.state as u8
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; NODE in State {
+            Stalled: self.quorum;
+        })
+    }
+
     fn observe(&self, audit: &mut Audit, cluster: &Cluster<SplitBrain>, id: NodeId) {
         audit.observe(cluster, id);
     }

@@ -292,6 +292,12 @@ impl Pattern for Swim {
         member.state as u8
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; MEMBER in MemberState {
+            Suspicion: self.suspects;
+        })
+    }
+
     fn view(&self, member: &Member, (): &()) -> NodeView {
         let mut view = NodeView::default();
         let with = |status| {

@@ -375,6 +375,13 @@ impl Pattern for ZookeeperElection {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; CANDIDATE in Electing {
+            Watching -> Looking: self.looks_again;
+            Watching -> Leader: !self.looks_again;
+        })
+    }
+
     fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<ZookeeperElection>, id: NodeId) {
         audit.observe(cluster, id);
     }

@@ -164,4 +164,10 @@ impl Extensible for CircuitBreaker {
         }
         view
     }
+
+    fn allows_with(&self, options: &Options, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; super::CALLER in common::breaker::State {
+            Open -> Closed: !options.stays_open;
+        })
+    }
 }

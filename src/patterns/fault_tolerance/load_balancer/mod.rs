@@ -454,6 +454,12 @@ impl Pattern for LoadBalancer {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; BALANCER in Coverage {
+            Degraded: self.health_check;
+        })
+    }
+
     fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
         audit.observe(self, cluster, node);
     }

@@ -346,6 +346,13 @@ impl Pattern for Retry {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        let has_attempts = self.max_attempts > 1 || !self.attempt_limit;
+        only_if!(role, edge; CLIENT | roles::GATEWAY | roles::ORDERS | roles::PAYMENTS in client::State {
+            BackingOff: self.strategy != Strategy::None && has_attempts;
+        })
+    }
+
     fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
         audit.observe(cluster, node);
     }

@@ -450,6 +450,22 @@ impl Pattern for Idempotency {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        // A conditional PUT reads the account first.
+        let reads = self.method() == Method::Get || self.method() == Method::Put && self.keyed();
+        let checks_first = match self.strategy() {
+            Strategy::None => false,
+            Strategy::IdempotencyKey => true,
+            Strategy::NaturalKey | Strategy::Version | Strategy::MessageDedup => !self.atomic,
+        };
+        only_if!(role, edge; STORE in store::State {
+            InProgress: self.atomic && self.strategy() == Strategy::IdempotencyKey;
+        } SERVER in server::State {
+            Checking: checks_first || reads;
+            Free -> Working: !checks_first;
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony::give(self, evidence, testimony);
     }

@@ -434,6 +434,12 @@ impl Pattern for Current {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; PRODUCER in producer::State {
+            Sending: self.acks != Acks::Nobody;
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony::give(self, evidence, testimony);
     }

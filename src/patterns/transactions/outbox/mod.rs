@@ -493,6 +493,16 @@ impl Pattern for Outbox {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        let publishes_first = matches!(self.path(), Path::PublishFirst | Path::Transactional);
+        only_if!(role, edge; SERVICE in service::State {
+            Publishing: self.path() != Path::Outbox;
+            Idle -> Publishing: publishes_first;
+            Idle -> Committing: !publishes_first;
+            Publishing -> Idle: !publishes_first;
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony::give(self, evidence, testimony);
     }

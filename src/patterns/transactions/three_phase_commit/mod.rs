@@ -303,6 +303,13 @@ impl Pattern for ThreePhaseCommit {
         process.state() as u8
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; COORDINATOR | PARTICIPANT in State {
+            Committable: self.pre_commit;
+            Recovering -> Uncertain: self.inquiry;
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony::give(evidence, testimony);
     }

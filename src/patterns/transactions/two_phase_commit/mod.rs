@@ -433,6 +433,12 @@ impl Pattern for TwoPhaseCommit {
         }
     }
 
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; PARTICIPANT in participant::State {
+            Blocked: self.patience;
+        })
+    }
+
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         testimony::give(self, evidence, testimony);
     }

@@ -18,7 +18,7 @@ pub use access::Options;
 
 use crate::clients::{Evidence, Testimony};
 use crate::declare::{
-    Cluster, Info, InputSpec, MessageKind, ParamSpec, Property, Safeguard, TimerKind,
+    Cluster, Edge, Info, InputSpec, MessageKind, ParamSpec, Property, Safeguard, TimerKind,
 };
 use crate::figure::Illustration;
 use crate::scope::Scope;
@@ -110,6 +110,10 @@ pub trait Extensible: Pattern {
     /// See [`Pattern::validate`].
     fn validate_with(&self, _options: &Self::Options) -> Result<(), String> {
         self.validate()
+    }
+    /// See [`Pattern::allows`].
+    fn allows_with(&self, _options: &Self::Options, role: u8, edge: &Edge) -> bool {
+        self.allows(role, edge)
     }
     /// See [`Pattern::topology`].
     fn topology_with(&self, _options: &Self::Options) -> Vec<u16> {
@@ -255,6 +259,10 @@ impl<P: Extensible> Pattern for Extended<P> {
 
     fn validate(&self) -> Result<(), String> {
         self.released.validate_with(&self.options)
+    }
+
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        self.released.allows_with(&self.options, role, edge)
     }
 
     fn topology(&self) -> Vec<u16> {

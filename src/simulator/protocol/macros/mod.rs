@@ -11,6 +11,7 @@
 //! | [`choices!`] | an enum that a parameter can hold, with the words for it |
 //! | [`roles!`] | a constant for each role, and `ROLES` |
 //! | [`states!`] | an enum of states, and its `DIAGRAM` |
+//! | [`only_if!`] | the conditions under which states and transitions occur |
 //! | [`messages!`] | the enum of messages and an enum of their kinds, one kind for each message |
 //! | [`kinds!`] | an enum of kinds for messages that are declared by hand |
 //! | [`timers!`] | the enum of timers |
@@ -119,5 +120,6 @@ pub fn unknown_input(text: &str, known: &[support::InputSpec]) -> String {
 
 // Re-exported, so that patterns can import everything for their declaration from here.
 pub use crate::{
-    charts, choices, inputs, kinds, messages, metrics, params, properties, roles, states, timers,
+    charts, choices, inputs, kinds, messages, metrics, only_if, params, properties, roles, states,
+    timers,
 };

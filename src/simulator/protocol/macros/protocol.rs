@@ -104,6 +104,45 @@ macro_rules! states {
     (@name $state:ident $name:literal) => { $name };
 }
 
+/// The body of [`Pattern::allows`](crate::Pattern::allows): the conditions for a role's transitions. That of a state
+/// applies to all transitions that enter or leave it. Whatever is not listed is always allowed.
+///
+/// ```
+/// # use faultline_pattern::prelude::*;
+/// # const SERVER: u8 = 0;
+/// # enum State { Follower, PreCandidate, Leader }
+/// let (has_pre_vote, voters) = (false, 1);
+/// let allows = |role: u8, edge: &Edge| {
+///     only_if!(role, edge; SERVER in State {
+///         PreCandidate: has_pre_vote;
+///         Follower -> Leader: voters == 1;
+///     })
+/// };
+///
+/// assert!(!allows(SERVER, &Edge { from: 0, to: 1, label: "timeout" }));
+/// assert!(allows(SERVER, &Edge { from: 0, to: 2, label: "only member" }));
+/// ```
+#[macro_export]
+macro_rules! only_if {
+    (
+        $role:ident, $edge:ident;
+        $($roles:pat in $states:ty { $($from:ident $(-> $to:ident)?: $condition:expr;)+ })+
+    ) => {
+        match $role {
+            $($roles => [$(($crate::only_if!(@covers $edge, $states, $from $($to)?), $condition)),+]
+                .iter()
+                .all(|&(applies, holds)| holds || !applies),)+
+            _ => true,
+        }
+    };
+    (@covers $edge:ident, $states:ty, $state:ident) => {
+        $edge.from == <$states>::$state as u8 || $edge.to == <$states>::$state as u8
+    };
+    (@covers $edge:ident, $states:ty, $from:ident $to:ident) => {
+        $edge.from == <$states>::$from as u8 && $edge.to == <$states>::$to as u8
+    };
+}
+
 /// Declares messages of which each is a kind of its own: the enum, an enum of their kinds with the
 /// list `ALL`, and `kind`. The enum has the attributes that it is given, `derive` among them. A message
 /// has a glyph and a tone, and is called as its variant is, unless another name is given.

@@ -80,12 +80,17 @@ impl Run {
         let epoch = origin.epoch(&config, setup.network);
         let Booted { here, trace, boots } = origin.boot(&config, setup.network, epoch);
         let spacing = SPACING.max(4 * config.roles.len() as u32);
+        let allowed = |role: usize| {
+            let declared = info.roles[role].diagram.edges.iter();
+            declared.filter(|edge| pattern.allows_transition(role as u8, edge)).collect()
+        };
         Ok(Run {
             info,
             language: pattern.language(),
             config,
             called,
             fault_model,
+            transitions: Rc::new((0..info.roles.len()).map(allowed).collect()),
             origin,
             epoch,
             reseeds: Vec::new(),

@@ -246,6 +246,7 @@ fn is_fresh(
     let Some((read, (written, record))) = audit.stale else { return Ok(()) };
     let write =
         if read == written { "a later write".into() } else { format!("the write of {written}") };
+    blame_sender(cluster);
     let reason = format!("stale read: {} got {read} after {write} had finished", cluster.name(id));
     cluster.violation_since(reason, record)
 }

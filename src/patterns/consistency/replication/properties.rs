@@ -218,6 +218,7 @@ fn is_fresh(
     _: NodeId,
 ) -> Verdict {
     let Some((reader, missed)) = audit.stale else { return Ok(()) };
+    blame_sender(cluster);
     let reason = format!(
         "stale read: {} does not see the acknowledged {}",
         cluster.name(reader),

@@ -201,6 +201,7 @@ fn same_response(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) 
     let is_original = charges.iter().any(|it| it.is_fresh && it.number == charge);
     let Some(first) = charges.first().filter(|_| !is_original) else { return Ok(()) };
     let got = if charge == 0 { "no charge number".into() } else { format!("charge {charge}") };
+    blame_sender(all);
     let reason =
         format!("{} gets {got} for {payment}, which was charge {}", all.name(id), first.number);
     all.violation_since(reason, Some(first.record))
@@ -220,6 +221,7 @@ fn one_request(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) ->
     let mut meant = audit.charges(payment).iter().filter(|it| charge == 0 || it.number == charge);
     match meant.clone().next() {
         Some(other) if !meant.any(|it| it.amount == amount) => {
+            blame_sender(all);
             let (name, charged) = (all.name(id), other.amount);
             let reason = format!("{name} gets a receipt for ${amount}, but ${charged} was charged");
             all.violation_since(reason, Some(other.record))
@@ -239,6 +241,9 @@ fn receipt_for_charge(p: &Idempotency, audit: &mut Audit, all: &Cluster, id: Nod
     };
     if charges.iter().any(is_kept) {
         return Ok(());
+    }
+    if new.is_some() {
+        blame_sender(all);
     }
     let name = all.name(client);
     let what = match charges {

@@ -154,6 +154,7 @@ fn forward(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
 
 fn own_commands(_: &Cqrs, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     cluster.violation_if(client(cluster, id).and_then(Client::misses), |position| {
+        blame_sender(cluster);
         format!("{} does not see its own command, event {position}: a stale read", cluster.name(id))
     })
 }

@@ -40,6 +40,19 @@ test("the list and the selection choose whose machine it is", async ({ page }) =
 	await expect(list.locator("option:checked")).toHaveText("server");
 });
 
+test("the machine is that of the role that a fault has struck, whose dead node is in no state", async ({ page }) => {
+	await open(page, `${written("faultline 1\npattern circuit-breaker every=0ms\nat 1s crash d0\nuntil 3s")}&t=2s`);
+	const list = machine(page).getByRole("combobox");
+	await expect(list.locator("option:checked")).toHaveText("dependency");
+	await expect(machine(page).getByRole("list")).toContainText("Healthy: no node");
+	await expect(machine(page).locator("svg")).toContainText("d0 down");
+
+	await page.keyboard.press("Home");
+	await expect(list.locator("option:checked")).toHaveText("caller");
+	await expect(transition(page, /Closed to Open/)).toBeAttached();
+	await expect(transition(page, /late success/)).toHaveCount(0);
+});
+
 test("a comparison shows both clusters and both figures whole", async ({ page }) => {
 	await page.setViewportSize({ width: 1366, height: 650 });
 	await open(page, "kafka/acks-1");

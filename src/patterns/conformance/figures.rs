@@ -4,7 +4,7 @@ use crate::{Conformance, Failures};
 use kernel::time::Time;
 use run::Sim;
 use scenario::Scenario;
-use view::figure::{SMALLEST, defects, describe, draw};
+use view::figure::{SMALLEST, defects, describe, draw, scales};
 
 /// The sizes of a figure beside the cluster on a desktop and on a tablet, below it, and on a card.
 const SIZES: [(f64, f64); 4] = [(480.0, 480.0), (330.0, 380.0), (500.0, 190.0), SMALLEST];
@@ -43,7 +43,8 @@ pub(crate) fn check_run(
         if sim.seek(at).is_err() {
             return Ok(());
         }
-        check_moment(sim.as_ref(), is_story).map_err(|wrong| format!("at {at}: {wrong}"))?;
+        check_moment(sim.as_ref(), scenario.until, is_story)
+            .map_err(|wrong| format!("at {at}: {wrong}"))?;
         figures.push((at, sim.figure(), sim.digest()));
     }
     let (at, figure, digest) = figures.swap_remove(figures.len() / 2);
@@ -57,8 +58,9 @@ pub(crate) fn check_run(
     Ok(())
 }
 
-fn check_moment(sim: &dyn Sim, is_story: bool) -> Result<(), String> {
-    let (frame, figure) = (sim.frame(), sim.figure().ok_or("the figure is gone")?);
+fn check_moment(sim: &dyn Sim, end: Time, is_story: bool) -> Result<(), String> {
+    let (frame, mut figure) = (sim.frame(), sim.figure().ok_or("the figure is gone")?);
+    scales::end_at(&mut figure, end);
     let sentence = &figure.sentence;
     if sentence.is_empty()
         || sentence.ends_with('.')

@@ -53,7 +53,8 @@ checks! {
     Inputs => declarations::inputs,
     /// Each parameter runs at both ends of its range, or an error explains why not.
     ParameterRanges => ranges::ends_can_be_run,
-    /// Each transition of the state diagrams occurs in a golden run; without golden runs, in a story.
+    /// Each transition of the state diagrams occurs in a golden run; without golden runs, in a story. None occurs
+    /// with settings that rule it out, which [`Check::RandomSettings`] requires too.
     Transitions => diagrams::transitions_occur,
     /// Each property has a subject, is exercised, and catches a planted bug.
     Properties => |suite, failures| (suite.check_properties)(suite, failures),

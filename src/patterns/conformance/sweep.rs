@@ -11,7 +11,7 @@ use std::thread;
 use std::time::Duration;
 
 use crate::settings::{setting, with_value};
-use crate::{Conformance, Failures, clients, figures};
+use crate::{Conformance, Failures, clients, diagrams, figures};
 use kernel::ids::NodeId;
 use pattern::fault::Fault;
 use run::Sim;
@@ -112,6 +112,10 @@ fn attempt(suite: &Conformance, number: u64) -> Result<Vec<Assessment>, Failure>
     }
     let unguarded = with_faults(unguarded, number, Fault::ALL);
     run(&unguarded)?;
+    if let Some(wrong) = diagrams::hidden_move(&unguarded) {
+        let report = unguarded.to_string();
+        return Err((wrong, Box::new(|| report)));
+    }
     if number.is_multiple_of(3) {
         draw(&unguarded)?;
     }

@@ -23,7 +23,7 @@ use view::image::animation::keyframes::{PlaybackTime, changes, jumps, moves};
 use view::image::animation::{Animation, layout, show};
 use view::image::legend::legend;
 use view::image::svg::{Palette, escape};
-use view::stage::verdict::verdicts_of;
+use view::stage::culprits;
 use view::text::{clock, count, speed};
 
 /// The width and height of the stage.
@@ -79,7 +79,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let mut animation = Animation::new(info, excerpt.sim.roles().len(), &palette, from, to);
     roll(excerpt.sim, &mut animation, (from, to)).map_err(io::Error::other)?;
     let figures = figures(excerpt, &animation.clock).map_err(io::Error::other)?;
-    let machine = MachineCard::of(excerpt.sim, f64::from(HEAD + STAGE.1));
+    let machine = MachineCard::of(excerpt, f64::from(HEAD + STAGE.1));
     let machines = machines(excerpt, &machine, &animation.clock).map_err(io::Error::other)?;
     let (width, bottom) = (f64::from(STAGE.0), machine.bottom + f64::from(FOOT));
     let range = excerpt.range();
@@ -126,7 +126,7 @@ fn figures(excerpt: &mut Excerpt, playback: &PlaybackTime) -> Result<String, Str
         excerpt.sim.seek(at)?;
         moments.push((
             playback.before(at),
-            sheet::figure_layers(excerpt.sim, area, &[], &excerpt.palette),
+            sheet::figure_layers(excerpt.sim, from + span, area, &[], &excerpt.palette),
         ));
     }
     Ok(sheet::flipbook(&moments, playback.end()))
@@ -179,7 +179,7 @@ fn roll(
         }
         known = sim.position() as usize;
         let owners = Owners::of(sim.figure().as_ref(), sim.info(), &frame);
-        show(animation, &frame, &owners, &verdicts_of(&sim.assess(), &frame.labels));
+        show(animation, &frame, &owners, &culprits::verdicts(sim, &sim.assess()));
         match sim.next_at() {
             Some(at) if at <= to => sim.seek(at)?,
             Some(_) | None => break,
@@ -332,7 +332,7 @@ fn bar(out: &mut String, bottom: f64, playback: &PlaybackTime, palette: &Palette
 fn last_moment(excerpt: &Excerpt, machine: &MachineCard, lines: &[EventLine]) -> String {
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
     let mut out =
-        svg::stage(sim, &verdicts_of(&sim.assess(), sim.labels()), sheet::HEAD, &[], palette);
+        svg::stage(sim, &culprits::verdicts(sim, &sim.assess()), sheet::HEAD, &[], palette);
     out.extend(machine.layers(sim, palette));
     let (x, now) = (STAGE.0 - 24, clock(excerpt.to()));
     let _ = writeln!(out, r#"<text x="{x}" y="32" font-size="15" text-anchor="end">{now}</text>"#);

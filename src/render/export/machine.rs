@@ -1,14 +1,15 @@
-//! The card with the state machine of a pattern's main role, which pictures have below the cluster and the figure.
+//! The card with the state machine of the role that the moment is about, which pictures have below the cluster and the figure.
 
+use super::Excerpt;
 use super::sheet::{MARGIN, WIDTH};
 use run::Sim;
 use view::diagram::moves::last_move;
-use view::diagram::roles::main_machine;
-use view::diagram::{Heading, Machine, MachinePicture};
+use view::diagram::{Graph, Heading, Machine, MachinePicture, focus};
 use view::drawing::colours::Owners;
 use view::drawing::{Colour, Item, Path, svg};
 use view::geometry::{Rect, point};
 use view::image::svg::Palette;
+use view::stage::culprits;
 use view::stage::split::PADDING;
 
 /// The space above the card.
@@ -22,12 +23,17 @@ pub(crate) struct MachineCard {
 }
 
 impl MachineCard {
-    /// The card below a height.
-    pub fn of(sim: &dyn Sim, above: f64) -> MachineCard {
+    /// The card below a height, for the role that matters at the cursor.
+    pub fn of(excerpt: &Excerpt, above: f64) -> MachineCard {
+        let sim = &*excerpt.sim;
         let (info, roles) = (sim.info(), sim.roles());
         let room = (WIDTH - 2.0 * (MARGIN + PADDING.0), f64::INFINITY);
-        let role = sim.language().is_none().then(|| main_machine(info, roles)).flatten();
-        let machine = role.map(|role| Machine::new(info, roles, role, room, Heading::Titled));
+        let chosen =
+            || focus::machine(sim, &excerpt.notes(), &culprits::verdicts(sim, &sim.assess()));
+        let role = sim.language().is_none().then(chosen).flatten();
+        let machine = role.map(|role| {
+            Machine::new(info, roles, role, Graph::of(sim, role), room, Heading::Titled)
+        });
         let height =
             machine.as_ref().map_or(0.0, |machine| GAP + machine.size().1.ceil() + 2.0 * PADDING.1);
         MachineCard { machine, top: above + GAP, bottom: above + height }

@@ -97,7 +97,7 @@ pub(crate) fn description(excerpt: &Excerpt, when: &str) -> String {
         let items = figure::draw(&it, &sim.frame(), (500.0, 500.0));
         figure::describe(&items).for_each(|line| description += &format!(" {line}."));
     }
-    for item in MachineCard::of(sim, 0.0).items(sim) {
+    for item in MachineCard::of(excerpt, 0.0).items(sim) {
         description
             .extend((!item.description.is_empty()).then(|| format!(" {}.", item.description)));
     }
@@ -179,13 +179,16 @@ fn colour(verdict: &Verdict) -> Colour {
 }
 
 /// The card with the figure at the cursor, as layers: the card, and then each item. None if there is no figure.
+/// Its time axes need not reach beyond `end`.
 pub(crate) fn figure_layers(
     sim: &dyn Sim,
+    end: Time,
     area: Rect,
     chart_tops: &[ChartTop],
     palette: &Palette,
 ) -> Vec<String> {
     let Some(mut data) = sim.figure() else { return Vec::new() };
+    scales::end_at(&mut data, end);
     scales::raise(&mut data, chart_tops);
     let (card, inner) = (Path::rounded(area, 10.0).filled(Colour::Card), area.grown(-12.0));
     let mut items = figure::draw(&data, &sim.frame(), (inner.width(), inner.height()));

@@ -9,6 +9,7 @@ use kernel::clock::ClockChange;
 use kernel::ids::{MessageId, Names, NodeId};
 use kernel::prose::list_at_most;
 use kernel::time::{Duration, Time};
+use pattern::figure::Figure;
 use pattern::language::Group;
 use run::Sim;
 use run::faults::{self, Episode, Kind};
@@ -21,7 +22,12 @@ const LISTED_MAX: usize = 5;
 
 /// The figure's sentence about the state at the cursor, whose frame this is; `None` without a figure.
 pub fn state(sim: &dyn Sim, frame: &Frame) -> Option<String> {
-    let sentence = sim.figure().map(|figure| figure.sentence).filter(|text| !text.is_empty())?;
+    state_in(&sim.figure()?, sim, frame)
+}
+
+/// The same for a caller that has the figure already.
+pub fn state_in(figure: &Figure, sim: &dyn Sim, frame: &Frame) -> Option<String> {
+    let sentence = Some(figure.sentence.clone()).filter(|text| !text.is_empty())?;
 
     // A partition is named even if it has had no effect yet.
     let separates = |episode: &Episode| {
@@ -69,6 +75,14 @@ pub fn actions(scenario: &Scenario, sim: &dyn Sim, to: Time) -> Vec<Narrated> {
         narrated.push(Narrated { at: batch[0].at, text, is_fault });
     }
     narrated
+}
+
+/// The actions of a scenario with their times, without running it.
+pub fn clauses(scenario: &Scenario) -> Vec<(Time, String)> {
+    let Ok(names) = scenario.names() else { return Vec::new() };
+    let narrator = Narrator::of(scenario, &names);
+    let batches = scenario.setup.actions.chunk_by(are_one_action);
+    batches.map(|batch| (batch[0].at, narrator.batch(batch))).collect()
 }
 
 /// A line that names a group becomes an input for each node, or a change of each link.

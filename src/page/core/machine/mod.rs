@@ -9,7 +9,7 @@ use kernel::ids::NodeId;
 use kernel::time::Time;
 use pattern::declare::Info;
 use view::diagram::moves::{Move, Transition};
-use view::diagram::{Machine, MachinePicture};
+use view::diagram::{Graph, Heading, Machine, MachinePicture};
 
 /// The machine of a pane.
 #[derive(Default)]
@@ -40,11 +40,13 @@ pub struct DrawnMachine {
 }
 
 /// All on which a layout depends.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(PartialEq)]
 pub(crate) struct Subject {
     /// The generation of the pane's nodes.
     pub generation: u32,
     pub role: u8,
+    pub graph: Graph,
+    pub heading: Heading,
     pub room: (f64, f64),
 }
 

@@ -30,6 +30,8 @@ impl Model {
         let pane = self.panes.active_mut();
         let begun = (pane.session.edition(), pane.session.now());
         let next = pane.session.run().position() as usize;
+        // The moment that it leads to may be about another role.
+        pane.choose_machine(transition.role);
         pane.machine.search = Some(MoveSearch { transition, begun, next, reached: None });
         self.continue_to_transition();
     }

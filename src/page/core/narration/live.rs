@@ -47,7 +47,8 @@ impl Live {
 /// The figure's sentence. Without a figure, the latest action, or what the pattern is.
 fn describe(session: &mut Session, names: &Names) -> String {
     let frame = Rc::clone(session.frame());
-    let sentence = narration::state(session.sim(), &frame);
+    let sentence =
+        session.figure().and_then(|figure| narration::state_in(&figure, session.run(), &frame));
     let scenario = session.scenario();
     let actions = &scenario.setup.actions;
     let latest = || {

@@ -11,7 +11,7 @@ use view::figure::{self, Item, SMALLEST};
 
 /// The owners at a session's cursor, for what may be computed before its figure is drawn.
 pub(crate) fn owners(session: &Session) -> Owners {
-    Owners::of(session.run().figure().as_ref(), session.info(), session.frame())
+    Owners::of(session.figure().as_deref(), session.info(), session.frame())
 }
 
 /// A function that draws figures.
@@ -39,9 +39,9 @@ impl Pane {
     /// Draws the figure and the state machine at the cursor, as far as the pattern has them. Returns whether either looks
     /// different.
     pub fn draw_figure(&mut self) -> bool {
-        let data = self.session.run().figure();
-        self.owners = Owners::of(data.as_ref(), self.session.info(), self.session.frame());
-        self.draw_machine() | self.paint_figure(data.as_ref())
+        let data = self.session.figure();
+        self.owners = Owners::of(data.as_deref(), self.session.info(), self.session.frame());
+        self.draw_machine() | self.paint_figure(data.as_deref())
     }
 
     fn paint_figure(&mut self, data: Option<&Figure>) -> bool {

@@ -4,8 +4,8 @@ use crate::machine::{Choice, DrawnMachine, Latest, Subject};
 use crate::pane::Pane;
 use crate::shared::{ByAddress, Declared};
 use view::diagram::moves::{Move, last_move};
-use view::diagram::roles::{machine_of, machines, main_machine, names};
-use view::diagram::{Heading, Machine};
+use view::diagram::roles::{machine_of, machines, names};
+use view::diagram::{Graph, Heading, Machine, focus};
 
 /// The room for the list of roles at the end of the heading.
 const LIST_WIDTH: f64 = 116.0;
@@ -32,8 +32,7 @@ impl Pane {
 
     fn paint_machine(&mut self) -> bool {
         let (info, split) = (self.session.info(), self.scene.split);
-        let roles =
-            split.machine.map_or(Vec::new(), |_| machines(info, self.session.run().roles()));
+        let roles = split.machine.map_or(Vec::new(), |_| machines(self.session.run()));
         let Some((card, role)) =
             split.machine.and_then(|card| Some((card, self.machine_role(&roles)?)))
         else {
@@ -41,12 +40,15 @@ impl Pane {
         };
         let last = self.lit_move(role);
 
-        let subject = Subject { generation: self.generation, role, room: split.drawing_size(card) };
+        let (sim, room) = (self.session.run(), split.drawing_size(card));
+        let heading =
+            if roles.len() > 1 { Heading::BeforeList(LIST_WIDTH) } else { Heading::Titled };
+        let graph = Graph::of(sim, role);
+        let subject = Subject { generation: self.generation, role, graph, heading, room };
         self.machine.layout.take_if(|(known, _)| *known != subject);
         let (_, machine) = self.machine.layout.get_or_insert_with(|| {
-            let heading =
-                if roles.len() > 1 { Heading::BeforeList(LIST_WIDTH) } else { Heading::Titled };
-            (subject, Machine::new(info, self.session.run().roles(), role, subject.room, heading))
+            let graph = subject.graph.clone();
+            (subject, Machine::new(info, sim.roles(), role, graph, room, heading))
         });
 
         let named = |role: u8| (role, names(info, self.session.run().roles(), role).join(", "));
@@ -65,7 +67,7 @@ impl Pane {
         true
     }
 
-    /// Among some roles, the one that the user has chosen, or else that of the selected node, or else the main one.
+    /// Among some roles, the one that the user has chosen, or else that of the selected node, or else the one that the step is about.
     fn machine_role(&mut self, roles: &[u8]) -> Option<u8> {
         let (sim, selected) = (self.session.run(), self.selection.node());
         let now = (Declared(sim.info()), selected);
@@ -75,7 +77,9 @@ impl Pane {
         let of_selected = selected.and_then(|node| sim.roles().get(node.index()));
         let of_selected = of_selected.map(|role| machine_of(sim.info(), *role));
         let wanted = chosen.into_iter().chain(of_selected).find(|role| roles.contains(role));
-        wanted.or_else(|| main_machine(sim.info(), sim.roles()))
+        wanted.or_else(|| {
+            focus::machine(sim, &self.session.scenario().notes, &self.session.verdicts())
+        })
     }
 
     /// The last move of a role. While the cursor moves on, only the new records are read.

@@ -16,6 +16,7 @@ pub mod apply;
 mod captions;
 pub mod compared;
 mod example;
+mod figure;
 pub mod future;
 pub mod journal;
 pub mod runs;
@@ -37,9 +38,11 @@ use run::assessment::{Assessment, loss};
 use run::frame::{Frame, is_unanswered};
 use run::idle::{IdleAction, idle};
 use scenario::{BranchId, Scenario};
+use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
-use view::stage::verdict::{Severity, Verdict, verdicts_of};
+use view::stage::culprits;
+use view::stage::verdict::{Severity, Verdict};
 
 /// How far ahead of the cursor the run is computed, so that the timeline shows what is coming.
 const LOOK_AHEAD: Duration = Duration::secs(10);
@@ -72,6 +75,7 @@ pub struct Session {
     frame: Rc<Frame>,
     /// The results of the properties in that frame.
     assessments: Rc<[Assessment]>,
+    figure: RefCell<Option<figure::CachedFigure>>,
     /// The nodes in node groups for which frames contain details.
     detailed: Vec<NodeId>,
     /// Counts changes of the run or of the branches. Whatever was computed for an earlier edition
@@ -131,6 +135,7 @@ impl Session {
             runs: Runs::default(),
             frame,
             assessments,
+            figure: RefCell::default(),
             detailed: Vec::new(),
             edition: 0,
             known_until: Time::ZERO,
@@ -228,7 +233,7 @@ impl Session {
 
     /// The properties that are broken in that frame, the most serious first.
     pub fn verdicts(&self) -> Vec<Verdict> {
-        verdicts_of(&self.assessments, &self.frame.labels)
+        culprits::verdicts(&*self.sim, &self.assessments)
     }
 
     /// The properties that are broken without a record of that, because they are stuck or their work is lost: the

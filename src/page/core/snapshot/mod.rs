@@ -29,6 +29,7 @@ use std::rc::Rc;
 use view::charts::history::HistoryChart;
 use view::charts::plot::RunCharts;
 use view::charts::waterfall::Waterfall;
+use view::diagram::Graph;
 use view::drawing::colours::Owners;
 
 /// The data that the panels show. While the run plays, it is updated a few times per second.
@@ -37,6 +38,8 @@ pub struct Snapshot {
     pub frame: ByAddress<Frame>,
     /// To whom its nodes belong.
     pub owners: Owners,
+    /// The state machine of the node that the panels are about.
+    pub graph: Option<Graph>,
     /// The results of the properties then.
     pub assessments: Rc<[Assessment]>,
     /// For each of them that is blocked, for how long and under which faults.
@@ -175,6 +178,7 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         past: None,
         because: Vec::new(),
         idle: session.idle(),
+        graph: frame.nodes.get(node.index()).map(|node| Graph::of(session.run(), node.role)),
         owners: figure::owners(session),
         frame: ByAddress(frame),
         assessments: Rc::clone(session.assessments()),

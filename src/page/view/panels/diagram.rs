@@ -7,7 +7,7 @@ use page_core::shared::{ByAddress, Declared};
 use pattern::declare::Info;
 use run::frame::{Frame, NodeFrame};
 use view::diagram::moves::{Move, Transition};
-use view::diagram::{Heading, Machine};
+use view::diagram::{Graph, Heading, Machine};
 use view::drawing::Item;
 use view::drawing::colours::Owners;
 use view::geometry::point;
@@ -19,17 +19,27 @@ const WIDTH: f64 = 300.0;
 #[derive(Properties, PartialEq)]
 pub struct StateMachineProps {
     pub info: Declared<Info>,
+    pub graph: Graph,
     pub frame: ByAddress<Frame>,
     pub owners: Owners,
     pub node: NodeId,
 }
 
 #[component]
-pub fn StateMachine(StateMachineProps { info, frame, owners, node }: &StateMachineProps) -> Html {
+pub fn StateMachine(
+    StateMachineProps { info, graph, frame, owners, node }: &StateMachineProps,
+) -> Html {
     let Some(node) = frame.nodes.get(node.index()) else { return html! {} };
-    // The layout takes the most work and depends only on the declaration.
-    let machine = use_memo((*info, node.role), |(info, role)| {
-        Machine::new(info.0, &[*role], *role, (WIDTH, f64::INFINITY), Heading::Untitled)
+    // The layout takes the most work and depends only on the settings.
+    let machine = use_memo((*info, node.role, graph.clone()), |(info, role, graph)| {
+        Machine::new(
+            info.0,
+            &[*role],
+            *role,
+            graph.clone(),
+            (WIDTH, f64::INFINITY),
+            Heading::Untitled,
+        )
     });
     let last = node.moved.map(|(from, at)| Move {
         transition: Transition { role: node.role, from, to: node.state },
@@ -50,7 +60,7 @@ pub fn StateMachine(StateMachineProps { info, frame, owners, node }: &StateMachi
 }
 
 fn label(info: &Info, node: &NodeFrame) -> String {
-    let state = info.roles[usize::from(node.role)].diagram.states[usize::from(node.state)].name;
+    let state = view::cluster::state::name(&info.roles[usize::from(node.role)], node);
     match node.status {
         Status::Up => format!("{} is {state}", node.name),
         Status::Paused => format!("{} is {state}, paused", node.name),

@@ -178,7 +178,9 @@ impl Side {
         section(context, panel, title, || match panel {
             Panel::Properties => properties::properties(snapshot, run),
             Panel::StateMachine => html! {
-                <StateMachine info={*info} frame={snapshot.frame.clone()} owners={snapshot.owners.clone()} node={snapshot.node} />
+                if let Some(graph) = snapshot.graph.clone() {
+                    <StateMachine info={*info} {graph} frame={snapshot.frame.clone()} owners={snapshot.owners.clone()} node={snapshot.node} />
+                }
             },
             Panel::Events => events::events(info.0, snapshot, run),
             Panel::History => history::history(snapshot, run),

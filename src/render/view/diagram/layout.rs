@@ -5,11 +5,11 @@ use super::measures::{
     two_lines,
 };
 use super::order::{Line, Link, Port, Tracks};
-use super::tokens;
+use super::{Graph, tokens};
 use crate::drawing::{Colour, Text};
 use crate::geometry::{Point, Rect, clamp, point};
 use crate::shape::Anchor;
-use pattern::declare::{Diagram, Edge};
+use pattern::declare::Edge;
 
 /// The widths that states get where there is room: for few nodes, and for many.
 const ROOMY_STATE: (f64, f64) = (116.0, 190.0);
@@ -25,7 +25,7 @@ const COLUMN: (f64, f64) = (380.0, 34.0);
 /// Where the parts of a machine are.
 pub(super) struct Layout {
     pub height: f64,
-    /// The area of each state, in the order of the declaration.
+    /// The area of each state, in the order of [`Graph::states`].
     pub states: Vec<Rect>,
     pub routes: Vec<Route>,
 }
@@ -42,10 +42,10 @@ pub(super) struct Route {
 impl Layout {
     /// The layout for so many nodes. It keeps to the width of the room, and is higher only if it has to be. In a room
     /// of infinite height, it takes what it would like.
-    pub fn of(diagram: &Diagram, nodes: usize, room: (f64, f64)) -> Layout {
-        let line = Line::of(diagram);
+    pub fn of(graph: &Graph, nodes: usize, room: (f64, f64)) -> Layout {
+        let line = Line::of(graph);
         let mut layout =
-            row(diagram, &line, nodes, room).unwrap_or_else(|| column(diagram, &line, room.0));
+            row(graph, &line, nodes, room).unwrap_or_else(|| column(graph, &line, room.0));
 
         let by_place = layout.states.clone();
         for (state, area) in line.states.iter().zip(by_place) {
@@ -55,13 +55,8 @@ impl Layout {
     }
 }
 
-fn row(
-    diagram: &Diagram,
-    line: &Line,
-    nodes: usize,
-    (width, height): (f64, f64),
-) -> Option<Layout> {
-    let spans = spread(diagram, line, nodes, width)?;
+fn row(graph: &Graph, line: &Line, nodes: usize, (width, height): (f64, f64)) -> Option<Layout> {
+    let spans = spread(graph, line, nodes, width)?;
     let [above, below] = sides(line, &spans)?;
 
     let margin = |tracks: &Tracks| OVERHANG + TRACK * tracks.depth() as f64;
@@ -82,7 +77,7 @@ fn row(
 }
 
 /// The left and right sides of the states of a row, if it fits. Spare room goes to tokens first, and then to arrows.
-fn spread(diagram: &Diagram, line: &Line, nodes: usize, width: f64) -> Option<Vec<Rect>> {
+fn spread(graph: &Graph, line: &Line, nodes: usize, width: f64) -> Option<Vec<Rect>> {
     let gap_after = |place: usize| {
         let links = line.straight.iter().filter(|link| link.low() == place);
         links.map(|link| gap_width(link.edge.label)).fold(2.0 * AIR, f64::max)
@@ -91,7 +86,7 @@ fn spread(diagram: &Diagram, line: &Line, nodes: usize, width: f64) -> Option<Ve
     let room = width - 2.0 * RIM - gaps.iter().sum::<f64>();
 
     let least: Vec<f64> =
-        line.states.iter().map(|state| state_width(&diagram.states[*state])).collect();
+        line.states.iter().map(|state| state_width(graph.state(graph.states[*state]))).collect();
     let total = |level: f64| least.iter().map(|own| own.max(level)).sum::<f64>();
     let wanted = clamp(tokens::width(nodes), ROOMY_STATE.0, ROOMY_STATE.1);
     let level = (0..=wanted as u32).rev().map(f64::from).find(|level| total(*level) <= room)?;
@@ -193,7 +188,7 @@ fn longest_stretch(left: f64, right: f64, posts: &[f64]) -> (f64, f64) {
 }
 
 /// A column of states. Detours leave to the right, and have their labels before the first track.
-fn column(diagram: &Diagram, line: &Line, width: f64) -> Layout {
+fn column(graph: &Graph, line: &Line, width: f64) -> Layout {
     let tracks = Tracks::of(line.detours.clone());
     let whole = (width - 2.0 * RIM).min(COLUMN.0);
     let (left, right) = ((width - whole) / 2.0, (width - whole) / 2.0 + 0.44 * whole);
@@ -210,7 +205,7 @@ fn column(diagram: &Diagram, line: &Line, width: f64) -> Layout {
         |port: &Port| if port.is_exit { height_of(&labels[port.link]) + 4.0 } else { AIR };
     let (mut states, mut top) = (Vec::new(), RIM);
     let (mut exits, mut entries) = (vec![0.0; labels.len()], vec![0.0; labels.len()]);
-    for place in 0..diagram.states.len() {
+    for place in 0..graph.states.len() {
         let ports = tracks.ports(place);
         let taken: f64 = ports.iter().map(port_height).sum();
         let area = Rect { left, top, right, bottom: top + (taken + AIR).max(STATE_HEIGHT) };

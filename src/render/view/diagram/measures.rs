@@ -1,10 +1,11 @@
 //! The sizes of the parts of a state machine, and the room that a whole one needs. That is known without a layout, so the
 //! page can reserve it before the code of layouts is loaded.
 
+use super::Graph;
 use crate::drawing::Font;
 use crate::text::{capital, words};
 use kernel::order::by_key;
-use pattern::declare::{Diagram, State};
+use pattern::declare::State;
 
 /// The letters of a state's name, and of a transition's label.
 pub(super) const NAME: Font = Font::bold(12.0);
@@ -57,20 +58,20 @@ pub(super) fn gap_width(label: &str) -> f64 {
 }
 
 /// The width and height in which a machine fits as a row, with its heading.
-pub(crate) fn need(diagram: &Diagram) -> (f64, f64) {
-    let gaps = diagram.states.len().saturating_sub(1);
+pub fn need(graph: &Graph) -> (f64, f64) {
+    let gaps = graph.states.len().saturating_sub(1);
 
     // Whatever the order of the states, their gaps need no more than the widest labels.
-    let mut labels: Vec<f64> = diagram.edges.iter().map(|edge| gap_width(edge.label)).collect();
+    let mut labels: Vec<f64> = graph.edges.iter().map(|edge| gap_width(edge.label)).collect();
     by_key(&mut labels, |width| *width as u64);
-    let states: f64 = diagram.states.iter().map(state_width).sum();
+    let states: f64 = graph.states.iter().map(|state| state_width(graph.state(*state))).sum();
     let width = states + labels.iter().rev().take(gaps).sum::<f64>();
 
     // Most gaps hold a transition, but where the states branch, one may stay empty.
     let tracks = match gaps {
         0 | 1 => 0,
-        2 => diagram.edges.len().saturating_sub(gaps),
-        _ => diagram.edges.len().saturating_sub(gaps - 1),
+        2 => graph.edges.len().saturating_sub(gaps),
+        _ => graph.edges.len().saturating_sub(gaps - 1),
     };
     (
         (width + 2.0 * RIM + 0.5).ceil(),

@@ -11,10 +11,12 @@
 //! ```
 //!
 //! Each label has a gap or a track to itself, so nothing overlaps and no text is scaled. Where a row is too wide, as on a
-//! phone, the line is a column. The layout depends on the declaration, the number of nodes and the room, never on the run.
+//! phone, the line is a column. The layout depends on the settings, the number of nodes and the room, never on the run.
 
+pub mod focus;
+mod graph;
 mod layout;
-pub(crate) mod measures;
+pub mod measures;
 pub mod moves;
 mod order;
 mod picture;
@@ -23,4 +25,5 @@ pub mod roles;
 mod tests;
 mod tokens;
 
+pub use graph::Graph;
 pub use picture::{Arrow, Heading, Machine, MachinePicture};

@@ -1,7 +1,8 @@
 //! Puts the states of a machine in a line, and the transitions between distant ones on tracks. Nothing here has a size.
 
+use super::Graph;
 use kernel::order::by_key;
-use pattern::declare::{Diagram, Edge};
+use pattern::declare::Edge;
 
 /// All orders of up to this many states are compared: 720. More states keep the order of their declaration.
 const STATES_COMPARED: usize = 6;
@@ -35,7 +36,7 @@ impl Link {
 
 /// The states in a line, and the transitions between them.
 pub(super) struct Line {
-    /// The index of the state at each place.
+    /// The state at each place, as an index into [`Graph::states`].
     pub states: Vec<usize>,
     /// The transitions between neighbours, at most one in each direction.
     pub straight: Vec<Link>,
@@ -45,17 +46,17 @@ pub(super) struct Line {
 
 impl Line {
     /// The line in which most transitions are straight and lead onwards from the first state.
-    pub fn of(diagram: &Diagram) -> Line {
-        let count = diagram.states.len();
+    pub fn of(graph: &Graph) -> Line {
+        let count = graph.states.len();
         let orders = if count <= STATES_COMPARED { (1..=count).product() } else { 1 };
-        let line = |number| Line::in_order(diagram, nth_order(count, number));
+        let line = |number| Line::in_order(graph, nth_order(count, number));
         line((0..orders).min_by_key(|number| line(*number).cost()).unwrap_or(0))
     }
 
-    fn in_order(diagram: &Diagram, states: Vec<usize>) -> Line {
-        let place = |state: u8| states.iter().position(|own| *own == usize::from(state));
+    fn in_order(graph: &Graph, states: Vec<usize>) -> Line {
+        let place = |state: u8| states.iter().position(|own| graph.states[*own] == state);
         let (mut straight, mut detours) = (Vec::<Link>::new(), Vec::new());
-        for edge in diagram.edges {
+        for &edge in &graph.edges {
             let Some((from, to)) = place(edge.from).zip(place(edge.to)) else { continue };
             let link = Link { edge, from, to };
             let is_taken = straight.iter().any(|other| (other.from, other.to) == (from, to));

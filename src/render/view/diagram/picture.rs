@@ -1,17 +1,18 @@
 //! Draws a machine at one moment: its heading, its states with their tokens, and its arrows.
 
 use super::layout::{Layout, Route};
-use super::measures::{AIR, HEADING, NAME, name};
+use super::measures::{AIR, HEADING, NAME, RIM, name};
 use super::moves::{Move, Transition};
-use super::{roles, tokens};
+use super::{Graph, roles, tokens};
+use crate::cluster;
 use crate::drawing::colours::{Owners, tone};
 use crate::drawing::{Colour, Element, Font, Item, Path, Text};
 use crate::geometry::{Point, Rect, point, polyline};
 use crate::shape::Anchor;
-use crate::text::clock;
+use crate::text::{capital, clock, count};
 use kernel::host::Status;
 use kernel::prose;
-use pattern::declare::{Info, Role};
+use pattern::declare::{Info, Role, Tone};
 use run::frame::{DETAILED, Frame, NodeFrame};
 
 /// The length of an arrow's head, and the radius of its bends.
@@ -24,6 +25,7 @@ const WORDY: f64 = 220.0;
 pub struct Machine {
     info: &'static Info,
     role: u8,
+    graph: Graph,
     /// The roles that share it, and their names.
     members: Vec<u8>,
     names: String,
@@ -68,22 +70,41 @@ pub struct Arrow {
     pub target: String,
 }
 
+/// Where a node is shown.
+#[derive(Clone, Copy, PartialEq)]
+enum Place {
+    In(u8),
+    Down,
+    /// A client whose state says that it is served, although its response is overdue.
+    Overdue,
+}
+
 impl Machine {
     /// Lays out the machine of a role. `roles` has the role of each node. It is higher than the room only if it has to be.
     pub fn new(
         info: &'static Info,
         roles: &[u8],
         role: u8,
+        graph: Graph,
         room: (f64, f64),
         heading: Heading,
     ) -> Machine {
-        let (diagram, nodes) =
-            (&info.roles[usize::from(role)].diagram, roles::node_count(info, roles, role));
-        let layout = Layout::of(diagram, nodes, (room.0, room.1 - HEADING));
+        let nodes = roles::node_count(info, roles, role);
+        let layout = Layout::of(&graph, nodes, (room.0, room.1 - HEADING));
         let token_diameter = tokens::diameter(nodes, &layout.states);
         let (members, names) =
             (roles::sharing(info, role), roles::names(info, roles, role).join(", "));
-        Machine { info, role, members, names, heading, width: room.0, layout, token_diameter }
+        Machine {
+            info,
+            role,
+            graph,
+            members,
+            names,
+            heading,
+            width: room.0,
+            layout,
+            token_diameter,
+        }
     }
 
     /// The index of its role.
@@ -96,7 +117,7 @@ impl Machine {
         (self.width, HEADING + self.layout.height)
     }
 
-    /// Draws it with the nodes of its role in a frame. A node that is down stays on the state in which it crashed.
+    /// Draws it with the nodes of its role in a frame. The heading names those that are in no state.
     pub fn draw(&self, frame: &Frame, owners: &Owners, last: Option<Move>) -> MachinePicture {
         self.draw_nodes(&frame.nodes, frame, owners, last)
     }
@@ -115,18 +136,23 @@ impl Machine {
         });
         let lit = last.map(|last| (last, self.colour_of(last, frame, owners)));
 
-        let (mut items, mut all_tokens) = (vec![self.heading(frame, lit)], Vec::new());
-        for (index, area) in self.layout.states.iter().enumerate() {
-            let is_here = |node: &&NodeFrame| {
-                self.members.contains(&node.role) && usize::from(node.state) == index
-            };
-            let nodes: Vec<&NodeFrame> = shown.iter().filter(is_here).collect();
+        let nodes_at = |place: Place| -> Vec<&NodeFrame> {
+            let members = shown.iter().filter(|node| self.members.contains(&node.role));
+            members.filter(|node| self.place(node) == place).collect()
+        };
+        let outside = self.outside(&nodes_at(Place::Down), &nodes_at(Place::Overdue), frame);
+        let right = outside.as_ref().map_or(self.heading_end(), |item| item.at.x - AIR);
+
+        let (mut items, mut all_tokens) = (vec![self.heading(frame, lit, right)], Vec::new());
+        for (&index, area) in self.graph.states.iter().zip(&self.layout.states) {
+            let nodes = nodes_at(Place::In(index));
             let area = area.moved(point(0.0, HEADING));
             let state = self.state(index, area, &nodes, frame, owners);
             let look = |node: &NodeFrame| owners.look(self.info, node);
             all_tokens.extend(tokens::draw(&nodes, (&state.key, area), self.token_diameter, &look));
             items.push(state);
         }
+        items.extend(outside);
         items.append(&mut all_tokens);
 
         let arrows = self
@@ -157,22 +183,70 @@ impl Machine {
         if colour == Colour::Quiet { Colour::Ink } else { colour }
     }
 
-    /// The title, and who took the last transition and when, in as many words as have room.
-    fn heading(&self, frame: &Frame, lit: Option<(Move, Colour)>) -> Item {
-        let named = format!("State machine: {}", self.names);
-        let (title, right) = match self.heading {
+    fn place(&self, node: &NodeFrame) -> Place {
+        let shown = cluster::state::index(&self.info.roles[usize::from(node.role)], node);
+        match node.status {
+            Status::Down => Place::Down,
+            _ if shown != node.state => Place::Overdue,
+            _ => Place::In(node.state),
+        }
+    }
+
+    fn heading_end(&self) -> f64 {
+        match self.heading {
+            Heading::BeforeList(list) => self.width - list,
+            Heading::Titled | Heading::Untitled => self.width,
+        }
+    }
+
+    fn full_title(&self) -> String {
+        format!("State machine: {}", self.names)
+    }
+
+    fn title(&self) -> Text {
+        let (font, full) = (Font::bold(13.0), self.full_title());
+        let title = match self.heading {
             // The last transition matters more than the name of the role.
-            Heading::Titled if Font::bold(13.0).width(&named) < self.width / 2.0 => {
-                (named.as_str(), self.width)
-            }
-            Heading::Titled => ("State machine", self.width),
-            Heading::BeforeList(list) if self.width - list < WORDY => ("States", self.width - list),
-            Heading::BeforeList(list) => ("State machine", self.width - list),
-            Heading::Untitled => ("", self.width),
+            Heading::Titled if font.width(&full) < self.width / 2.0 => full.as_str(),
+            Heading::BeforeList(_) if self.heading_end() < WORDY => "States",
+            Heading::Titled | Heading::BeforeList(_) => "State machine",
+            Heading::Untitled => "",
         };
-        let title = Font::bold(13.0).write(title, point(0.0, 13.0), Colour::Ink);
+        font.write(title, point(0.0, 13.0), Colour::Ink)
+    }
+
+    /// The nodes that are in no state, at the end of the heading: `n0 down, 3 waiting`.
+    fn outside(&self, down: &[&NodeFrame], overdue: &[&NodeFrame], frame: &Frame) -> Option<Item> {
+        let (mut brief, mut whole) = (Vec::new(), Vec::new());
+        for (nodes, word) in [(down, "down"), (overdue, "waiting")] {
+            brief.push(match nodes {
+                [] => continue,
+                [only] => format!("{} {word}", only.name),
+                _ => format!("{} {word}", count(nodes.len() as u64)),
+            });
+            whole.push(format!("{}: {}", capital(word), occupants(nodes, frame)));
+        }
+        if brief.is_empty() {
+            return None;
+        }
+
+        let (font, end) = (Font::bold(12.0), self.heading_end() - RIM);
+        let text = font.shorten(&brief.join(", "), end - self.title().area().right - AIR);
+        let colour = if down.is_empty() { tone(Tone::Trying) } else { Colour::Fault };
+        Some(Item {
+            key: "outside".into(),
+            node: None,
+            description: whole.join(". "),
+            at: point(end - font.width(&text), 0.0),
+            elements: vec![font.write(&text, point(0.0, 13.0), colour).into()],
+        })
+    }
+
+    /// The title, and who took the last transition and when, in as many words as have room before `right`.
+    fn heading(&self, frame: &Frame, lit: Option<(Move, Colour)>, right: f64) -> Item {
+        let title = self.title();
         let left = if title.text.is_empty() { 0.0 } else { title.area().right + AIR };
-        let (mut elements, mut description) = (vec![title.into()], named.clone());
+        let (mut elements, mut description) = (vec![title.into()], self.full_title());
 
         if let Some((Move { transition, node, at }, colour)) = lit {
             let (from, to) = (self.name_of(transition.from), self.name_of(transition.to));
@@ -192,16 +266,16 @@ impl Machine {
         Item { key: "heading".into(), node: None, description, at: Point::default(), elements }
     }
 
-    /// A state, which is tinted while a node that is not down is in it.
+    /// A state, which is tinted while a node is in it.
     fn state(
         &self,
-        index: usize,
+        index: u8,
         area: Rect,
         nodes: &[&NodeFrame],
         frame: &Frame,
         owners: &Owners,
     ) -> Item {
-        let state = &self.declared().diagram.states[index];
+        let state = self.graph.state(index);
         let running = nodes.iter().filter(|node| node.status == Status::Up);
         let mut colours = running.map(|node| owners.look(self.info, node).state);
         let colour = match colours.next() {
@@ -211,8 +285,7 @@ impl Machine {
             None => tone(state.tone),
         };
         let outline = Path::rounded(area, 12.0).stroked(colour, 1.2);
-        let is_occupied = nodes.iter().any(|node| node.status != Status::Down);
-        let outline = if is_occupied { outline.tinted(colour) } else { outline };
+        let outline = if nodes.is_empty() { outline } else { outline.tinted(colour) };
 
         let name = name(state);
         let written = NAME.shorten(&name, area.width() - AIR / 2.0);
@@ -272,11 +345,7 @@ impl MachinePicture {
 
 /// Some nodes in words: their labels, or their numbers if there are many.
 fn occupants(nodes: &[&NodeFrame], frame: &Frame) -> String {
-    let remark = |status| match status {
-        Status::Up => "",
-        Status::Paused => " (paused)",
-        Status::Down => " (down)",
-    };
+    let remark = |status| if status == Status::Paused { " (paused)" } else { "" };
     let named = |node: &&NodeFrame| format!("{}{}", frame.labels.of(node.id), remark(node.status));
     let counted = |status| match nodes.iter().filter(|node| node.status == status).count() {
         0 => None,

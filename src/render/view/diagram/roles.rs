@@ -1,9 +1,10 @@
-//! Decides which machines a run has, and which of them matters most.
+//! Decides which machines a run has.
 //!
 //! Roles that declare the same states and transitions share a machine, so the services of a call chain are seen together.
 //! A machine is known by the first role that declares it. In all functions, `roles` has the role of each node.
 
-use pattern::declare::{Diagram, Edge, Info, Role};
+use pattern::declare::{Diagram, Edge, Info};
+use run::Sim;
 
 fn is_same(a: &Diagram, b: &Diagram) -> bool {
     let parts = |edge: &Edge| (edge.from, edge.to, edge.label);
@@ -28,22 +29,15 @@ pub fn machine_of(info: &Info, role: u8) -> u8 {
     sharing(info, role).first().copied().unwrap_or(role)
 }
 
-/// The machines that have both nodes and transitions.
-pub fn machines(info: &Info, roles: &[u8]) -> Vec<u8> {
+/// The machines that have nodes, and transitions that the settings allow.
+pub fn machines(sim: &dyn Sim) -> Vec<u8> {
+    let info = sim.info();
     let is_drawn = |role: &u8| {
-        let has_transitions = !info.roles[usize::from(*role)].diagram.edges.is_empty();
-        has_transitions && machine_of(info, *role) == *role && node_count(info, roles, *role) > 0
+        machine_of(info, *role) == *role
+            && node_count(info, sim.roles(), *role) > 0
+            && !sim.transitions(*role).is_empty()
     };
     (0..info.roles.len() as u8).filter(is_drawn).collect()
-}
-
-/// The machine that says most about a pattern: the one with most states. Among equals, servers come before clients, then
-/// the machine with most nodes, then the first.
-pub fn main_machine(info: &Info, roles: &[u8]) -> Option<u8> {
-    machines(info, roles).into_iter().rev().max_by_key(|machine| {
-        let Role { diagram, fails, .. } = &info.roles[usize::from(*machine)];
-        (diagram.states.len(), *fails, node_count(info, roles, *machine))
-    })
 }
 
 /// The names of the roles whose nodes are in a machine.

@@ -3,8 +3,7 @@
 use super::layout::Layout;
 use super::measures::need;
 use super::moves::last_move;
-use super::roles::{machines, main_machine, names};
-use super::{Heading, Machine, MachinePicture};
+use super::{Graph, Heading, Machine, MachinePicture};
 use crate::drawing::colours::Owners;
 use crate::drawing::{Element, Item};
 use crate::figure::defects;
@@ -32,7 +31,8 @@ fn run(text: &str, until: Time) -> Box<dyn Sim> {
 }
 
 fn picture(sim: &dyn Sim, role: u8, room: (f64, f64)) -> MachinePicture {
-    let machine = Machine::new(sim.info(), sim.roles(), role, room, Heading::Titled);
+    let machine =
+        Machine::new(sim.info(), sim.roles(), role, Graph::of(sim, role), room, Heading::Titled);
     machine.draw(&sim.frame(), &Owners::default(), last_move(sim, role, 0))
 }
 
@@ -69,20 +69,31 @@ fn every_machine_can_be_read_at_every_size() {
     for entry in catalogue::ALL.iter().filter(|entry| entry.language().is_none()) {
         let mut sim = (entry.start)(&Setup::default()).unwrap();
         sim.seek(Time(500_000)).unwrap();
-        let declared: Vec<u8> = (0..sim.info().roles.len() as u8).collect();
+        let graphs = (0u8..).zip(sim.info().roles).flat_map(|(role, declared)| {
+            let whole = Graph::new(&declared.diagram, declared.diagram.edges.iter().collect());
+            [(role, whole), (role, Graph::of(&*sim, role))]
+        });
 
-        for role in machines(sim.info(), &declared) {
-            let diagram = &sim.info().roles[usize::from(role)].diagram;
-            for room in ROOMS.into_iter().chain([need(diagram)]) {
-                let drawn = picture(&*sim, role, room);
+        for (role, graph) in graphs.filter(|(_, graph)| !graph.edges.is_empty()) {
+            for room in ROOMS.into_iter().chain([need(&graph)]) {
+                let machine = Machine::new(
+                    sim.info(),
+                    sim.roles(),
+                    role,
+                    graph.clone(),
+                    room,
+                    Heading::Titled,
+                );
+                let drawn =
+                    machine.draw(&sim.frame(), &Owners::default(), last_move(&*sim, role, 0));
                 let (size, arrows) = (drawn.size, drawn.arrows.len());
                 let items = drawn.into_items();
                 let defects = [
                     defects::first(&items, size),
                     defects::first_cut(&items).map(|text| format!("“{text}” is cut")),
-                    collision(&Layout::of(diagram, 5, room)),
-                    (arrows != diagram.edges.len()).then(|| "an arrow is missing".into()),
-                    (room == need(diagram) && size.1 > room.1 + 0.1)
+                    collision(&Layout::of(&graph, 5, room)),
+                    (arrows != graph.edges.len()).then(|| "an arrow is missing".into()),
+                    (room == need(&graph) && size.1 > room.1 + 0.1)
                         .then(|| format!("it is {} high", size.1)),
                 ];
                 let name = format!("role {role} of {} in {room:?}", entry.info.id);
@@ -114,7 +125,7 @@ fn loops_twins_and_long_texts_overlap_nothing() {
         ],
     };
     for room in ROOMS {
-        let layout = Layout::of(&ODD, 3, room);
+        let layout = Layout::of(&Graph::new(&ODD, ODD.edges.iter().collect()), 3, room);
         assert_eq!((layout.routes.len(), collision(&layout)), (5, None), "{room:?}");
     }
 }
@@ -123,16 +134,18 @@ fn loops_twins_and_long_texts_overlap_nothing() {
 fn tokens_stand_on_their_states_and_the_last_transition_is_lit() {
     let sim = run("pattern raft\nat 1.5s crash n0\nat 1.5s pause n1\nuntil 5s", Time(3_000_000));
     let (frame, drawn) = (sim.frame(), picture(&*sim, 0, (620.0, 156.0)));
-    let layout = Layout::of(&sim.info().roles[0].diagram, 5, (620.0, 156.0));
-    for node in frame.nodes.iter().filter(|node| node.role == 0) {
+    let graph = Graph::of(&*sim, 0);
+    let layout = Layout::of(&graph, 5, (620.0, 156.0));
+    for node in frame.nodes.iter().filter(|node| node.role == 0).skip(1) {
         let token = drawn.items.iter().find(|item| item.node == Some(node.id)).unwrap();
-        let state = layout.states[usize::from(node.state)];
+        let place = graph.states.iter().position(|state| *state == node.state).unwrap();
+        let state = layout.states[place];
         assert!(state.left < token.at.x && token.at.x < state.right, "{}", node.name);
     }
 
     let words: Vec<&str> = crate::figure::describe(&drawn.items).collect();
     assert!(
-        ["n0 (down)", "n1 (paused)"].iter().all(|text| words.concat().contains(text)),
+        ["Down: n0", "n1 (paused)"].iter().all(|text| words.concat().contains(text)),
         "{words:?}"
     );
     let lit: Vec<_> = drawn.arrows.iter().filter(|arrow| arrow.is_lit).collect();
@@ -146,22 +159,8 @@ fn tokens_stand_on_their_states_and_the_last_transition_is_lit() {
 #[test]
 fn nodes_without_room_are_counted_by_their_status() {
     let sim =
-        run("pattern swim members=40\nat 1ms crash n0\nat 1ms crash n1\nuntil 5s", Time(2_000));
+        run("pattern swim members=40\nat 1ms pause n0\nat 1ms pause n1\nuntil 5s", Time(2_000));
     let drawn = picture(&*sim, 0, (620.0, 156.0));
     let counts = drawn.items.iter().flat_map(texts).filter(|text| text.starts_with('×'));
     assert_eq!(counts.collect::<Vec<_>>(), ["×38", "×2"]);
-}
-
-#[test]
-fn the_main_machine_is_that_of_the_protocol() {
-    for (pattern, expected) in [
-        ("raft", "server"),
-        ("two-phase-commit", "participant"),
-        ("circuit-breaker", "caller"),
-        ("saga-choreography", "first service, service"),
-    ] {
-        let sim = run(&format!("pattern {pattern}\nuntil 1s"), Time::ZERO);
-        let role = main_machine(sim.info(), sim.roles()).unwrap();
-        assert_eq!(names(sim.info(), sim.roles(), role).join(", "), expected, "{pattern}");
-    }
 }

@@ -101,7 +101,7 @@ fn tokens<'a>(nodes: &[&'a NodeFrame], named: usize) -> Vec<Token<'a>> {
             text: format!("{sign}{}", count(number as u64)),
         })
     };
-    let counts = [Status::Up, Status::Paused, Status::Down].into_iter().filter_map(counted);
+    let counts = [Status::Up, Status::Paused].into_iter().filter_map(counted);
     named.iter().map(own).chain(counts).collect()
 }
 
@@ -137,26 +137,24 @@ fn elements(token: &Token, diameter: f64, look: Option<Look>) -> Vec<Element> {
     let area = Rect::around(Point::default(), token.width(diameter), diameter);
     let body = Path::rounded(area.grown(-0.5), diameter / 2.0).filled(Colour::Card);
     let (body, ink) = match (token.status, look) {
-        (Status::Down, _) => (body.stroked(Colour::Fault, 1.2).dashed(Some("2 2")), Colour::Fault),
         (Status::Paused, _) => {
             (body.filled(Colour::Track).stroked(Colour::Quiet, 1.2), Colour::Ink)
         }
-        (Status::Up, Some(look)) if look.is_solid => {
+        (_, Some(look)) if look.is_solid => {
             (body.filled(look.body).stroked(look.body, 1.5), Colour::Card)
         }
-        (Status::Up, Some(look)) => (body.stroked(look.body, 1.5), Colour::Ink),
-        (Status::Up, None) => (body, Colour::Ink),
+        (_, Some(look)) => (body.stroked(look.body, 1.5), Colour::Ink),
+        (_, None) => (body, Colour::Ink),
     };
     let mut elements = vec![body.into(), FONT.centre(&token.text, area, ink).into()];
+    if token.status != Status::Paused {
+        return elements;
+    }
 
-    // The signs of the cluster: a cross, or two bars.
+    // Two bars, as in the cluster.
     let corner = point(area.right - 3.5, area.top + 1.0);
     let [a, b, c, d] = Rect::around(corner, 4.0, 5.0).corners();
-    let sign = match token.status {
-        Status::Up => return elements,
-        Status::Down => polyline(&[a, c]) + &polyline(&[b, d]),
-        Status::Paused => polyline(&[a, d]) + &polyline(&[b, c]),
-    };
+    let sign = polyline(&[a, d]) + &polyline(&[b, c]);
     elements.push(Path::circle(corner, 5.0).filled(Colour::Fault).into());
     elements.push(Path::new(sign).stroked(Colour::Card, 1.4).into());
     elements

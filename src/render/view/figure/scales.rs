@@ -1,9 +1,23 @@
-//! Gives the charts of compared figures one scale, so that the higher curve is also the greater value.
+//! Adapts the scales of a figure to what its pattern cannot know: when the run ends, and with which other it is compared.
+//! Compared charts get one scale, so that the higher curve is also the greater value.
 
 use super::{chart, timeline};
 use kernel::time::Time;
 use pattern::figure::chart::{Chart, Series};
 use pattern::figure::{Content, Figure};
+
+/// An axis shrinks by at most this factor, because patterns choose the resolution of their charts for its declared length.
+const ZOOM_MAX: u64 = 10;
+
+/// Shortens the time axes that would reach far beyond the end of the run.
+pub fn end_at(figure: &mut Figure, end: Time) {
+    for panel in &mut figure.panels {
+        let Content::Timeline(shown) = &mut panel.content else { continue };
+        // An axis moves on when its last step is reached, so the run has to fit into the others.
+        let needed = (end.0 / (timeline::STEPS - 1) + 1) * timeline::STEPS;
+        shown.span.0 = needed.max(shown.span.0 / ZOOM_MAX).min(shown.span.0);
+    }
+}
 
 /// The top of the scale that a chart needs for its visible values.
 pub struct ChartTop {

@@ -25,7 +25,7 @@ const ROOMY: f64 = 30.0;
 /// The least and the usual height of a lane with a chart, counted in plain lanes.
 const CHART: (f64, f64) = (1.6, 3.0);
 /// The axis moves on in this many steps for its whole length, so that it stands still most of the time.
-const STEPS: u64 = 10;
+pub(super) const STEPS: u64 = 10;
 /// The number of entries that the description of a lane names.
 const DESCRIBED: usize = 5;
 

@@ -2,6 +2,7 @@
 
 pub mod bubble;
 pub mod captions;
+pub mod culprits;
 pub mod flight;
 pub mod gesture;
 pub mod impairments;

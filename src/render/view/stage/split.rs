@@ -15,7 +15,7 @@
 #[cfg(test)]
 mod tests;
 
-use crate::diagram::measures;
+use crate::diagram::{Graph, measures};
 use crate::figure::{self, SMALLEST};
 use crate::geometry::{Rect, clamp};
 use kernel::time::Time;
@@ -33,6 +33,9 @@ const PEEK: f64 = 32.0;
 const LARGEST: (f64, f64) = (1_440.0, 720.0);
 /// A scene that is both narrower and lower has no room for two parts.
 const SMALL: (f64, f64) = (560.0, 380.0);
+/// The same for a scene that scrolls, as on a phone. Sharing it would leave no room for the labels of messages.
+const SMALL_SCROLLING: (f64, f64) = (440.0, 450.0);
+
 /// A narrower scene is a phone or a half of a comparison, where the machine gives way more readily.
 const WIDE: f64 = 900.0;
 
@@ -124,10 +127,9 @@ impl Needs {
 
 /// The size of the drawing in which the machines of all roles of a run fit; none if no role has one.
 fn machine_need(sim: &dyn Sim) -> Option<(f64, f64)> {
-    let roles = (0u8..).zip(sim.info().roles);
-    let drawn =
-        roles.filter(|(index, role)| !role.diagram.edges.is_empty() && sim.roles().contains(index));
-    let needs = drawn.map(|(_, role)| measures::need(&role.diagram));
+    let roles = (0..sim.info().roles.len() as u8).filter(|role| sim.roles().contains(role));
+    let drawn = roles.map(|role| Graph::of(sim, role)).filter(|graph| !graph.edges.is_empty());
+    let needs = drawn.map(|graph| measures::need(&graph));
     needs.reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
 }
 
@@ -253,7 +255,9 @@ impl Search<'_> {
         // A scene that is too small for two parts shows the cluster.
         let top = if self.can_scroll { height - PEEK } else { height };
         let figure = Rect { top, bottom: top + self.needs.figure_height(), ..all };
-        let hidden = if width < SMALL.0 && height < SMALL.1 { 0.0 } else { cost::FIGURE_HIDDEN };
+        let is_within = |(wide, high): (f64, f64)| width < wide && height < high;
+        let is_small = is_within(SMALL) || self.can_scroll && is_within(SMALL_SCROLLING);
+        let hidden = if is_small { 0.0 } else { cost::FIGURE_HIDDEN };
         self.consider((width, top), self.can_scroll.then_some(figure), None, hidden);
     }
 

@@ -1,0 +1,63 @@
+//! The figure at a session's cursor. The stage, the caption, the timeline and the panels share it, so it is derived once.
+
+use super::Session;
+use kernel::time::Time;
+use pattern::figure::Figure;
+use std::rc::Rc;
+use view::figure::scales;
+
+/// All on which a figure depends.
+#[derive(Clone, Copy, PartialEq)]
+struct Moment {
+    edition: u32,
+    records: u32,
+    now: Time,
+    end: Time,
+}
+
+pub(super) struct CachedFigure {
+    moment: Moment,
+    figure: Option<Rc<Figure>>,
+}
+
+impl Session {
+    /// The figure at the cursor, if the pattern has one. The `Rc` stays the same until the cursor moves or the run changes.
+    pub fn figure(&self) -> Option<Rc<Figure>> {
+        // A run is extended as soon as it reaches its end, which must not rescale the last picture of a story.
+        let (now, planned) = (self.now(), self.opened().until.min(self.shown.until));
+        let end = if now <= planned { planned } else { self.shown.until };
+        let moment = Moment { edition: self.edition, records: self.sim.position(), now, end };
+
+        let derive = || {
+            let mut figure = self.sim.figure()?;
+            scales::end_at(&mut figure, end);
+            Some(Rc::new(figure))
+        };
+        let mut cached = self.figure.borrow_mut();
+        cached.take_if(|cached| cached.moment != moment);
+        cached.get_or_insert_with(|| CachedFigure { moment, figure: derive() }).figure.clone()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use kernel::action::Action;
+    use kernel::ids::NodeId;
+    use scenario::Scenario;
+
+    #[test]
+    fn a_figure_is_derived_once_for_each_moment() {
+        let scenario = Scenario::parse("faultline 1\npattern raft\nuntil 2s", catalogue::ALL);
+        let mut session = Session::open(scenario.unwrap(), Time::ZERO).unwrap();
+        let first = session.figure().unwrap();
+        assert!(Rc::ptr_eq(&first, &session.figure().unwrap()));
+
+        session.seek(Time(1_000_000)).unwrap();
+        let later = session.figure().unwrap();
+        assert!(!Rc::ptr_eq(&first, &later));
+
+        session.act(Action::Crash(vec![NodeId(0)])).unwrap();
+        assert!(!Rc::ptr_eq(&later, &session.figure().unwrap()));
+    }
+}

@@ -11,7 +11,7 @@
   const standalone = window.faultlineFile;
 
   // An embedded page has another layout, in which the empty stage has to be measured.
-  const embedded = /[&]embed=1/.test(location.hash);
+  const embedded = /[&](amp;)?embed=1/.test(location.hash);
   document.getElementById("starting").classList.toggle("embed", embedded);
 
   if (location.hash) document.querySelector("#starting .welcome").remove();

@@ -13,6 +13,7 @@ use run::entry::Entry;
 use run::syntax::shown;
 use scenario::address::{self, Address};
 use scenario::link::{Link, fragment};
+use scenario::salvage::salvage;
 use scenario::{BranchId, Scenario, ScriptError};
 
 /// The branch that the flag selects, or else the link; the trunk if neither does. If the link selects a branch that
@@ -146,15 +147,20 @@ pub fn subject(
     Ok(scenario)
 }
 
-/// Opens a link, and warns of each of its runs that differs from the one that it was made with.
+/// Opens a link, and warns of what it has lost, and of each of its runs that differs from the one that it was made with.
 pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
     open_named("link", address, cx)
 }
 
 fn open_named(name: &str, address: &str, cx: &mut Context) -> Result<Source, Failure> {
-    let fragment = &*address::expand(fragment(address).unwrap_or(address), cx.catalogue.entries())?;
+    let salvaged = salvage(fragment(address).unwrap_or(address));
+    let fragment = &*address::expand(&salvaged.fragment, cx.catalogue.entries())?;
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
     let scenario = parse(&text, name, 0, cx.catalogue.entries())?;
+    if let Some(loss) = salvaged.loss {
+        writeln!(cx.err, "{name}: warning: {loss}")?;
+    }
+
     let _task = cx.progress.spinner("verifying the link");
     let first = stamp::check_main_run(fragment, &scenario, moment.as_ref());
     for warning in first.iter().chain(&stamp::check_compared_run(fragment, cx.catalogue.entries()))

@@ -8,6 +8,7 @@ use crate::{Catalogue, Error, Simulation, Time};
 use kernel::ids::Seed;
 use operations::environment::Environment;
 use scenario::link::{Link, fragment};
+use scenario::salvage::salvage;
 
 /// A pattern with its parameters, and the faults and inputs of a run. It determines the run completely.
 ///
@@ -30,7 +31,8 @@ impl Scenario {
     /// link opens are not part of it.
     pub fn from_link(link: &str, catalogue: &Catalogue) -> Result<Scenario, Error> {
         let link = link.trim();
-        Scenario::parse(&Link::decode(fragment(link).unwrap_or(link))?.text, catalogue)
+        let salvaged = salvage(fragment(link).unwrap_or(link));
+        Scenario::parse(&Link::decode(&salvaged.fragment)?.text, catalogue)
     }
 
     /// The fragment, from `#` on, that opens the scenario on the page. It records the engine and digests of the run.

@@ -50,6 +50,7 @@ use page_core::startup::update::StartupSources;
 use page_core::storage::file;
 use scenario::Scenario;
 use scenario::link::Link;
+use scenario::salvage::salvage;
 
 static INTERACTIVE: InteractiveChunk = InteractiveChunk {
     begin: App::begin,
@@ -71,7 +72,7 @@ static INTERACTIVE: InteractiveChunk = InteractiveChunk {
         let fragment = link.encode().map_err(|error| error.to_string())?;
         Ok(scenario::checkpoints::add(&fragment, catalogue::loaded()))
     },
-    unlink: |fragment| match Link::decode(fragment) {
+    unlink: |fragment| match Link::decode(&salvage(fragment).fragment) {
         Ok(link) => Ok(link.text),
         Err(error) => Err(error.to_string()),
     },

@@ -26,6 +26,27 @@ for (const [what, [fragment, says]] of Object.entries(WRONG)) {
   });
 }
 
+test("a link opens as mail delivers it, and says what it has lost", async ({ page }) => {
+  await open(page);
+  const sent = await page.evaluate(() => window.faultline.link("faultline 1\ntitle Mailed\npattern outbox\nuntil 3s\n"));
+  const wrapped = `${sent.slice(1, 30)} ${sent.slice(30)}&t=1.5s`.replaceAll("&", "&amp;");
+  for (const [received, now, notices] of [
+    [`${wrapped}>.`, 1_500_000, []],
+    [wrapped.slice(0, -2), 0, [/is lost, so it opens at the start/]],
+  ]) {
+    await page.goto("about:blank");
+    await open(page, received);
+    await expect(page).toHaveTitle(/^Mailed/);
+    expect((await moment(page)).now).toBe(now);
+    await expect(banner(page).filter({ hasText: "link" })).toHaveText(notices);
+  }
+
+  await page.goto("about:blank");
+  await open(page, "fencing&amp;embed=1).");
+  await expect(page.locator(".app.embed [data-node]").first()).toBeVisible();
+  await expect(banner(page)).toHaveCount(0);
+});
+
 test("a title stays plain text, whatever it contains", async ({ page }) => {
   const title = "<img src=x onerror=alert(1)> & more";
   await open(page, written(RAFT.replace("A test", title)));

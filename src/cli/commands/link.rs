@@ -8,6 +8,7 @@ use operations::source::Source;
 use kernel::REVISION;
 use kernel::time::Time;
 use scenario::link::{ComparedScenario, Link, LinkTarget, Stamp, fragment};
+use scenario::salvage::salvage;
 use scenario::{BranchId, Scenario};
 
 /// Makes a link that opens the scenario on the page
@@ -144,7 +145,7 @@ fn compared_scenario(
 pub fn unlink(args: &UnlinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let address = &source::link_in(&args.link)?.unwrap_or_else(|| args.link.clone());
     let Source { scenario, moment, .. } = source::open(address, cx)?;
-    let with = ComparedScenario::read(fragment(address).unwrap_or(address));
+    let with = ComparedScenario::read(&salvage(fragment(address).unwrap_or(address)).fragment);
     let with = with.map_err(|error| format!("The scenario for comparison: {error}"))?;
     if args.with {
         let none = || "This link has no scenario for comparison".to_string();

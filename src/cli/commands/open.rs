@@ -10,6 +10,7 @@ use catalogue::Catalogue;
 use open::{Content, Options};
 use operations::contents;
 use operations::problems::Problems;
+use scenario::salvage::salvage;
 
 /// Opens the page in the browser, with a scenario if you name one
 #[derive(clap::Args)]
@@ -49,11 +50,11 @@ pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         Some("-") => serve(Content::Link(&link_of("-", cx.input, catalogue)?), cx),
         Some(argument) if let Some(link) = source::link_in(argument)? => {
             source::open(&link, cx)?;
-            serve(Content::Link(&link), cx)
+            serve(Content::Link(&salvage(&link).fragment), cx)
         }
         Some(story) if source::is_story(story, catalogue) => {
             source::open(story, cx)?;
-            serve(Content::Link(&format!("#{story}")), cx)
+            serve(Content::Link(&salvage(story).fragment), cx)
         }
         Some(file) => {
             let id = file_id(file);

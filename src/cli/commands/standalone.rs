@@ -7,6 +7,7 @@ use export::html::{Cover, Packer, SHELL};
 use kernel::time::Time;
 use open::Page;
 use scenario::link::{self, ComparedScenario, Link, LinkError};
+use scenario::salvage::salvage;
 
 /// The file for the scenario in an argument, which opens a branch at a time.
 pub fn html(
@@ -17,7 +18,7 @@ pub fn html(
 ) -> Result<String, Failure> {
     let patterns = cx.catalogue.entries();
     let own = own_link(&source::read(argument, cx)?, branch, at, cx)?;
-    let given = source::link_in(argument)?.unwrap_or_default();
+    let given = salvage(&source::link_in(argument)?.unwrap_or_default()).fragment;
     let fragment = like_given(&own, &given, at).map_err(|error| error.to_string())?;
     let fragment = operations::stamp::with_checkpoints(fragment, patterns);
 

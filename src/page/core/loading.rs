@@ -18,6 +18,7 @@ use compare::measured::TABLES;
 use scenario::Scenario;
 use scenario::address::{self, Address};
 use scenario::link::{self, Link};
+use scenario::salvage::{is_wrapped_link, salvage};
 
 /// A chunk that is loaded after the page can be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -160,7 +161,9 @@ pub fn missing(command: &Command) -> Vec<&'static Card> {
 /// The patterns that a text, or a link in it, names and that are not loaded yet.
 pub fn missing_in(text: &str) -> Vec<&'static Card> {
     let mut scenarios = text.to_string();
-    for fragment in text.split_whitespace().filter_map(link::fragment) {
+    let wrapped = is_wrapped_link(text).then_some(text);
+    for received in text.split_whitespace().chain(wrapped).filter_map(link::fragment) {
+        let fragment = &salvage(received).fragment;
         let story = Address::read(fragment).map(|it| format!("\npattern {}\n", it.pattern));
         let left = story.or_else(|| Link::decode(fragment).ok().map(|link| link.text));
         let right = link::ComparedScenario::read(fragment).ok().flatten().map(|with| with.text);
@@ -173,12 +176,14 @@ pub fn missing_in(text: &str) -> Vec<&'static Card> {
 pub fn read(text: &str) -> Option<SavedScenario> {
     let pane =
         |text, branch: Option<String>| SavedPane::new(text, branch.as_deref().unwrap_or("trunk"));
-    let text = &*address::expand(text, catalogue::loaded()).unwrap_or(text.into());
-    let linked = Link::decode(text).map(|link| {
+    let salvaged = text.starts_with('#').then(|| salvage(text).fragment);
+    let fragment = salvaged.as_deref().unwrap_or(text);
+    let fragment = &*address::expand(fragment, catalogue::loaded()).unwrap_or(fragment.into());
+    let linked = Link::decode(fragment).map(|link| {
         let (at, branch) = link.moment.map(|it| (it.at, it.branch)).unwrap_or_default();
         let mut saved = SavedScenario::new(pane(link.text, branch));
         saved.at_us = at.0;
-        let right = link::ComparedScenario::read(text).ok().flatten();
+        let right = link::ComparedScenario::read(fragment).ok().flatten();
         saved.panes.extend(right.map(|it| pane(it.text, it.branch)));
         saved
     });

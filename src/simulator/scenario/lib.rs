@@ -92,6 +92,7 @@ pub mod percent;
 pub mod pins;
 mod print;
 pub mod requirements;
+pub mod salvage;
 pub mod sandbox;
 mod script;
 mod statements;

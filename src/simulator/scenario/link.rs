@@ -19,7 +19,8 @@
 //! see [`ComparedScenario`]. `&k=` and `&wk=` have short digests of the two runs at regular times,
 //! which show from when a run differs under another engine.
 //!
-//! This module does not parse the scenario or compare the digest.
+//! This module does not parse the scenario or compare the digest. It is strict: what users give goes through
+//! `salvage` first.
 
 use std::fmt;
 
@@ -231,9 +232,13 @@ pub fn is_presented(fragment: &str) -> bool {
     is_flagged(fragment, PRESENT)
 }
 
-/// Whether a fragment has this parameter.
+/// Whether a fragment has this parameter, also after `&amp;` or before punctuation. The page has to know that before the code
+/// that salvages links is loaded.
 fn is_flagged(fragment: &str, flag: &str) -> bool {
-    cut(&once(fragment)).1.split('&').any(|parameter| parameter == &flag[1..])
+    cut(&once(fragment)).1.split('&').any(|parameter| {
+        let rest = parameter.strip_prefix("amp;").unwrap_or(parameter).strip_prefix(&flag[1..]);
+        rest.is_some_and(|rest| !rest.as_bytes().first().is_some_and(u8::is_ascii_alphanumeric))
+    })
 }
 
 /// Undoes an additional percent-encoding.

@@ -34,6 +34,7 @@ mod own_pattern;
 mod pipes;
 mod progress;
 mod pull_requests;
+mod received_links;
 mod renaming;
 mod render;
 pub mod repository;

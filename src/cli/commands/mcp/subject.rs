@@ -15,6 +15,7 @@ use review::faults::{Mode, Options, Plan};
 use run::diagnostic::Hint;
 use run::syntax::quoted;
 use scenario::address::Address;
+use scenario::salvage::is_wrapped_link;
 use scenario::{Scenario, encoding};
 
 /// What messages call the text of a call.
@@ -79,7 +80,7 @@ pub fn sources(call: Call, cx: &mut Context) -> Result<Vec<Source>, Failure> {
         return Err("block: the scenario is not a Markdown document with fences"
             .to_string()
             .into());
-    } else if word.is_empty() || word.contains(char::is_whitespace) {
+    } else if word.is_empty() || word.contains(char::is_whitespace) && !is_wrapped_link(word) {
         return Ok(Contents::of(NAME, &text, block)?.parse_all(cx.catalogue.entries())?);
     }
     let is_story = Address::read(word).is_some_and(|it| cx.catalogue.get(&it.pattern).is_some());

@@ -69,7 +69,8 @@ pub fn title(page: Option<usize>) -> &'static str {
 }
 
 fn split(fragment: &str) -> (&str, &str) {
-    let path = fragment.trim_start_matches('#').trim_end_matches('/');
+    let path =
+        fragment.trim_start_matches('#').trim_end_matches(|c: char| c.is_ascii_punctuation());
     path.split_once('/').unwrap_or((path, ""))
 }
 
@@ -85,6 +86,7 @@ mod tests {
             assert!(is_address(&address), "{address}");
             assert_eq!((page_at(&address), title(Some(index))), (Ok(Some(index)), name));
         }
+        assert_eq!(page_at("#guide/problems)."), Ok(Some(PROBLEMS_PAGE)));
         assert_eq!(page_at("#Guide/Problems/"), Ok(Some(PROBLEMS_PAGE)));
         assert_eq!([page_at(&fragment(None)), page_at("#guide")], [Ok(None), Ok(None)]);
     }

@@ -11,6 +11,7 @@ use kernel::ids::Names;
 use kernel::time::Time;
 use scenario::checkpoints::Fingerprint;
 use scenario::link::{Link, LinkError, LinkTarget, Stamp};
+use scenario::salvage::salvage;
 use scenario::{BranchId, Scenario, link};
 use view::image::svg::escape;
 use view::text;
@@ -134,7 +135,8 @@ pub fn reach(address: &str) -> String {
 
 /// Opens the fragment of an address; the error says why that is impossible.
 pub fn open(fragment: &str) -> Result<Opened, String> {
-    let fragment = &*scenario::address::expand(fragment, catalogue::loaded())?;
+    let salvaged = salvage(fragment);
+    let fragment = &*scenario::address::expand(&salvaged.fragment, catalogue::loaded())?;
     let link = Link::decode(fragment).map_err(|error| format!("{error}."))?;
     let scenario = Scenario::parse(&link.text, catalogue::loaded())
         .map_err(|error| format!("This link does not contain a scenario: {error}."))?;
@@ -155,7 +157,8 @@ pub fn open(fragment: &str) -> Result<Opened, String> {
         Ok(_) => compare(expected, &mut session),
     };
     let beside = linked::open(fragment, &session);
-    let warnings = warning.into_iter().collect();
+    let loss = salvaged.loss.map(|loss| Notice::info(&loss.to_string(), None));
+    let warnings = loss.into_iter().chain(warning).collect();
     let mut opened = Opened { session, selection, warnings, stamp, beside: None };
     opened.beside(beside);
     Ok(opened)

@@ -32,7 +32,7 @@ fn an_invalid_link_gives_one_message_and_stays_in_the_address_bar() {
     for (fragment, reason) in [
         ("#lorem-ipsum".into(), "not a link"),
         (valid.replacen("#1", "#2", 1), "newer"),
-        (valid[..valid.len() - 4].into(), "cut off"),
+        (valid[..middle].trim_end_matches('z').into(), "cut off"),
         (damaged, "damaged"),
         (link(&RAFT.replace("raft", "raft nodes=4000")), "4000"),
         (link(&RAFT.replace("A test", "A \u{202e}test")), "U+202E"),

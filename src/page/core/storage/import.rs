@@ -8,6 +8,7 @@ use super::{convert, file, format};
 use crate::share::link::{self as share, Opened};
 use scenario::address::Address;
 use scenario::link;
+use scenario::salvage::{is_wrapped_link, salvage};
 
 /// Opens a text; the error says why it cannot be opened.
 pub fn open(text: &str) -> Result<Opened, String> {
@@ -30,11 +31,13 @@ pub fn is_meant(text: &str) -> bool {
 
 /// The fragment of a link, if the text is a link and nothing else.
 fn link_in(text: &str) -> Option<&str> {
-    let fragment = link::fragment(text).filter(|_| !text.contains(char::is_whitespace))?;
+    let is_alone = !text.contains(char::is_whitespace) || is_wrapped_link(text);
+    let received = link::fragment(text).filter(|_| is_alone)?;
+    let fragment = &salvage(received).fragment;
     let is_story = |it: Address| catalogue::CARDS.iter().any(|card| card.id == it.pattern);
     let begins =
         fragment.starts_with("#faultline") || Address::read(fragment).is_some_and(is_story);
-    (begins || fragment[1..].starts_with(|c: char| c.is_ascii_digit())).then_some(fragment)
+    (begins || fragment[1..].starts_with(|c: char| c.is_ascii_digit())).then_some(received)
 }
 
 /// The scenario within a text: from its first line to the end of its fenced block. If there is no
@@ -84,7 +87,8 @@ mod tests {
         let commented = format!("# Ours\n\n{RAFT}");
         let marked = format!("\u{feff}{RAFT}");
         let linked = format!("https://example.org/faultline/{packed}\n");
-        for text in [RAFT, &fenced, &tildes, &commented, &marked, &linked, &packed] {
+        let wrapped = format!("<{}\r\n> {}>.", &linked[..50], linked[50..].trim_end());
+        for text in [RAFT, &fenced, &tildes, &commented, &marked, &linked, &packed, &wrapped] {
             assert_eq!(title(text).as_deref(), Ok("A test"), "{text}");
             assert!(is_meant(text), "{text}");
         }

@@ -8,8 +8,8 @@ use crate::app::App;
 use crate::dom::focus::FocusKeeper;
 use crate::dom::workers::web_workers::WebWorkers;
 use crate::dom::{
-    browser, crash_guard, docs, embed, files, focus, hint, history, listen, perfetto, standalone,
-    storage, table, theme, transfer,
+    browser, clipboard, crash_guard, docs, embed, files, focus, hint, history, listen, perfetto,
+    standalone, storage, table, theme, transfer,
 };
 use crate::view::panels::edge;
 use page_core::charts::command::ChartsCommand;
@@ -149,7 +149,7 @@ impl App {
             Effect::SetFragment(fragment) => history::set_fragment(fragment),
             Effect::SetTitle(title) => browser::set_title(&title),
             Effect::OpenTab(address) => browser::open_tab(address, "noopener", drop),
-            Effect::Copy(text, of) => browser::copy(&text, self.copied(of)),
+            Effect::Copy(text, of) => clipboard::copy_text(&text, self.copied(of)),
             Effect::CopyPicture => {
                 let copied = self.copied(Copied::Shared(CopyTarget::Picture));
                 self.services.files.copy(copied);
@@ -177,6 +177,9 @@ impl App {
                 let stored = storage::write(&saving.entry.key, &saving.entry.value);
                 if stored {
                     saving.in_place_of.as_deref().into_iter().for_each(storage::forget);
+                    if !std::mem::replace(&mut self.services.has_saved, true) {
+                        storage::request_persistence();
+                    }
                 }
                 return self.run(Command::Storage(StorageCommand::Saved(saving, stored)));
             }

@@ -55,6 +55,7 @@ impl App {
     /// The command, if it can be carried out now. Otherwise it waits for its code.
     pub fn unless_awaited(&mut self, command: Command) -> Option<Command> {
         if self.awaited.extract_if(.., |it| loading::replaces(&command, it)).count() > 0 {
+            self.model.sharing.copied_early = None;
             self.inbox.emit(Msg::Changed);
         }
         if let Command::Import(import) = &command
@@ -101,8 +102,14 @@ impl App {
         match command {
             // A tab opens at once, and is filled later.
             Command::Tab(_) => return Some(command),
-            // The user wants to share this moment, not a later one.
-            Command::Share if self.model.playback.playing => drop(self.run(Command::TogglePlay)),
+            Command::Share => {
+                // The user wants to share this moment, not a later one.
+                if self.model.playback.playing {
+                    self.run(Command::TogglePlay);
+                }
+                self.model.copy_link_early();
+                self.carry_out_all();
+            }
             _ => {}
         }
         self.awaited.push(command);

@@ -1,4 +1,4 @@
-//! Thin wrappers around browser functions: animation frames, global events, the clipboard, the
+//! Thin wrappers around browser functions: animation frames, global events, the
 //! address bar. Browsers can refuse some of them. Failures are ignored if nothing depends on the
 //! result, and otherwise returned.
 
@@ -248,25 +248,6 @@ pub fn fetch(address: &str, done: Callback<Option<String>>) {
         };
         done.emit(text.await);
     });
-}
-
-/// Copies a text, and reports whether the browser allowed it.
-pub fn copy(text: &str, done: Callback<bool>) {
-    let navigator = window().map(|window| window.navigator());
-    // The clipboard is missing if the page was not loaded over a secure connection.
-    let known = navigator.as_ref().and_then(|it| Reflect::get(it, &"clipboard".into()).ok());
-    let Some(navigator) = navigator.filter(|_| known.is_some_and(|it| it.is_object())) else {
-        done.emit(false);
-        return;
-    };
-    let refused = done.clone();
-    let copied = Closure::once_into_js(move |_: JsValue| done.emit(true));
-    let failed = Closure::once_into_js(move |_: JsValue| refused.emit(false));
-    let promise: JsValue = navigator.clipboard().write_text(text).into();
-    let then = Reflect::get(&promise, &"then".into()).ok();
-    if let Some(then) = then.and_then(|it| it.dyn_into::<js_sys::Function>().ok()) {
-        let _ = then.call2(&promise, &copied, &failed);
-    }
 }
 
 /// Returns a function that says whether so many milliseconds have passed.

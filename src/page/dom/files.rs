@@ -3,12 +3,12 @@
 //!
 //! Nothing is sent to a server: the addresses are only valid in this tab.
 
-use crate::dom::browser;
+use crate::dom::{browser, clipboard};
 use gloo_timers::callback::Timeout;
-use js_sys::{Array, Function, Object, Promise, Reflect, Uint8Array};
+use js_sys::{Array, Function, Promise, Uint8Array};
 use std::cell::RefCell;
 use std::rc::Rc;
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
     Blob, BlobPropertyBag, CanvasRenderingContext2d, HtmlCanvasElement, HtmlElement,
@@ -92,27 +92,8 @@ fn draw(url: yew::AttrValue, done: Callback<Option<(Blob, String)>>) {
 
 /// Copies a picture, and reports whether the browser allowed it.
 fn copy_picture(picture: Option<&(Blob, String)>, done: Callback<bool>) {
-    let written = picture.and_then(|(blob, _)| write(blob));
-    spawn_local(async move {
-        let taken = match written {
-            Some(promise) => JsFuture::from(promise).await.is_ok(),
-            None => false,
-        };
-        done.emit(taken);
-    });
-}
-
-/// Starts to copy a picture; `None` if the browser does not support it.
-fn write(blob: &Blob) -> Option<Promise> {
-    let window = browser::window()?;
-    let get = |of: &JsValue, name: &str| Reflect::get(of, &name.into()).ok();
-    let item: Function = get(&window, "ClipboardItem")?.dyn_into().ok()?;
-    let kinds = Object::new();
-    Reflect::set(&kinds, &PNG.into(), blob).ok()?;
-    let item = Reflect::construct(&item, &Array::of1(&kinds)).ok()?;
-    let clipboard = get(&window.navigator(), "clipboard")?;
-    let write: Function = get(&clipboard, "write")?.dyn_into().ok()?;
-    write.call1(&clipboard, &Array::of1(&item)).ok()?.dyn_into().ok()
+    let written = picture.and_then(|(blob, _)| clipboard::write_item(PNG, blob));
+    spawn_local(async move { done.emit(clipboard::succeeds(written).await) });
 }
 
 /// The file that the page offers.

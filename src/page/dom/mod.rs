@@ -2,6 +2,7 @@
 //! not use the views.
 
 pub mod browser;
+pub mod clipboard;
 pub mod crash_guard;
 pub mod docs;
 pub mod embed;
@@ -13,6 +14,7 @@ pub mod html_file;
 pub mod listen;
 pub mod motion;
 pub mod perfetto;
+pub mod platform;
 pub mod pointer;
 pub mod scene;
 pub mod screen;

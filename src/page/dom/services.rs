@@ -29,6 +29,8 @@ pub struct Services {
     pub editor: bool,
     /// Whether a sandbox was.
     pub sandbox: bool,
+    /// Whether this visit has saved work, and so has asked for persistent storage.
+    pub has_saved: bool,
     /// The workers of each [`Job`].
     pub web_workers: Vec<(Job, WebWorkers)>,
 }

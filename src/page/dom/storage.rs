@@ -4,8 +4,11 @@
 //! A browser can refuse, for example in private windows, in embedded pages or if the disk is full.
 //! Then nothing is stored and the page works as usual. Embedded pages store nothing.
 
-use crate::dom::{embed, standalone};
+use crate::dom::{embed, platform, standalone};
+use js_sys::{Function, Promise, Reflect};
 use page_core::storage::entry::Entry;
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::Storage;
 
 /// The prefix of the page's keys, because other pages of the same host may use the storage too.
@@ -32,6 +35,22 @@ pub fn read(key: &str) -> Option<String> {
 /// Stores a text under a key; false if the browser refuses.
 pub fn write(key: &str, text: &str) -> bool {
     store().is_some_and(|store| store.set_item(&scoped(key), text).is_ok())
+}
+
+/// Asks the browser not to evict what is stored, unless it would prompt the user. It may decline.
+pub fn request_persistence() {
+    let request = || -> Option<Promise> {
+        // It is missing without a secure connection.
+        let manager = Reflect::get(&web_sys::window()?.navigator(), &"storage".into()).ok()?;
+        let persist: Function = Reflect::get(&manager, &"persist".into()).ok()?.dyn_into().ok()?;
+        persist.call0(&manager).ok()?.dyn_into().ok()
+    };
+    if platform::persists_without_prompt()
+        && let Some(answer) = request()
+    {
+        // An unhandled rejection would be reported as an error.
+        spawn_local(async { drop(JsFuture::from(answer).await) });
+    }
 }
 
 /// Deletes the value under a key.

@@ -1,5 +1,6 @@
 //! The dialog with all keyboard shortcuts and gestures.
 
+use crate::dom::platform;
 use crate::view::controls::checked_of;
 use page_core::command::Command;
 use page_core::keys::{GROUPS, KEYS, Key};
@@ -7,7 +8,7 @@ use page_core::onboarding::command::TourCommand;
 use page_core::panels::HELP;
 use yew::prelude::*;
 
-/// Gestures and keys that are not in the table of shortcuts, grouped by device.
+/// Gestures and keys that are not in the table of shortcuts, grouped by device. `Mod` is Ctrl or ⌘.
 const GESTURES: [(&str, &[(&str, &str)]); 6] = [
     (
         "Mouse",
@@ -17,7 +18,7 @@ const GESTURES: [(&str, &[(&str, &str)]); 6] = [
             ("Click", "Open the menu of a node, a message or a link; edit a note"),
             ("Double-click a name", "Rename the node to match your system"),
             ("Click a partition line", "Heal it"),
-            ("Ctrl + scroll", "Zoom in at the pointer"),
+            ("Mod + scroll", "Zoom in at the pointer"),
             ("Drag with Space held", "Scroll the stage; or use the middle button"),
             ("Drag on the timeline", "Move through time"),
         ],
@@ -43,7 +44,7 @@ const GESTURES: [(&str, &[(&str, &str)]); 6] = [
             ("X, arrows on a node", "Select one of its links; Enter cuts it, with Shift one way"),
             ("Shift → ← on a node", "Move it to the next partition, or to one of its own"),
             ("→ ← on the timeline", "Event by event; the Page keys move further"),
-            ("Ctrl Z", "Undo; with Shift: redo"),
+            ("Mod Z", "Undo; with Shift: redo"),
             ("Esc", "Close what is open, one thing at a time"),
         ],
     ),
@@ -59,10 +60,11 @@ const GESTURES: [(&str, &[(&str, &str)]); 6] = [
     (
         "In the text of a design",
         &[
+            // On a Mac too, where ⌘ Space opens Spotlight.
             ("Ctrl Space", "Show completions"),
             ("Tab", "Accept a completion, or indent; with Shift, outdent"),
-            ("Ctrl /", "Comment or uncomment the lines"),
-            ("Ctrl Enter", "Run the text now"),
+            ("Mod /", "Comment or uncomment the lines"),
+            ("Mod Enter", "Run the text now"),
             ("Esc, then Tab", "Leave the text"),
         ],
     ),
@@ -122,7 +124,7 @@ fn group(title: &str, rows: &[(&'static str, &'static str)], class: &'static str
             <h3>{ title.to_string() }</h3>
             <dl>
                 { for rows.iter().map(|(name, help)| html! {
-                    <><dt><kbd>{ *name }</kbd></dt><dd>{ *help }</dd></>
+                    <><dt><kbd>{ name.replace("Mod", platform::command_key()) }</kbd></dt><dd>{ *help }</dd></>
                 }) }
             </dl>
         </section>

@@ -1,6 +1,7 @@
 //! The list of recent scenarios: a dialog with pictures of their runs, their age, and buttons to
 //! open, rename and delete them.
 
+use crate::dom::platform;
 use crate::view::controls::{icon, icon_button, value_of};
 use kernel::prose::agree;
 use page_core::command::Command;
@@ -139,6 +140,9 @@ fn about(scenario: &Scenario, item: &Item, on_page: bool) -> String {
 fn summary(items: &[Item]) -> &'static str {
     if items.is_empty() {
         "Every change is saved in this browser immediately."
+    } else if platform::is_webkit() {
+        "These scenarios are stored only in this browser, and Safari may delete them after seven days without a visit. \
+         Download what you want to keep."
     } else {
         "These scenarios are stored only in this browser. Download what you want to keep."
     }

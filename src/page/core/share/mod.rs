@@ -40,6 +40,8 @@ pub struct Sharing {
     pub format: Option<usize>,
     /// What was copied last, and whether the browser allowed it.
     pub copied: Option<(CopyTarget, bool)>,
+    /// The fragment that was copied for a dialog that is still being loaded.
+    pub copied_early: Option<String>,
 }
 
 /// What is shared.

@@ -1,6 +1,6 @@
 //! Sharing: links, pictures and exports, in one dialog.
 //!
-//! The link is copied when the dialog opens. The file of another tab is created when the tab is
+//! The link is copied when the user asks for the dialog. The file of another tab is created when the tab is
 //! opened.
 
 use std::rc::Rc;
@@ -65,19 +65,40 @@ impl Model {
         }
     }
 
-    /// Copies a link to the current moment, and opens the dialog.
-    pub fn share(&mut self) {
+    /// Pauses, and returns the fragment of a link to this moment.
+    fn link_to_moment(&mut self) -> Result<String, LinkError> {
         self.set_playing(false);
         self.activate_left_pane();
         let pane = self.panes.active_mut();
-        let start = link::to_the_start(&pane.session);
-        let here = link::fragment(&mut pane.session, pane.selection);
-        let start = start.and_then(|it| self.complete_link(it, false));
-        let both = here.and_then(|it| Ok((self.complete_link(it, true)?, start?)));
+        let fragment = link::fragment(&mut pane.session, pane.selection)?;
+        self.complete_link(fragment, true)
+    }
+
+    /// Copies the link while the dialog is still being loaded, because WebKit only allows that during the click.
+    pub fn copy_link_early(&mut self) {
+        if self.sharing.hosting.audience(self.link_base()) == Audience::ThisFile {
+            return;
+        }
+        // `share` reports the error.
+        let Ok(fragment) = self.link_to_moment() else { return };
+        let address = format!("{}{fragment}", self.link_base());
+        self.sharing.copied = None;
+        self.sharing.copied_early = Some(fragment);
+        self.emit(Effect::Copy(address, Copied::Shared(CopyTarget::Link)));
+    }
+
+    /// Copies a link to the current moment, and opens the dialog.
+    pub fn share(&mut self) {
+        let copied_early = self.sharing.copied_early.take();
+        let both = self.link_to_moment().and_then(|here| {
+            let start = link::to_the_start(&self.panes.active().session)?;
+            Ok((here, self.complete_link(start, false)?))
+        });
         let (here, start) = match both {
             Ok(both) => both,
             Err(error) => return self.notify(Notice::alert(error.to_string())),
         };
+        let is_copied = copied_early.as_ref() == Some(&here);
         self.emit(Effect::SetFragment(Some(here.clone())));
         self.linked = true;
         let addresses = [here, start].map(|it| format!("{}{it}", self.link_base()));
@@ -99,11 +120,13 @@ impl Model {
             export_file: None,
         });
         self.sharing.page = ShareTab::Link;
-        self.sharing.copied = None;
+        self.sharing.copied = self.sharing.copied.filter(|_| is_copied);
         if audience == Audience::ThisFile {
             return self.emit(Effect::Focus(SAVE_HTML.into()));
         }
-        self.copy(CopyTarget::Link);
+        if !is_copied {
+            self.copy(CopyTarget::Link);
+        }
         self.emit(Effect::Focus(SHARE_LINK.into()));
     }
 
@@ -122,6 +145,9 @@ impl Model {
             return true;
         }
         let sharing = &mut self.sharing;
+        if let ShareCommand::Copied(what, taken) = command {
+            sharing.copied = Some((what, taken));
+        }
         let Some(shared) = &mut sharing.shared else { return false };
         let mut stale = false;
         match command {
@@ -135,7 +161,6 @@ impl Model {
             ShareCommand::SaveHtml => self.save_html(),
             ShareCommand::HtmlDone(status) => shared.html = Some(status),
             ShareCommand::Copy(what) => self.copy(what),
-            ShareCommand::Copied(what, taken) => sharing.copied = Some((what, taken)),
             ShareCommand::TimeRange(end, text) => {
                 (shared.time_range[end.min(1)], stale) = (text, true)
             }
@@ -164,7 +189,7 @@ impl Model {
                 }
             }
             ShareCommand::NoPerfetto => sharing.copied = Some((CopyTarget::Trace, false)),
-            ShareCommand::Scenario | ShareCommand::OpenWhole => {}
+            ShareCommand::Copied(..) | ShareCommand::Scenario | ShareCommand::OpenWhole => {}
         }
         if stale {
             self.sharing.copied = None;

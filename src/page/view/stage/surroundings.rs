@@ -1,6 +1,7 @@
 //! The rows above the stage: a hint, the headline and the tools, and on request the legend with the buttons
 //! for zooming. This is loaded with the interactive chunk.
 
+use crate::dom::platform;
 use crate::view::controls::icon;
 use crate::view::memo::{MemoView, memo};
 use crate::view::props::Page;
@@ -168,7 +169,7 @@ impl MemoView for ZoomButtons {
                 <button type="button" class="button plain" aria-label="Fit" disabled={self.fits}
                     title="Show the whole stage (0)"
                     onclick={look(StageCommand::Fit)}>{ icon(icons::ALL) }</button>
-                <button type="button" class="button plain" aria-label="Zoom in" title="Zoom in (+), or Ctrl + scroll"
+                <button type="button" class="button plain" aria-label="Zoom in" title={format!("Zoom in (+), or {} + scroll", platform::command_key())}
                     onclick={look(StageCommand::ZoomIn(true))}>{ icon(icons::PLUS) }</button>
             </div>
         }

@@ -1,7 +1,7 @@
 // The page is accessible: axe finds no violations, in light and dark colours, on a large screen and
 // on a phone.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { menu, runUntil, show, written } from "./page.mjs";
 

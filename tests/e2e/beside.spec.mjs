@@ -1,7 +1,7 @@
 // Two scenarios next to each other at the same time: choosing, stepping, acting, undo, closing and
 // sharing.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { tapOn } from "./fingers.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { actions, moment, openPattern, openRecent, written } from "./page.mjs";

@@ -1,6 +1,6 @@
 // The canvas: a design is drawn, set up, arranged and shared, by mouse, keyboard and finger.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { fingersOn, middleOf, tapOn } from "./fingers.mjs";
 import { expect, open, running, test } from "./fixtures.mjs";
 import { actions, connect, drag, finished, middle, show } from "./page.mjs";

@@ -1,6 +1,6 @@
 // Drawings without code for a single pattern: widgets at nodes, charts, traces.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { each, moment, openPattern, RAFT, show, view, written } from "./page.mjs";
 

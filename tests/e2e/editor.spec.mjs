@@ -1,6 +1,6 @@
 // The text editor for designs.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { show, written } from "./page.mjs";
 

@@ -4,7 +4,7 @@
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test as base, expect } from "@playwright/test";
 import { running } from "./fixtures.mjs";
 import { RAFT, written } from "./page.mjs";

@@ -1,7 +1,7 @@
 // The first minutes: one hint after the other, each gone for ever after it was followed; and a tour
 // of the real page.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { drag, RAFT, seek, written } from "./page.mjs";
 

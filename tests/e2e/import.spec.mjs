@@ -1,6 +1,6 @@
 // Files of other tools become a design, after a dialog in which each guess can be corrected.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { readFileSync } from "node:fs";
 import { test, expect, open } from "./fixtures.mjs";
 import { RAFT, show, written } from "./page.mjs";

@@ -1,7 +1,7 @@
 // The side panel: its panels can be collapsed, added to Watch and moved there; it can be resized
 // and hidden, and the browser remembers this.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { moment, RAFT, show, view, write, written } from "./page.mjs";
 

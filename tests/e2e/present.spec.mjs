@@ -1,7 +1,7 @@
 // Presenting: the notes as slides, by keyboard, by mouse and by touch; changes during the
 // presentation; and a link that opens as slides.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { fingersOn, tapOn } from "./fingers.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
 import { middle, moment, written } from "./page.mjs";

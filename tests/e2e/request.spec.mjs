@@ -1,6 +1,6 @@
 // Following one request of a design: the panel Request in the tab Inspect.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { moment, seek, show, written } from "./page.mjs";
 

@@ -1,7 +1,7 @@
 // The review of a design in the tab Break: why a promise breaks, what fixes it, its findings and its capacity.
 
 import { spawnSync } from "node:child_process";
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { moment, show, written } from "./page.mjs";
 

@@ -1,7 +1,7 @@
 // The sandbox of a pattern: its buttons, settings and safeguards, and the consoles of isolation. The unit tests of
 // the page's core press every button of every pattern.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { expect, open, running, test } from "./fixtures.mjs";
 import { drag, menu, middle, moment } from "./page.mjs";
 

@@ -2,7 +2,7 @@
 // page stays usable meanwhile.
 
 import { spawnSync } from "node:child_process";
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { begin, ended, state, BREAKABLE } from "./search.mjs";
 import { moment, RAFT, show, written } from "./page.mjs";

@@ -1,7 +1,7 @@
 // The timeline: the space-time diagram, its visible part, marks that can be moved, key moments, and
 // automatic speed.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { fingersOn, tapOn } from "./fingers.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { actions, each, moment, written } from "./page.mjs";

@@ -1,7 +1,7 @@
 // Is this run typical? Its charts show where most runs with other random numbers are, and the run that is the
 // furthest from them can be opened.
 
-import AxeBuilder from "@axe-core/playwright";
+import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 import { advanced, each, show, written } from "./page.mjs";
 

@@ -128,7 +128,7 @@ fn header(query: &str, run: &Callback<Command>) -> Html {
             <button type="button" class="button" aria-label="Import your own"
                 title="Import Compose files, Kubernetes manifests, Mermaid diagrams or traces"
                 onclick={run.reform(|_: MouseEvent| Command::Import(ImportCommand::Show(true)))}>
-                { icon(icons::INPUT) }<span>{ "Import" }<span class="long">{ " your own" }</span></span>
+                { icon(icons::INPUT) }<span>{ "Import " }<span class="long">{ "your own" }</span></span>
             </button>
         </header>
     }

@@ -16,8 +16,11 @@ pub fn list(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
         let labels = &snapshot.frame.labels;
         let name = note.node.map(|id| labels.of(id).to_string());
         let name = name.filter(|name| !text::mentions(&labels.substitute(&note.text), name));
-        let (edit, remove) = (format!("Edit note: {}", note.text), format!("Remove note: {}", note.text));
+        let name = name.map(|name| format!("{name}: "));
+        let remove = format!("Remove note: {}", note.text);
         let outdated = snapshot.outdated.get(index).copied().flatten();
+        let sentence = labels.substitute(&words(&note.text, outdated)).to_string();
+        let edit = format!("Edit note: {}{sentence}", name.as_deref().unwrap_or_default());
         let help = outdated.map_or("Edit this note", Outdated::explanation);
         html! {
             <li key={index} class={classes!((at > snapshot.now).then_some("future"), outdated.map(|_| "outdated"))} data-note={index.to_string()}>
@@ -26,9 +29,9 @@ pub fn list(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                 <button type="button" class="words" title={help} aria-label={edit}
                     onclick={act(NoteCommand::Open(index))}>
                     if let Some(name) = name {
-                        <span class="mono">{ name }{ ":" }</span>
+                        <span class="mono">{ name.trim_end() }</span>{ " " }
                     }
-                    { labels.substitute(&words(&note.text, outdated)) }
+                    { sentence }
                 </button>
                 <button type="button" class="button plain" aria-label={remove} title="Remove"
                     onclick={act(NoteCommand::Remove(index))}>{ icon(icons::CLOSE) }</button>

@@ -99,7 +99,7 @@ fn story(scenario: Scenario, run: &Callback<Command>) -> Html {
             if !lacking.is_empty() {
                 <button type="button" class="button contrast" title="Compare it with the same story with all safeguards on"
                     aria-label={format!("Compare with all safeguards on: {title}")} onclick={contrast}>
-                    { icon(icons::BESIDE) }{ "Beside" }
+                    { icon(icons::BESIDE) }{ "Compare" }
                 </button>
             }
         </div>

@@ -198,11 +198,13 @@ fn cell(button: &CellButton, takes_focus: bool, act: &Callback<ReviewCommand>) -
         Outcome::AlwaysBroken => "always",
         Outcome::Undecided | Outcome::SometimesBroken => "sometimes",
     };
+    let size = button.size.map(|size| format!(" {}", brief(size)));
+    let name = format!("{}{} {}", cell.label(), size.as_deref().unwrap_or_default(), button.title);
     html! {
-        <button type="button" {class} title={button.title.clone()} aria-label={format!("{} {}", cell.label(), button.title)}
+        <button type="button" {class} title={button.title.clone()} aria-label={name}
             id={(button.is_open && takes_focus).then_some(OPEN_CELL)} aria-current={button.is_open.then_some("true")} onclick={act.reform(move |_| ReviewCommand::Open(cell))}>
             { cell.label() }
-            if let Some(size) = button.size { <small>{ brief(size) }</small> }
+            if let Some(size) = size { { " " }<small>{ size.trim_start() }</small> }
         </button>
     }
 }

@@ -91,7 +91,7 @@ pub fn before(before: Option<&Before>, run: &Callback<Command>) -> Html {
             <button type="button" class="button" aria-label={format!("changed from {at} on")}
                 title="Before your last change, the run was the same up to here" onclick={go}>
                 <svg viewBox="0 0 10 10" aria-hidden="true"><path d="M5 0l5 5l-5 5l-5 -5Z" /></svg>
-                <span class="long">{ "changed from" }</span>{ at }
+                <span class="long">{ "changed from" }</span>{ " " }{ at }
             </button>
             { icon_button(icons::CLOSE, "Hide the effect of the last change", drop) }
         </span>

@@ -1,9 +1,8 @@
 // The same scenario gives the same run natively and in the browser, event by event. The whole
 // project depends on this.
 
-import { spawnSync } from "node:child_process";
 import { test, expect, open } from "./fixtures.mjs";
-import { stories, troubled } from "./scenarios.mjs";
+import { digestsNatively, stories, troubled } from "./scenarios.mjs";
 
 const RUNS = 500;
 
@@ -44,16 +43,3 @@ test("every story of every pattern has the same digest, with other seeds too", a
   // All stories differ, and most of them contain randomness.
   expect(new Set(native).size).toBeGreaterThan(2 * told.length);
 });
-
-/** The digests of these scenarios from the native program. */
-function digestsNatively(scenarios) {
-  const program = process.env.FAULTLINE ?? "../../target/debug/faultline";
-  const run = spawnSync(program, ["digest", "--batch", "-"], {
-    cwd: import.meta.dirname,
-    input: scenarios.join("---\n"),
-    encoding: "utf8",
-  });
-  expect(run.error, `${program} can be run`).toBeUndefined();
-  expect(run.stderr).toBe("");
-  return run.stdout.trimEnd().split("\n");
-}

@@ -1,6 +1,8 @@
 // Scenarios with many faults, made from a number: the same number always gives the same text; and
-// the stories in the patterns' documentation.
+// the stories in the patterns' documentation. Also their native digests.
 
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 
@@ -12,6 +14,19 @@ export async function stories() {
   const documents = (await readdir(SOURCES, { recursive: true })).filter((it) => it.endsWith("doc.md"));
   const texts = await Promise.all(documents.sort().map((it) => readFile(join(SOURCES, it), "utf8")));
   return texts.flatMap((text) => [...text.matchAll(/^```faultline[^\n]*\n(.*?)^```/gms)].map((it) => it[1]));
+}
+
+/** The digests of these scenarios from the native program. */
+export function digestsNatively(scenarios) {
+  const program = process.env.FAULTLINE ?? "../../target/debug/faultline";
+  const run = spawnSync(program, ["digest", "--batch", "-"], {
+    cwd: import.meta.dirname,
+    input: scenarios.join("---\n"),
+    encoding: "utf8",
+  });
+  assert.ifError(run.error);
+  assert.equal(run.stderr, "");
+  return run.stdout.trimEnd().split("\n");
 }
 
 /** A cluster with random crashes, pauses, cuts and repairs, on a lossy network. */

@@ -41,6 +41,7 @@ mod styles;
 mod suites;
 mod tools;
 mod tree;
+mod webkit;
 
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -8,6 +8,7 @@ use crate::suites::{
 };
 use crate::{
     bench, browser, deny, dist, fidelity, fuzz, installs, own_pattern, rustup, sh, sizes, tools,
+    webkit,
 };
 
 /// How many seeds the soak tries, as a percentage of the default in `tests/common`, which is some
@@ -82,6 +83,7 @@ pub const ALL: &[Part] = &[
         browser_tests(report, &["--project=firefox", "--shard=2/2"])
     })
     .needing(browser::missing_packages),
+    part("browser/webkit", in_webkit).needing(webkit::missing_packages),
     part("archive", |report| {
         report.check("Installation from the archive", || {
             installs::archive(&dist::Options::default())
@@ -120,11 +122,30 @@ fn fuzz_targets(report: &mut Report, targets: &[&str]) {
     }
 }
 
-fn browser_tests(report: &mut Report, selection: &[&str]) {
+/// Returns whether both were built.
+fn build_program_and_page(report: &mut Report) -> bool {
     // The program is built exactly as for the tests, so that it is compiled only once.
     let build = ["test", "--test", "golden", "--no-run"];
     let has_program = report.check("The native program", || sh::run(sh::cargo().args(build)));
-    if has_program && suites::build_page(report) {
+    has_program && suites::build_page(report)
+}
+
+fn in_webkit(report: &mut Report) {
+    let name = "Digests and the main flows in WebKit";
+    if !cfg!(target_os = "linux") {
+        return report.skip(&format!("{name}: left out, because the test needs Linux."));
+    }
+    let missing = webkit::missing_packages();
+    if !missing.is_empty() {
+        return report.fail(name, &format!("These packages are missing: {}.", missing.join(", ")));
+    }
+    if build_program_and_page(report) {
+        report.check(name, webkit::check);
+    }
+}
+
+fn browser_tests(report: &mut Report, selection: &[&str]) {
+    if build_program_and_page(report) {
         suites::browser_tests(report, "soak", selection);
     }
 }

@@ -1,4 +1,4 @@
-//! The menu of a node: its faults and repairs, its timers, and the pattern's inputs.
+//! The menu of a node: its five main verbs, then rarer faults, its timers, and the pattern's inputs.
 
 use crate::view::controls::{field_of, help_text};
 use crate::view::stage::menu::{Menu, act, button, group, node_group, row};
@@ -43,22 +43,18 @@ pub fn body(menu: &Menu, node: &NodeFrame) -> Html {
     let about = if about.is_empty() { state } else { format!("{about}, {state}") };
     html! {
         <div class="menu">
-            <h2>{ menu.frame.labels.of(node.id) }<span class="sub">{ about }</span>
+            <h2>{ menu.frame.labels.of(node.id) }<span class="sub">{ about }</span></h2>
+            { main_verbs(node, run) }
+            <div class="row rare">
+                { act("Wipe disk", Action::Wipe(vec![node.id]), run) }
+                if menu.frame.clogged.contains(&node.id) {
+                    { act("Release messages", Action::Unclog(vec![node.id]), run) }
+                } else {
+                    { act("Hold messages", Action::Clog(vec![node.id]), run) }
+                }
                 { button("Rename", Command::Stage(StageCommand::EditName(Some(node.id))), run) }
-                { button("Note", Command::Notes(NoteCommand::Write(Some(node.id))), run) }
-                { button("Inspect", Command::Tab(Tab::Inspect), run) }</h2>
-            { row("Fail", failures(node, run)) }
+            </div>
             if menu.entry.editor.is_some() && role.fails { { process(menu, &node.name) } }
-            { row("Network", html! {
-                <>
-                    { button("Isolate", Command::Isolate(DragTarget::Node(node.id)), run) }
-                    if menu.frame.clogged.contains(&node.id) {
-                        { act("Release messages", Action::Unclog(vec![node.id]), run) }
-                    } else {
-                        { act("Hold messages", Action::Clog(vec![node.id]), run) }
-                    }
-                </>
-            }) }
             { islands(menu, node) }
             { speed(node, run) }
             { clock(node, run) }
@@ -69,10 +65,10 @@ pub fn body(menu: &Menu, node: &NodeFrame) -> Html {
     }
 }
 
-fn failures(node: &NodeFrame, run: &Callback<Command>) -> Html {
+fn main_verbs(node: &NodeFrame, run: &Callback<Command>) -> Html {
     let id = node.id;
     html! {
-        <>
+        <div class="row verbs">
             if node.status == Status::Down {
                 { act("Restart", Action::Restart(vec![id]), run) }
             } else {
@@ -84,8 +80,10 @@ fn failures(node: &NodeFrame, run: &Callback<Command>) -> Html {
             if node.status == Status::Paused {
                 { act("Resume", Action::Resume(vec![id]), run) }
             }
-            { act("Wipe disk", Action::Wipe(vec![id]), run) }
-        </>
+            { button("Isolate", Command::Isolate(DragTarget::Node(id)), run) }
+            { button("Note", Command::Notes(NoteCommand::Write(Some(id))), run) }
+            { button("Inspect", Command::Tab(Tab::Inspect), run) }
+        </div>
     }
 }
 

@@ -39,21 +39,31 @@ impl Pane {
     /// The previous and the next interesting moment, with descriptions.
     pub fn nearby(&self) -> [Option<Nearby>; 2] {
         let labels = &self.session.frame().labels;
-        self.reasons(self.session.now()).map(|found| {
+        self.steps().map(|found| {
             let (at, reason) = found?;
             Some(Nearby { at, words: labels.substitute(&self.describe(reason)) })
         })
     }
 
-    /// The times of the interesting moments before and after a time.
+    /// The times before and after a time around which the playback slows down.
     pub fn interesting(&self, now: Time) -> [Option<Time>; 2] {
-        self.reasons(now).map(|found| found.map(|(at, _)| at))
+        self.reasons(now, &|_| false).map(|found| found.map(|(at, _)| at))
     }
 
-    fn reasons(&self, now: Time) -> [Option<(Time, Reason)>; 2] {
+    /// The buttons also stop at the state changes of other roles that can fail, such as the votes before a decision.
+    fn steps(&self) -> [Option<(Time, Reason)>; 2] {
+        let (nodes, roles) = (&self.session.frame().nodes, self.session.info().roles);
+        self.reasons(self.session.now(), &|moment| {
+            let node = nodes.get(moment.node.index()).filter(|_| !self.is_design());
+            node.is_some_and(|node| roles[usize::from(node.role)].fails)
+        })
+    }
+
+    fn reasons(&self, now: Time, is_step: &dyn Fn(&Moment) -> bool) -> [Option<(Time, Reason)>; 2] {
         let (frame, scenario) = (self.session.frame(), self.session.scenario());
         let tells = |moment: &&Moment| {
-            !matches!(moment.kind, MomentKind::Acted(_)) && summary::is_announced(moment, frame)
+            !matches!(moment.kind, MomentKind::Acted(_))
+                && (summary::is_announced(moment, frame) || is_step(moment))
         };
         let moments = self.timeline.moments();
         let past = moments.partition_point(|moment| moment.at < now);

@@ -75,7 +75,8 @@ impl Model {
     /// Moves to the next or previous interesting moment.
     pub fn go_to_moment(&mut self, forward: bool) {
         let moments = self.panes.iter();
-        let times = moments.filter_map(|it| it.interesting(it.session.now())[usize::from(forward)]);
+        let times =
+            moments.filter_map(|pane| Some(pane.nearby()[usize::from(forward)].as_ref()?.at));
         if let Some(at) = if forward { times.min() } else { times.max() } {
             self.seek(at);
         }

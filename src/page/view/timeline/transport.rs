@@ -90,10 +90,10 @@ impl MemoView for Buttons {
             if props.playing { (icons::PAUSE, "Pause") } else { (icons::PLAY, "Play") };
         html! {
             <>
-                <button type="button" class="play" id="play" aria-label={name} title={format!("{name} (Space)")}
-                    onclick={do_it(Command::TogglePlay)}>{ icon(path) }</button>
                 { moment(icons::MOMENT_BEFORE, "Previous moment", "P", before, do_it(Command::PreviousMoment)) }
                 { icon_button(icons::STEP_BACK, "Step back (,)", do_it(Command::StepBack)) }
+                <button type="button" class="play" id="play" aria-label={name} title={format!("{name} (Space)")}
+                    onclick={do_it(Command::TogglePlay)}>{ icon(path) }</button>
                 { icon_button(icons::STEP, "Next event (.)", do_it(Command::Step)) }
                 { moment(icons::MOMENT_AFTER, "Next moment", "N", after, do_it(Command::NextMoment)) }
                 <output class="readout" id="readout" aria-label="Time" />

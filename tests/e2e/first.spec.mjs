@@ -13,6 +13,7 @@ const OPENED = {
   "a link": [written("faultline 1\npattern outbox\nuntil 3s\n"), true],
   "a link with a thousand nodes": [written("faultline 1\npattern retry clients=1000\nuntil 3s\n"), true],
   "a link with a branch": [written(`${RAFT}branch Other from 1s\nat 1s crash n0\nuntil 3s\n`), true],
+  "a link with a note": [written(NOTED), true],
   "a comparison": [`${LINK}&with=${written(NOTED)}`, false],
   "a presentation": [`${written(NOTED)}&present=1`, false],
 };

@@ -52,6 +52,7 @@ pub mod panels;
 pub mod panes;
 pub mod playback;
 pub mod present;
+pub mod received;
 pub mod request;
 pub mod reruns;
 pub mod review;

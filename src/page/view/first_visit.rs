@@ -1,7 +1,7 @@
 //! The first view of the page: the stage of the opening run. Meanwhile the interactive chunk is
 //! loaded, which then renders the whole page.
 
-use crate::view::bar::welcome;
+use crate::view::bar::{received, welcome};
 use crate::view::props::Page;
 use crate::view::stage;
 use crate::view::stage::props::Stage;
@@ -62,7 +62,11 @@ impl Page<'_> {
                 <header class="bar">
                     <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
                     <h1>{ "Faultline" }</h1>
-                    if first_visit::welcomes(self.model) { { welcome::line(html! {}) } }
+                    if let Some(summary) = self.model.received() {
+                        { received::row(summary, html! {}) }
+                    } else if first_visit::welcomes(self.model) {
+                        { welcome::line(html! {}) }
+                    }
                 </header>
                 // A pane has a row for its name, which is empty here.
                 <div class="stages"><div class="half"><div />{ for stage }</div></div>
@@ -76,11 +80,14 @@ impl Page<'_> {
         }
     }
 
-    /// The classes that say whether the side panel and the legend take room from the stage.
+    /// The classes that say whether the tools, the side panel and the legend take room from the stage.
     pub fn layout_classes(&self) -> Classes {
         let panels = &self.model.panels;
+        // The tour points at the tools.
+        let is_reading = panels.is_reading == Some(true) && self.model.guide.step.is_none();
         classes!(
             "app",
+            is_reading.then_some("reading-only"),
             panels.layout.hidden.then_some("wide"),
             panels.has_legend.then_some("with-legend")
         )

@@ -38,6 +38,8 @@ impl Page<'_> {
             redo,
             dark: self.model.browser.dark,
             welcomes: first_visit::welcomes(self.model),
+            received: self.model.received().cloned(),
+            is_reading: self.model.panels.is_reading,
             stories: self.pane().stories.clone(),
             run: self.send.run.clone(),
         };

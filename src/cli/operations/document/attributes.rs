@@ -35,7 +35,8 @@ const KEYS: [(&str, Option<&str>); 5] = [
 ];
 
 /// The attributes of stories, which mean nothing to a command.
-const STORY_KEYS: [&str; 7] = ["works", "breaks", "fixed", "fix", "race", "listing", "options"];
+const STORY_KEYS: [&str; 8] =
+    ["works", "breaks", "fixed", "fix", "race", "listing", "group", "options"];
 
 impl Attributes {
     /// The attributes in a text that begins in this column, and the first error with its column.

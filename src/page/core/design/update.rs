@@ -178,6 +178,7 @@ impl Model {
         if !self.playback.playing {
             self.seek(FIRST_METRICS);
         }
+        self.panels.is_reading = None;
         self.open_panel(Tab::Break);
         self.canvas.section = Section::Settings;
     }

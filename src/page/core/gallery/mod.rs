@@ -7,6 +7,7 @@ pub mod find;
 mod index;
 pub mod listing;
 mod navigation;
+pub mod story_groups;
 mod symptoms;
 #[cfg(test)]
 mod tests;

@@ -22,6 +22,7 @@ use crate::notes::NoteShown;
 use crate::notes::outdated::Outdated;
 use crate::pane::lost::LostMessages;
 use crate::pane::scene::{Scene, SceneRoom};
+use crate::received::Received;
 use crate::sandbox::Sandbox;
 use crate::session::Session;
 use crate::session::Version;
@@ -95,6 +96,8 @@ pub struct Pane {
     pub narration: Narration,
     /// The sandbox, and the requests of the run.
     pub sandbox: Sandbox,
+    /// The changes and the notes of a run that came as a link.
+    pub received: Received,
     /// For each note, why it may no longer be true.
     pub outdated: Vec<Option<Outdated>>,
     /// Whether the title is that of a story whose run was changed.
@@ -211,6 +214,7 @@ impl Pane {
             account: Account::default(),
             narration: Narration::default(),
             sandbox: Sandbox::default(),
+            received: Received::default(),
             outdated: Vec::new(),
             edited: false,
             checked: None,
@@ -263,6 +267,7 @@ impl Pane {
         if self.checked != Some(self.session.edition()) {
             self.checked = Some(self.session.edition());
             self.find_outdated();
+            self.follow_received();
             self.fit_cluster();
         }
         self.follow_stage();

@@ -32,6 +32,8 @@ pub enum PanelCommand {
     Toggle,
     /// Folds or unfolds the legend of the stage.
     Legend,
+    /// Hides (`true`) or shows the tools for editing on a phone.
+    Read(bool),
     /// Restores the default layout.
     Reset,
     /// Whether screen readers announce events while the run plays.

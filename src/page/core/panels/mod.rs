@@ -26,6 +26,8 @@ pub struct Panels {
     pub layout: PanelLayout,
     /// Whether the legend of the stage is unfolded.
     pub has_legend: bool,
+    /// Whether a phone hides the tools for editing; `None` if it has no such switch, which only a link brings.
+    pub is_reading: Option<bool>,
     /// The view in which each tab was left, since this scenario was opened.
     pub left_in: [Option<Tab>; 4],
     /// The table of events.
@@ -60,6 +62,7 @@ impl Panels {
         Panels {
             layout: entry::find(stored, settings::PANELS).map_or_else(closed, PanelLayout::read),
             has_legend: entry::find(stored, settings::LEGEND) == Some("open"),
+            is_reading: None,
             left_in: [None; 4],
             table: EventTable::default(),
             announced: Announced::default(),

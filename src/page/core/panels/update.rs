@@ -51,6 +51,10 @@ impl Model {
                 self.emit(Effect::Store(settings::LEGEND, stored.into()));
                 return true;
             }
+            PanelCommand::Read(is_reading) => {
+                self.panels.is_reading = Some(is_reading);
+                return true;
+            }
             PanelCommand::Reset => self.panels.layout.reset(),
             PanelCommand::Announce(on) => self.panels.layout.silent = !on,
             PanelCommand::Events(command) => return self.execute_events(command),

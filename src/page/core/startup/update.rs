@@ -132,6 +132,13 @@ impl Model {
         if let Some(fragment) = sources.link().filter(|_| !passes_over && !opening.has_bad_link) {
             model.editor.opened_by(model.documents().0, fragment);
         }
+        if fragment.is_some() && !model.browser.embedded {
+            // Whoever has left the side panel open wants the tools.
+            model.panels.is_reading = model.panels.layout.hidden.then_some(true);
+            if model.linked {
+                model.panes.active_mut().receive();
+            }
+        }
         model.opening = opening;
         model.effects = effects;
         model.panes.active_mut().allow_all_figures();
@@ -197,6 +204,7 @@ impl Model {
         match link::open(fragment) {
             Ok(opened) => {
                 self.replace_scenario(Startup { linked: true, ..startup::from(opened) });
+                self.panes.active_mut().receive();
                 self.editor.opened_by(self.documents().0, fragment);
                 // The page may have written another address while the pattern was loaded.
                 self.emit(Effect::SetFragment(Some(fragment.into())));

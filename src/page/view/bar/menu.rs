@@ -33,9 +33,20 @@ pub struct Row {
     pub class: &'static str,
 }
 
+/// Entries under a heading.
+pub struct Group {
+    pub heading: String,
+    pub rows: Vec<Row>,
+}
+
 pub fn menu(menu: Menu, run: &Callback<Command>) -> Html {
+    grouped_menu(menu, Vec::new(), run)
+}
+
+/// A menu with groups below its own entries.
+pub fn grouped_menu(menu: Menu, groups: Vec<Group>, run: &Callback<Command>) -> Html {
     let Menu { id, name, button, rows, foot } = menu;
-    let items = rows.into_iter().map(|row| {
+    let item = |row: Row| {
         let (run, command) = (run.clone(), row.command);
         let onclick = Callback::from(move |_: MouseEvent| {
             // The menu closes first, so that a dialog returns the focus to the button.
@@ -46,6 +57,14 @@ pub fn menu(menu: Menu, run: &Callback<Command>) -> Html {
             <button key={row.name.to_string()} type="button" role="menuitem" tabindex="-1" class={row.class} {onclick}>
                 { icon(row.icon) }<span>{ row.name }</span>
             </button>
+        }
+    };
+    let entries = |rows: Vec<Row>| rows.into_iter().map(item).collect::<Html>();
+    let groups = groups.into_iter().map(|Group { heading, rows }| {
+        html! {
+            <div role="group" aria-label={heading.clone()}>
+                <b aria-hidden="true">{ heading }</b>{ entries(rows) }
+            </div>
         }
     });
     html! {
@@ -58,7 +77,7 @@ pub fn menu(menu: Menu, run: &Callback<Command>) -> Html {
             </button>
             <div {id} class="menu-list" role="menu" aria-label={&name} popover="auto"
                 onkeydown={Callback::from(move |event| walk(id, &event))}>
-                { for items }
+                <div>{ entries(rows) }{ for groups }</div>
                 { foot }
             </div>
         </div>
@@ -147,7 +166,7 @@ fn list(id: &str) -> Option<HtmlElement> {
 /// The visible entries, which depend on the width of the screen.
 fn items(id: &str) -> Vec<HtmlElement> {
     let Some(list) = list(id) else { return Vec::new() };
-    let children = list.children();
+    let children = list.get_elements_by_tag_name("button");
     let child = |index| children.item(index)?.dyn_into::<HtmlElement>().ok();
     (0..children.length()).filter_map(child).filter(|it| it.offset_width() > 0).collect()
 }

@@ -5,13 +5,17 @@
 
 pub mod menu;
 pub mod more;
+pub mod received;
 pub mod welcome;
-use crate::view::bar::menu::{Menu, Row, menu};
+use crate::view::bar::menu::{Group, Menu, Row, grouped_menu};
 use crate::view::controls::{icon, typed, value_of};
 use crate::view::memo::MemoView;
 use page_core::command::{Command, Edit};
 use page_core::comparison::command::ComparisonCommand;
 use page_core::present::command::PresentCommand;
+use page_core::gallery::story_groups;
+use page_core::panels::command::PanelCommand;
+use page_core::received::Summary;
 use page_core::shared::ByAddress;
 use scenario::Scenario;
 use scenario::{sandbox, titles};
@@ -59,6 +63,10 @@ pub struct Bar {
     pub dark: bool,
     /// Whether the opening scenario is shown.
     pub welcomes: bool,
+    /// What takes the place of the welcome if the run came as a link.
+    pub received: Option<ByAddress<Summary>>,
+    /// Whether a phone hides the tools, if it has a button for that.
+    pub is_reading: Option<bool>,
     /// The stories of the pattern.
     pub stories: ByAddress<Vec<Rc<Scenario>>>,
     pub run: Callback<Command>,
@@ -96,12 +104,22 @@ impl MemoView for Bar {
                             onclick={do_it((view.command)())}>{ view.name }</button>
                     }) }
                 </span>
+                if let Some(is_reading) = self.is_reading {
+                    <button type="button" class="button plain" id="edit" title="Show or hide the tools"
+                        onclick={do_it(Command::Panels(PanelCommand::Read(!is_reading)))}>
+                        { if is_reading { "Edit" } else { "View" } }
+                    </button>
+                }
                 { more::more(self.dark, run) }
                 <button type="button" class="button primary" id="share" aria-label="Share this moment" title="Make a link to this moment (S)"
                     onclick={do_it(Command::Share)}>
                     { "Share" }
                 </button>
-                if self.welcomes { { welcome::welcome(run) } }
+                if let Some(summary) = &self.received {
+                    { received::received(summary, run) }
+                } else if self.welcomes {
+                    { welcome::welcome(run) }
+                }
             </header>
         }
     }
@@ -138,7 +156,13 @@ fn stories(props: &Bar) -> Html {
         command: Command::OpenStoryById(story.pattern.info.id, sandbox::ID),
         class: "",
     });
-    let rows = sandbox.into_iter().chain(props.stories.iter().map(row)).collect();
+    let mut groups = story_groups::of(&props.stories).into_iter().map(|group| Group {
+        heading: group.heading,
+        rows: group.stories.iter().map(row).collect(),
+    });
+    let ungrouped = groups.next().map(|group| group.rows).unwrap_or_default();
+    let rows = sandbox.into_iter().chain(ungrouped).collect();
     let button = html! { <>{ "Stories" }{ icon(icons::MORE) }</> };
-    menu(Menu { id: "stories", name: "Stories".into(), button, rows, foot: html! {} }, &props.run)
+    let menu = Menu { id: "stories", name: "Stories".into(), button, rows, foot: html! {} };
+    grouped_menu(menu, groups.collect(), &props.run)
 }

@@ -24,6 +24,7 @@ fn rows(dark: bool) -> Vec<Row> {
     });
     let mut rows: Vec<Row> = views.collect();
     rows.extend([
+        Row { class: "for-reading", ..row(icons::LINK, "Share", Command::Share) },
         row(icons::PLUS, "New from a pattern…", Command::Gallery(true)),
         row(icons::PEN, "New design", Command::NewDesign(0)),
         row(icons::DELAY, "Recent…", Command::Storage(StorageCommand::Recent(true))),

@@ -1,0 +1,139 @@
+//! Compares a received run with its origin, and collects its notes.
+
+use crate::model::Model;
+use crate::pane::Pane;
+use crate::panels::tab::Tab;
+use crate::received::{Contribution, Place, Summary};
+use crate::shared::ByAddress;
+use kernel::time::Time;
+use scenario::{Difference, Note, Scenario, captions, differences, sandbox, titles};
+use view::narration;
+
+impl Model {
+    /// The summary that the page shows. A comparison states its own differences.
+    pub fn received(&self) -> Option<&ByAddress<Summary>> {
+        let has_row = !self.browser.embedded && !self.panes.are_two();
+        self.panes.active().received.summary.as_ref().filter(|_| has_row)
+    }
+}
+
+impl Pane {
+    /// Treats the open document as one that somebody has sent.
+    pub(crate) fn receive(&mut self) {
+        self.load_stories();
+        self.received.summary = self.summarize();
+        // A plain story gets no summary later either, or the first drag would move the stage.
+        self.received.document = self.received.summary.as_ref().map(|_| self.session.document_id());
+    }
+
+    /// Updates the summary after an edit.
+    pub(crate) fn follow_received(&mut self) {
+        let is_open = self.received.document == Some(self.session.document_id());
+        self.received.summary = if is_open { self.summarize() } else { None };
+    }
+
+    fn summarize(&self) -> Option<ByAddress<Summary>> {
+        let (changes, notes) = (self.changes_to_origin(), self.written_notes());
+        let is_empty = changes.is_empty() && notes.is_empty();
+        (!is_empty).then(|| ByAddress::new(Summary { changes, notes }))
+    }
+
+    fn changes_to_origin(&self) -> Vec<Contribution> {
+        let shown = self.session.scenario();
+        let sandbox = self.original_sandbox();
+        let origin = sandbox.as_ref().or(self.original_story()).unwrap_or(self.session.document());
+        // A link to a story of an earlier release differs from today's, but nobody has edited it.
+        if !titles::is_overtaken(origin, shown) {
+            return Vec::new();
+        }
+
+        let mut changes = changed_settings(origin, shown);
+        for (at, clause) in changed_actions(origin, shown) {
+            let text = self.session.frame().labels.substitute(&clause);
+            changes.push(Contribution { text, place: Place::Moment(at) });
+        }
+        changes
+    }
+
+    fn original_sandbox(&self) -> Option<Scenario> {
+        let opened = self.session.opened();
+        let text = (opened.title == sandbox::TITLE).then(|| sandbox::text(opened.pattern))?;
+        Scenario::parse(&text, catalogue::loaded()).ok()
+    }
+
+    /// A story that has got another title is known by its captions.
+    fn original_story(&self) -> Option<&Scenario> {
+        let opened = self.session.opened();
+        let titled = self.stories.iter().position(|story| story.title == opened.title);
+        let index = titled.or_else(|| captions::told_story(opened, &self.stories))?;
+        Some(&self.stories[index])
+    }
+
+    fn written_notes(&self) -> Vec<Contribution> {
+        let (document, shown) = (self.session.document(), self.session.branch());
+        let mut seen: Vec<&Note> = Vec::new();
+        let mut notes = Vec::new();
+
+        // Branches share their early notes, which are best read in the shown one.
+        for id in [shown].into_iter().chain(document.branch_ids()) {
+            for note in document.branch(id).map_or(&[][..], |branch| &branch.notes) {
+                let is_caption = self.stories.iter().any(|story| captions::has_line(story, note));
+                if is_caption || seen.contains(&note) {
+                    continue;
+                }
+                seen.push(note);
+                let text = self.session.frame().labels.substitute(&note.text);
+                let place = if id == shown {
+                    Place::Moment(note.at)
+                } else {
+                    Place::OtherBranch(id, note.at)
+                };
+                notes.push(Contribution { text, place });
+            }
+        }
+        notes
+    }
+}
+
+fn changed_settings(origin: &Scenario, shown: &Scenario) -> Vec<Contribution> {
+    let describe = |Difference { what, sides: [before, after] }| {
+        let (text, tab) = match what.as_str() {
+            "design" => (changed_design(origin, shown), Tab::Design),
+            "require" => ("other requirements".into(), Tab::Watch),
+            _ => (format!("{what}: {before} → {after}"), Tab::Setup),
+        };
+        Contribution { text, place: Place::Panel(tab) }
+    };
+    differences(origin, shown).into_iter().map(describe).collect()
+}
+
+/// The lines that only one of two designs has, the new ones first.
+fn changed_design(origin: &Scenario, shown: &Scenario) -> String {
+    let (before, after) = (&origin.setup.statements, &shown.setup.statements);
+    let mut text = String::from("design");
+    for (sign, lines, others) in [('+', after, before), ('−', before, after)] {
+        for line in lines.iter().filter(|line| !others.contains(line)) {
+            text += &format!("\n{sign} {}", line.trim());
+        }
+    }
+    text
+}
+
+/// The added and the removed actions, in order of time.
+fn changed_actions(origin: &Scenario, shown: &Scenario) -> Vec<(Time, String)> {
+    // Clauses name their nodes, whereas the ids in actions shift with the size of the cluster.
+    let mut changes = narration::clauses(shown);
+    let mut removed = Vec::new();
+    for original in narration::clauses(origin) {
+        match changes.iter().position(|clause| *clause == original) {
+            Some(index) => drop(changes.remove(index)),
+            None => removed.push(original),
+        }
+    }
+
+    for (at, clause) in removed {
+        let index = changes.partition_point(|(other, _)| *other <= at);
+        changes.insert(index, (at, format!("removed: {clause}")));
+    }
+    changes
+}

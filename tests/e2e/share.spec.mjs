@@ -297,6 +297,7 @@ test.describe("on a phone", () => {
   test("everything is visible and within reach", async ({ page }) => {
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await open(page, `${written(SPLIT)}&t=1.4s`);
+    await tapOn(page, page.locator("#edit"));
     await tapOn(page, page.locator("#share"));
     await expect(page.locator("#link")).toBeFocused();
     for (const name of ["Picture", "Animation", "Export", "Link"]) {

@@ -21,6 +21,7 @@ use crate::storage::saved::SavedScenario;
 use crate::storage::settings;
 use catalogue::Card;
 use scenario::address::Address;
+use scenario::salvage::salvage;
 
 /// The keys under which the first versions of the page saved the current scenario and the one
 /// before it.
@@ -215,7 +216,8 @@ impl Model {
     }
 
     /// Plays the story of a bare short address, or starts the presentation that a link asks for.
-    fn start_linked(&mut self, fragment: &str) {
+    fn start_linked(&mut self, received: &str) {
+        let fragment = &salvage(received).fragment;
         if Address::read(fragment).is_some_and(|it| it.parameters.is_empty()) {
             self.begin_story();
         }
@@ -229,7 +231,10 @@ fn only_names(fragment: &str, tab: &Entry) -> bool {
     let (Some(linked), Ok(shown)) = (loading::read(fragment), format::decode(&tab.value)) else {
         return false;
     };
-    linked.at_us == 0 && linked.is_same_work(&shown) && !scenario::link::is_presented(fragment)
+    salvage(fragment).loss.is_none()
+        && linked.at_us == 0
+        && linked.is_same_work(&shown)
+        && !scenario::link::is_presented(fragment)
 }
 
 /// Whether a stored value is a scenario, of any version of the page.

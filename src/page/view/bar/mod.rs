@@ -7,14 +7,15 @@ pub mod menu;
 pub mod more;
 pub mod received;
 pub mod welcome;
+use crate::dom::{clipboard, platform};
 use crate::view::bar::menu::{Group, Menu, Row, grouped_menu};
 use crate::view::controls::{icon, typed, value_of};
 use crate::view::memo::MemoView;
 use page_core::command::{Command, Edit};
 use page_core::comparison::command::ComparisonCommand;
-use page_core::present::command::PresentCommand;
 use page_core::gallery::story_groups;
 use page_core::panels::command::PanelCommand;
+use page_core::present::command::PresentCommand;
 use page_core::received::Summary;
 use page_core::shared::ByAddress;
 use scenario::Scenario;
@@ -74,7 +75,7 @@ pub struct Bar {
 
 impl MemoView for Bar {
     fn view(&self) -> Html {
-        let run = &self.run;
+        let run = &self.run.reform(reserving_clipboard);
         let title = run.reform(|event: Event| Command::Edit(Edit::Title(value_of(&event))));
         let do_it = |command: Command| run.reform(move |_: MouseEvent| command.clone());
         html! {
@@ -95,8 +96,8 @@ impl MemoView for Bar {
                 { stories(self) }
                 <span class="gap" />
                 if self.undo.is_some() || self.redo.is_some() {
-                    { tool(icons::UNDO, ["Undo", "Ctrl+Z"], self.undo.as_ref(), do_it(Command::Undo)) }
-                    { tool(icons::REDO, ["Redo", "Ctrl+Shift+Z"], self.redo.as_ref(), do_it(Command::Redo)) }
+                    { tool(icons::UNDO, ["Undo", "Z"], self.undo.as_ref(), do_it(Command::Undo)) }
+                    { tool(icons::REDO, ["Redo", "Shift+Z"], self.redo.as_ref(), do_it(Command::Redo)) }
                 }
                 <span class="views">
                     { for VIEWS.iter().map(|view| html! {
@@ -125,13 +126,22 @@ impl MemoView for Bar {
     }
 }
 
-/// A button with its name and key. `does` says what it would do now, if anything.
+/// Runs during the click, unlike the command itself.
+fn reserving_clipboard(command: Command) -> Command {
+    if matches!(command, Command::Share) {
+        clipboard::reserve();
+    }
+    command
+}
+
+/// A button with its name, and the key that goes with Ctrl or ⌘. `does` says what it would do now, if anything.
 fn tool(
     path: &'static str,
     [name, key]: [&str; 2],
     does: Option<&String>,
     onclick: Callback<MouseEvent>,
 ) -> Html {
+    let key = format!("{}+{key}", platform::command_key());
     let title = match does {
         Some(does) => format!("{name}: {does} ({key})"),
         None => format!("{name} ({key})"),

@@ -10,6 +10,7 @@
 //! false`). The three test binaries and the unit tests of `src/page/core` cover them.
 
 mod account;
+mod arrows;
 mod clients;
 #[path = "../common/mod.rs"]
 mod common;
@@ -24,6 +25,7 @@ mod ignored;
 mod limits;
 mod listings;
 mod lost_disks;
+mod machines;
 mod released;
 mod states;
 mod template;

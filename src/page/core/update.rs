@@ -83,6 +83,7 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
         model.panes.iter_mut().for_each(Pane::allow_all_figures);
         model.panes.iter_mut().for_each(Pane::allow_machine);
         model.panes.iter_mut().for_each(Pane::remember);
+        model.follow_arrows();
         model.leave_hidden_canvas();
         let is_paused = !model.playback.playing;
         model.panes.iter_mut().for_each(|pane| pane.draw_architecture(is_paused));

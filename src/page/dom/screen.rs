@@ -83,6 +83,7 @@ impl Screen {
             info: pane.session.info(),
             names: &pane.names,
             lost_messages: &pane.lost_messages.list,
+            arrows: &pane.arrows,
             cross_us: lost::cross_us(playback.rate()),
             scale: &pane.chart.scale,
             playing: playback.playing,

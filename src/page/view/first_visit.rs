@@ -29,6 +29,7 @@ pub struct StageSlots {
     pub foot: Html,
     /// The settings that differ from the defaults.
     pub settings: String,
+    pub arrows: Html,
     /// The diagram of a design.
     pub diagram: Html,
     /// What the card of the state machine contains. The card is there from the start, so that nothing moves.
@@ -126,6 +127,8 @@ impl Page<'_> {
             owners: &pane.owners,
             selection: pane.selection,
             marked: self.marked(side),
+            arrows: around.arrows,
+            bystanders: pane.arrows.bystanders(),
             dragged: pane.picture.dragged(),
             stroke: pane.picture.stroke(),
             cutting: pane.picture.cut_tool,

@@ -9,7 +9,7 @@ use crate::view::panels::Side as SidePanel;
 use crate::view::props::{Page, View};
 use crate::view::stage::menu;
 use crate::view::stage::menu::Menu;
-use crate::view::stage::{architecture, machine, naming, surroundings};
+use crate::view::stage::{architecture, arrows, machine, naming, surroundings};
 use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Timing, Transport};
 use crate::view::until::{self, UntilProps};
@@ -131,6 +131,7 @@ impl Page<'_> {
         let settings = surroundings::settings(pane);
         let over =
             html! { <><div>{ self.tool(|tools| tools.starts) }</div><div>{ for over }</div></> };
+        let is_watched = self.model.present.is_some() || self.model.browser.embedded;
         let diagram = architecture::diagram(pane, self.marked(side), self.model.designs(), run);
         let machine = machine::machine(pane, if here { &self.model.marked } else { &[] }, run);
         self.stage_view(
@@ -143,6 +144,7 @@ impl Page<'_> {
                 caption,
                 foot,
                 settings,
+                arrows: arrows::arrows(pane, is_watched, run),
                 diagram,
                 machine,
                 over,

@@ -11,10 +11,10 @@ use super::machine::MachineCard;
 use super::sheet::{self, MARGIN, Still, WIDTH, write_still};
 use super::verdict::WholeRun;
 use super::{Excerpt, moment};
-use kernel::record::EventKind;
-use kernel::time::{Duration, Time};
+use kernel::time::Time;
 use observer::Headline;
 use run::Sim;
+use view::arrows::{Texts, explain};
 use view::cluster::svg::picture;
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Font};
@@ -24,8 +24,8 @@ use view::image::legend::legend;
 use view::image::svg::Palette;
 use view::layout::Layout;
 use view::layout::node_group;
-use view::stage::flight::MessagePath;
-use view::stage::verdict::{Verdict, assessed_verdicts, for_drawing};
+use view::stage::culprits;
+use view::stage::verdict::{Verdict, assessed_verdicts};
 use view::text::clock;
 use view::timeline;
 
@@ -33,8 +33,6 @@ use view::timeline;
 pub(crate) const STAGE: (f64, f64) = (WIDTH, 480.0);
 /// The width of the cluster beside a figure.
 const CLUSTER: f64 = 410.0;
-/// Messages that were lost within this time are marked.
-const LATELY: Duration = Duration::millis(40);
 
 /// Writes a picture of the excerpt's last moment.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
@@ -72,17 +70,17 @@ pub(crate) fn still(
 
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
     let results = sim.assess();
-    let verdicts = assessed_verdicts(&results, sim.labels());
+    let verdicts = culprits::verdicts(sim, &results);
     let headline = match sim.now() == whole.until {
         true => whole.headline.clone(),
         false => Headline::of(sim, &results, observer::observe(sim).as_ref()),
     };
     let head = sheet::head(excerpt, title, Some(whole).filter(|_| whole.headline != headline));
     let banner = sheet::headline(&headline, head.bottom);
-    let stage = stage(sim, &for_drawing(&verdicts), banner.bottom, &axes.figure_tops, palette);
+    let stage = stage(sim, &verdicts, banner.bottom, &axes.figure_tops, palette);
 
     let records = sim.records().range(0..sim.position() as usize);
-    let machine = MachineCard::of(sim, banner.bottom + STAGE.1);
+    let machine = MachineCard::of(excerpt, banner.bottom + STAGE.1);
     let stage = stage + &machine.layers(sim, palette).concat();
     let row = point(MARGIN, machine.bottom + 6.0);
     let (legend, height) = legend(records, sim.info(), (row, WIDTH - 2.0 * MARGIN), palette);
@@ -145,15 +143,8 @@ pub(crate) fn stage(
             frame.nodes[id.index()] = sim.node(*id);
         }
     }
-    let behind = sim.records().range(0..frame.records as usize).rev();
-    let lately = behind.take_while(|record| frame.now.since(record.at) <= LATELY);
-    let lost = lately.filter_map(|record| match record.what {
-        EventKind::Lost { from, why, .. } => {
-            Some(MessagePath::of(&layout, from, record.node).lost_at(why))
-        }
-        _ => None,
-    });
-    let cluster = picture(sim, &layout, (&frame, verdicts), &lost.collect::<Vec<_>>(), palette);
-    let figure = sheet::figure_layers(sim, beside, chart_tops, palette).concat();
+    let explanation = explain(sim, &sim.assess(), &mut Texts::default());
+    let cluster = picture(sim, &layout, (&frame, verdicts), &explanation, palette);
+    let figure = sheet::figure_layers(sim, sim.now(), beside, chart_tops, palette).concat();
     format!("<g transform=\"translate({})\">\n{cluster}</g>\n{figure}", point(0.0, top))
 }

@@ -9,6 +9,7 @@
 //! * [`layout`] positions nodes, groups and partition lines.
 //! * [`stage`] computes what is drawn on a layout, and maps gestures to partitions and cuts.
 //! * [`cluster`] draws nodes, links and messages there, for the page and for documents.
+//! * [`arrows`] chooses and places the past messages that explain a moment.
 //! * [`widgets`] draws the data of a node: logs, queues, tables and the like.
 //! * [`timeline`] has a lane for each node; [`spacetime`] an arrow for each message.
 //! * [`charts`] plots metrics, traces and histories; [`diagram`] draws the state machine of a role.
@@ -30,6 +31,8 @@
 
 #[doc(hidden)]
 pub mod architecture;
+#[doc(hidden)]
+pub mod arrows;
 #[doc(hidden)]
 pub mod capacity;
 pub mod charts;

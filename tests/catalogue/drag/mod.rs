@@ -17,7 +17,7 @@
 //! - failure detectors under faults, since they have neither users nor a leader. These runs are not made.
 
 mod claims;
-mod gestures;
+pub mod gestures;
 mod judge;
 mod oracle;
 pub mod responses;

@@ -55,7 +55,7 @@ pub fn place_captions(layout: &Layout, messages: &[(Point, &str)]) -> Vec<Option
         let (from, colour) = (NodeId(index as u16), Colour::Quiet);
         captions.push(Caption { at, from, kind, content: String::new(), colour, side: None });
     }
-    arrange(layout, &captions).into_iter().map(|placed| Some(placed?.foot)).collect()
+    arrange(layout, &captions, &[]).into_iter().map(|placed| Some(placed?.foot)).collect()
 }
 
 /// The charts of the system within an area, with labels, the values at the first time, and an axis up to the second.

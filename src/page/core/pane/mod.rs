@@ -28,6 +28,7 @@ use crate::session::Session;
 use crate::session::Version;
 use crate::share::stamp::Expected;
 use crate::shared::ByAddress;
+use crate::stage::arrows::Arrows;
 use crate::stage::gestures::Gestures;
 use crate::stage::picture::Picture;
 use crate::startup::opening;
@@ -92,6 +93,8 @@ pub struct Pane {
     pub stories: ByAddress<Vec<Rc<Scenario>>>,
     /// The headline above the stage.
     pub account: Account,
+    /// The messages that mattered.
+    pub arrows: Arrows,
     /// The caption line.
     pub narration: Narration,
     /// The sandbox, and the requests of the run.
@@ -212,6 +215,7 @@ impl Pane {
             pattern,
             stories: ByAddress::new(Vec::new()),
             account: Account::default(),
+            arrows: Arrows::default(),
             narration: Narration::default(),
             sandbox: Sandbox::default(),
             received: Received::default(),

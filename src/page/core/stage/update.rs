@@ -34,6 +34,7 @@ impl Model {
             StageCommand::Fit => self.panes.active_mut().gestures.fit(instant),
             StageCommand::ShowMachine(role) => self.panes.active_mut().choose_machine(role),
             StageCommand::GoToTransition(transition) => self.go_to_transition(transition),
+            StageCommand::VisitArrow(at) => self.visit_arrow(at),
             StageCommand::Push(x, y) => {
                 self.panes
                     .active_mut()
@@ -131,8 +132,17 @@ impl Model {
         if self.panes.active().is_design() {
             return self.point_at_diagram(pointer);
         }
-        let command = self.panes.active_mut().picture.point(pointer);
-        command.map(|it| self.execute(it)).is_some()
+        let pane = self.panes.active_mut();
+        let Some(command) = pane.picture.point(pointer) else { return false };
+
+        // To gestures an arrow is mere ground, so it gets only the clicks that nothing else wants.
+        let is_free = self.menu.open.is_none() && self.present.is_none() && !pane.picture.cut_tool;
+        let arrow = pane
+            .arrows
+            .time_under(pointer)
+            .filter(|_| is_free && matches!(command, Command::Unselect));
+        self.execute(arrow.map_or(command, |at| Command::Stage(StageCommand::VisitArrow(at))));
+        true
     }
 
     /// Whether the changed zoom affects anything besides the motion layer.

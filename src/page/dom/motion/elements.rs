@@ -4,6 +4,7 @@ use crate::dom::transform::Transform;
 use kernel::ids::{MessageId, Names};
 use kernel::time::Time;
 use page_core::pane::lost::LostMessage;
+use page_core::stage::arrows::Arrows;
 use pattern::declare::Info;
 use run::frame::Frame;
 use std::rc::Rc;
@@ -31,6 +32,7 @@ pub struct Moment<'a> {
     pub names: &'a Names,
     /// Messages that were lost so recently that their crosses are shown.
     pub lost_messages: &'a [LostMessage],
+    pub arrows: &'a Arrows,
     /// How long a cross is shown, in virtual microseconds.
     pub cross_us: f64,
     /// Converts times to x coordinates on the timeline.

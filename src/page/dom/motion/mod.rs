@@ -320,7 +320,11 @@ impl Motion {
             captions.push(self.slots[*index].caption(&moment.frame.flights[*flight_index], moment));
         }
 
-        let places = if used.is_empty() { Vec::new() } else { arrange(moment.layout, &captions) };
+        let places = if used.is_empty() {
+            Vec::new()
+        } else {
+            arrange(moment.layout, &captions, &moment.arrows.areas)
+        };
         for ((_, index, _), placed) in used.iter().zip(&places) {
             self.slots[*index].side = placed.map(|placed| placed.side);
         }
@@ -348,8 +352,10 @@ impl Motion {
     }
 
     fn draw_crosses(&mut self, moment: &Moment) {
+        // In a still picture, the arrows show the losses that mattered.
+        let has_crosses = moment.has_nodes && (moment.playing || moment.arrows.placed.is_empty());
         let lost_messages =
-            moment.lost_messages.iter().filter(|death| moment.has_nodes && death.at <= moment.now);
+            moment.lost_messages.iter().filter(|death| has_crosses && death.at <= moment.now);
         let fresh = lost_messages.filter(|it| (moment.now.since(it.at).0 as f64) < moment.cross_us);
         let mut count = 0;
         for death in fresh.take(CROSSES) {

@@ -141,6 +141,7 @@ struct Grip {
     /// Whether the caption or the row under the pointer mentions it.
     is_marked: bool,
     is_dragged: bool,
+    is_bystander: bool,
     /// For a box, the number of its nodes.
     members: Option<usize>,
     node: Option<NodeFacts>,
@@ -176,6 +177,7 @@ impl Grip {
             is_selected: stage.selection == Selection::Node(id),
             is_marked: stage.marked.contains(&id),
             is_dragged: stage.dragged == Some(DragTarget::Node(id)),
+            is_bystander: stage.bystanders.contains(&id),
             members: None,
             node: Some(facts),
         }
@@ -189,6 +191,7 @@ impl Grip {
             is_selected: stage.selection == Selection::NodeGroup(index),
             is_marked: false,
             is_dragged: stage.dragged == Some(DragTarget::NodeGroup(index)),
+            is_bystander: false,
             members: Some(group.members.len()),
             node: None,
         }
@@ -215,7 +218,8 @@ impl MemoView for Grip {
         };
 
         html! {
-            <g class={classes!(class, self.is_dragged.then_some("dragged"))} role="button" tabindex="0" aria-haspopup="dialog"
+            <g class={classes!(class, self.is_dragged.then_some("dragged"), self.is_bystander.then_some("bystander"))}
+                role="button" tabindex="0" aria-haspopup="dialog"
                 aria-label={item.description.clone()} transform={format!("translate({})", item.at)}
                 data-id={node.map(|node| node.id.0.to_string())} data-node={node.map(|node| node.name.to_string())}
                 data-status={status} data-state-name={node.map(|node| node.state)}

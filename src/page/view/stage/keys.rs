@@ -15,8 +15,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{DomRect, Element, SvgElement};
 use yew::prelude::*;
 
-/// Arrow keys move among the messages, or among all other elements that can have the focus.
-const STOPS: [&str; 2] = ["[tabindex]:not(.flight)", ".flight[tabindex]:not([display=none])"];
+/// Arrow keys move among the messages, or among all other elements that can have the focus. Numbered arrows are
+/// reached by Tab, in their order.
+const STOPS: [&str; 2] =
+    ["[tabindex]:not(.flight, [data-arrow])", ".flight[tabindex]:not([display=none])"];
 
 /// How far a key moves a card, in pixels.
 const NUDGE: f64 = 32.0;

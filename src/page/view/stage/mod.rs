@@ -3,6 +3,7 @@
 //! It renders a layout; [`picture`] decides what gestures mean.
 
 pub mod architecture;
+pub mod arrows;
 pub mod caption;
 pub mod cluster;
 pub mod figure;
@@ -62,7 +63,7 @@ pub fn stage(props: &Stage) -> Html {
                         // Below everything else, which may cover it.
                         <text class="settings" x="24" y="14">{ props.settings.clone() }</text>
                         <g id={id("world")}>
-                            <g>{ below }</g>
+                            <g>{ below }{ props.arrows.clone() }</g>
                             <g id={id("crosses")} />
                             <g id={id("flights")} class="drawing" />
                             <g id={id("captions")} class="captions drawing" pointer-events="none" aria-hidden="true" />

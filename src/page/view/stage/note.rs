@@ -6,11 +6,11 @@ use page_core::command::Command;
 use page_core::notes::NoteShown;
 use page_core::notes::command::NoteCommand;
 use page_core::shared::ByAddress;
+use page_core::stage::bubbles::bubbles;
 use pattern::labels::Labels;
 use run::frame::Frame;
 use view::cluster;
 use view::layout::Layout;
-use view::stage::bubble;
 use view::stage::bubble::Bubble;
 use yew::prelude::*;
 
@@ -37,11 +37,7 @@ impl PartialEq for Bubbles {
 impl MemoView for Bubbles {
     fn view(&self) -> Html {
         let labels = &self.frame.labels;
-        let label = |it: &NoteShown| it.node.map_or("", |id| labels.of(id));
-        let texts: Vec<String> = self.notes.iter().map(|it| labels.substitute(&it.text)).collect();
-        let notes = self.notes.iter().zip(&texts);
-        let notes = notes.map(|(it, text)| (it.node, label(it), text.as_str()));
-        let bubbles = bubble::place(&self.layout, notes);
+        let bubbles = bubbles(&self.layout, &self.notes, labels);
         let pairs = self.notes.iter().zip(&bubbles);
         pairs.map(|(note, bubble)| drawn(note, bubble, labels, &self.run)).collect()
     }

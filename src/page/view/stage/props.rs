@@ -23,6 +23,9 @@ pub struct Stage<'a> {
     pub selection: Selection,
     /// The nodes of the row under the pointer.
     pub marked: &'a [NodeId],
+    /// The messages that mattered, and the nodes that had no part in them.
+    pub arrows: Html,
+    pub bystanders: &'a [NodeId],
     pub gestures: &'a Gestures,
     pub dragged: Option<DragTarget>,
     /// The stroke that is being drawn, as SVG path data.

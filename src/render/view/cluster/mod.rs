@@ -8,6 +8,7 @@
 //! named parts, such as a node's body or its badge. Everything that is visible is decided here. The page adds focus, hit areas
 //! and the pointer, and moves timers and messages without rendering again, so those are separate ([`motion`]).
 
+pub mod arrows;
 mod ground;
 pub mod motion;
 mod node;

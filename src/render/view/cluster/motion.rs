@@ -6,7 +6,7 @@ use std::f64::consts::{FRAC_PI_2, TAU};
 
 use super::{Item, Layer, Scene, Subject};
 use crate::drawing::{Colour, Element, Font, Path};
-use crate::geometry::{Point, point, polar, polyline};
+use crate::geometry::{Rect, point, polar, polyline};
 use crate::glyphs::{self, CROSS};
 use crate::layout::Layout;
 use crate::stage::captions::{self, Caption};
@@ -78,10 +78,10 @@ impl Scene<'_> {
         Some(Layer::path("ring", arc.stroked(self.owners.look(self.info, node).body, RING_WIDTH)))
     }
 
-    /// The messages in flight with their labels, and a cross for each position in `lost`.
+    /// The messages in flight with their labels, which avoid the `reserved` areas.
     pub(super) fn messages(
         &self,
-        lost: &[Point],
+        reserved: &[Rect],
         content: &dyn Fn(MessageId) -> Option<String>,
     ) -> Item {
         let is_seen = |flight: &&Flight| is_visible(self.layout, flight.id.from, flight.id.to);
@@ -108,9 +108,10 @@ impl Scene<'_> {
                 wanted.push(Caption { at, from, kind: kind.name, content, colour, side: None });
             }
         }
-        layers.extend(lost.iter().map(|at| Layer::path("cross-mark", cross()).turned(*at, 0.0)));
 
-        for (caption, placed) in wanted.iter().zip(captions::arrange(self.layout, &wanted)) {
+        for (caption, placed) in
+            wanted.iter().zip(captions::arrange(self.layout, &wanted, reserved))
+        {
             let lines = placed.iter().flat_map(|placed| caption.lines(placed));
             layers.push(Layer::new("caption", lines.map(Element::from).collect()));
         }

@@ -1,43 +1,68 @@
 //! Writes the items of a cluster as SVG, for documents and thumbnails.
 
-use super::{Item, Scene, ground};
+use super::motion::cross;
+use super::{Item, Layer, Scene, Subject, arrows, ground};
 use crate::architecture::svg::framed;
+use crate::arrows::Explanation;
+use crate::arrows::place::{Placed, place};
 use crate::drawing::colours::Owners;
 use crate::drawing::svg::elements;
-use crate::geometry::Point;
+use crate::geometry::{Point, Rect};
 use crate::image::svg::Palette;
 use crate::layout::Layout;
 use crate::stage::verdict::Verdict;
-use kernel::ids::MessageId;
+use kernel::ids::NodeId;
 use run::Sim;
 use run::frame::Frame;
 
-/// A document with the cluster of a run at its cursor, of which `frame` is the frame. `lost` has the positions of recently
-/// lost messages.
+/// The opacity of a node that had no part in what the arrows show. The page's style sheet has the same.
+const BYSTANDER_OPACITY: &str = ".55";
+
+/// A document with the cluster of a run at its cursor, of which `frame` is the frame.
 pub fn picture(
     sim: &dyn Sim,
     layout: &Layout,
     (frame, verdicts): (&Frame, &[Verdict]),
-    lost: &[Point],
+    explanation: &Explanation,
     palette: &Palette,
 ) -> String {
     let owners = &Owners::of(sim.figure().as_ref(), sim.info(), frame);
     let scene = Scene { info: sim.info(), layout, frame, owners, verdicts };
-    document(&scene, lost, &|id| Some(sim.message(id)?.label), palette)
+    let placed = place(layout, &explanation.arrows, &arrows::marks(layout, frame));
+    let reserved: Vec<Rect> = placed.iter().flat_map(Placed::areas).collect();
+
+    let layers = placed.iter().flat_map(arrows::line).chain(placed.iter().flat_map(arrows::label));
+    let messages = [
+        Item::new(Subject::Decoration, layers.collect()),
+        scene.messages(&reserved, &|id| Some(sim.message(id)?.label)),
+    ];
+    document(&scene, &explanation.bystanders, &messages, palette)
 }
 
-/// A document with a scene. `content` tells what a message in flight says.
-pub(crate) fn document(
-    scene: &Scene,
-    lost: &[Point],
-    content: &dyn Fn(MessageId) -> Option<String>,
-    palette: &Palette,
-) -> String {
-    let mut all = ground(scene.layout, scene.frame, false);
-    all.extend(scene.activity());
-    all.extend(scene.nodes());
-    all.push(scene.messages(lost, content));
-    framed(&items(&all, palette), scene.layout.size, scene.layout.size, palette)
+/// A document with a scene whose run is unknown, and a cross for each position in `lost`.
+pub(crate) fn picture_of_frame(scene: &Scene, lost: &[Point], palette: &Palette) -> String {
+    let mut messages = scene.messages(&[], &|_| None);
+    messages
+        .layers
+        .extend(lost.iter().map(|at| Layer::path("cross-mark", cross()).turned(*at, 0.0)));
+    document(scene, &[], &[messages], palette)
+}
+
+fn document(scene: &Scene, bystanders: &[NodeId], messages: &[Item], palette: &Palette) -> String {
+    let recedes =
+        |item: &Item| matches!(item.subject, Subject::Node(id) if bystanders.contains(&id));
+    let (receding, nodes): (Vec<Item>, Vec<Item>) = scene.nodes().into_iter().partition(recedes);
+
+    let mut body = items(
+        &[ground(scene.layout, scene.frame, false), scene.activity(), nodes].concat(),
+        palette,
+    );
+    if !receding.is_empty() {
+        body +=
+            &format!("<g opacity=\"{BYSTANDER_OPACITY}\">\n{}</g>\n", items(&receding, palette));
+    }
+    body += &items(messages, palette);
+    framed(&body, scene.layout.size, scene.layout.size, palette)
 }
 
 /// Some items, without what is invisible.

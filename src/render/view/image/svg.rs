@@ -82,7 +82,7 @@ pub fn picture(
     palette: &Palette,
 ) -> String {
     let scene = Scene { info, layout, frame, owners: &Owners::default(), verdicts };
-    cluster::svg::document(&scene, lost, &|_| None, palette)
+    cluster::svg::picture_of_frame(&scene, lost, palette)
 }
 
 /// Escapes a text for SVG.

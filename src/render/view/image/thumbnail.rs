@@ -14,7 +14,7 @@ use crate::cluster;
 use crate::figure;
 use crate::geometry::point;
 use crate::layout::Layout;
-use crate::stage::verdict::verdicts_of;
+use crate::stage::culprits;
 use kernel::time::Time;
 use pattern::architecture::Architecture;
 use run::Sim;
@@ -75,7 +75,7 @@ impl Thumbnail {
     /// Draws the moment that has been reached.
     pub fn draw(&self, palette: &Palette) -> String {
         let (info, frame, size) = (self.sim.info(), self.sim.frame(), self.size);
-        let verdicts = verdicts_of(&self.sim.assess(), &frame.labels);
+        let verdicts = culprits::verdicts(&*self.sim, &self.sim.assess());
         if let Some(architecture) = &self.architecture {
             let layout = DesignLayout::of(architecture, &self.details, &Folding::default());
             let plan = layout.on_stage((2.0 * size.0, 2.0 * size.1));
@@ -96,7 +96,13 @@ impl Thumbnail {
             );
         }
         let layout = Layout::of(info, self.sim.roles(), &frame.partition, size);
-        cluster::svg::picture(&*self.sim, &layout, (&frame, &verdicts), &[], palette)
+        cluster::svg::picture(
+            &*self.sim,
+            &layout,
+            (&frame, &verdicts),
+            &Default::default(),
+            palette,
+        )
     }
 }
 

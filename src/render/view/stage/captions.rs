@@ -24,7 +24,7 @@ const LONGEST: usize = 32;
 /// Half the side of the square that a message takes, whatever its direction.
 const GLYPH: f64 = 9.0;
 /// The first line of the stage has the settings.
-const TOP: f64 = 18.0;
+pub(crate) const TOP: f64 = 18.0;
 
 /// The sides of a message on which its label can be, the best first. The last ones are further away.
 const SIDES: [Point; 12] = [
@@ -106,14 +106,15 @@ impl Caption<'_> {
     }
 }
 
-/// The place of each message's label, if it has one.
-pub fn arrange(layout: &Layout, captions: &[Caption]) -> Vec<Option<Placed>> {
+/// The place of each message's label, if it has one. The `reserved` areas stay free.
+pub fn arrange(layout: &Layout, captions: &[Caption], reserved: &[Rect]) -> Vec<Option<Placed>> {
     let stage =
         Rect { left: 2.0, top: TOP, right: layout.size.0 - 2.0, bottom: layout.size.1 - 2.0 };
     let mut taken =
         layout.parts(&layout.representatives().collect::<Vec<_>>(), layout.measures).concat();
     // A label must not look like another line of a node's own text.
     taken.iter_mut().for_each(|part| *part = part.grown(2.0));
+    taken.extend_from_slice(reserved);
     let stretches = layout.faults.iter().flat_map(|line| line.points.windows(2));
     taken.extend(stretches.map(|ends| Rect::spanned(ends[0], ends[1]).grown(1.0)));
     taken.extend(layout.fault_labels().iter().map(|at| Rect::around(*at, LABEL.0, LABEL.1)));
@@ -170,7 +171,8 @@ mod tests {
             vote(aside, "term 2"),
             vote(aside, "term 3"),
         ];
-        let labelled: Vec<bool> = arrange(&layout, &captions).iter().map(Option::is_some).collect();
+        let labelled: Vec<bool> =
+            arrange(&layout, &captions, &[]).iter().map(Option::is_some).collect();
         assert_eq!(labelled, [false, true, false, true]);
     }
 
@@ -178,7 +180,7 @@ mod tests {
     fn a_label_stays_on_its_side() {
         let (layout, free) = ring();
         let side = |side| {
-            arrange(&layout, &[Caption { side, ..vote(free, "") }])[0].map(|label| label.side)
+            arrange(&layout, &[Caption { side, ..vote(free, "") }], &[])[0].map(|label| label.side)
         };
         assert_eq!((side(None), side(Some(2))), (Some(0), Some(2)));
     }

@@ -1,4 +1,4 @@
-//! Undoes what mail, chats and documents do to a [link](crate::link) or a story's [address](crate::address).
+//! Undoes what mail, chats and documents do to a [link] or a story's [address](crate::address).
 //!
 //! | received | salvaged | lost |
 //! |---|---|---|

@@ -222,6 +222,7 @@ fn stale_read(
         .map(Siblings::live)
         .filter(|it| !it.0.is_empty())
         .map_or("nothing".into(), |it| format!("{key}={it}"));
+    blame_sender(cluster);
     let (reader, witness) = (cluster.name(id), cluster.name(*witness));
     let reason =
         format!("stale read: {reader} reads {found} after {witness} {verb} {}", version.of(*key));

@@ -75,7 +75,11 @@ test("a URL shortener goes from the first screen to a shared finding in 25 gestu
   await running(recipient);
   const digest = await page.locator(".app").getAttribute("data-digest");
   await expect(recipient.locator(".app")).toHaveAttribute("data-digest", digest);
-  await expect.poll(() => layout(recipient)).toEqual(await layout(page));
+  // The recipient's stage begins below the row of changes, so it needs that much more height to be the same.
+  const row = Math.round((await recipient.locator(".received").boundingBox()).height);
+  await recipient.setViewportSize({ ...LAPTOP, height: LAPTOP.height + row });
+  const lowered = (await layout(page)).map((card) => card.replace(/\d+$/, (y) => Number(y) + row));
+  await expect.poll(() => layout(recipient)).toEqual(lowered);
 
   await button(recipient, "Text").click();
   for (const line of [

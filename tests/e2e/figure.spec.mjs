@@ -53,6 +53,8 @@ for (const [width, height] of [
   test(`at ${width}×${height} the figure has its natural size, and a third of the stage or more`, async ({ page }) => {
     await page.setViewportSize({ width, height });
     await open(page, `${written(LATE_WRITE)}&t=2.1s`);
+    // On a phone the cluster and its arrows come first.
+    if (width === 390) await figure(page).scrollIntoViewIfNeeded();
     const [card, scene] = [await figure(page).boundingBox(), await page.locator(".scene").boundingBox()];
     expect(card.width * card.height).toBeGreaterThan((scene.width * scene.height) / 3);
     expect(card.y + card.height).toBeLessThanOrEqual(height);

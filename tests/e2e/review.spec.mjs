@@ -75,7 +75,7 @@ test("the table and the capacity are those of the command line, and cells open t
   await table(page).getByRole("button", { name: /all \d+ faults/i }).click();
   await expect(table(page)).toContainText(native.stdout.split("\n")[0]);
   for (const fault of ["pay slow", "api -> pay slow"]) {
-    const cell = table(page).getByRole("button", { name: `5/5 ${fault}: broken` });
+    const cell = table(page).getByRole("button", { name: new RegExp(`^5/5 \\d+ ${fault}: broken`) });
     await cell.click();
     await expect(cell).toHaveAttribute("aria-current", "true");
     await expect(branches(page).locator("option:checked")).toHaveText(fault);

@@ -3,6 +3,7 @@
 
 use crate::common::{is_soak, pattern, stories};
 use crate::is_asked;
+use faultline::pattern::bugs::Planted;
 use faultline::patterns;
 use faultline::run::entry::Entry;
 use faultline::scenario::Scenario;
@@ -14,6 +15,11 @@ macro_rules! released {
     ($($pattern:ty,)+) => {
         /// The released types of the patterns that the catalogue lists with options.
         static RELEASED: &[&Entry] = &[$(&Entry::of::<$pattern>()),+];
+
+        /// The scenarios of their planted bugs.
+        fn bug_scenarios() -> Vec<&'static str> {
+            [$(Vec::from_iter(<$pattern>::BUGS.iter().map(|bug| bug.scenario))),+].concat()
+        }
 
         fn suites() -> Vec<Conformance> {
             vec![$(Conformance::of::<$pattern>()),+]
@@ -47,8 +53,9 @@ released! {
 /// The checks that need files of the catalogue's entry, which programs do not have.
 const NEED_FILES: [Check; 2] = [Check::Notes, Check::Transitions];
 
-/// The checks that read each story and trial, without searching or drawing. The soak runs the others too.
-const QUICK: [Check; 6] = [
+/// The checks that read each story, trial and planted bug, without searching or drawing. The soak runs the others too.
+const QUICK: [Check; 7] = [
+    Check::Properties,
     Check::Declarations,
     Check::Inputs,
     Check::StoryForm,
@@ -59,6 +66,8 @@ const QUICK: [Check; 6] = [
 
 /// These have a safeguard or a known limitation whose only story needs an option.
 const LACK_COVERAGE: [&str; 4] = ["cap", "db-lock-election", "replication", "session"];
+/// Those of them in which only that story exercises the limitation.
+const LACK_EXERCISE: [&str; 3] = ["cap", "db-lock-election", "replication"];
 
 fn asked() -> impl Iterator<Item = &'static Entry> {
     RELEASED.iter().copied().filter(|entry| is_asked(entry.info.id))
@@ -105,6 +114,14 @@ fn a_released_type_lacks_only_the_stories_that_need_an_option() {
     }
 }
 
+/// A type skips the marked bugs that it cannot read, which must not hide a mistake in one.
+#[test]
+fn the_catalogue_reads_every_planted_bug() {
+    for lines in bug_scenarios() {
+        crate::common::run(lines);
+    }
+}
+
 #[test]
 fn released_types_conform() {
     let all = Check::ALL.iter().filter(|check| !NEED_FILES.contains(check));
@@ -114,9 +131,17 @@ fn released_types_conform() {
     for (suite, entry) in suites().iter().zip(RELEASED) {
         let id = entry.info.id;
         for &&check in checks.iter().filter(|_| is_asked(id)) {
-            let may_fail = check == Check::StoryCoverage && LACK_COVERAGE.contains(&id);
+            let may_fail = check == Check::StoryCoverage && LACK_COVERAGE.contains(&id)
+                || check == Check::Properties && LACK_EXERCISE.contains(&id);
             match suite.check(check) {
                 Err(failure) if !may_fail => failures.push(failure.to_string()),
+                Err(failure) if check == Check::Properties => {
+                    let others = failure
+                        .messages()
+                        .iter()
+                        .filter(|text| !text.contains("nothing exercises"));
+                    failures.extend(others.cloned());
+                }
                 Ok(()) if may_fail => failures.push(format!("{id} has all the stories now")),
                 _ => {}
             }

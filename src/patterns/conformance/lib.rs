@@ -229,11 +229,15 @@ impl Conformance {
 
     /// A scenario of the pattern. The first line, with the version, may be missing.
     fn scenario(&self, lines: &str) -> Scenario {
+        self.parse(lines).unwrap_or_else(|error| panic!("{error}\n{lines}"))
+    }
+
+    fn parse(&self, lines: &str) -> Result<Scenario, String> {
         let has_version = lines.lines().any(|line| line.starts_with("faultline "));
         let version =
             if has_version { String::new() } else { format!("faultline {}\n", scenario::VERSION) };
         let parsed = Scenario::parse(&format!("{version}{lines}"), self.catalogue);
-        parsed.unwrap_or_else(|error| panic!("{error}\n{lines}"))
+        parsed.map_err(|error| error.to_string())
     }
 
     /// The stories in the pattern's documentation.

@@ -71,7 +71,7 @@ at 0.45s crash n0 n1
 at 0.5s heal
 at 0.5s restart n1
 at 0.6s input c2 get x
-until 1s",
+until 1s\n# needs options",
             mutation: Mutation::Options(|it| {
                 if let Some(options) = it.downcast_mut::<Options>() {
                     options.read_repair = ReadRepair::Background;
@@ -87,7 +87,7 @@ at 0.1s input c0 put x=1
 at 0.2s crash n2
 at 0.3s input c0 delete x
 at 1.2s restart n2
-until 4s",
+until 4s\n# needs options",
             mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
                 disk.versions.retain(|_, versions| !versions.live().0.is_empty());
                 disk.hints.retain(|_, versions| !versions.live().0.is_empty());

@@ -35,7 +35,7 @@ impl Planted for Lease {
             property: "leases-disjoint",
             what: "TrueTime reports a tenth of the real uncertainty.",
             scenario: "pattern lease clock=truetime\nat 0s clock s0 offset=+190ms\n\
-                       at 0s clock c0 offset=-190ms\nuntil 5s",
+                       at 0s clock c0 offset=-190ms\nuntil 5s\n# needs options",
             mutation: Mutation::Options(|options| {
                 if let Some(options) = options.downcast_mut::<Options>() {
                     options.uncertainty = ms(20);

@@ -19,7 +19,7 @@ const QUEUED: &str = "\
 pattern circuit-breaker timeout=200ms reset=200ms fallback=queued fallback_queue=10
 at 1s cut d0>a0
 at 2s heal
-until 20s";
+until 20s\n# needs options";
 
 impl Planted for CircuitBreaker {
     const BUGS: &'static [Bug<CircuitBreaker>] = &[
@@ -84,7 +84,7 @@ until 5s",
         Bug {
             property: "client-errors-ignored",
             what: "The list of errors to ignore names the wrong type.",
-            scenario: "pattern circuit-breaker declined=20%\nuntil 3s",
+            scenario: "pattern circuit-breaker declined=20%\nuntil 3s\n# needs options",
             mutation: Mutation::Options(|it| {
                 it.downcast_mut()
                     .into_iter()

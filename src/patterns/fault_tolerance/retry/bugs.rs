@@ -79,7 +79,7 @@ impl Planted for Retry {
         Bug {
             property: "host-budgeted",
             what: "The host's budget holds one retry too many.",
-            scenario: "pattern retry base=20ms errors=100% host_reserve=3\nuntil 2s",
+            scenario: "pattern retry base=20ms errors=100% host_reserve=3\nuntil 2s\n# needs options",
             mutation: Mutation::Options(|it| {
                 it.downcast_mut().into_iter().for_each(|it: &mut Options| it.host_reserve += 1);
             }),
@@ -87,7 +87,7 @@ impl Planted for Retry {
         Bug {
             property: "retry-after-honoured",
             what: "Retry-After is read as milliseconds instead of seconds.",
-            scenario: "pattern retry base=20ms workers=1 queue=0 retry_after=1s\nuntil 3s",
+            scenario: "pattern retry base=20ms workers=1 queue=0 retry_after=1s\nuntil 3s\n# needs options",
             mutation: Mutation::Options(|it| {
                 it.downcast_mut().into_iter().for_each(|it: &mut Options| it.retry_after = ms(1));
             }),
@@ -95,7 +95,7 @@ impl Planted for Retry {
         Bug {
             property: "no-amplification",
             what: "The client library retries by default, in every service that uses it.",
-            scenario: "pattern retry clients=1 base=20ms every=0ms errors=100% hops=2\nat 1s input c0 call\nuntil 5s",
+            scenario: "pattern retry clients=1 base=20ms every=0ms errors=100% hops=2\nat 1s input c0 call\nuntil 5s\n# needs options",
             mutation: Mutation::Options(|it| {
                 it.downcast_mut().into_iter().for_each(|it: &mut Options| it.one_layer = false);
             }),

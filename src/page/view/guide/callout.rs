@@ -6,6 +6,7 @@
 use crate::dom::browser;
 use crate::dom::browser::Listener;
 use crate::view::controls::icon_button;
+use gloo_timers::callback::Timeout;
 use page_core::command::Command;
 use page_core::onboarding::command::TourCommand;
 use page_core::onboarding::{STEPS, TOUR};
@@ -14,6 +15,9 @@ use view::icons;
 use view::text::decimal::decimal;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
+
+/// The milliseconds after which a missing place is looked for again.
+const RETRY_MS: u32 = 50;
 
 #[derive(Properties, PartialEq)]
 pub struct CalloutProps {
@@ -30,7 +34,17 @@ pub fn Callout(props: &CalloutProps) -> Html {
     let (ring, card) = (use_node_ref(), use_node_ref());
     {
         let at = props.at;
-        use_effect_with(at, move |at| {
+
+        // A panel that the step itself opens appears later than the callout.
+        let has_place = found(at).is_some();
+        let rerender = use_force_update();
+        use_effect(move || {
+            let retry =
+                (!has_place).then(|| Timeout::new(RETRY_MS, move || rerender.force_update()));
+            move || drop(retry)
+        });
+
+        use_effect_with((at, has_place), move |(at, _)| {
             // On small screens the place can be outside of the visible part.
             if let Some(element) = found(*at) {
                 element.scroll_into_view_with_bool(false);
@@ -39,7 +53,7 @@ pub fn Callout(props: &CalloutProps) -> Html {
         let (here, there) = ((ring.clone(), card.clone()), (ring.clone(), card.clone()));
         let grown = there.clone();
         use_effect(move || position_callout(&here.0, &here.1, at));
-        use_effect_with(at, move |at| {
+        use_effect_with((at, has_place), move |(at, _)| {
             let at = *at;
             let scrolled = browser::window().map(|window| {
                 Listener::on(&window, "scroll", move |_| position_callout(&there.0, &there.1, at))

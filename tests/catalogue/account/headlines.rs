@@ -81,6 +81,17 @@ fn harm_behind_successful_requests_gets_no_tick() {
 }
 
 #[test]
+fn a_wiped_design_gets_no_tick_without_a_report() {
+    for (fault, tone) in [("crash", Tone::Good), ("wipe", Tone::Neutral)] {
+        let sim = run(&format!(
+            "pattern design\nload staff every 50ms\n  do write wiki[request]\nstore wiki\nstore deeds\n\
+             at 1s {fault} deeds\nat 2s restart deeds\nuntil 4s"
+        ));
+        assert_eq!(Headline::of(sim.as_ref(), &sim.assess(), None).tone, tone, "{fault}");
+    }
+}
+
+#[test]
 fn a_store_that_only_serves_reads_is_down_for_its_writers() {
     let sim = run(
         "pattern quorum nodes=3 read_quorum=1 write_quorum=3 request_every=0ms\nat 2s crash n2\n\

@@ -22,7 +22,7 @@ impl Durability {
     pub(super) fn of(report: Option<&Report>, has_wipe: bool) -> Durability {
         let counts = report.map_or(&[][..], |report| &report.counts);
         let losses = || counts.iter().filter(|count| count.harm == Harm::Lost);
-        let is_unchecked = has_wipe && report.is_some() && losses().next().is_none();
+        let is_unchecked = has_wipe && losses().next().is_none();
         if is_unchecked || losses().any(|count| count.is_partial) {
             Durability::Unknown
         } else if losses().next().is_some() && losses().all(Count::is_none_seen) {

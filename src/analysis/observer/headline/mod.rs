@@ -209,7 +209,9 @@ impl Headline {
         let mut sentence = clauses.into_iter().reduce(Clause::followed_by).unwrap_or_else(|| {
             requests::progress(&service).unwrap_or_else(|| guarantees::kept(assessments))
         });
-        sentence.add_durability(Durability::of(report, has_wipe));
+        // The page makes no report for a design, whose requests are in the ledger all the same.
+        let has_users = report.is_some() || service.requests > 0;
+        sentence.add_durability(Durability::of(report, has_wipe && has_users));
         if let Some(faults) = faults {
             sentence.add_faults(&faults);
             // If nobody asks any longer, nothing shows that the system still works.

@@ -66,7 +66,7 @@ const QUICK: [Check; 7] = [
 
 /// These have a safeguard or a known limitation whose only story needs an option.
 const LACK_COVERAGE: [&str; 4] = ["cap", "db-lock-election", "replication", "session"];
-/// Those of them in which only that story exercises the limitation.
+/// The types with a limitation that only a story with options exercises.
 const LACK_EXERCISE: [&str; 3] = ["cap", "db-lock-election", "replication"];
 
 fn asked() -> impl Iterator<Item = &'static Entry> {

@@ -30,7 +30,7 @@ pub struct Service {
     pub rejected: u64,
     pub failed: u64,
     pub waiting: u64,
-    /// Those of the waiting requests that are not merely in flight.
+    /// How many waiting requests are not merely in flight.
     pub overdue: u64,
     /// The longest latency of a request that was served.
     pub longest_wait: u64,

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::dom::browser::{self, Frames, Listener};
 use crate::dom::screen::Screen;
 use crate::dom::services::Services;
-use crate::dom::{crash_guard, embed, pointer, scene, storage, theme};
+use crate::dom::{crash_guard, embed, history, pointer, scene, storage, theme};
 use crate::view::props::{LazyChunks, NodeRefs, Page, Senders, View};
 use compare::Side;
 use page_core::command::{Command, Measure, Measures};
@@ -130,6 +130,7 @@ impl App {
             full_screen: browser::is_full_screen(),
             stage: start.stage,
             address: browser::address(),
+            is_new_visit: history::visit().is_none(),
             clock: js_sys::Date::now,
             random: browser::random,
         };

@@ -1,7 +1,7 @@
 // The address bar and the title of the tab describe what is open, and stories have short addresses.
 
-import { test, expect, open } from "./fixtures.mjs";
-import { moment, openPattern, write } from "./page.mjs";
+import { test, expect, open, running } from "./fixtures.mjs";
+import { moment, openPattern, RAFT, seek, write, written } from "./page.mjs";
 
 const STORY = "github-2018/regional-failover";
 const title = (page) => page.getByLabel("Title", { exact: true });
@@ -70,4 +70,18 @@ test("a guide opens from its address over the work, and leaves no entries behind
   await page.getByRole("button", { name: "Back to the run" }).click();
   await expect(page).toHaveURL(work);
   await expect(title(page)).toHaveValue("Mine");
+});
+
+test("a reload keeps the time, but a new link with another end replaces the tab's scenario", async ({ page }) => {
+  await open(page, written(RAFT));
+  await seek(page, 1);
+  await expect.poll(async () => (await moment(page)).now).toBeGreaterThan(0);
+  const { now } = await moment(page);
+  await page.reload();
+  await running(page);
+  await expect.poll(async () => (await moment(page)).now).toBe(now);
+
+  await page.goto("about:blank");
+  await open(page, written(RAFT.replace("until 3s", "until 2s")));
+  await expect.poll(() => page.evaluate(() => history.state)).toContain("until 2s");
 });

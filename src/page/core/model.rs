@@ -174,6 +174,8 @@ pub struct Browser {
     pub stage: (f64, f64),
     /// The page's address without a fragment.
     pub address: String,
+    /// Whether the page was loaded by following a link or entering an address, and not by a reload or from the history.
+    pub is_new_visit: bool,
     /// The wall time in milliseconds since 1970. It limits the work within a frame, and dates saved
     /// scenarios.
     pub clock: fn() -> f64,
@@ -198,6 +200,7 @@ impl Browser {
             full_screen: false,
             stage: crate::stage::picture::USUAL_SIZE,
             address: "https://here/".into(),
+            is_new_visit: false,
             clock: || 0.0,
             random: || 1,
         }

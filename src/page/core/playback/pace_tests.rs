@@ -134,6 +134,7 @@ fn page() -> Model {
         full_screen: false,
         stage: USUAL_SIZE,
         address: "https://here/".into(),
+        is_new_visit: false,
         clock: || CLOCK.fetch_add(1, Ordering::Relaxed) as f64 / 1_000.0,
         random: || 1,
     };

@@ -30,6 +30,7 @@ fn open(fragment: &str) -> (Model, Vec<String>) {
         full_screen: false,
         stage: USUAL_SIZE,
         address: "https://here/site/v/0.9.0/".into(),
+        is_new_visit: false,
         clock: || 0.0,
         random: || 1,
     };

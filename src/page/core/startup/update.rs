@@ -100,7 +100,9 @@ impl Model {
         let tab = tab.filter(|it| !crashed.is_in_value(&it.value));
         saved.retain(|it| !crashed.is_in_value(&it.value));
         let mut notices = Vec::new();
-        let reloaded = tab.clone().filter(|tab| fragment.is_some_and(|it| only_names(it, tab)));
+        // A new link may differ from the tab's scenario in its end alone, which `only_names` ignores.
+        let reloaded = tab.clone().filter(|_| !browser.is_new_visit);
+        let reloaded = reloaded.filter(|tab| fragment.is_some_and(|it| only_names(it, tab)));
         let reloaded = reloaded.and_then(|tab| from_tab(tab, &saved));
         let fragment = fragment.filter(|_| reloaded.is_none());
         let linked = match fragment.map(link::open) {

@@ -103,9 +103,9 @@ impl End {
     }
 }
 
-/// Whether an end that begins with this word is a time, and no condition.
+/// Whether an end that begins with this word is a time, and no condition. `-1s` counts, so that its error is about times.
 pub(super) fn is_time(word: &str) -> bool {
-    word.starts_with(|c: char| c.is_ascii_digit())
+    word.trim_start_matches(['-', '+', '.']).starts_with(|c: char| c.is_ascii_digit())
 }
 
 /// Parses a time, or a condition with a deadline.

@@ -12,6 +12,7 @@ use catalogue::Catalogue;
 use open::{Content, Options};
 use operations::contents;
 use operations::problems::Problems;
+use scenario::link::ComparedScenario;
 use scenario::salvage::salvage;
 
 /// Opens the page in the browser, with a scenario if you name one
@@ -53,9 +54,7 @@ pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         None if !args.set.is_empty() => Err("--set needs a scenario".to_string().into()),
         None => serve(Content::Start, cx),
         Some(argument) if !args.set.is_empty() && !is_watched(argument)? => {
-            let source = args.set.read(argument, cx)?;
-            let fragment = own_link(&source, None, None, cx)?.encode();
-            serve(Content::Link(&fragment.map_err(|error| error.to_string())?), cx)
+            serve(Content::Link(&changed_link(argument, &args.set, cx)?), cx)
         }
         Some("-") => serve(Content::Link(&link_of("-", &args.set, cx.input, catalogue)?), cx),
         Some(argument) if let Some(link) = source::link_in(argument)? => {
@@ -80,6 +79,22 @@ pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
 /// Whether the argument is a file with text, which the page follows as it changes.
 fn is_watched(argument: &str) -> Result<bool, String> {
     Ok(Path::new(contents::split(argument).0).is_file() && source::link_in(argument)?.is_none())
+}
+
+/// The fragment of the link to a changed scenario. The second scenario of a comparison stays as it is.
+fn changed_link(argument: &str, set: &Overrides, cx: &mut Context) -> Result<String, Failure> {
+    let source = set.read(argument, cx)?;
+    let mut fragment = own_link(&source, None, None, cx)?.encode();
+
+    let received = source::link_in(argument)?.unwrap_or_default();
+    let compared = ComparedScenario::read(&salvage(&received).fragment)
+        .map_err(|error| format!("The scenario for comparison: {error}"))?;
+    if let Some(compared) = compared {
+        // Its digest has just been verified, and may be from another engine than the new link's.
+        fragment =
+            fragment.and_then(|own| ComparedScenario { digest: None, ..compared }.add_to(&own));
+    }
+    Ok(fragment.map_err(|error| error.to_string())?)
 }
 
 /// The fragment of the link to the scenario in a file, or in `input` if the name is `-`.

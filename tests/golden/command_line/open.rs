@@ -41,6 +41,15 @@ fn the_address_has_the_scenario_of_a_link_or_the_input() {
 }
 
 #[test]
+fn a_setting_changes_only_the_first_scenario_of_a_comparison() {
+    let (single, _) = serve(&["-", "--set", "seed=76"], BROKEN);
+    let comparison = out(&["link", "-", "--at", "0.5s", "--with", &single], BROKEN);
+    let (changed, _) = serve(&[comparison.trim_end(), "--set", "seed=77"], "");
+    assert!(out(&["unlink", &changed], "").contains("\nseed 77\n"));
+    assert!(out(&["unlink", &changed, "--with"], "").contains("\nseed 76\n"));
+}
+
+#[test]
 fn a_mistake_in_a_file_is_reported_as_by_other_commands() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let name = file.path().to_str().expect("text");

@@ -17,13 +17,15 @@ use crate::{docs, styles};
 const FILE: &str = "standalone.json";
 const LOADER: &str = include_str!("../templates/standalone.js");
 const COVER_STYLE: &str = include_str!("../templates/cover.css");
-const REVIEW_STYLE: &str = include_str!("../../src/render/export/report/document.css");
+/// It is read at run time, because a package cannot include a file of another one.
+const REVIEW_STYLE_PATH: &str = "src/render/export/report/document.css";
 
 /// Adds the file to the page that Trunk is building.
 pub fn collect(page: &Path) -> Result<()> {
+    let review_style = sh::read(&sh::root().join(REVIEW_STYLE_PATH))?;
     // HTML parsers turn CRLF into LF, and browsers hash the result.
     let [loader, cover_style, review_style] =
-        [LOADER, COVER_STYLE, REVIEW_STYLE].map(|text| text.replace('\r', ""));
+        [LOADER, COVER_STYLE, &review_style].map(|text| text.replace('\r', ""));
     let read = |name: &str| sh::read(&page.join(name));
 
     let index = read("index.html")?;

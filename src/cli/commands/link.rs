@@ -145,11 +145,16 @@ fn compared_scenario(
     Ok(ComparedScenario { text: source.scenario.to_text(), branch: target.branch, digest })
 }
 
+/// The second scenario of a received link, if it has one.
+pub(super) fn compared_in(address: &str) -> Result<Option<ComparedScenario>, String> {
+    ComparedScenario::read(&salvage(fragment(address).unwrap_or(address)).fragment)
+        .map_err(|error| format!("The scenario for comparison: {error}"))
+}
+
 pub fn unlink(args: &UnlinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let address = &source::link_in(&args.link)?.unwrap_or_else(|| args.link.clone());
     let Source { scenario, moment, .. } = source::open(address, cx)?;
-    let with = ComparedScenario::read(&salvage(fragment(address).unwrap_or(address)).fragment);
-    let with = with.map_err(|error| format!("The scenario for comparison: {error}"))?;
+    let with = compared_in(address)?;
     if args.with {
         let none = || "This link has no scenario for comparison".to_string();
         let with = with.ok_or_else(none)?;

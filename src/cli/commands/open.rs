@@ -4,7 +4,7 @@ use std::hash::{Hash, Hasher};
 use std::io;
 use std::path::Path;
 
-use super::link::own_link;
+use super::link::{compared_in, own_link};
 use crate::context::{Context, Exit, Failure};
 use crate::overrides::Overrides;
 use crate::{flags, source};
@@ -87,9 +87,7 @@ fn changed_link(argument: &str, set: &Overrides, cx: &mut Context) -> Result<Str
     let mut fragment = own_link(&source, None, None, cx)?.encode();
 
     let received = source::link_in(argument)?.unwrap_or_default();
-    let compared = ComparedScenario::read(&salvage(&received).fragment)
-        .map_err(|error| format!("The scenario for comparison: {error}"))?;
-    if let Some(compared) = compared {
+    if let Some(compared) = compared_in(&received)? {
         // Its digest has just been verified, and may be from another engine than the new link's.
         fragment =
             fragment.and_then(|own| ComparedScenario { digest: None, ..compared }.add_to(&own));

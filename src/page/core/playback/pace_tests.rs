@@ -9,7 +9,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::command::Command;
 use crate::model::{Browser, Model};
-use crate::stage::picture::USUAL_SIZE;
 use crate::startup::opening;
 use crate::startup::update::StartupSources;
 use crate::update::update;
@@ -127,16 +126,9 @@ fn verdict(story: &Scenario) -> Option<Time> {
 fn page() -> Model {
     static CLOCK: AtomicU64 = AtomicU64::new(0);
     let browser = Browser {
-        embedded: false,
         reduced_motion: false,
-        dark: false,
-        single_keys: true,
-        full_screen: false,
-        stage: USUAL_SIZE,
-        address: "https://here/".into(),
-        is_new_visit: false,
         clock: || CLOCK.fetch_add(1, Ordering::Relaxed) as f64 / 1_000.0,
-        random: || 1,
+        ..Browser::still()
     };
     Model::open(&StartupSources { fragment: None, stored: Vec::new(), tab: None }, browser)
 }

@@ -9,7 +9,6 @@ use crate::present::command::PresentCommand;
 use crate::share::command::{ShareCommand, ShareTab};
 use crate::share::export_file::EXPORTER;
 use crate::share::releases::ReleaseOffer;
-use crate::stage::picture::USUAL_SIZE;
 use crate::startup::update::StartupSources;
 use crate::update::{settle, update};
 use kernel::REVISION;
@@ -24,15 +23,8 @@ const FLAGGED: Option<Outdated> = Some(Outdated::Unverified);
 fn open(fragment: &str) -> (Model, Vec<String>) {
     let browser = Browser {
         embedded: scenario::link::is_embedded(fragment),
-        reduced_motion: true,
-        dark: false,
-        single_keys: true,
-        full_screen: false,
-        stage: USUAL_SIZE,
         address: "https://here/site/v/0.9.0/".into(),
-        is_new_visit: false,
-        clock: || 0.0,
-        random: || 1,
+        ..Browser::still()
     };
     let sources = StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: None };
     let mut model = Model::open(&sources, browser);

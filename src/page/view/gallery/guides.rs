@@ -56,7 +56,7 @@ fn advisor(needs: Needs, run: &Callback<Command>) -> Html {
                 <div role="status">
                     <h3>{ model }</h3>
                     <p>{ reason }</p>
-                    <p>{ needs.trade_off() }</p>
+                    <p>{ for needs.trade_off() }</p>
                 </div>
                 { story(advice, run) }
             </section>

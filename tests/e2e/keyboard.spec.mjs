@@ -132,7 +132,6 @@ test("a message is dropped from the list of messages in flight", async ({ page }
   await first.focus();
   await page.keyboard.press("Enter");
   const card = page.getByRole("dialog", { name: "Message" });
-  // After a slow render, the card takes the focus one task later than it appears.
   await expect(card).toBeFocused();
   await card.getByRole("button", { name: "Drop" }).press("Enter");
   await expect(card).toBeHidden();

@@ -157,7 +157,7 @@ test("nothing that is typed is lost while the page renders slowly", async ({ pag
   await page.getByRole("tab", { name: "Animation" }).click();
   await expect(dialog(page).locator(".shown img")).toBeVisible();
   await write(page.getByLabel("From", { exact: true }), "0.85s");
-  // Yew pauses after some milliseconds of work. Here it pauses wherever it can, until the next key.
+  // All work seems to take long, and whatever is put off waits until the next key.
   await page.evaluate(() => {
     let now = Date.now();
     Date.now = () => (now += 100);

@@ -1,6 +1,6 @@
 //! Copies texts and pictures.
 //!
-//! WebKit only allows a write during the user's gesture, and on a busy page Yew handles a click's command in a later task. So a
+//! WebKit only allows a write during the user's gesture, and a click's command may have to wait for a chunk. So a
 //! click can [`reserve`] a write, whose text follows.
 
 use std::cell::Cell;

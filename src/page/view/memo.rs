@@ -29,25 +29,9 @@ pub fn memo_of<T: PartialEq + 'static>(data: T, view: impl Fn() -> Html + 'stati
     memo(Of(data, view))
 }
 
-/// Includes a view that is not updated while closed, such as a dialog. Text fields in it have to
-/// be [`fresh`].
+/// Includes a view that is not updated while closed, such as a dialog.
 pub fn closable(open: bool, html: Html) -> Html {
     memo(Closable(open, html))
-}
-
-/// Includes what has to be up to date when it is written to the page, such as a field into which the user
-/// types. Yew can pause between rendering a part and the parts in it, and keys act meanwhile.
-pub fn fresh(view: impl Fn() -> Html + 'static) -> Html {
-    memo_of(Outdated, view)
-}
-
-/// Data that is never the same as before.
-struct Outdated;
-
-impl PartialEq for Outdated {
-    fn eq(&self, _: &Outdated) -> bool {
-        false
-    }
 }
 
 struct Closable(bool, Html);

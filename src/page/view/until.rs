@@ -1,7 +1,6 @@
 //! The form “Run until”.
 
 use crate::view::controls::{field_of, icon, typed, value_of};
-use crate::view::memo::fresh;
 use compare::Side;
 use kernel::time::Duration;
 use page_core::command::{Command, Selection};
@@ -44,13 +43,11 @@ pub fn until(shown: &UntilProps) -> Html {
 }
 
 fn field(text: String, onchange: Callback<Event>) -> Html {
-    fresh(move || {
-        html! {
-            <input id={FIELD} class="field mono" autocomplete="off" spellcheck="false"
-                placeholder="n0 is Leader or 10s" aria-describedby="until-told"
-                value={typed(FIELD, text.clone())} onchange={onchange.clone()} />
-        }
-    })
+    html! {
+        <input id={FIELD} class="field mono" autocomplete="off" spellcheck="false"
+            placeholder="n0 is Leader or 10s" aria-describedby="until-told"
+            value={typed(FIELD, text)} {onchange} />
+    }
 }
 
 fn form(shown: &UntilProps) -> Html {

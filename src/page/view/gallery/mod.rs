@@ -11,7 +11,7 @@ mod listings;
 use crate::dom::{standalone, theme};
 use crate::view::controls::{icon, typed, value_of};
 use crate::view::gallery::card::PatternCard;
-use crate::view::memo::{fresh, keyed, memo_of};
+use crate::view::memo::{keyed, memo_of};
 use crate::view::tables;
 use catalogue::{CARDS, FAMILIES};
 use compare::measured::TABLES;
@@ -110,17 +110,14 @@ fn heading(run: &Callback<Command>) -> Html {
 }
 
 fn header(query: &str, run: &Callback<Command>) -> Html {
-    let query = AttrValue::from(query.to_string());
     let oninput = run.reform(|event: InputEvent| Command::FindPattern(value_of(&event)));
     html! {
         <header>
             { heading(run) }
             // On a touch screen, the keyboard would cover half of the gallery.
-            { fresh(move || html! {
-                <input id={FIELD} class="field" type="text" spellcheck="false" aria-label="Search patterns" title="Search patterns, stories and guides"
-                    placeholder="Search, or ask: why did we charge twice?" autocomplete="off" maxlength="200"
-                    autofocus={!theme::is_touched()} value={typed(FIELD, query.clone())} oninput={oninput.clone()} />
-            }) }
+            <input id={FIELD} class="field" type="text" spellcheck="false" aria-label="Search patterns" title="Search patterns, stories and guides"
+                placeholder="Search, or ask: why did we charge twice?" autocomplete="off" maxlength="200"
+                autofocus={!theme::is_touched()} value={typed(FIELD, query.to_string())} {oninput} />
             <button type="button" class="button" title="Draw your own design, and break it" aria-label="Draw your own"
                 onclick={run.reform(|_: MouseEvent| Command::NewDesign(0))}>
                 { icon(icons::PEN) }<span class="long">{ "Draw your own" }</span>

@@ -1,7 +1,6 @@
 //! The tabs of the dialog that offer files: a picture, an animated picture, an export.
 
 use crate::view::controls::{icon, typed, value_of};
-use crate::view::memo::fresh;
 use export::{FORMATS, Format, Subject};
 use page_core::share::command::{CopyTarget, ShareCommand};
 use page_core::share::export_file::ExportFile;
@@ -115,15 +114,13 @@ fn time_range(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
         let id = ["stretch-from", "stretch-to"][end];
         let text = shared.time_range[end].clone();
         let onchange = act.reform(move |it: Event| ShareCommand::TimeRange(end, value_of(&it)));
-        fresh(move || {
-            html! {
-                <>
-                    <label for={id}>{ name }</label>
-                    <input {id} class="field mono" maxlength="16" spellcheck="false" autocomplete="off"
-                        value={typed(id, text.clone())} onchange={onchange.clone()} />
-                </>
-            }
-        })
+        html! {
+            <>
+                <label for={id}>{ name }</label>
+                <input {id} class="field mono" maxlength="16" spellcheck="false" autocomplete="off"
+                    value={typed(id, text)} {onchange} />
+            </>
+        }
     };
     let offers = OFFERS.iter().map(|(offer, name)| {
         let offer = *offer;

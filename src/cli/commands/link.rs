@@ -8,7 +8,9 @@ use operations::source::Source;
 
 use kernel::REVISION;
 use kernel::time::Time;
-use scenario::link::{ComparedScenario, Link, LinkTarget, Stamp, fragment};
+use scenario::link::{
+    ComparedScenario, Link, LinkError, LinkTarget, Stamp, fragment, is_presented, presented,
+};
 use scenario::salvage::salvage;
 use scenario::{BranchId, Scenario};
 
@@ -110,6 +112,18 @@ pub(super) fn own_link(
     Ok(Link { text: source.scenario.to_text(), moment })
 }
 
+/// The fragment of a link, with the comparison and the presentation of a given one. `keeps_digest` says
+/// whether the comparison keeps its digest.
+pub(super) fn like_given(own: &Link, given: &str, keeps_digest: bool) -> Result<String, LinkError> {
+    let given = salvage(given).fragment;
+    let mut fragment = own.encode()?;
+    if let Some(compared) = ComparedScenario::read(&given)? {
+        let digest = compared.digest.filter(|_| keeps_digest);
+        fragment = ComparedScenario { digest, ..compared }.add_to(&fragment)?;
+    }
+    Ok(if is_presented(&given) { presented(&fragment) } else { fragment })
+}
+
 /// A time in a branch, with the digest of the run at that time.
 fn link_target(
     source: &Source,
@@ -146,7 +160,7 @@ fn compared_scenario(
 }
 
 /// The second scenario of a received link, if it has one.
-pub(super) fn compared_in(address: &str) -> Result<Option<ComparedScenario>, String> {
+fn compared_in(address: &str) -> Result<Option<ComparedScenario>, String> {
     ComparedScenario::read(&salvage(fragment(address).unwrap_or(address)).fragment)
         .map_err(|error| format!("The scenario for comparison: {error}"))
 }

@@ -4,7 +4,7 @@ use std::hash::{Hash, Hasher};
 use std::io;
 use std::path::Path;
 
-use super::link::{compared_in, own_link};
+use super::link::{like_given, own_link};
 use crate::context::{Context, Exit, Failure};
 use crate::overrides::Overrides;
 use crate::{flags, source};
@@ -12,7 +12,6 @@ use catalogue::Catalogue;
 use open::{Content, Options};
 use operations::contents;
 use operations::problems::Problems;
-use scenario::link::ComparedScenario;
 use scenario::salvage::salvage;
 
 /// Opens the page in the browser, with a scenario if you name one
@@ -83,16 +82,11 @@ fn is_watched(argument: &str) -> Result<bool, String> {
 
 /// The fragment of the link to a changed scenario. The second scenario of a comparison stays as it is.
 fn changed_link(argument: &str, set: &Overrides, cx: &mut Context) -> Result<String, Failure> {
-    let source = set.read(argument, cx)?;
-    let mut fragment = own_link(&source, None, None, cx)?.encode();
-
-    let received = source::link_in(argument)?.unwrap_or_default();
-    if let Some(compared) = compared_in(&received)? {
-        // Its digest has just been verified, and may be from another engine than the new link's.
-        fragment =
-            fragment.and_then(|own| ComparedScenario { digest: None, ..compared }.add_to(&own));
-    }
-    Ok(fragment.map_err(|error| error.to_string())?)
+    let own = own_link(&set.read(argument, cx)?, None, None, cx)?;
+    let given = source::link_in(argument)?.unwrap_or_default();
+    // The comparison's digest has just been verified, and may be from another engine than the new link's.
+    let keeps_digest = false;
+    Ok(like_given(&own, &given, keeps_digest).map_err(|error| error.to_string())?)
 }
 
 /// The fragment of the link to the scenario in a file, or in `input` if the name is `-`.

@@ -1,14 +1,12 @@
 //! The standalone HTML file of `export`: a link, packed with the built page.
 
-use super::link::own_link;
+use super::link::{like_given, own_link};
 use crate::context::{Context, Failure};
 use crate::overrides::Overrides;
 use crate::{flags, source};
 use export::html::{Cover, Packer, SHELL};
 use kernel::time::Time;
 use open::Page;
-use scenario::link::{self, ComparedScenario, Link, LinkError};
-use scenario::salvage::salvage;
 
 /// The file for the scenario in an argument, which opens a branch at a time.
 pub fn html(
@@ -20,8 +18,8 @@ pub fn html(
 ) -> Result<String, Failure> {
     let patterns = cx.catalogue.entries();
     let own = own_link(&set.read(argument, cx)?, branch, at, cx)?;
-    let given = salvage(&source::link_in(argument)?.unwrap_or_default()).fragment;
-    let fragment = like_given(&own, &given, at).map_err(|error| error.to_string())?;
+    let given = source::link_in(argument)?.unwrap_or_default();
+    let fragment = like_given(&own, &given, at.is_none()).map_err(|error| error.to_string())?;
     let fragment = operations::stamp::with_checkpoints(fragment, patterns);
 
     let page = Page::find(cx.err).map_err(|error| error.to_string())?;
@@ -43,14 +41,4 @@ pub fn pack(
         packer.add(&path, &read(&path)?);
     }
     Ok(packer.finish())
-}
-
-/// The fragment of a link, with the comparison and the presentation of a given one. `at` replaces its time.
-fn like_given(own: &Link, given: &str, at: Option<Time>) -> Result<String, LinkError> {
-    let mut fragment = own.encode()?;
-    if let Some(compared) = ComparedScenario::read(given)? {
-        let digest = compared.digest.filter(|_| at.is_none());
-        fragment = ComparedScenario { digest, ..compared }.add_to(&fragment)?;
-    }
-    Ok(if link::is_presented(given) { link::presented(&fragment) } else { fragment })
 }

@@ -50,6 +50,14 @@ fn a_setting_changes_only_the_first_scenario_of_a_comparison() {
 }
 
 #[test]
+fn a_setting_keeps_a_link_a_presentation() {
+    let plain = out(&["link", "-"], BROKEN);
+    let is_presented = |link: &str| serve(&[link, "--set", "seed=77"], "").0.contains("&present=1");
+    assert!(is_presented(&format!("{}&present=1", plain.trim_end())));
+    assert!(!is_presented(plain.trim_end()));
+}
+
+#[test]
 fn a_mistake_in_a_file_is_reported_as_by_other_commands() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let name = file.path().to_str().expect("text");

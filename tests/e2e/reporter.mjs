@@ -1,5 +1,5 @@
-// Prints one line per test and the details of failures. At the end it prints where the time went, the names
-// of the failures, and the totals in the format of Rust's tests, so that one function reads both.
+// Prints one line per test and the details of failures. At the end it prints where the time went, the
+// failures again, and the totals in the format of Rust's tests, so that one function reads both.
 
 import { relative } from "node:path";
 
@@ -11,7 +11,7 @@ const SLOWEST = 20;
 export default class Reporter {
   passed = 0;
   skipped = 0;
-  /** The names of the tests that failed. */
+  /** The name and first error of each test that failed, for logs of which only the end is kept. */
   failures = [];
   /** The milliseconds that each file has taken, by its name and browser. */
   fileTimes = new Map();
@@ -37,7 +37,7 @@ export default class Reporter {
       this.passed += 1;
       console.log(`test ${name} ... ok (${seconds} s)`);
     } else {
-      this.failures.push(name);
+      this.failures.push([name, ...result.errors.slice(0, 1).map(indented)].join("\n"));
       console.log(`test ${name} ... FAILED (${seconds} s)`);
       for (const error of result.errors) console.log(indented(error));
       for (const { path } of result.attachments) if (path) console.log(`    see ${path}`);
@@ -66,7 +66,7 @@ export default class Reporter {
     printTimes("Time of each file, without starting the browser:", this.fileTimes);
     printTimes("Slowest tests:", this.testTimes, SLOWEST);
     console.log();
-    for (const name of this.failures) console.log(`Failed: ${name}`);
+    for (const failure of this.failures) console.log(`Failed: ${failure}`);
     const failed = this.failures.length;
     const counts = `${this.passed} passed; ${failed} failed; ${this.skipped} ignored`;
     console.log(`test result: ${failed === 0 ? "ok" : "FAILED"}. ${counts}`);

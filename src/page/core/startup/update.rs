@@ -178,6 +178,10 @@ impl Model {
             self.track_onboarding(&Command::Edit(Edit::Act(action)));
             self.changed();
         }
+
+        // On a phone, a comparison's headline would push the stage down if it came a frame later.
+        self.follow_clock();
+        self.find_divergence();
         opening.gallery.map(Command::FragmentChanged)
     }
 

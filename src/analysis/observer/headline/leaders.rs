@@ -4,14 +4,11 @@ use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::prose;
 use kernel::time::Duration;
-use pattern::ledger::{LeaderTimes, Ledger};
+use pattern::ledger::{HANDOVER, LeaderTimes, Ledger};
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult, count};
 
 use super::{Cause, Clause, Kind, Tone};
-
-/// A leader that resigns is replaced within a few round trips of the default network.
-const HANDOVER: Duration = Duration::millis(200);
 
 /// The times of an election; `None` for a pattern with clients, and before the first leader.
 fn times(sim: &dyn Sim, ledger: &Ledger) -> Option<LeaderTimes> {

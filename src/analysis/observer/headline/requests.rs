@@ -4,7 +4,7 @@ use kernel::ids::NodeId;
 use kernel::prose::{self, agree, count, number};
 use kernel::time::{Duration, Time};
 use pattern::labels::Labels;
-use pattern::ledger::{Class, Ledger, OVERDUE_MIN};
+use pattern::ledger::{Class, Ledger, OVERDUE_MIN, Slot};
 use run::Sim;
 use run::faults::{self, Episode, Target};
 
@@ -17,6 +17,10 @@ const OUTAGE_MIN_AMID_HARM: Duration = Duration::secs(1);
 const STALL_MIN: Duration = Duration::secs(2);
 /// Fewer late requests than this are not counted, since each client has one after any outage.
 const MANY_MIN: u64 = 10;
+/// A mean of fewer latencies is chance.
+const MEAN_SAMPLES_MIN: u32 = 3;
+/// Nobody notices a smaller rise in latency.
+const SLOWDOWN_MIN: Duration = Duration::millis(20);
 
 /// All that went wrong with requests. The last clause about an unserved request names the obstacle.
 pub(super) fn troubles(
@@ -37,7 +41,7 @@ pub(super) fn troubles(
     let is_unserved = service.overdue > 0 || gap.is_some_and(|gap| gap.is_ongoing);
 
     let mut clauses = Vec::from_iter(failures);
-    clauses.extend(gap.map(|gap| outage(gap, now)));
+    clauses.extend(gap.map(|gap| outage(gap, service, now)));
     clauses
         .extend(waiting(service).or_else(|| late_success(service, gap).filter(|_| !is_unserved)));
     if let Some(last) = clauses.last_mut().filter(|_| is_unserved) {
@@ -109,9 +113,25 @@ pub(super) fn past_stall(sim: &dyn Sim, ledger: &Ledger, labels: &Labels) -> Opt
     let (length, noun, faults) = stalls.max()?;
 
     let lead = format!("{} waited for {}", prose::plural(noun), prose::duration(length));
-    let title = format!("{lead} while {faults}");
+    let title = format!("{} piled up for {}", prose::plural(noun), prose::duration(length));
     let detail = format!(" while {}", labels.substitute(&faults));
     Some(Clause { detail, ..Clause::new(Kind::Backlog, Tone::Warning, lead).titled(title) })
+}
+
+/// The mean latency before the first fault and under the faults, if it has risen by half or more.
+pub(super) fn slowdown(sim: &dyn Sim, ledger: &Ledger) -> Option<[Duration; 2]> {
+    let episodes = faults::of(sim);
+    let first_fault = episodes.first()?.from;
+    let series = ledger.series();
+    let mean = |is_counted: &dyn Fn(Time) -> bool| {
+        let slots = series.slots().filter(|(at, _)| is_counted(*at));
+        let sum = slots.fold(Slot::default(), |sum, (_, slot)| sum.plus(slot));
+        (sum.served >= MEAN_SAMPLES_MIN).then(|| Duration(sum.latency.0 / u64::from(sum.served)))
+    };
+
+    let before = mean(&|at| at + series.width() <= first_fault)?;
+    let during = mean(&|at| episodes.iter().any(|episode| episode.lasts_at(at)))?;
+    (during.0 * 2 >= before.0 * 3 && during > before + SLOWDOWN_MIN).then_some([before, during])
 }
 
 /// Whether a request has been served that was wanted after all faults in force had begun.
@@ -140,7 +160,7 @@ fn failures(service: &Service) -> Option<Clause> {
     Some(Clause::new(Kind::Failures, tone, prose::list(&parts)).about(failed + rejected + degraded))
 }
 
-fn outage(gap: Gap, now: Time) -> Clause {
+fn outage(gap: Gap, service: &Service, now: Time) -> Clause {
     let noun = gap.noun();
     let from = Time(gap.from);
     if gap.is_ongoing {
@@ -149,8 +169,9 @@ fn outage(gap: Gap, now: Time) -> Clause {
     }
     let length = prose::duration(Duration(gap.duration));
     let lead = format!("no {noun} succeeded for {length} from {}", prose::time(from));
-    Clause::new(Kind::Outage, Tone::Warning, lead)
-        .titled(format!("no {noun} succeeded for {length}"))
+    // A request that is declined or gets a fallback ends the gap too.
+    let verb = if service.served() > service.succeeded { "was served" } else { "succeeded" };
+    Clause::new(Kind::Outage, Tone::Warning, lead).titled(format!("no {noun} {verb} for {length}"))
 }
 
 fn waiting(service: &Service) -> Option<Clause> {
@@ -181,7 +202,7 @@ fn late_success(service: &Service, outage: Option<Gap>) -> Option<Clause> {
     let served = if service.degraded > 0 { "fallback or success" } else { "success" };
     let mut clause =
         Clause::new(Kind::Waiting, Tone::Warning, format!("the slowest {served} took {wait}"));
-    clause = clause.titled(format!("the slowest request that was served took {wait}"));
+    clause = clause.titled(format!("no request failed, but the slowest took {wait}"));
     if are_many {
         let allowance = prose::duration(service.allowance);
         clause.detail =

@@ -9,14 +9,14 @@
 //! 13 requests succeeded, despite the partition
 //! ```
 
-use kernel::prose::capital;
+use kernel::prose::{self, capital};
 use pattern::labels::Labels;
 use pattern::ledger;
 use run::Sim;
 use run::faults;
 
 use super::data::Durability;
-use super::{Clause, Kind};
+use super::{Clause, Kind, requests};
 
 /// A second harm is added only up to this many words.
 const WORDS_MAX: usize = 20;
@@ -76,6 +76,15 @@ impl Title {
             {
                 Some(format!(", but {}", stall.title.sentence))
             }
+            (Kind::Well, ..)
+                if let Some(means) = requests::slowdown(sim, ledger::of(&sim.testimony())) =>
+            {
+                let [before, during] = means.map(prose::duration);
+                let faults = withstood(sim, true).unwrap_or("faults");
+                Some(format!(
+                    ", but mean latency rose from {before} to {during} under the {faults}"
+                ))
+            }
             (Kind::Well, ..) => {
                 withstood(sim, is_withstood).map(|faults| format!(", despite the {faults}"))
             }
@@ -84,9 +93,8 @@ impl Title {
             }
             // The message of a property has clauses of its own, which another one would blur.
             (.., Some(next)) => Some(format!(". {}", capital(&next.title.sentence))),
-            (Kind::Outage | Kind::Waiting, Durability::NothingLost, None) => {
-                Some(", but no data was lost".into())
-            }
+            (Kind::Outage, Durability::NothingLost, None) => Some(", but no data was lost".into()),
+            (Kind::Waiting, Durability::NothingLost, None) => Some("; no data was lost".into()),
             _ => None,
         };
         sentence.extend(ending);

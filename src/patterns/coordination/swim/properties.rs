@@ -115,7 +115,7 @@ pub(super) fn detection(all: &Cluster<Swim>) -> Option<Detection> {
     let misjudged = running().filter(|id| is_dead[id.index()]).count();
     Some(Detection {
         noun: "member",
-        verdict: "declared dead by another",
+        verdict: "wrongly declared dead",
         running: running().count(),
         misjudged,
     })

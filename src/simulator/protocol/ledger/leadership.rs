@@ -3,6 +3,9 @@
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 
+/// A leader that resigns is replaced within a few round trips of the default network.
+pub const HANDOVER: Duration = Duration::millis(200);
+
 /// The nodes in a state that the pattern declares as leading, over time.
 #[derive(Clone, Debug, Default)]
 pub struct Leadership {

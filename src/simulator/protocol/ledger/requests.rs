@@ -422,7 +422,7 @@ impl Ledger {
     pub(super) fn settle(&mut self, request: Waiting, outcome: Outcome) {
         let now = self.event.at;
         self.outcomes.add(outcome);
-        self.series.end(request.since, outcome.is_served());
+        self.series.end(request.since, now, outcome.is_served());
         if outcome.is_served() {
             let latency = now.since(request.since);
             self.latency.record(latency);

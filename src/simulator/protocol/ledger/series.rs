@@ -13,6 +13,8 @@ pub struct Slot {
     pub served: u32,
     pub failed: u32,
     pub waiting: u32,
+    /// The sum of the latencies of those that were served.
+    pub latency: Duration,
 }
 
 /// The slots of a run, all of the same width.
@@ -28,6 +30,7 @@ impl Slot {
             served: self.served + other.served,
             failed: self.failed + other.failed,
             waiting: self.waiting + other.waiting,
+            latency: self.latency + other.latency,
         }
     }
 }
@@ -56,11 +59,16 @@ impl Series {
         self.slots[index].waiting += 1;
     }
 
-    pub(super) fn end(&mut self, wanted: Time, is_served: bool) {
+    pub(super) fn end(&mut self, wanted: Time, now: Time, is_served: bool) {
         let index = self.index(wanted);
         let slot = &mut self.slots[index];
         slot.waiting -= 1;
-        *if is_served { &mut slot.served } else { &mut slot.failed } += 1;
+        if is_served {
+            slot.served += 1;
+            slot.latency = slot.latency + now.since(wanted);
+        } else {
+            slot.failed += 1;
+        }
     }
 
     fn index(&self, at: Time) -> usize {

@@ -1,21 +1,18 @@
 //! The list of a design. Its run discards the records, so the events come from its faults and its metrics.
 
+use super::harm::stalled_work;
+use super::impact::Impact;
 use super::{Event, Explanation, Kind, Place, faults, finished, ordered};
 use crate::architecture::scene::Step;
 use crate::narration::Narrator;
 use crate::steps::{FAILING_BELOW, StepKind, of_samples};
 use crate::timeline::metrics::{loads, success_rate};
-use kernel::prose;
-use kernel::time::{Duration, Time};
+use kernel::time::Time;
 use pattern::architecture::Architecture;
-use pattern::ledger;
 use run::Sim;
 use run::faults::{Episode, Target};
 use run::monitor::Sample;
 use scenario::Scenario;
-
-/// Work that has stood still for this long is not only waiting for a poll.
-const STALL: Duration = Duration::secs(1);
 
 pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim) -> Explanation {
     let episodes = run::faults::of(sim);
@@ -35,11 +32,17 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
     let samples = &sim.samples()[..sim.samples().partition_point(|sample| sample.to <= sim.now())];
     let (before, since) = samples.split_at(samples.partition_point(|sample| sample.to <= began));
     let known = before.last().and_then(|sample| failing_calls(design, sample));
-    events.extend(since.iter().find_map(|sample| {
+    let failing = since.iter().find_map(|sample| {
         let (edge, sentence) = failing_calls(design, sample)?;
         let place = Place::Block(design.edges[edge].from, Some(edge));
         let is_new = known.as_ref().is_none_or(|(other, _)| *other != edge);
         is_new.then_some(Event { at: sample.to, kind: Kind::Failure, sentence, place })
+    });
+    events.extend(failing.or_else(|| {
+        let impact = Impact::worst(design, sim, &episodes)?;
+        let place = Place::Block(design.edges[impact.edge].from, Some(impact.edge));
+        let sentence = impact.event(design);
+        Some(Event { at: impact.faults.first()?.from, kind: Kind::Protocol, sentence, place })
     }));
 
     let mut outcomes = of_samples(design, sim, scenario.until);
@@ -69,24 +72,6 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
         events.extend(stalled_work(sim, &fault.clone()));
     }
     Explanation { events: finished(sim, ordered(events)), bystanders: Vec::new() }
-}
-
-/// The work that has piled up since a fault, which users do not notice, and when it moved again.
-fn stalled_work(sim: &dyn Sim, fault: &Event) -> Vec<Event> {
-    let testimony = sim.testimony();
-    let stalls = ledger::of(&testimony).backlogs().iter().flat_map(|backlog| {
-        let (from, to) = backlog.longest_stall;
-        let ongoing = (backlog.size > 0).then_some((backlog.progressed_at, None));
-        let both = ongoing.into_iter().chain([(from, Some(to))]);
-        both.map(|(from, to)| (from.max(fault.at) + STALL, to, backlog.noun))
-    });
-    let mut stalls = stalls.filter(|(noticed, to, _)| *noticed < to.unwrap_or(sim.now()));
-    let Some((noticed, resumed, noun)) = stalls.next() else { return Vec::new() };
-
-    let event = |at, kind, sentence| Event { at, kind, sentence, place: fault.place.clone() };
-    let piled = event(noticed, Kind::Failure, format!("{} pile up", prose::plural(noun)));
-    let resumed = resumed.map(|at| event(at, Kind::Repair, "the backlog begins to shrink".into()));
-    [piled].into_iter().chain(resumed).collect()
 }
 
 /// The numbers of a design's list, for its diagram.

@@ -58,6 +58,7 @@ pub(super) fn events(sim: &dyn Sim, narrator: &Narrator, episodes: &[Episode]) -
                     !faults::is_request(&timed.action, &model)
                         && (!fleeting.iter().any(begins) || episodes.iter().any(begins))
                 });
+                injected.dedup_by(|later, earlier| absorb(&mut earlier.action, &later.action));
                 prose::list_at_most(&narrator.clauses(&injected), 3)
             }
         };
@@ -75,17 +76,36 @@ pub(super) fn events(sim: &dyn Sim, narrator: &Narrator, episodes: &[Episode]) -
     events
 }
 
+/// Adds the nodes of an action to an earlier one that does the same, so that they share a verb.
+fn absorb(earlier: &mut Action, later: &Action) -> bool {
+    match (earlier, later) {
+        (Action::Crash(nodes), Action::Crash(more))
+        | (Action::Restart(nodes), Action::Restart(more))
+        | (Action::Pause(nodes), Action::Pause(more))
+        | (Action::Resume(nodes), Action::Resume(more)) => nodes.extend(more),
+        _ => return false,
+    }
+    true
+}
+
 /// Whether all that is done at a time is to drop messages.
 pub(super) fn is_drop(sim: &dyn Sim, at: Time) -> bool {
     let mut due = sim.actions().iter().filter(|timed| timed.at == at);
     due.all(|timed| matches!(timed.action, Action::Drop(_)))
 }
 
-/// Ends a final repair with the end of the outage, or else with a turning point after it.
-pub(super) fn add_recovery(events: &mut [Event], sim: &dyn Sim, turning_point: Option<String>) {
-    let Some(repair) = events.last_mut().filter(|event| event.kind == Kind::Repair) else { return };
+/// Ends the final repair with the end of the outage, or else with a turning point after it. A repair that shares the
+/// sentence of an earlier event is long enough.
+pub(super) fn add_recovery(
+    events: &mut [Event],
+    repaired: Time,
+    sim: &dyn Sim,
+    turning_point: Option<String>,
+) {
+    let is_final = |event: &&mut Event| event.kind == Kind::Repair && event.at == repaired;
+    let Some(repair) = events.iter_mut().find(is_final) else { return };
     let recovery =
-        ends_outage(sim, repair.at).then(|| "requests succeed again".into()).or(turning_point);
+        ends_outage(sim, repaired).then(|| "requests succeed again".into()).or(turning_point);
     repair.sentence.extend(recovery.map(|clause| format!(", and then {clause}")));
 }
 
@@ -112,7 +132,7 @@ pub(super) fn join_neighbours(events: &mut Vec<Event>) {
         if events[index..index + 2].iter().all(Event::is_injected) {
             let later = events.remove(index + 1);
             let pause = prose::duration(later.at.since(events[index].at));
-            events[index].sentence += &format!("; {pause} later, {}", later.sentence);
+            events[index].sentence += &format!(", and {pause} later {}", later.sentence);
             if later.kind == Kind::Fault {
                 events[index].kind = Kind::Fault;
             }

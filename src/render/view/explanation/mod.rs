@@ -17,6 +17,8 @@
 
 pub mod design;
 mod faults;
+mod harm;
+pub(crate) mod impact;
 mod past;
 mod sentences;
 mod texts;
@@ -37,7 +39,7 @@ use run::Sim;
 use run::assessment::Assessment;
 use scenario::Scenario;
 use sentences::Sentences;
-pub(crate) use sentences::purpose;
+pub(crate) use sentences::{Need, need};
 use texts::Texts;
 use thread::Thread;
 pub(crate) use thread::gravest;
@@ -97,7 +99,7 @@ pub struct Arrow {
     pub kind: &'static str,
     pub loss: Option<Loss>,
     pub sent_at: Time,
-    /// The record of its delivery or loss.
+    /// The record of its delivery or loss, or of its sending if a paused node has not received it.
     pub end: RecordId,
 }
 
@@ -155,8 +157,7 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     let episodes = run::faults::of(sim);
     let thread = Thread::follow(sim, sentences, results, &episodes);
 
-    let mut faults = faults::events(sim, &Narrator::without_groups(sim.names()), &episodes);
-    faults::add_recovery(&mut faults, sim, thread.recovery());
+    let faults = faults::events(sim, &Narrator::without_groups(sim.names()), &episodes);
     let (past, items) = (Past::of(sim), thread.ranked());
     let mut with_room = |room: usize| {
         let told = wording::events(sim, sentences, &items, room, &mut cache.texts);
@@ -174,8 +175,16 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     // A violation takes one more sentence, if two faults can share one for it.
     let room = EVENTS_MAX.saturating_sub(faults.len()).max(THREAD_MIN);
     let roomier = (thread.is_violation() && room == THREAD_MIN).then(|| with_room(room + 1));
-    let events =
+    let mut events =
         roomier.filter(|events| events.len() <= EVENTS_MAX).unwrap_or_else(|| with_room(room));
+
+    // A list that has room left, and does not yet say what users got, says so.
+    let outcomes = harm::unsaid(sim, &events);
+    events.extend(outcomes.into_iter().take(EVENTS_MAX.saturating_sub(events.len())));
+    let mut events = ordered(events);
+    if let Some(repair) = faults.last().filter(|event| event.kind == Kind::Repair) {
+        faults::add_recovery(&mut events, repair.at, sim, thread.recovery());
+    }
     let events = finished(sim, events);
     Explanation { bystanders: bystanders(sim, &events, results), events }
 }

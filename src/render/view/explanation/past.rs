@@ -14,11 +14,11 @@ const SEARCH_MAX: u32 = 8_192;
 /// The most messages of one broadcast that are followed.
 const BROADCAST_MAX: usize = 16;
 
-/// A message that has arrived or was lost.
+/// A message that has arrived, was lost, or waits for a paused node.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct Message {
     pub course: Course,
-    /// The record of its delivery or loss.
+    /// The record of its delivery or loss, or else of its sending.
     pub end: RecordId,
 }
 
@@ -101,9 +101,22 @@ impl<'a> Past<'a> {
         self.latest(range).filter_map(|(id, record)| Message::of(id, record))
     }
 
+    /// The messages that are sent to a node in a range, whether or not it has received them.
+    pub fn sent_to(self, node: NodeId, range: Range<u32>) -> impl Iterator<Item = Message> {
+        self.latest(range).filter_map(move |(end, record)| match record.what {
+            EventKind::Sent { to, kind, .. } if to == node && record.node != node => {
+                Some(Message { course: Course { from: record.node, to, kind, loss: None }, end })
+            }
+            _ => None,
+        })
+    }
+
     /// The record of a message's sending.
     pub fn sending(self, message: Message) -> Option<RecordId> {
         let end = self.get(message.end)?;
+        if matches!(end.what, EventKind::Sent { .. }) {
+            return Some(message.end);
+        }
         let is_sending = |record: &Record| record.message() == end.message();
         if self.get(end.cause).is_some_and(is_sending) {
             return Some(end.cause);

@@ -130,10 +130,23 @@ impl Rule {
     }
 }
 
-/// What a pattern needs a node's role for, as a clause.
-pub(crate) fn purpose(info: &Info, node: &str) -> Option<String> {
+/// What a pattern declares about the nodes of a role.
+#[derive(Clone, Copy)]
+pub(crate) enum Need {
+    /// What it needs them for, which explains harm.
+    Purpose,
+    /// Why it can do without some of them, which explains success.
+    Redundancy,
+}
+
+/// That declaration for a node, as a clause.
+pub(crate) fn need(info: &Info, kind: Need, node: &str) -> Option<String> {
+    let keyword = match kind {
+        Need::Purpose => "role",
+        Need::Redundancy => "spare",
+    };
     let declaration = Declaration::in_document(info.doc);
-    let mut roles = declaration.lines("role").filter_map(|line| line.split_once(" => "));
+    let mut roles = declaration.lines(keyword).filter_map(|line| line.split_once(" => "));
     roles.find(|(prefix, _)| *prefix == prefix_of(node)).map(|(_, clause)| clause.into())
 }
 

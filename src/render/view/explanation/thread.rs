@@ -22,7 +22,7 @@ use pattern::declare::{Outline, Tone};
 use pattern::ledger::{self, Class, InputRequests, Ledger};
 use run::Sim;
 use run::assessment::Assessment;
-use run::faults::{Episode, Target};
+use run::faults::{self, Episode, Target};
 use run::frame::PropertyStatus;
 
 /// The distance of an item from the subject. The weights were chosen by reading the lists of the gallery's drags.
@@ -128,8 +128,12 @@ impl<'a> Thread<'a> {
                 continue;
             }
             // One loss shows that the fault has struck, so its consequences come before a second one.
-            let is_further = is_loss(&item) && items.iter().any(is_loss);
-            if is_further { &mut further_losses } else { &mut items }.push(item);
+            match item {
+                Item::Message(message) if message.is_lost() && items.iter().any(is_loss) => {
+                    further_losses.extend((!message.is_heartbeat(self.sim.info())).then_some(item));
+                }
+                _ => items.push(item),
+            }
         }
         [items, further_losses].concat()
     }
@@ -283,12 +287,23 @@ impl<'a> Thread<'a> {
         if let Some(repaired) = points_until {
             period.end = period.end.min(repaired + 1);
         }
-        let is_call = |message: &Message| {
-            fault.target == Target::Node(message.course.to)
-                && !message.is_heartbeat(self.sim.info())
+        // A lost heartbeat shows how the fault was noticed, but not what it has done to a request.
+        let is_request = |message: &Message| !message.is_heartbeat(self.sim.info());
+        let held = match (fault.kind, fault.target) {
+            (faults::Kind::Paused, Target::Node(node)) => self
+                .past
+                .sent_to(node, self.past.action_at(fault.from).0..period.end)
+                .find(is_request),
+            _ => None,
         };
-        let hit = own_loss
-            .or_else(|| self.first_loss(period.clone()))
+        let is_call = |message: &Message| {
+            fault.target == Target::Node(message.course.to) && is_request(message)
+        };
+        let first_loss = self.first_loss(period.clone());
+        let hit = (own_loss.filter(is_request).or(held))
+            .or(first_loss.filter(is_request))
+            .or(own_loss)
+            .or(first_loss)
             .or_else(|| self.past.messages(period.clone()).find(is_call));
         let Some(hit) = hit else { return };
         self.add(Item::Message(hit), rank + CLOSE);

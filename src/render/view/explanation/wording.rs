@@ -54,6 +54,10 @@ pub(super) fn events(
 
 /// A message with the rest of its broadcast, or else with the other responses to the broadcast that it answers.
 fn companions(past: Past, message: Message) -> Vec<Message> {
+    // What is said of a paused receiver is not true of the others.
+    if past.sending(message) == Some(message.end) {
+        return vec![message];
+    }
     let broadcast = |member: Message| {
         let mut all = past.handler_of(member).map_or(Vec::new(), |event| past.sent_by(event));
         all.retain(|other| other.course.kind == member.course.kind);
@@ -113,6 +117,9 @@ impl Wording<'_> {
         };
         let messages = agree(all.len(), "the message is", "the messages are");
         sentence += &match message.course.loss {
+            None if self.past.sending(message) == Some(message.end) => {
+                format!(", but {to} is paused")
+            }
             None => String::new(),
             Some(Loss::Down) => format!(", but {to} {} down", agree(receivers.len(), "is", "are")),
             Some(Loss::Dropped) => format!(", but {messages} dropped"),
@@ -128,7 +135,7 @@ impl Wording<'_> {
         };
         let event = Event {
             at: self.past.get(record)?.at,
-            kind: if message.is_lost() { Kind::Failure } else { Kind::Protocol },
+            kind: if record == message.end { Kind::Failure } else { Kind::Protocol },
             sentence,
             place: Place::Arrows(all.iter().filter_map(arrow).collect()),
         };

@@ -241,6 +241,14 @@ impl<'a> Narrator<'a> {
     }
 
     fn shape(&self, links: &[Link], change: &LinkChange) -> String {
+        if let LinkChange { loss: Some(share), latency: None, duplication: None, order: None } =
+            change
+        {
+            return match share.0 {
+                0 => self.links(links, "stops", "stop") + " losing messages",
+                _ => format!("{} losing {share} of messages", self.links(links, "starts", "start")),
+            };
+        }
         let settings = [
             change.latency.map(|latency| format!("a latency of {latency}")),
             change.loss.map(|share| format!("{share} loss")),
@@ -350,7 +358,7 @@ mod tests {
              partition n0 | n1 n2 | n3 => the network splits into 3 groups: n0; n1 and n2; n3
              cut n0>n1 => the link from n0 to n1 is cut
              cut n0-n1 n2>n3 => the links between n0 and n1 and from n2 to n3 are cut
-             link n0-n1 loss=5% => the link between n0 and n1 now has 5% loss
+             link n0-n1 loss=5% => the link between n0 and n1 starts losing 5% of messages
              slow n0 by 10ms => n0 slows down to 10ms per event",
         );
     }

@@ -3,15 +3,16 @@
 //! | the run has | the sentence |
 //! |---|---|
 //! | a violation whose cause its figure marks | that cause |
-//! | harm that began under other faults than those in force | those faults, with their time |
-//! | a figure that tells what a fault in force is doing | the figure's sentence |
-//! | any other fault | that fault |
+//! | users who have suffered | the faults of that time, and what the pattern needs their nodes for |
+//! | users who were served under a fault | that fault, and why the pattern can do without its nodes |
+//! | a stale leader, or anything else that a figure tells | the figure's sentence |
+//! | a design | the fault, and what it has done to calls ([`Impact`]) |
 //!
-//! A fault is followed by what the pattern needs its node for: `The relay is down; an event waits in the outbox until the
-//! relay has published it`.
+//! For example: `The relay is down; an event waits in the outbox until the relay has published it`.
 
 use crate::explanation::design::failing_calls;
-use crate::explanation::{gravest, purpose};
+use crate::explanation::impact::Impact;
+use crate::explanation::{Need, gravest, need};
 use crate::stage::verdict::Severity;
 use crate::text::{self, mentions};
 use kernel::ids::NodeId;
@@ -21,10 +22,10 @@ use pattern::architecture::Architecture;
 use pattern::declare::Outline;
 use pattern::figure::Figure;
 use pattern::figure::cause::cause_of;
-use pattern::ledger::{self, Class, Ledger};
+use pattern::ledger::{self, Class, HANDOVER, Ledger};
 use run::Sim;
 use run::assessment::Assessment;
-use run::faults::{self, Episode, Target};
+use run::faults::{self, Episode, Kind, Target};
 
 /// A figure's sentence takes a fault after it only up to this many words in all.
 const WORDS_MAX: usize = 26;
@@ -40,27 +41,44 @@ pub fn reason(
     design: Option<&Architecture>,
 ) -> Option<String> {
     let testimony = sim.testimony();
+    let mut episodes = faults::of(sim);
+    episodes.retain(|fault| fault.until != Some(fault.from));
     let run = Evidence {
         sim,
         ledger: ledger::of(&testimony),
-        episodes: faults::of(sim),
+        episodes,
         violation: gravest(results).map(|(severity, violation)| (severity, violation.at)),
     };
 
     let state = figure.map(|figure| &*figure.sentence).filter(|sentence| !sentence.is_empty());
-    let clause = match figure.and_then(cause_of) {
-        Some(cause) if run.is_violated() => Some(cause.into()),
-        Some(cause) => Some(run.with_faults(cause, None)),
-        None => (run.earlier_harm())
-            .or_else(|| Some(run.with_faults(state?, run.purpose_at(sim.now()))))
+    let impact = design.and_then(|design| Impact::worst(design, sim, &run.episodes));
+    let clause = match (figure.and_then(cause_of), design.zip(impact)) {
+        (Some(cause), _) if run.is_violated() => Some(cause.into()),
+        (Some(cause), _) => Some(run.with_faults(cause)),
+        (None, Some((design, impact))) => Some(impact.reason(design, &named(sim, &impact.faults)?)),
+        (None, None) => (run.earlier_faults())
+            .or_else(|| run.present_need(state.is_some()))
+            .or_else(|| Some(run.with_faults(state?)))
             .or_else(|| run.present_faults(design)),
     };
     Some(text::sentence(&clause?, sim.names()))
 }
 
+/// Faults as a clause, with their length if they began and ended together: `n0 was down for 2 s`.
+fn named(sim: &dyn Sim, faults: &[Episode]) -> Option<String> {
+    let clause = faults::in_words(sim, faults)?;
+    let Episode { from, until, .. } = faults[0];
+    let coincide = faults.iter().all(|fault| (fault.from, fault.until) == (from, until));
+    Some(match until.filter(|_| coincide) {
+        Some(until) => format!("{clause} for {}", prose::duration(until.since(from))),
+        None => clause,
+    })
+}
+
 struct Evidence<'a> {
     sim: &'a dyn Sim,
     ledger: &'a Ledger,
+    /// The faults that have lasted for some time.
     episodes: Vec<Episode>,
     /// The gravest violation, and its time.
     violation: Option<(Severity, Time)>,
@@ -71,6 +89,10 @@ impl Evidence<'_> {
         self.violation.is_some_and(|(severity, _)| severity == Severity::Violated)
     }
 
+    fn is_broken(&self) -> bool {
+        self.violation.is_some_and(|(severity, _)| severity != Severity::Over)
+    }
+
     fn lasting(&self) -> impl Iterator<Item = &Episode> {
         self.episodes.iter().filter(|fault| fault.until.is_none())
     }
@@ -78,12 +100,22 @@ impl Evidence<'_> {
     /// The span within which the first harm was done. A request may have been wanted before the fault that fails it.
     fn onset(&self) -> Option<(Time, Time)> {
         let overdue_after = self.ledger.overdue_after();
-        let gaps = Class::ALL.iter().filter_map(|class| self.ledger.gaps(*class).longest);
-        let outage = gaps.filter(|gap| gap.length() > overdue_after).map(|gap| gap.from).min();
+        let first_fault = self.episodes.first().map_or(Time::NEVER, |fault| fault.from);
+        let gaps = Class::ALL.map(|class| self.ledger.gaps(class).up_to(self.sim.now()).longest);
+        // The wait for the first election is no harm.
+        let outages = gaps.into_iter().flatten();
+        let outages = outages.filter(|gap| gap.length() > overdue_after && gap.to > first_fault);
 
         (self.violation.map(|(_, at)| (at, at)))
             .or(self.ledger.failures().map(|failures| (failures.first_wanted, failures.first)))
-            .or(outage.map(|from| (from, from + overdue_after)))
+            .or(outages.map(|gap| gap.from).min().map(|from| (from, from + overdue_after)))
+    }
+
+    /// Whether requests have failed or hung, or an election has been without a leader.
+    fn has_suffered(&self) -> bool {
+        let is_election = self.ledger.outcomes().requests == 0;
+        self.onset().is_some()
+            || is_election && self.ledger.leadership().up_to(self.sim.now()).none >= HANDOVER
     }
 
     /// Whether users have suffered, and no longer do.
@@ -93,16 +125,16 @@ impl Evidence<'_> {
             ledger.failures().is_some_and(|failures| now.since(failures.last) < CALM);
         let hangs =
             ledger.waiting().any(|request| now.since(request.since) > ledger.overdue_after());
-        let is_broken = self.violation.is_some_and(|(severity, _)| severity != Severity::Over);
-        self.onset().is_some() && !has_failed_lately && !hangs && !is_broken
+        self.onset().is_some() && !has_failed_lately && !hangs && !self.is_broken()
     }
 
-    /// How the harm relates to the faults, if those in force do not explain it.
-    fn earlier_harm(&self) -> Option<String> {
-        let mut faults = self.episodes.iter().filter(|fault| fault.until != Some(fault.from));
+    /// How the outcome relates to the faults, if those in force do not explain it.
+    fn earlier_faults(&self) -> Option<String> {
+        let mut faults = self.episodes.iter();
         let newest = self.lasting().map(|fault| fault.from).max();
         let Some((earliest, latest)) = self.onset() else {
-            return newest.is_none().then(|| self.faults_at(faults.next_back()?.from))?;
+            let faults = self.lasting_at(faults.next_back().filter(|_| newest.is_none())?.from);
+            return self.with_need(&faults).or_else(|| named(self.sim, &faults));
         };
         let overlaps = |fault: &&Episode| {
             fault.from <= latest && fault.until.is_none_or(|until| until > earliest)
@@ -128,57 +160,98 @@ impl Evidence<'_> {
         } else if let Some(fault) = faults.clone().rfind(|fault| fault.from <= earliest) {
             ("came after", fault.from)
         } else {
-            return Some(format!("this began before {}", self.times_at(faults.next()?.from)?));
+            let first = self.lasting_at(faults.next()?.from);
+            return Some(format!("this began before {}", named(self.sim, &first)?));
         };
-        match self.purpose_at(at) {
-            Some(_) => self.faults_at(at),
-            None => Some(format!("this {relation} {}", self.times_at(at)?)),
-        }
+        let faults = self.blamed(self.lasting_at(at));
+        self.with_need(&faults)
+            .or_else(|| Some(format!("this {relation} {}", named(self.sim, &faults)?)))
     }
 
-    /// What the pattern needs the struck nodes for, if the faults of a time all strike one role.
-    fn purpose_at(&self, at: Time) -> Option<String> {
+    fn lasting_at(&self, at: Time) -> Vec<Episode> {
+        self.episodes.iter().filter(|fault| fault.lasts_at(at)).copied().collect()
+    }
+
+    /// Of simultaneous faults, the one after which the harm began, with all faults of its role under which it went on.
+    fn blamed(&self, simultaneous: Vec<Episode>) -> Vec<Episode> {
+        let Some((earliest, latest)) = self.onset() else { return simultaneous };
+        let trigger = simultaneous.iter().rfind(|fault| fault.from <= latest);
+        let Some(purpose) = trigger.and_then(|fault| self.need_of(fault, Need::Purpose)) else {
+            return simultaneous;
+        };
+
+        let last_harm = self.ledger.failures().map_or(latest, |failures| failures.last.max(latest));
+        let has_part = |fault: &&Episode| {
+            let overlaps =
+                fault.from <= last_harm && fault.until.is_none_or(|until| until > earliest);
+            (overlaps || simultaneous.contains(fault))
+                && self.need_of(fault, Need::Purpose).as_ref() == Some(&purpose)
+        };
+        self.episodes.iter().filter(has_part).copied().collect()
+    }
+
+    fn need_of(&self, fault: &Episode, kind: Need) -> Option<String> {
         let sim = self.sim;
-        let of_node = |node: &NodeId| purpose(sim.info(), sim.names().of(*node));
+        let of_node = |node: &NodeId| need(sim.info(), kind, sim.names().of(*node));
         let is_server = |node: &&NodeId| {
             sim.info().roles[usize::from(sim.roles()[node.index()])].outline != Outline::Square
         };
-        let of_fault = |fault: &Episode| match fault.target {
+        match fault.target {
             Target::Node(node) => of_node(&node),
             // Of the two ends, the later role is the one that is called.
             Target::Link(from, to) => {
                 [from.max(to), from.min(to)].iter().filter(is_server).find_map(of_node)
             }
             Target::Network => fault.cut_off(sim).iter().find_map(of_node),
-        };
-        let mut purposes = self.episodes.iter().filter(|fault| fault.lasts_at(at)).map(of_fault);
-        let first = purposes.next()??;
-        purposes.all(|other| other.as_ref() == Some(&first)).then_some(first)
+        }
     }
 
-    fn faults_at(&self, at: Time) -> Option<String> {
-        let purpose = self.purpose_at(at).map(|purpose| format!("; {purpose}"));
-        Some(self.times_at(at)? + &purpose.unwrap_or_default())
+    /// What the pattern says of the struck nodes, if all faults strike one role.
+    fn shared_need(&self, faults: &[Episode], kind: Need) -> Option<String> {
+        let mut needs = faults.iter().map(|fault| self.need_of(fault, kind));
+        let first = needs.next()??;
+        needs.all(|other| other.as_ref() == Some(&first)).then_some(first)
     }
 
-    /// All faults of a time, with the interval that they share: `n0 was down from 2.20 s to 3.20 s`.
-    fn times_at(&self, at: Time) -> Option<String> {
-        let then = self.episodes.iter().filter(|fault| fault.lasts_at(at));
-        let from = prose::time(then.clone().map(|fault| fault.from).max()?);
-        let faults = faults::in_force_at(self.sim, at)?;
-        let first = then.clone().next()?;
-        let coincide =
-            then.clone().all(|fault| (fault.from, fault.until) == (first.from, first.until));
-        let faults = if coincide { faults } else { faults + " at the same time," };
-        Some(match then.filter_map(|fault| fault.until).min() {
-            Some(until) => format!("{faults} from {from} to {}", prose::time(until)),
-            None => format!("{faults} from {from} on"),
-        })
+    /// Why nobody has suffered, if the system has worked under these faults.
+    fn tolerance(&self, faults: &[Episode]) -> Option<String> {
+        let mut slots = self.ledger.series().slots();
+        let has_worked = self.ledger.outcomes().requests == 0
+            || slots
+                .any(|(at, slot)| slot.served > 0 && faults.iter().all(|fault| fault.lasts_at(at)));
+        if self.has_suffered() || !has_worked {
+            return None;
+        }
+        let is_slowdown = faults.iter().all(|fault| fault.kind == Kind::Slow);
+        if is_slowdown && self.ledger.outcomes().requests > 0 {
+            return Some("not so slow that requests fail".into());
+        }
+        self.shared_need(faults, Need::Redundancy)
+    }
+
+    fn with_need(&self, faults: &[Episode]) -> Option<String> {
+        let named = named(self.sim, faults)?;
+        match self.tolerance(faults) {
+            Some(tolerance) => Some(format!("{named}, but {tolerance}")),
+            None => Some(format!("{named}; {}", self.shared_need(faults, Need::Purpose)?)),
+        }
+    }
+
+    /// The faults in force with what they mean to the pattern, unless a figure has more to say.
+    fn present_need(&self, has_figure: bool) -> Option<String> {
+        let faults = self.blamed(self.lasting().copied().collect());
+        // A leader that does not know that it was replaced is what a partition has to show.
+        let has_stale_leader = self.ledger.leadership().leaders().len() > 1;
+        let is_decided = self.has_suffered() || self.tolerance(&faults).is_some();
+        if has_figure && (self.is_broken() || has_stale_leader || !is_decided) {
+            return None;
+        }
+        self.with_need(&faults)
     }
 
     /// A figure's sentence is about the present, and can be about anything. It says why only if it names a node with a
-    /// fault, and the harm is not over. Otherwise the `purpose` of the struck node says it better.
-    fn with_faults(&self, sentence: &str, purpose: Option<String>) -> String {
+    /// fault. Otherwise the purpose of the struck node says it better.
+    fn with_faults(&self, sentence: &str) -> String {
         let Some(faults) = faults::in_force(self.sim) else { return sentence.into() };
         let is_named = |node: &NodeId| mentions(sentence, self.sim.names().of(*node));
         let is_told = |fault: &Episode| match fault.target {
@@ -186,17 +259,15 @@ impl Evidence<'_> {
             Target::Link(from, to) => is_named(&from) && is_named(&to),
             Target::Network => fault.cut_off(self.sim).iter().any(is_named),
         };
-        // What a partition has done stays in sight: the old leader still believes that it leads.
-        let is_partition = self.lasting().all(|fault| fault.target == Target::Network);
-        let names_fault = self.lasting().any(is_told);
-        if names_fault && (is_partition || !self.is_harm_over()) {
+        if self.lasting().any(is_told) {
             return sentence.into();
         }
 
+        let lasting: Vec<Episode> = self.lasting().copied().collect();
+        let is_partition = lasting.iter().all(|fault| fault.target == Target::Network);
         let both = format!("{sentence}; {faults}");
-        match purpose.filter(|_| !self.is_violated()) {
-            Some(purpose) => format!("{faults}; {purpose}"),
-            None if names_fault => sentence.into(),
+        match self.with_need(&lasting).filter(|_| !self.is_violated()) {
+            Some(with_need) => with_need,
             None if self.ledger.failures().is_some() && !self.is_violated() && !is_partition => {
                 format!("this is happening while {faults}")
             }

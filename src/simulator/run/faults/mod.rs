@@ -144,6 +144,12 @@ pub fn in_force_at(sim: &dyn Sim, at: Time) -> Option<String> {
     clause(sim, of(sim).into_iter().filter(|episode| episode.lasts_at(at)), Tense::Past)
 }
 
+/// Some episodes as a clause, which is in the present tense if they all last.
+pub fn in_words(sim: &dyn Sim, episodes: &[Episode]) -> Option<String> {
+    let are_lasting = episodes.iter().all(|episode| episode.until.is_none());
+    clause(sim, episodes.iter().copied(), if are_lasting { Tense::Present } else { Tense::Past })
+}
+
 /// The time of the first failure, if there are faults in force, and no request has failed or hung since they began.
 pub fn failed_before_lasting(sim: &dyn Sim, ledger: &Ledger) -> Option<Time> {
     let failures = ledger.failures()?;

@@ -1,0 +1,198 @@
+//! What the faults of a design have done to its calls, from the metrics of the edges that they strike.
+//!
+//! An edge during a fault is compared with the same edge before it. So of two faults, the one that has failed no call
+//! is not named beside the one that has.
+
+use kernel::action::Action;
+use kernel::ids::NodeId;
+use kernel::time::{Duration, Time};
+use pattern::architecture::{Architecture, Edge};
+use pattern::telemetry::Reason;
+use run::Sim;
+use run::faults::{Episode, Kind, Target};
+use run::monitor::{self, Window};
+
+/// Calls that a fault has hit can end this much later than the fault.
+const AFTERMATH: Duration = Duration::secs(1);
+/// Failures, retries and p99 must rise by this factor to count as an effect.
+const RISE: u64 = 2;
+/// Only this many of the latest faults are compared.
+const COMPARED_MAX: usize = 8;
+
+/// What became of the calls along an edge, the mildest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Effect {
+    /// Some nodes of the callee were out, and the calls succeeded as before.
+    Rerouted,
+    Delayed,
+    /// Attempts failed, but calls did not.
+    Retried,
+    /// Calls failed, but the caller's own requests did not.
+    Absorbed,
+    Failed,
+}
+
+pub(crate) struct Impact {
+    /// All faults that strike the edge at that time.
+    pub faults: Vec<Episode>,
+    pub(super) edge: usize,
+    effect: Effect,
+    calls: Window,
+    /// Whether the callee had other nodes than the struck ones.
+    has_alternative: bool,
+    /// Whether calls to the caller have failed meanwhile.
+    has_spread: bool,
+}
+
+impl Impact {
+    /// The gravest impact of any fault.
+    pub fn worst(design: &Architecture, sim: &dyn Sim, faults: &[Episode]) -> Option<Impact> {
+        let mut impacts = Vec::new();
+        for fault in faults.iter().rev().take(COMPARED_MAX) {
+            let overlaps =
+                |other: &Episode| other.lasts_at(fault.from) || fault.lasts_at(other.from);
+            for edge in struck_edges(design, sim, fault) {
+                let strikes = |other: &&Episode| {
+                    overlaps(other) && struck_edges(design, sim, other).contains(&edge)
+                };
+                let faults = faults.iter().filter(strikes).copied().collect();
+                impacts.extend(Impact::on_edge(design, sim, edge, fault, faults));
+            }
+        }
+        impacts.into_iter().max_by_key(|impact| {
+            (impact.effect, !design.edges[impact.edge].is_async, impact.calls.failures())
+        })
+    }
+
+    fn on_edge(
+        design: &Architecture,
+        sim: &dyn Sim,
+        edge: usize,
+        fault: &Episode,
+        faults: Vec<Episode>,
+    ) -> Option<Impact> {
+        let Edge { from: caller, to: callee, .. } = design.edges[edge];
+        let end = fault.until.map_or(sim.now(), |until| sim.now().min(until + AFTERMATH));
+        let before = |part| Window::of(sim.samples(), part, Time::ZERO, fault.from);
+        let during = |part| Window::of(sim.samples(), part, fault.from, end);
+        let has_risen = |part: usize, count: fn(&Window) -> u32| {
+            let [earlier, later] = [before(part), during(part)];
+            u64::from(count(&later)) * u64::from(earlier.requests.max(1))
+                > RISE * u64::from(count(&earlier)) * u64::from(later.requests)
+        };
+
+        let part = design.part_of_edge(edge);
+        let calls = during(part);
+        let p99 = |window: &Window| monitor::quantile(window, 990);
+        let is_slower = p99(&calls) > p99(&before(part)).map(|usual| usual * RISE);
+        let is_out = |node: NodeId| faults.iter().any(|fault| is_taken_out(sim, fault, node));
+        let nodes = || design.blocks[callee].ids();
+        let has_alternative = nodes().any(is_out) && !nodes().all(is_out);
+
+        let effect = if has_risen(part, Window::failures) {
+            let is_served = !has_risen(caller, Window::failures)
+                && during(caller).successes >= calls.failures();
+            if is_served { Effect::Absorbed } else { Effect::Failed }
+        } else if has_risen(part, Window::retries) {
+            Effect::Retried
+        } else if is_slower && before(part).requests > 0 {
+            Effect::Delayed
+        } else if has_alternative && calls.successes > 0 {
+            Effect::Rerouted
+        } else {
+            return None;
+        };
+        let mut incoming =
+            (0..design.edges.len()).filter(|other| design.edges[*other].to == caller);
+        let has_spread =
+            incoming.any(|other| has_risen(design.part_of_edge(other), Window::failures));
+        Some(Impact { faults, edge, effect, calls, has_alternative, has_spread })
+    }
+
+    /// What the calls do, for the numbered list.
+    pub(super) fn event(&self, design: &Architecture) -> String {
+        let [from, to] = self.ends(design);
+        match self.effect {
+            Effect::Rerouted => format!("the other nodes of {to} serve the calls from {from}"),
+            Effect::Delayed => format!("calls from {from} to {to} take longer"),
+            Effect::Retried => format!("{from} retries its calls to {to}"),
+            Effect::Absorbed | Effect::Failed => format!("calls from {from} to {to} fail"),
+        }
+    }
+
+    /// The faults, which are given as a clause, and their effect.
+    pub fn reason(&self, design: &Architecture, faults: &str) -> String {
+        let [from, to] = self.ends(design);
+        let is_lasting = self.faults.iter().all(|fault| fault.until.is_none());
+        let tense = |present, past| if is_lasting { present } else { past };
+        let calls = format!("calls from {from} to {to}");
+        let fail = match self.calls.errors.iter().max_by_key(|(_, count)| *count) {
+            Some((reason, _)) if *reason == Reason::Timeout.word() => {
+                tense("time out", "timed out")
+            }
+            _ => tense("fail", "failed"),
+        };
+
+        match self.effect {
+            Effect::Rerouted => {
+                format!(
+                    "{faults}, but the other nodes of {to} {} its calls",
+                    tense("serve", "served")
+                )
+            }
+            Effect::Delayed | Effect::Retried if self.has_spread => format!(
+                "{faults}; {from} {} for {to}, while its own callers {} up",
+                tense("waits", "waited"),
+                tense("give", "gave")
+            ),
+            Effect::Delayed => format!("{faults}, so {calls} {} to wait", tense("have", "had")),
+            Effect::Retried => {
+                format!("{faults}, so {from} {} to retry its calls to {to}", tense("has", "had"))
+            }
+            Effect::Absorbed => {
+                format!(
+                    "{faults}; {calls} {fail}, but {from} {}",
+                    tense("carries on", "carried on")
+                )
+            }
+            Effect::Failed if self.calls.retries() > 0 => {
+                format!("{faults}, so {calls} {fail}, even with retries")
+            }
+            Effect::Failed if self.has_alternative => {
+                format!(
+                    "{faults}, so some {calls} {fail}, and {} not retried",
+                    tense("are", "were")
+                )
+            }
+            Effect::Failed => format!("{faults}, so {calls} {fail}"),
+        }
+    }
+
+    fn ends<'a>(&self, design: &'a Architecture) -> [&'a str; 2] {
+        let edge = design.edges[self.edge];
+        [edge.from, edge.to].map(|block| design.blocks[block].label.as_str())
+    }
+}
+
+fn is_taken_out(sim: &dyn Sim, fault: &Episode, node: NodeId) -> bool {
+    matches!(fault.kind, Kind::Down | Kind::Paused) && fault.target == Target::Node(node)
+        || fault.cut_off(sim).contains(&node)
+}
+
+/// The edges whose calls go to a struck node, or cross a struck link or a partition.
+fn struck_edges(design: &Architecture, sim: &dyn Sim, fault: &Episode) -> Vec<usize> {
+    let has = |block: usize, node: &NodeId| design.block_of(*node) == Some(block);
+    let is_struck = |Edge { from, to, .. }: Edge| match fault.target {
+        Target::Node(node) => has(to, &node),
+        Target::Link(a, b) => has(from, &a) && has(to, &b) || has(from, &b) && has(to, &a),
+        Target::Network => {
+            let Action::Partition(sides) = &sim.actions()[fault.action].action else {
+                return false;
+            };
+            let is_on = |side: usize, block| sides[side].iter().any(|node| has(block, node));
+            let mut of_caller = (0..sides.len()).filter(|side| is_on(*side, from));
+            of_caller.any(|own| (0..sides.len()).any(|other| other != own && is_on(other, to)))
+        }
+    };
+    (0..design.edges.len()).filter(|edge| is_struck(design.edges[*edge])).collect()
+}

@@ -43,7 +43,7 @@ pub struct Args {
 }
 
 const DESCRIPTION: &str = "
-Runs the scenario, and prints for each broken promise a chain of at most six steps from the fault
+Runs the scenario, and prints for each broken promise a chain of at most five steps from the fault
 to the violation, each with its time and its metric. The chain follows the critical path of the
 requests that broke the promise. Its first step is tested by running again without it, under the
 scenario's seed and up to four others. The cause in the headline is tested by a run without it,

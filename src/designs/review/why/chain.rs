@@ -13,8 +13,8 @@ use super::removal::Removal;
 use super::words::{Aftermath, Left, Origin, Phrase, Writer};
 use super::{CauseTest, Chain, Explanation, Mechanism, Step, Test};
 
-/// The most steps of a chain.
-const STEPS: usize = 6;
+/// The most steps of a chain, as in any numbered list.
+const STEPS: usize = 5;
 /// The most faults among them.
 const FAULTS: usize = 2;
 

@@ -58,7 +58,7 @@ pub use waterfall::Path;
 pub struct Chain {
     /// The index of the property that is broken.
     pub property: usize,
-    /// At most six steps.
+    /// At most five steps.
     pub steps: Vec<Step>,
     /// The cause as a clause that can follow “because”.
     pub cause: String,

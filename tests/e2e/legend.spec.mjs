@@ -33,7 +33,7 @@ test("the label of a partition line only offers to heal it if this is possible",
   const parted = written("faultline 1\npattern raft\nseed 1\nat 0.4s partition n0 n1 | n2 n3 n4\nat 1s note - Two sides\nuntil 2s\n");
   await open(page, `${parted}&t=1s`);
   const label = page.locator(".fault-pill");
-  await expect(label.locator("text")).toHaveText("since 0.400 s · heal");
+  await expect(label.locator("text")).toHaveText("heal");
   await expect(label).toHaveAttribute("role", "button");
   // From the title directly to the note.
   for (const key of ["Shift+P", "ArrowRight", "ArrowRight"]) await page.keyboard.press(key);

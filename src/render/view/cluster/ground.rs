@@ -88,7 +88,7 @@ fn link(shape: LinkShape, idle: Idle) -> Item {
 
 fn partition_label(at: Point, frame: &Frame, offers_healing: bool) -> Item {
     let since = clock(frame.partitioned_at);
-    let text = format!("since {since}{}", if offers_healing { " · heal" } else { "" });
+    let text = if offers_healing { "heal".into() } else { format!("since {since}") };
     let font = Font::bold(12.0);
     let area = Rect::around(Point::default(), font.width(&text) + 14.0, 26.0);
 

@@ -70,6 +70,7 @@ pub mod quantity;
 pub mod queue;
 pub mod record;
 mod reports;
+mod retransmissions;
 pub mod rng;
 pub mod span;
 pub mod time;

@@ -56,6 +56,12 @@ impl World {
         self.launch(env, cause, Launch { parcel, ..original });
     }
 
+    /// A message that was lost begins to travel once more.
+    #[cold]
+    pub(crate) fn launch_again(&mut self, env: &mut Env, cause: RecordId, launch: Launch) {
+        self.launch(env, cause, launch);
+    }
+
     /// A message begins to travel.
     #[inline(always)]
     fn launch(&mut self, env: &mut Env, cause: RecordId, launch: Launch) {
@@ -144,6 +150,9 @@ impl World {
         let words = |_: &Trace| env.protocol.label(parcel);
         self.record(&mut env.scribe, record, id.to, what, &words);
         self.under_way -= 1;
-        env.protocol.discard(parcel);
+        match reason {
+            Loss::Cut => self.keep_for_retransmission(env, flight),
+            _ => env.protocol.discard(parcel),
+        }
     }
 }

@@ -62,6 +62,11 @@ pub trait Protocol: Any {
     fn ledger(&mut self) -> Option<&mut dyn RequestLedger> {
         None
     }
+    /// For how long after its sending a message is sent again if a cut has lost it. By default it stays lost.
+    #[doc(hidden)]
+    fn retransmits(&self, _from: NodeId, _to: NodeId, _: MessageHandle) -> Option<Duration> {
+        None
+    }
     /// Deletes the volatile state and the timers of a node, because it crashes.
     fn stop(&mut self, id: NodeId);
     /// Deletes the disk of a node.

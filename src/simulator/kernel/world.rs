@@ -28,6 +28,7 @@ use crate::links::Links;
 use crate::protocol::{Call, Protocol};
 use crate::queue::{LAST_RANK, Owner, Queue, Rank};
 use crate::record::{EventKind, Record};
+use crate::retransmissions::Retransmissions;
 use crate::rng::{Purpose, Rng};
 use crate::time::{Duration, Time};
 use crate::trace::{NoOpAction, Recorder, Trace};
@@ -50,6 +51,7 @@ pub struct World {
     pub clogs: Clogs,
     /// The messages in flight.
     pub flights: Flights,
+    pub(crate) retransmissions: Retransmissions,
     pub(crate) queue: Queue,
     /// The number of active timers.
     pub(crate) timers: u32,
@@ -146,6 +148,7 @@ impl World {
             cuts: Cuts::none(nodes),
             clogs: Clogs::none(nodes, seed),
             flights: Flights::default(),
+            retransmissions: Retransmissions::default(),
             queue: Queue::empty(),
             timers: 0,
             rank: 0,

@@ -494,6 +494,10 @@ impl<P: Pattern> Protocol for Instance<P> {
         copy
     }
 
+    fn retransmits(&self, from: NodeId, to: NodeId, parcel: MessageHandle) -> Option<Duration> {
+        self.pattern.retransmits(from, to, self.messages.get(parcel as usize)?)
+    }
+
     fn discard(&mut self, parcel: MessageHandle) {
         self.messages.try_remove(parcel as usize);
     }

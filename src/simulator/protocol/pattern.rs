@@ -130,6 +130,16 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
     fn geography(&self) -> Option<Geography> {
         None
     }
+    /// For how long the transport sends a message again that a cut has lost, as TCP does. By default it stays lost.
+    #[doc(hidden)]
+    fn retransmits(
+        &self,
+        _from: NodeId,
+        _to: NodeId,
+        _: &Self::Msg,
+    ) -> Option<kernel::time::Duration> {
+        None
+    }
     /// The name of a node for texts, such as `n0`.
     fn name(&self, node: NodeId) -> String {
         crate::names::name(self.info().roles, &self.topology(), node)

@@ -42,14 +42,14 @@ impl World {
                     self.miss_silently(&mut env.scribe, "the same partition already exists".into());
                 }
                 self.cuts.partition(groups, self.now);
-                self.recheck_flights();
+                self.recheck_flights(env);
             }
             Action::Cut(links) => {
                 self.miss_links(env, links, "is already cut", &|it, (from, to)| {
                     it.cuts.cuts(from, to)
                 });
                 self.cuts.cut(links, self.now);
-                self.recheck_flights();
+                self.recheck_flights(env);
             }
             Action::Heal(links) if links.is_empty() => {
                 if self.cuts.is_none() && self.clogs.is_none() {
@@ -59,7 +59,7 @@ impl World {
                     );
                 }
                 self.cuts.heal_all();
-                self.recheck_flights();
+                self.recheck_flights(env);
                 self.flow(env, acted);
             }
             Action::Heal(links) => {
@@ -67,7 +67,7 @@ impl World {
                     !it.cuts.blocks(from, to)
                 });
                 links.iter().for_each(|link| self.cuts.heal(*link));
-                self.recheck_flights();
+                self.recheck_flights(env);
             }
             Action::Shape(link, change) => {
                 self.miss_links(env, &[*link], "already has these settings", &|it, (from, to)| {
@@ -159,7 +159,7 @@ impl World {
 
     /// Updates messages after a change of the cuts. A message that has not reached the middle of
     /// its link will be lost if the link is cut now, and will arrive if the link works again.
-    fn recheck_flights(&mut self) {
+    fn recheck_flights(&mut self, env: &mut Env) {
         let mut changed = Vec::new();
         for (slot, InFlight { flight, .. }) in self.flights.iter() {
             let half_way = flight.half_way();
@@ -179,5 +179,6 @@ impl World {
                 self.reticket(slot);
             }
         }
+        self.retransmit(env);
     }
 }

@@ -25,6 +25,7 @@ impl World {
         host.alarm.place = None;
         let inbox = std::mem::take(&mut host.inbox);
         env.protocol.stop(id);
+        self.forget_retransmissions(env, id);
         let record = self.record(&mut env.scribe, acted, id, EventKind::Crashed, NO_WORDS);
         for pending in inbox {
             // Waiting timers and inputs disappear with the node's memory. Waiting messages are

@@ -64,6 +64,10 @@ use runtime::context::{Common, Context};
 use runtime::message::Message;
 use runtime::timers::Timer;
 
+/// TCP sends a call again if its timeout is longer than this. With a shorter one, the timeout comes about as soon as the
+/// retransmission would, so it alone decides.
+const RETRANSMITTED_ABOVE: Duration = Duration::secs(5);
+
 /// The design of a scenario without statements.
 const TEMPLATE: &str = "load users open 40/s
   do api.checkout
@@ -198,6 +202,16 @@ impl Pattern for Design {
 
     fn topology(&self) -> Vec<u16> {
         self.model.blocks.iter().map(model::Block::node_count).collect()
+    }
+
+    fn retransmits(&self, from: NodeId, to: NodeId, message: &Message) -> Option<Duration> {
+        let block = |node: NodeId| self.model.node_blocks[node.index()];
+        let edge = match message {
+            Message::Request(request) if !request.origin.is_health_check() => request.edge,
+            Message::Response { .. } => self.model.edge_between(block(to), block(from))?,
+            _ => return None,
+        };
+        Some(self.model.edge(edge).policy.timeout).filter(|timeout| *timeout > RETRANSMITTED_ABOVE)
     }
 
     fn geography(&self) -> Option<Geography> {

@@ -141,7 +141,8 @@ fn requests_that_hang_count_like_those_that_fail_immediately() {
     // An outage takes 5 of the first 7 seconds, however long its run goes on.
     for (share, label) in [("35%", "2/2"), ("20%", "·")] {
         let table = review(&format!(
-            "load users every 20ms\n  do bank.get\nexternal bank\npromise {share} of users succeed\n"
+            "load users every 20ms\n  do bank.get\nexternal bank\nedge users -> bank timeout=5s
+promise {share} of users succeed\n"
         ));
         for mode in [Mode::Down, Mode::CutOff] {
             let cell = cell(&table, "bank", mode, Some(1));

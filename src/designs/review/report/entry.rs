@@ -151,7 +151,7 @@ impl Staging {
             expectation += &format!(" It happened in {broken} of {runs} runs, so repeat the test.");
         }
         if finding.cause == Cause::Hang {
-            expectation += " TCP sends a dropped call again once the fault is over, so real calls can end much sooner.";
+            expectation += " A machine that is back resets its old connections, so real calls can end much sooner.";
         }
 
         let mut load = list(&super::scope::loads(&plan.model));

@@ -2,7 +2,7 @@
 //!
 //! The version is the number in the first line, `faultline 1`. In versions 2 and 3, patterns with a [`Language`] have
 //! other defaults, and older statements are upgraded when they are read. Version 3 also adds `require`.
-//! Version 4 only adds words to designs, and version 5 the input `demand` and the promise `RTO`. They are read under any number, which just
+//! Version 4 only adds words to designs, and version 5 the input `demand`, the promise `RTO` and a balancer's `traffic`. They are read under any number, which just
 //! tells an older Faultline why it fails.
 //!
 //! All versions are read for all patterns. A scenario is written in version 1 unless it needs more.
@@ -46,7 +46,10 @@ pub fn of(scenario: &Scenario) -> u32 {
 fn needs_version_5(scenario: &Scenario) -> bool {
     let mut statements = scenario.setup.statements.iter();
     crate::traffic::has_demand(scenario)
-        || statements.any(|line| line.starts_with("promise RTO of "))
+        || statements.any(|line| {
+            line.starts_with("promise RTO of ")
+                || settings(line).any(|setting| setting.starts_with("traffic="))
+        })
 }
 
 fn needs_version_4(Scenario { pattern, setup, .. }: &Scenario) -> bool {

@@ -91,3 +91,20 @@ fn proxies_find_a_dead_process_by_themselves() {
     within("failed", outcome.until(20_000).failures("users"), 19..=21);
     assert_eq!(outcome.metrics("users").max(), 3_000.0);
 }
+
+#[test]
+fn backends_with_the_same_operation_share_it_or_stand_by() {
+    let calls = |traffic: &str, fault: &str| {
+        let outcome = run(&format!(
+            "load users every 10ms\n  do front.get\nbalancer front to=east,west traffic={traffic}
+service east\n  on get: work 1ms\nservice west\n  on get: work 1ms
+edge front -> east timeout=50ms\n{fault}\nuntil 4s"
+        ));
+        assert_eq!(outcome.failures("users"), 0);
+        ["east", "west"].map(|backend| outcome.successes(backend))
+    };
+    assert!(matches!(calls("first", ""), [390..=401, 0]));
+    assert!(matches!(calls("shared", ""), [160..240, 160..240]));
+    assert!(matches!(calls("standby", ""), [390..=401, 0]));
+    assert!(matches!(calls("standby", "at 2s crash east"), [190..=200, 190..=200]));
+}

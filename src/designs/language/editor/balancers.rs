@@ -4,7 +4,7 @@ use super::operations::{call_operation, called_operation, unused_operation};
 use super::remove::IsCut;
 use super::{Done, forms, graph, mix};
 use crate::text::settings::{Setting, Value};
-use crate::text::tables::edge_prerequisite;
+use crate::text::tables::{Traffic, edge_prerequisite};
 use crate::text::tree::{Block, Call, Comments, Edge, Kind, Request, Tree};
 use crate::text::walk::each_step;
 
@@ -55,16 +55,25 @@ pub fn put_in_front(tree: &mut Tree, balancer: usize, service: usize) -> Done {
     Ok(())
 }
 
-/// Gives a balancer another backend. One that nothing called gets a share of the loads that call the balancer.
+/// Gives a balancer another backend. If an earlier one has its operation, the two share that traffic. Otherwise, one that
+/// nothing called gets a new kind of request from the loads that call the balancer.
 pub fn connect(tree: &mut Tree, balancer: usize, backend: usize) -> Done {
     let [name, backend_name] = [balancer, backend].map(|index| tree.blocks[index].name.clone());
+    let is_new = tree.blocks[backend].operations.is_empty();
     let mut operation = called_operation(tree, backend);
     let was_idle = graph::callers(tree, backend).is_empty();
 
+    let is_served = tree.backend_for(&tree.blocks[balancer], &operation).is_some();
+    if is_served && !is_new {
+        let balancer = &mut tree.blocks[balancer];
+        if balancer.settings.choice("traffic", Traffic::ALL) == Traffic::First {
+            forms::assign(&mut balancer.settings, "traffic", Traffic::Shared.word())?;
+        }
+        return add_backend(balancer, &backend_name.text);
+    }
+
     // Requests are routed by the name of their operation.
-    if tree.backend_for(&tree.blocks[balancer], &operation).is_some()
-        && let Some(unused) = unused_operation(tree, backend)
-    {
+    if is_served && let Some(unused) = unused_operation(tree, backend) {
         unused.name = backend_name.clone();
         operation.clone_from(&backend_name.text);
     }

@@ -101,7 +101,10 @@ fn a_worker_consumes_its_queue_in_any_order_of_drawing() {
 fn every_backend_of_a_balancer_gets_requests_until_it_is_removed() {
     let two = "+balancer lb; +service web; lb>web";
     assert_eq!(shares(two), "get=81%,put=9%,ask=10%");
-    assert_draws(&format!("{two}; +service admin; lb>admin"), "10%: lb.admin");
+    assert_draws(
+        &format!("{two}; +service admin; lb>admin"),
+        "balancer lb to=api,web,admin traffic=shared",
+    );
     assert_draws(&format!("{two}; -web"), "10%: skip");
     assert_draws("+balancer outer; +balancer inner", "outer to=inner\nbalancer inner to=api");
     assert_eq!(draw("+balancer outer; +balancer inner; -inner; -outer"), START);

@@ -12,7 +12,8 @@ use crate::text::tree::{Arrivals, Block, Comments, Edge, Kind, Name, Position, T
 use crate::text::{print, values};
 
 /// The keys that come first in a form. The others follow in the order of their table.
-const MOST_USED: [&str; 14] = [
+const MOST_USED: [&str; 15] = [
+    "traffic",
     "timeout",
     "retries",
     "backoff",
@@ -143,6 +144,9 @@ fn block_takes(Block { arrivals, settings, .. }: &Block, key: &str) -> bool {
         "push" | "redelivery" | "max-length" => !has("partitions") && !has("retain"),
         "overflow" => has("max-length"),
         "acks" => has("replicas"),
+        "traffic" => {
+            settings.optional::<Vec<Name>>("to").is_some_and(|backends| backends.len() > 1)
+        }
         "pin" => false,
         _ => true,
     }

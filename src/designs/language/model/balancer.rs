@@ -1,10 +1,12 @@
-//! Load balancers. One runs as a service whose operations each make one call and return its result, so it has all the
+//! Load balancers. One runs as a service whose operations each call a backend and return its result, so it has all the
 //! policies of an edge.
 
+use kernel::action::Ppm;
 use run::diagnostic::Message;
 
 use super::scope::{Scope, unknown_operation};
-use super::{BlockId, Call, Expression, Instruction, Operand, Query, Request};
+use super::{Address, BlockId, Call, Condition, Expression, Instruction, Operand, Query, Request};
+use crate::text::tables::Traffic;
 use crate::text::tree::{self, Name};
 
 /// Makes the edges from a balancer to its backends.
@@ -48,20 +50,47 @@ pub fn forward(scope: &mut Scope, id: BlockId, operation: &Name) -> Option<Vec<I
             scope.at(id).edges.iter().map(|edge| (*edge, scope.edges[usize::from(*edge)].to));
         edges.find(|(_, to)| scope.at(*to).name == backend.text)
     };
-    let Some(backend) = tree.backend_for(balancer, &operation.text) else {
+    let traffic = balancer.settings.choice("traffic", Traffic::ALL);
+    let mut backends = tree.backends_for(balancer, &operation.text);
+    backends.truncate(if traffic == Traffic::First { 1 } else { usize::MAX });
+    if backends.is_empty() {
         balancer.backends().iter().map(edge_to).reduce(Option::and)??;
         let blocks = tree.with_backends(&balancer.name.text);
         let known = blocks.into_iter().flat_map(tree::Block::callable_operations);
         return scope
             .error(operation.position, unknown_operation(&balancer.name.text, operation, known));
-    };
-    let (edge, to) = edge_to(&backend)?;
+    }
+    let edges: Vec<_> = backends.iter().map(edge_to).collect::<Option<_>>()?;
 
-    let query = Query::Operation(scope.operation(to, operation)?, Expression::of(Operand::Value));
-    let request = Request { edge, key: Expression::of(Operand::Key), query };
-    let call = Call { requests: vec![request], into: Some(0), via: None, undo: None };
-    Some(vec![
-        Instruction::Call(Box::new(call)),
-        Instruction::Result(Expression::of(Operand::Variable(0))),
-    ])
+    // Each backend but the last has a guard that leads on to the next one, and then a jump to the end.
+    let guarded_length = if traffic == Traffic::Standby { 4 } else { 3 };
+    let end = ((edges.len() - 1) * guarded_length + 1) as Address;
+    let mut program = Vec::new();
+    for (index, &(edge, to)) in edges.iter().enumerate() {
+        let query =
+            Query::Operation(scope.operation(to, operation)?, Expression::of(Operand::Value));
+        let request = Request { edge, key: Expression::of(Operand::Key), query };
+        let call = Call { requests: vec![request], into: Some(0), via: None, undo: None };
+        let call = Instruction::Call(Box::new(call));
+
+        let next = (program.len() + guarded_length) as Address;
+        let left = (edges.len() - index) as u32;
+        match traffic {
+            _ if left == 1 => program.push(call),
+            Traffic::Standby => {
+                program.extend([
+                    Instruction::Try(next),
+                    call,
+                    Instruction::Leave,
+                    Instruction::Jump(end),
+                ]);
+            }
+            Traffic::First | Traffic::Shared => {
+                let turn = Condition::Chance(Ppm(Ppm::ONE.0 / left));
+                program.extend([Instruction::Unless(turn, next), call, Instruction::Jump(end)]);
+            }
+        }
+    }
+    program.push(Instruction::Result(Expression::of(Operand::Variable(0))));
+    Some(program)
 }

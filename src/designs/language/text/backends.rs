@@ -31,14 +31,19 @@ impl Tree {
         found
     }
 
-    /// The backend to which a balancer passes an operation: the first that declares it, or else an external one.
+    /// The first backend to which a balancer passes an operation.
     pub fn backend_for(&self, balancer: &Block, operation: &str) -> Option<Name> {
-        let first = |serves: &dyn Fn(&Block) -> bool| {
-            let leads_there =
-                |backend: &Name| self.with_backends(&backend.text).into_iter().any(serves);
-            balancer.backends().into_iter().find(leads_there)
+        self.backends_for(balancer, operation).into_iter().next()
+    }
+
+    /// The backends that can take an operation: those that declare it, or else the external ones.
+    pub fn backends_for(&self, balancer: &Block, operation: &str) -> Vec<Name> {
+        let those = |serves: &dyn Fn(&Block) -> bool| {
+            let mut backends = balancer.backends();
+            backends.retain(|backend| self.with_backends(&backend.text).into_iter().any(serves));
+            backends
         };
-        first(&|block| block.callable_operations().any(|name| name == operation))
-            .or_else(|| first(&|block| block.kind == Kind::External))
+        let declaring = those(&|block| block.callable_operations().any(|name| name == operation));
+        if declaring.is_empty() { those(&|block| block.kind == Kind::External) } else { declaring }
     }
 }

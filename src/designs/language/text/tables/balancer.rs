@@ -2,9 +2,25 @@
 
 use super::*;
 
+choices! {
+    /// Which backend gets an operation that several have.
+    pub enum Traffic {
+        /// The first one.
+        First = "first";
+        /// Each one, for an equal share of the requests.
+        Shared = "shared";
+        /// The first one, and the next one whenever that call fails.
+        Standby = "standby";
+    }
+}
+
 pub(super) const BALANCER: &[Spec] = &[
-    spec("to", "", Syntax::Names, "Its backends. An operation goes to the first that has it.")
-        .or(&["backend", "backends", "upstream"]),
+    spec("to", "", Syntax::Names, "Its backends.").or(&["backend", "backends", "upstream"]),
+    choice(
+        "traffic",
+        Traffic::WORDS,
+        "If several backends have an operation: the first gets it, all share it equally, or the later ones stand by for failed calls.",
+    ),
     like("balancer"),
     replicas(NODES, "The number of nodes.").slider("1", "20"),
     workers("", "How many requests a node passes on at a time, if that is limited."),

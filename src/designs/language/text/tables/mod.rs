@@ -11,6 +11,7 @@ mod operation;
 mod service;
 mod store;
 
+pub use balancer::Traffic;
 pub use broker::*;
 pub use cache::*;
 pub use edge::*;

@@ -23,7 +23,7 @@ mod drawing_tests;
 #[cfg(test)]
 mod tests;
 
-use pattern::editor::{AnswerTimes, Change, Editor};
+use pattern::editor::{AnswerTimes, Change, Editor, Part};
 use run::diagnostic::Located;
 
 use crate::model::check;
@@ -104,6 +104,9 @@ fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
             Some(region) => regions::rename(tree, region, valid_name(new)?)?,
             None => rename(tree, name, &valid_name(new)?)?,
         },
+        Change::Set { part: Part::Edge(from, to), key, value, .. } if key == "distance" => {
+            regions::set_distance(tree, [from, to], value.trim())?
+        }
         Change::Set { part, key, value, .. } if derived::has(key) => {
             derived::set(tree, part, key, value.trim())?
         }

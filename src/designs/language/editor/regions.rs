@@ -1,6 +1,6 @@
-//! Renames and removes regions, with their zones, distances and the settings that name them.
+//! Sets the distances of regions, and renames and removes them with their zones, distances and the settings that name them.
 
-use super::{Done, find};
+use super::{Done, find, read};
 use crate::model::zone_names;
 use crate::text::settings::Value;
 use crate::text::tree::{Name, Tree};
@@ -26,6 +26,22 @@ pub fn rename(tree: &mut Tree, index: usize, new: String) -> Done {
                 name.text.clone_from(&after[at]);
             }
         }
+    }
+    Ok(())
+}
+
+/// Sets the latency between two regions. An empty text restores the default.
+pub fn set_distance(tree: &mut Tree, [one, other]: [&String; 2], latency: &str) -> Done {
+    let stated = match latency {
+        "" => None,
+        _ => read(&[&format!("distance {one} {other} {latency}")])?.distances.pop(),
+    };
+    let is_between =
+        |regions: &[Name; 2]| regions.iter().all(|name| [one, other].contains(&&name.text));
+    match (tree.distances.iter_mut().rfind(|distance| is_between(&distance.regions)), stated) {
+        (Some(known), Some(stated)) => known.latency = stated.latency,
+        (None, Some(stated)) => tree.distances.push(stated),
+        (_, None) => tree.distances.retain(|distance| !is_between(&distance.regions)),
     }
     Ok(())
 }

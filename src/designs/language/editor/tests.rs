@@ -523,3 +523,27 @@ fn a_balancer_goes_in_front_of_a_service_and_can_be_taken_out() {
         |text: &str| text.lines().map(String::from).collect::<std::collections::BTreeSet<_>>();
     assert_eq!(lines(&without), lines(&bank(Change::Load(100))));
 }
+
+#[test]
+fn an_arrow_from_a_balancer_shares_the_traffic_of_an_equal_backend() {
+    let design = "load users open 20/s\n  do front.ask\nbalancer front to=api
+service api\n  on ask: work 5ms\nservice copy\n  on ask: work 5ms";
+    let connected = changed(design, &Change::Connect("front".into(), "copy".into())).unwrap();
+    assert_eq!(connected.trim(), design.replace("to=api", "to=api,copy traffic=shared"));
+}
+
+#[test]
+fn the_distance_between_regions_is_set_from_either_and_can_be_cleared() {
+    let with = |text: &str, [from, to]: [&str; 2], value| {
+        changed(text, &set(edge(from, to), "distance", value, false))
+    };
+    let stated = with(
+        "region eu\nregion us\nservice api\n  on get: work 5ms\nload users open 1/s\n  do api.get",
+        ["eu", "us"],
+        "70ms",
+    )
+    .unwrap();
+    assert!(with(&stated, ["us", "eu"], "90 ms").unwrap().contains("distance eu us 90ms\n"));
+    assert!(!with(&stated, ["us", "eu"], "").unwrap().contains("distance"));
+    assert!(with(&stated, ["us", "eu"], "far").is_err());
+}

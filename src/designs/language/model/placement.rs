@@ -39,6 +39,19 @@ struct Place {
 }
 
 impl Placement {
+    /// The latency between each two regions, in both orders, after their names.
+    pub fn distances(&self) -> Vec<([String; 2], Duration)> {
+        let Some(geography) = &self.geography else { return Vec::new() };
+        let regions = || self.places.iter().enumerate().filter(|(_, place)| !place.is_zone);
+        let pairs = regions().flat_map(|one| regions().map(move |other| (one, other)));
+        let pairs = pairs.filter(|((one, _), (other, _))| one != other);
+        pairs
+            .map(|((row, from), (column, to))| {
+                ([from.name.clone(), to.name.clone()], geography.distances[row][column])
+            })
+            .collect()
+    }
+
     /// Whether there are zones or regions to prefer.
     pub fn is_spread(&self) -> bool {
         !self.places.is_empty()

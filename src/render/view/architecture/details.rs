@@ -24,6 +24,8 @@ const STRUCTURAL: [Aspect; 5] =
 pub struct Details {
     pub(super) blocks: Vec<BlockDetails>,
     pub(super) edges: Vec<EdgeDetails>,
+    /// The latency from each region to each other one, after their names.
+    pub distances: Vec<([String; 2], Duration)>,
 }
 
 /// The details of a block.
@@ -97,6 +99,7 @@ impl Details {
                 .map(|block| BlockDetails::of(&model, block, &flows))
                 .collect(),
             edges: model.declared_edges().map(|edge| EdgeDetails::of(&model, edge)).collect(),
+            distances: model.placement.distances(),
         }
     }
 

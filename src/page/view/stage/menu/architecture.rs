@@ -4,6 +4,7 @@ use crate::view::controls::value_of;
 use crate::view::stage::menu::node::{commands, process};
 use crate::view::stage::menu::{Menu, act, button, node, node_group, row};
 use kernel::action::{Action, Link};
+use kernel::time::Duration;
 use page_core::architecture::Diagram;
 use page_core::command::{Command, Selection};
 use page_core::notes::command::NoteCommand;
@@ -11,7 +12,7 @@ use page_core::panels::tab::Tab;
 use page_core::stage::command::StageCommand;
 use pattern::architecture::Kind;
 use pattern::declare::Outline;
-use pattern::editor::Change;
+use pattern::editor::{Change, Part};
 use view::architecture::gesture::{self, Grip};
 use view::layout::DragTarget;
 use yew::prelude::*;
@@ -36,7 +37,10 @@ pub fn menu(menu: &Menu, diagram: &Diagram) -> Option<(String, Html)> {
                     <h2>{ name }<span class="sub">{ kind }</span></h2>
                     { faults(menu, diagram, index) }
                     { row("Degrade", commands(menu, &[("Slow by 5 ms", "by 5ms"), ("Full speed", "by 0ms")], &format!("slow {kind} {name}"))) }
-                    if matches!(diagram.grips[index].0, Grip::Region(_)) && !menu.is_watched { { region_name(menu, name) } }
+                    if matches!(diagram.grips[index].0, Grip::Region(_)) && !menu.is_watched {
+                        { region_name(menu, name) }
+                        { distances(menu, diagram, name) }
+                    }
                 </div>
             };
             Some((format!("{} {name}", view::text::capital(kind)), body))
@@ -56,6 +60,26 @@ fn region_name(menu: &Menu, name: &str) -> Html {
             ~defaultValue={name.to_string()} {onchange} />
     };
     row("Name", field)
+}
+
+/// A field for the latency to each other region.
+fn distances(menu: &Menu, diagram: &Diagram, region: &str) -> Html {
+    let own = diagram.details.distances.iter().filter(|([from, _], _)| from == region);
+    let field = |([from, to], latency): &([String; 2], Duration)| {
+        let part = Part::Edge(from.clone(), to.clone());
+        let onchange = menu.run.reform(move |event: Event| {
+            let (key, value) = ("distance".into(), value_of(&event));
+            Command::Design(Change::Set { part: part.clone(), key, value, everywhere: false })
+        });
+        html! {
+            <label>{ format!("{to} ") }
+                <input class="field" aria-label={format!("Distance to {to}")} size="6" autocomplete="off"
+                    ~defaultValue={latency.to_string()} {onchange} />
+            </label>
+        }
+    };
+    let fields: Vec<Html> = own.map(field).collect();
+    html! { if !fields.is_empty() { { row("Distance", html! { for fields }) } } }
 }
 
 fn block(menu: &Menu, diagram: &Diagram, index: usize) -> (String, Html) {

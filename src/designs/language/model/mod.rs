@@ -226,6 +226,15 @@ impl Model {
 }
 
 impl Block {
+    /// The errors and the rate limit that it declares.
+    pub fn reliability(&self) -> Reliability {
+        match &self.kind {
+            Kind::Service(service) => service.reliability,
+            Kind::Store(store) => store.reliability,
+            _ => Reliability::PERFECT,
+        }
+    }
+
     /// Whether it follows from the settings of another block.
     pub fn is_implied(&self) -> bool {
         matches!(self.kind, Kind::Autoscaler(..) | Kind::KeyStore | Kind::Arbiter(_))

@@ -4,13 +4,14 @@
 //! that is off, frozen or cut off lets them time out.
 
 use kernel::prose::{duration, list_at_most};
+use language::model::Fails;
 use language::quantity::Multiplier;
 
 use super::fault::{Fault, LOSS, Length, Mode, SLOW_LINK, Scope};
 use super::plan::Plan;
 
 /// The most nodes of one side of a partition that are named.
-const NAMED_MAX: usize = 4;
+const NAMED_MAX: usize = 12;
 
 /// Two sentences for an operator.
 pub(crate) struct Injection {
@@ -92,12 +93,9 @@ impl Plan {
                 "remove the delay",
             ),
             (Mode::Failing, _) => {
-                let fails_early =
-                    self.model.written.block_has(self.block_name(target.blocks[0]), "fails");
-                let effect = if fails_early {
-                    "without carrying them out"
-                } else {
-                    "after carrying them out"
+                let effect = match self.model.blocks[target.blocks[0]].reliability().fails {
+                    Fails::Before => "without carrying them out",
+                    Fails::After => "after carrying them out",
                 };
                 (
                     format!("Make {name} return an error for half of its requests, {effect}"),

@@ -162,7 +162,9 @@ pub fn in_doubt<'a>(
         is_unknown && !is_passed_on && sent.end <= run.symptom.at
     });
     let (_, call, attempt) = failed.last()?;
-    lost_response(run, call, attempt, effect, is_repeated || attempt + 1 < call.attempts.len())
+    // If all attempts fail, the doubt comes from giving up, and would be the same without retries.
+    let has_succeeded_later = attempt + 1 < call.attempts.len() && call.error.is_none();
+    lost_response(run, call, attempt, effect, is_repeated || has_succeeded_later)
 }
 
 /// What keeps a request from its goal: an interruption, its event, a call that is given up, or its own steps.

@@ -70,11 +70,11 @@ impl fmt::Display for Remark {
             Remark::AnyLatency => {
                 f.write_str("No promise bounds the latency, so requests may be slow at the limit.")
             }
-            Remark::AfterFailover => {
-                f.write_str("Outages are measured after their failover, which is not tested here.")
-            }
+            Remark::AfterFailover => f.write_str(
+                "The capacity with a node down is measured once its failover has finished.",
+            ),
             Remark::Unchecked(promise) => {
-                write!(f, "The run at the limit did not exercise or decide “{promise}”.")
+                write!(f, "“{promise}” was not tested at that load.")
             }
         }
     }
@@ -246,15 +246,16 @@ impl Report {
                 .as_ref()
                 .map(|resource| format!(", limited by {}", edge(&resource.name)));
             let (shortfall, reason) = (self.shortfall(holds), reason.unwrap_or_default());
-            sentences
-                .push(format!("With {which} down: {holds}{shortfall} (without {name}{reason})."));
+            sentences.push(format!(
+                "With {which} down: {holds}{shortfall} (the worst case is {name}{reason}), once callers avoid it."
+            ));
         } else if let Some(load) = found.at_least {
             sentences.push(format!("With {which} down: at least {load}."));
         }
 
         if !found.untried.is_empty() {
             sentences.push(format!(
-                "The search ended before it had taken {} down.",
+                "The capacity without {} was not measured.",
                 either(&found.untried, LISTED)
             ));
         }
@@ -269,7 +270,9 @@ impl Report {
         let otherwise =
             if burst.allowance.is_some() { "it does not" } else { "it stays overloaded" };
         match (burst.recovers, burst.stuck) {
-            (Some(load), None) => format!("{cause}, it recovers{within} even at {load}."),
+            (Some(load), None) => {
+                format!("{cause}, it recovers{within}, even if {load} keep arriving.")
+            }
             (Some(load), Some(stuck)) => format!(
                 "{cause}, it recovers{within} at up to {load}{}; at {stuck}, {otherwise}.",
                 self.shortfall(load)

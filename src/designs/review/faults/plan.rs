@@ -190,10 +190,10 @@ impl Plan {
     /// What a fault does to its target, and for how long unless it is brief: `down for 45s`.
     pub fn state(&self, fault: &Fault) -> String {
         let traffic = Multiplier(fault.traffic).number();
-        let state = match (fault.mode, self.targets[fault.target].sides.first()) {
+        let state = match (fault.mode, self.companion(fault)) {
             (Mode::Growing, _) => return format!("growing to {traffic}x"),
             (Mode::Surging, _) => format!("surging {traffic}x"),
-            (Mode::Split, Some(near)) => format!("cut off with {}", self.names.of(near[1])),
+            (Mode::Split, Some(caller)) => format!("cut off with {caller}"),
             (mode, _) => mode.name().into(),
         };
         match fault.length {
@@ -203,11 +203,16 @@ impl Plan {
         }
     }
 
+    /// The caller that is split off with a leader.
+    pub(crate) fn companion(&self, fault: &Fault) -> Option<&str> {
+        Some(self.names.of(self.targets[fault.target].sides.first()?[1]))
+    }
+
     /// Sentences that say what the runs are, and what they leave out.
     pub fn remarks(&self) -> Vec<String> {
         let seeds = self.baseline().len();
         let mut remarks = vec![format!(
-            "An outage lasts {} (a restart {}) unless its name says otherwise. Each fault runs under {}{}.",
+            "Each fault is undone after {} (a restart after {}), unless its name gives another time. It runs under {}{}.",
             exact_duration(self.outage()),
             exact_duration(RESTART),
             if self.survey.spares_seeds { "up to " } else { "" },

@@ -55,7 +55,10 @@ store sales like=postgres replicas=2 promote=any election=arbiter region=north,s
 edge tills -> shop timeout=2s\nedge shop -> sales timeout=500ms\npromise acknowledged writes stay in sales\n",
     );
     let finding = only(&findings, Harm::Data);
-    assert!(requests(finding) > 50 && finding.title.contains("cut off with"), "{finding:?}");
+    assert!(
+        requests(finding) > 50 && finding.title.contains("partitioned off together with"),
+        "{finding:?}"
+    );
 }
 
 #[test]

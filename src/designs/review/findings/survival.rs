@@ -8,7 +8,7 @@ use kernel::prose::{agree, count, either, exact_duration, list_at_most};
 use language::model::{Claim, Kind};
 
 use super::cause::{is_loss, lost_blocks};
-use super::words::{LISTED, faults};
+use super::words::{LISTED, LISTED_IN_FULL, faults};
 use super::{Folded, coverage};
 use crate::faults::{Cell, Fault, Impact, Length, Outcome, Plan, Scope, Size, Table};
 use crate::guesses::words::proviso;
@@ -190,9 +190,9 @@ fn clauses(plan: &Plan, is_listed: &dyn Fn(&[usize]) -> bool) -> Vec<String> {
         (!listed.is_empty()).then(|| match extent {
             Extent::Region if is_all => "any one region".into(),
             Extent::Zone if is_all => "any one zone".into(),
-            Extent::OneNode => format!("one node of {}", either(&listed, LISTED)),
-            Extent::Whole => format!("{} as a whole", either(&listed, LISTED)),
-            Extent::Zone | Extent::Region => either(&listed, LISTED),
+            Extent::OneNode => format!("one node of {}", either(&listed, LISTED_IN_FULL)),
+            Extent::Whole => format!("{} as a whole", either(&listed, LISTED_IN_FULL)),
+            Extent::Zone | Extent::Region => either(&listed, LISTED_IN_FULL),
         })
     };
     [Extent::OneNode, Extent::Zone, Extent::Region, Extent::Whole]

@@ -129,7 +129,7 @@ fn the_loss_of_a_region_that_has_a_standby_is_not_called_expected() {
 store db like=postgres replicas=2 region=east,west\nedge users -> db timeout=200ms\npromise 95% of users succeed\n",
     );
     let sentence = findings.expected.unwrap().sentence;
-    assert!(sentence.contains("as a whole (db), or a primary is slow"), "{sentence}");
+    assert!(sentence.contains("requests need (db), or a primary is slow"), "{sentence}");
 }
 
 #[test]
@@ -297,7 +297,7 @@ edge notes -> pages timeout=2s\npromise 99% of phones succeed\n",
     assert_eq!(titles(&findings), ["pages is a single point of failure"]);
     assert_eq!(
         findings.survives,
-        ["Survives the permanent loss of one node of notes; of zone eu-b or zone eu-c."]
+        ["Survives the permanent loss of one node of notes; or of zone eu-b or zone eu-c."]
     );
     assert!(findings.rides_out.concat().contains("region eu"), "{:?}", findings.rides_out);
 }

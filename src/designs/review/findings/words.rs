@@ -16,6 +16,8 @@ use crate::guesses::words::{placeholders, proviso};
 
 /// The most terms in a list.
 pub(crate) const LISTED: usize = 5;
+/// The same for a list in which readers look for a certain block.
+pub(super) const LISTED_IN_FULL: usize = 15;
 
 pub fn headline(table: &Table, findings: &Findings) -> String {
     if let Some(sentence) = table.plan.nothing_ran() {
@@ -122,16 +124,21 @@ pub fn expected(table: &Table, cells: Vec<Cell>) -> Option<Folded> {
         }
     }
 
-    let whole =
-        format!("a needed part fails or is out of reach as a whole ({})", either(&names, LISTED));
-    let primary = "a primary is slow or failing, which no failover mends";
+    let whole = format!(
+        "the fault takes out all of a part that requests need ({})",
+        either(&names, LISTED_IN_FULL)
+    );
+    let primary = "a primary is slow or returns errors, which triggers no failover";
     let reasons = match (names.is_empty(), gray) {
         (_, 0) => whole,
         (true, _) => primary.into(),
         (false, _) => format!("{whole}, or {primary}"),
     };
-    let sentence =
-        format!("{}{}: {reasons}.", count(cells.len(), "expected outage"), proviso(plan));
+    let sentence = format!(
+        "{}{}, without a finding: {reasons}.",
+        count(cells.len(), "expected outage"),
+        proviso(plan)
+    );
     (!cells.is_empty()).then_some(Folded { sentence, cells })
 }
 
@@ -150,7 +157,8 @@ pub fn evidence(table: &Table, finding: &Finding) -> String {
     let quoted = |property: &usize| format!("“{}”", table.plan.properties[*property].1);
     let others: Vec<String> = finding.other_properties.iter().map(quoted).collect();
     if !others.is_empty() && !is_placeholder {
-        text += &format!(" Also broken: {}.", list_at_most(&others, LISTED));
+        text +=
+            &format!(" The faults of this finding also break {}.", list_at_most(&others, LISTED));
     }
     text
 }
@@ -165,7 +173,7 @@ pub fn why(reason: &Reason, cause: Cause, basis: Basis) -> Option<String> {
 pub fn other_places(finding: &Finding) -> Option<String> {
     let places = places(finding);
     (places.len() > 1 && finding.topic.is_none())
-        .then(|| format!("The same mechanism was found at {}.", list_at_most(&places[1..], LISTED)))
+        .then(|| format!("The same cause also applies to {}.", list_at_most(&places[1..], LISTED)))
 }
 
 fn places(finding: &Finding) -> Vec<String> {
@@ -338,8 +346,9 @@ fn circumstance(plan: &Plan, fault: &Fault, tense: Tense) -> String {
         (Mode::Failing, Scope::Edge) => "losing messages".into(),
         (Mode::Failing, _) => "returning errors".into(),
         (Mode::CutOff, Scope::Edge) => "cut".into(),
-        // This names the caller.
-        (Mode::Split, _) => plan.state(&Fault { length: Length::Brief, ..*fault }),
+        (Mode::Split, _) if let Some(caller) = plan.companion(fault) => {
+            format!("partitioned off together with {caller}")
+        }
         (mode, _) => mode.name().into(),
     };
     let length = match fault.length {

@@ -92,9 +92,9 @@ impl Repair {
             side_effects.trade_offs.iter().filter(|(property, _)| !daily.contains_key(property));
         warnings.extend(under_faults.map(|(_, clause)| clause.clone()));
         let added = &side_effects.added;
-        warnings.extend(
-            (!added.is_empty()).then(|| format!("a new review also finds {}", prose::list(added))),
-        );
+        warnings.extend((!added.is_empty()).then(|| {
+            format!("a review of the edited design has a new finding: {}", prose::list(added))
+        }));
 
         Some(Repair {
             title: cure.words.clone(),
@@ -168,7 +168,10 @@ impl Repair {
     pub(super) fn support_after(&self, opening: &str) -> String {
         let kind = match self.faulty {
             Some(_) if self.has_random_faults => "random faults".into(),
-            Some(_) => format!("fresh seeds and the fault up to {} later", duration(DELAY_MAX)),
+            Some(_) => format!(
+                "this edit, other seeds, and the fault starting up to {} later",
+                duration(DELAY_MAX)
+            ),
             None => "fresh seeds".into(),
         };
         let (held, runs) = (number(self.runs - self.undecided), count(self.runs, "run"));
@@ -231,7 +234,7 @@ impl Repair {
         let review = format!("a review of {}", count(*faults, "single fault"));
         match (was_finding, &other_places[..]) {
             _ if *faults == 0 => None,
-            (true, []) => Some(format!("The finding is gone from {review}.")),
+            (true, []) => Some(format!("With this edit, {review} no longer has the finding.")),
             (true, places) => Some(format!(
                 "This repairs one place: {review} still finds the same flaw at {}.",
                 prose::list(places)

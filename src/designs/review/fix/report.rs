@@ -133,8 +133,7 @@ impl Report {
                 return format!("No edit is offered. {obstacle}");
             }
             (_, _, Some(cure)) if cure.sizes.is_empty() => {
-                return "No edit is offered: only you can tell how this cure fits your system."
-                    .into();
+                return "No edit is offered, so this advice was not simulated.".into();
             }
             _ if self.is_cut_short => "the search reached its limit before all cures were tried",
             (_, Some(Broken { is_as_written: false, .. }), _) => {

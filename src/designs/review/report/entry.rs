@@ -194,7 +194,7 @@ impl Remedy {
             found
                 .advice()
                 .iter()
-                .map(|cure| format!("The usual cure had no edit that held: {cure}")),
+                .map(|cure| format!("Tried first, and not enough by itself: {cure}")),
         );
         remarks.extend(repair.other_faults());
         remarks.extend(repair.drawbacks());

@@ -86,7 +86,7 @@ pub fn facts(entry: &ReportEntry) -> Vec<Fact> {
     let fact = |label, text| Fact { label, text, ..Fact::default() };
     let repair = match &entry.remedy {
         None => Fact::default(),
-        Some(Remedy::NotSearched) => fact("Repair", "Not searched.".into()),
+        Some(Remedy::NotSearched) => fact("Repair", "No repair was looked for.".into()),
         Some(Remedy::Unfinished) => fact("Repair", "The search is unfinished.".into()),
         Some(Remedy::NotFound(sentences)) => fact("Repair", sentences.join(" ")),
         Some(Remedy::Found { headline, edits, remarks }) => Fact {

@@ -42,7 +42,7 @@ impl Writer<'_> {
                 .note((!is_awaited).then(|| clause!("nobody waits for its result")))
                 .note(self.retry_limit(edge).filter(|_| !reason.is_final()))
                 .cause(clause!(
-                    "a call from {caller} to {callee} fails, and nothing makes up for it"
+                    "a call from {caller} to {callee} fails, and is never repeated or compensated"
                 ))
             }
             Effects::Skipped { ref goal, .. } => {

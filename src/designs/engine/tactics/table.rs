@@ -117,13 +117,13 @@ remedies! {
         "Each site needs the data, and the capacity for all traffic.";
     AUTOMATIC_FAILOVER "automatic failover" "replication/write-survives" Edits(redundancy::automatic_failover)
         "Let {to} fail over automatically"
-        "A long pause of the primary also causes a failover." "A third party or a majority decides, and fences the old primary.";
+        "With automatic failover, a long pause of the primary also triggers one." "A third party or a majority decides, and fences the old primary.";
     BRIDGE_FAILOVER "bridging" "retry/back-off" Advice(calls::can_bridge_failover)
         "Retry the calls to {to}, with short timeouts, back-off and idempotency keys, for as long as its failover takes"
-        "Requests are slow meanwhile, and hold their workers. If that is not worth it, accept the failover.";
+        "Requests are slow meanwhile, and hold their workers. If that costs too much, accept that they fail during a failover.";
     ACCEPT_FAILOVER "acceptance" "replication/write-survives" Advice(|_| true)
         "Accept the outage while {to} fails over, or take {to} out of the request with a cache or a queue"
-        "The failover takes longer than requests can wait, so no retry bridges it.";
+        "Some calls to {to} cannot wait as long as its failover takes, so retries would not help them.";
     ARBITER "arbiter" "replication/sync-blocks" Edits(redundancy::arbiter)
         "Let an arbiter drop a silent standby of {to}"
         "Writes have one copy fewer until the standby has caught up." "The arbiter runs in another failure domain.";
@@ -132,7 +132,7 @@ remedies! {
         "The remaining replicas get more load." "A health check tells a broken replica from a busy one.";
     REDISPATCH "redispatch" "load-balancer/health-checks" Edits(redundancy::redispatch)
         "Retry a failed or silent call at another replica of {to}"
-        "The call first waits for its failed attempt." "The other replicas have room for the retries.";
+        "The retry starts only when the first attempt has failed or timed out, so that timeout must be well below the caller's." "The other replicas have room for the retries.";
     EJECTION "ejection" "load-balancer/fast-failure" Edits(redundancy::ejection)
         "Eject a replica of {to} that keeps failing or timing out"
         "The remaining replicas get more load." "Consecutive errors mean a bad replica, and not a bad request.";
@@ -150,7 +150,7 @@ remedies! {
         "The slowest calls run twice." "A call is safe to run twice at the same time.";
     SHALLOW_CHECK "shallow check" "stack-exchange-2016/slow-health-check" Edits(redundancy::shallow_check)
         "Let the {check} of {to} test only the process"
-        "A replica that alone has lost a dependency goes unnoticed." "{to} can respond to the check without doing real work.";
+        "The check no longer detects a replica that cannot reach a dependency." "{to} can respond to the check without doing real work.";
     FAIL_OPEN "fail open" "stack-exchange-2016/check-disabled" Edits(redundancy::fail_open)
         "Keep calling {to} when most of its replicas look unhealthy"
         "Some calls go to replicas that really are broken." "When most replicas fail together, the cause is elsewhere.";
@@ -203,7 +203,7 @@ remedies! {
         "Let the circuit breaker try {to} again sooner"
         "A failing dependency gets more trial calls." "A few calls do not keep {to} from recovering.";
     BULKHEAD "bulkhead" "bulkhead/isolated" Edits(calls::bulkhead)
-        "Bound the calls from {from} to {to} with a timeout and a bulkhead"
+        "Limit the calls from {from} to {to} with a bulkhead, and with a timeout if they have none"
         "Calls beyond the limit fail immediately." "Normal peaks stay below the limit.";
     RETRY_BUDGET "retry budget" "retry/retry-budget" Edits(calls::retry_budget)
         "Put a budget on the retries that reach {to}, back off with jitter, and keep its queue short"
@@ -219,7 +219,7 @@ remedies! {
         "Queued work finishes later.";
     SHEDDING "shorter queue" "design/bounded-queue" Edits(capacity::shedding)
         "Shed load at {to} with a short queue"
-        "Requests beyond its capacity are rejected." "Callers do not retry a rejection immediately.";
+        "Requests beyond its capacity are rejected." "Callers retry a rejection no more often than in the design.";
     ADMISSION "admission limit" "bulkhead/unbounded-queue" Edits(capacity::admission)
         "Limit the work that {to} has in flight"
         "Work beyond the limit is rejected." "Normal peaks stay below the limit.";
@@ -341,8 +341,8 @@ remedies! {
         "Move events that keep failing at {to} to a dead-letter queue"
         "An outage can send good events there too." "Somebody watches the dead letters, and replays them.";
     PATIENT_REDELIVERY "patient redelivery" "retry/back-off" Advice(events::gives_up)
-        "Redeliver to {to} with a back-off that outlasts an outage, and replay the dead letters"
-        "If the broker requeues immediately, the delay takes a retry queue with a TTL. A poison message is set aside later.";
+        "Redeliver to {to} with a back-off that outlasts an outage, and replay the dead-letter queue"
+        "A poison message takes longer to reach the dead-letter queue. If the broker cannot delay a redelivery, use a retry queue with a TTL.";
     COMMIT_AFTER "commit order" "delivery/early-ack" Edits(events::commit_after)
         "Let {to} acknowledge an event only after processing it"
         "After a crash, events are delivered again." "Its effects can be made idempotent, and an event that always fails is set aside.";
@@ -384,7 +384,7 @@ remedies! {
         "Others can see a step that is then undone, and each compensation has to be idempotent.";
     SAGA "saga" "saga-orchestration/recovery" Advice(|_| true)
         "Record the work durably before it begins, as a saga or in an outbox, and retry each step with an idempotency key until it is done or undone"
-        "Others can see half-done work until then.";
+        "Until the last step is done or undone, other requests can see the partial results.";
     RECONCILE "reconciliation" "outbox/one-transaction" Advice(|_| true)
         "Record durably what {to} still has to do, and let a job finish or undo it"
         "The data is inconsistent until that job has run.";
@@ -411,7 +411,7 @@ remedies! {
         "Writes are slower than those of {to} today.";
     FENCING "fencing" "design/fencing-token" Edits(correctness::fencing)
         "Let {to} reject writes with a stale fencing token"
-        "The work of the old holder fails, so renew the lease during long work, or time out within it." "Every write carries its token.";
+        "The old holder's write is rejected and its work is lost, so renew the lease during long work, or time out within it." "Every write carries its token.";
     WITHIN_LEASE "lease renewal" "design/lease-expiry" Advice(|_| true)
         "Renew the lease during long work, or time out within it, and let {to} reject late writes with a fencing token or a conditional write"
         "A pause can outlast any lease, so only the check at {to} is safe.";

@@ -16,7 +16,7 @@ use run::Sim;
 use run::faults;
 
 use super::data::Durability;
-use super::{Clause, Kind, requests};
+use super::{Clause, Kind, Tone, requests};
 
 /// A second harm is added only up to this many words.
 const WORDS_MAX: usize = 20;
@@ -45,7 +45,8 @@ impl Title {
 
         let words = |text: &str| text.split(' ').count();
         let fits = |next: &&Clause| {
-            next.kind <= Kind::Outage
+            (next.kind <= Kind::Outage
+                || first.kind == Kind::Guarantee && next.kind == Kind::Backlog)
                 && next.title.verdict.is_empty()
                 && words(&sentence) + 1 + words(&next.title.sentence) <= WORDS_MAX
         };
@@ -57,14 +58,49 @@ impl Title {
             verdict = format!("{verdict}; {}", failures.lead);
         }
 
-        // A promise about requests has a count of its own, and two counts would compete.
-        if let (Kind::Guarantee, Some(Clause { kind: Kind::Failures, title, .. }), Some(promise)) =
-            (first.kind, second, broken_promise)
-        {
-            let sentence = format!("{}, and the promise “{promise}” is broken", title.sentence);
-            if words(&sentence) <= WORDS_MAX {
-                return Title { sentence, verdict };
+        if let Some(promise) = broken_promise {
+            let with_promise = |harm: &str| {
+                let named = format!("{harm}, and the promise “{promise}” is broken");
+                if words(&named) <= WORDS_MAX {
+                    named
+                } else {
+                    format!("{harm}, and a promise is broken")
+                }
+            };
+            match (first.kind, second) {
+                // A promise about requests has a count of its own, and two counts would compete.
+                (Kind::Guarantee, Some(Clause { kind: Kind::Failures, title, .. })) => {
+                    return Title { sentence: with_promise(&title.sentence), verdict };
+                }
+                // “27 duplicates” does not say of what.
+                (Kind::Data, _) => {
+                    let verdict =
+                        second.map(|next| next.title.sentence.clone()).unwrap_or_default();
+                    return Title { sentence: with_promise(&sentence), verdict };
+                }
+                _ => {}
             }
+        }
+
+        let testimony = sim.testimony();
+        let ledger = ledger::of(&testimony);
+        let succeeded = ledger.outcomes().succeeded;
+        // What users got comes before a known limitation, and before work that they do not wait for.
+        match (first.kind, first.tone, second) {
+            (Kind::Guarantee, Tone::Warning, Some(next)) if next.kind == Kind::Failures => {
+                let harm = capital(&next.title.sentence);
+                let limitation = in_sentence_case(sentence, &verdict, sim);
+                let sentence = labels.sentence(&limitation);
+                return Title {
+                    sentence: format!("{harm}. {sentence}"),
+                    verdict: labels.substitute(&verdict),
+                };
+            }
+            (Kind::Backlog, ..) if is_withstood && succeeded > 0 => {
+                sentence =
+                    format!("{} succeeded, but {sentence}", prose::count(succeeded, "request"));
+            }
+            _ => {}
         }
 
         let ending = match (first.kind, durability, second) {
@@ -76,14 +112,9 @@ impl Title {
             {
                 Some(format!(", but {}", stall.title.sentence))
             }
-            (Kind::Well, ..)
-                if let Some(means) = requests::slowdown(sim, ledger::of(&sim.testimony())) =>
-            {
+            (Kind::Well, ..) if let Some(means) = requests::slowdown(sim, ledger) => {
                 let [before, during] = means.map(prose::duration);
-                let faults = withstood(sim, true).unwrap_or("faults");
-                Some(format!(
-                    ", but mean latency rose from {before} to {during} under the {faults}"
-                ))
+                Some(format!(", but mean latency rose from {before} to {during} during the fault"))
             }
             (Kind::Well, ..) => {
                 withstood(sim, is_withstood).map(|faults| format!(", despite the {faults}"))
@@ -99,14 +130,18 @@ impl Title {
         };
         sentence.extend(ending);
 
-        // Names and values keep their case, and in a design the sentence of a promise may begin with any name.
-        let first_word = sentence.split([' ', '’', '\'', ',']).next().unwrap_or_default();
-        let may_be_name = sim.names().find(first_word).is_some()
-            || first_word.contains('=')
-            || sim.language().is_some() && !verdict.is_empty();
-        let sentence = if may_be_name { sentence } else { capital(&sentence) };
+        let sentence = in_sentence_case(sentence, &verdict, sim);
         Title { sentence: labels.sentence(&sentence), verdict: labels.substitute(&verdict) }
     }
+}
+
+/// Names and values keep their case, and in a design the sentence of a promise may begin with any name.
+fn in_sentence_case(sentence: String, verdict: &str, sim: &dyn Sim) -> String {
+    let first_word = sentence.split([' ', '’', '\'', ',']).next().unwrap_or_default();
+    let may_be_name = sim.names().find(first_word).is_some()
+        || first_word.contains('=')
+        || sim.language().is_some() && !verdict.is_empty();
+    if may_be_name { sentence } else { capital(&sentence) }
 }
 
 /// One word for the faults in force, or else for those that are over.

@@ -9,13 +9,15 @@ use kernel::time::{Duration, Time};
 use pattern::architecture::{Architecture, Edge};
 use pattern::telemetry::Reason;
 use run::Sim;
-use run::faults::{Episode, Kind, Target};
+use run::faults::{self, Episode, Kind, Target};
 use run::monitor::{self, Window};
 
 /// Calls that a fault has hit can end this much later than the fault.
 const AFTERMATH: Duration = Duration::secs(1);
 /// Failures, retries and p99 must rise by this factor to count as an effect.
 const RISE: u64 = 2;
+/// A fault that was alone for this long is judged by that time.
+const ALONE_MIN: Duration = Duration::secs(1);
 /// Only this many of the latest faults are compared.
 const COMPARED_MAX: usize = 8;
 
@@ -73,6 +75,12 @@ impl Impact {
     ) -> Option<Impact> {
         let Edge { from: caller, to: callee, .. } = design.edges[edge];
         let end = fault.until.map_or(sim.now(), |until| sim.now().min(until + AFTERMATH));
+        // What happens after a fault elsewhere may be that one's doing.
+        let later =
+            faults::of(sim).into_iter().filter(|other| other.from >= fault.from + ALONE_MIN);
+        let end = later
+            .filter(|other| !faults.contains(other))
+            .fold(end, |end, other| end.min(other.from));
         let before = |part| Window::of(sim.samples(), part, Time::ZERO, fault.from);
         let during = |part| Window::of(sim.samples(), part, fault.from, end);
         let has_risen = |part: usize, count: fn(&Window) -> u32| {

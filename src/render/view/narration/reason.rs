@@ -106,15 +106,24 @@ impl Evidence<'_> {
         let outages = gaps.into_iter().flatten();
         let outages = outages.filter(|gap| gap.length() > overdue_after && gap.to > first_fault);
 
-        (self.violation.map(|(_, at)| (at, at)))
-            .or(self.ledger.failures().map(|failures| (failures.first_wanted, failures.first)))
-            .or(outages.map(|gap| gap.from).min().map(|from| (from, from + overdue_after)))
+        let outages = outages.map(|gap| (gap.from, gap.from + overdue_after));
+        let failure =
+            self.ledger.failures().map(|failures| (failures.first_wanted, failures.first));
+
+        let earliest = outages.chain(failure).min_by_key(|(_, noticed)| *noticed);
+        self.violation.map(|(_, at)| (at, at)).or(earliest)
+    }
+
+    fn has_hanging_request(&self) -> bool {
+        let (ledger, now) = (self.ledger, self.sim.now());
+        ledger.waiting().any(|request| now.since(request.since) > ledger.overdue_after())
     }
 
     /// Whether requests have failed or hung, or an election has been without a leader.
     fn has_suffered(&self) -> bool {
         let is_election = self.ledger.outcomes().requests == 0;
         self.onset().is_some()
+            || self.has_hanging_request()
             || is_election && self.ledger.leadership().up_to(self.sim.now()).none >= HANDOVER
     }
 
@@ -123,8 +132,7 @@ impl Evidence<'_> {
         let (ledger, now) = (self.ledger, self.sim.now());
         let has_failed_lately =
             ledger.failures().is_some_and(|failures| now.since(failures.last) < CALM);
-        let hangs =
-            ledger.waiting().any(|request| now.since(request.since) > ledger.overdue_after());
+        let hangs = self.has_hanging_request();
         self.onset().is_some() && !has_failed_lately && !hangs && !self.is_broken()
     }
 
@@ -222,11 +230,14 @@ impl Evidence<'_> {
         if self.has_suffered() || !has_worked {
             return None;
         }
-        let is_slowdown = faults.iter().all(|fault| fault.kind == Kind::Slow);
-        if is_slowdown && self.ledger.outcomes().requests > 0 {
+        let are_all = |kind: Kind| {
+            self.ledger.outcomes().requests > 0 && faults.iter().all(|fault| fault.kind == kind)
+        };
+        if are_all(Kind::Slow) {
             return Some("not so slow that requests fail".into());
         }
         self.shared_need(faults, Need::Redundancy)
+            .or_else(|| are_all(Kind::Loss).then(|| "not so many that requests fail".into()))
     }
 
     fn with_need(&self, faults: &[Episode]) -> Option<String> {

@@ -46,7 +46,7 @@ pub fn print(report: &Report, args: &Args, out: &mut dyn Write) -> io::Result<()
 
     print_questions(&report.findings.questions, out)?;
 
-    let mut remarks = report.table.plan.remarks();
+    let mut remarks = report.table.remarks();
     remarks.push(match report.findings.list.is_empty() {
         true => "--table shows all faults.".into(),
         false => "--table shows all faults, and --show prints the run of one, for “faultline why -” or “faultline open -”."

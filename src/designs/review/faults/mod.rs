@@ -16,6 +16,7 @@ mod plan;
 mod protections;
 mod run;
 mod runner;
+mod screen;
 mod seeds;
 mod size;
 mod staging;
@@ -42,4 +43,5 @@ pub use table::{Cell, Outcome, Row, Table};
 
 pub(crate) use fault::LONGEST;
 pub(crate) use meter::{Impact, Strain};
+pub(crate) use screen::FULL;
 pub(crate) use toll::Lapse;

@@ -39,6 +39,7 @@ use std::ops::Range;
 
 use kernel::order::by_key;
 use language::decisions::{Decision, FindingId};
+use serde::{Deserialize, Serialize};
 
 use crate::capacity;
 use crate::faults::{Cell, Size, Table};
@@ -104,7 +105,7 @@ pub struct Folded {
 }
 
 /// The kinds of finding, the most harmful first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Harm {
     /// A promise breaks without any fault.
     WithoutFault,
@@ -125,7 +126,7 @@ pub enum Harm {
 }
 
 /// What a finding rests on.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Basis {
     /// The design has no guesses.
     #[default]
@@ -393,6 +394,27 @@ fn diagnose(
     (diagnoses, expected)
 }
 
+/// The screened experiments that a finding would quote: the clearest of each sort and of each id. `with_worst` adds those with
+/// the most victims, which can be compared only until some have run at the real rate.
+pub(crate) fn unconfirmed(table: &Table, with_worst: bool) -> Vec<usize> {
+    let (diagnoses, _) = diagnose(table, all_experiments(table));
+    let named =
+        Vec::from_iter(diagnoses.iter().map(|found| (found, identity::of_diagnosis(found))));
+    let sort = |found: &Diagnosis| (found.cause, found.block, found.callee);
+
+    let mut cells = Vec::from_iter(survival::worst_unpromised(table).map(|(cell, _)| cell));
+    for alike in gather(named.clone(), |one, other| one.1 == other.1) {
+        cells.push(alike[0].0.cell);
+    }
+    for alike in gather(named, |one, other| sort(one.0) == sort(other.0)) {
+        let screened =
+            alike.iter().rev().map(|(found, _)| found).filter(|found| found.run.is_screened);
+        let worst = screened.max_by_key(|found| found.victims()).filter(|_| with_worst);
+        cells.extend([alike[0].0.cell].into_iter().chain(worst.map(|found| found.cell)));
+    }
+    cells.into_iter().filter_map(|cell| cell.experiment).collect()
+}
+
 /// Cells that look alike. Only the first is explained.
 struct Sample<'a> {
     diagnoses: Vec<Diagnosis<'a>>,
@@ -546,7 +568,9 @@ fn finding(samples: &[Sample]) -> Finding {
     });
 
     // Sizes are comparable only within one promise.
-    let alike = all().filter(|found| found.property == first.property && found.faults.len() == 1);
+    let alike = all().filter(|found| {
+        found.property == first.property && found.faults.len() == 1 && !found.run.is_screened
+    });
     let clauses = standing.guesses.iter().map(|guess| guesses::words::clause(plan, *guess));
     let finding = Finding {
         number: 0,

@@ -34,21 +34,17 @@ pub fn of(table: &Table) -> Survival {
         cells: undecided,
     });
 
-    let lossy = || {
-        cells().filter(Cell::holds).filter_map(|cell| Some((cell, unpromised_loss(table, &cell)?)))
-    };
-    let unpromised =
-        lossy().rev().max_by_key(|(_, impact)| impact.requests).map(|(worst, impact)| {
-            let cells: Vec<Cell> = lossy().map(|(cell, _)| cell).collect();
-            let sentence = format!(
-                "Requests that no promise covers fail under {}{}. With {}, {}.",
-                count(cells.len(), "other fault"),
-                proviso(plan),
-                faults(table, &[worst]),
-                Size::of_impact(&plan.model, impact),
-            );
-            Folded { sentence, cells }
-        });
+    let unpromised = worst_unpromised(table).map(|(worst, impact)| {
+        let cells: Vec<Cell> = lossy(table).map(|(cell, _)| cell).collect();
+        let sentence = format!(
+            "Requests that no promise covers fail under {}{}. With {}, {}.",
+            count(cells.len(), "other fault"),
+            proviso(plan),
+            faults(table, &[worst]),
+            Size::of_impact(&plan.model, impact),
+        );
+        Folded { sentence, cells }
+    });
 
     let mut survival = Survival { unpromised, undecided, ..Survival::default() };
     if plan.nothing_ran().is_some() {
@@ -64,6 +60,16 @@ pub fn of(table: &Table) -> Survival {
         survival.add_harmless(table, &covered);
     }
     survival
+}
+
+/// The faults that break no promise, but fail requests that no promise covers.
+fn lossy(table: &Table) -> impl DoubleEndedIterator<Item = (Cell, &Impact)> {
+    let cells = (0..table.singles()).filter_map(|experiment| table.cell(Some(experiment), None));
+    cells.filter(Cell::holds).filter_map(|cell| Some((cell, unpromised_loss(table, &cell)?)))
+}
+
+pub fn worst_unpromised(table: &Table) -> Option<(Cell, &Impact)> {
+    lossy(table).rev().max_by_key(|(_, impact)| impact.requests)
 }
 
 fn unchecked(table: &Table, covered: &[usize]) -> Vec<String> {
@@ -156,7 +162,7 @@ impl Survival {
                 false => verb.into(),
             };
             let clauses = clauses(plan, is_listed);
-            (!clauses.is_empty()).then(|| format!("{verb} {what} of {}.", clauses.join("; of ")))
+            (!clauses.is_empty()).then(|| format!("{verb} {what} of {}.", clauses.join("; or of ")))
         };
         let rides_out = format!("Rides out {} of", exact_duration(plan.outage()));
         self.survives.extend(sentence("Survives", "the permanent loss", &|targets| {

@@ -15,9 +15,11 @@ use crate::{findings, guesses};
 #[derive(Serialize, Deserialize)]
 pub enum Order {
     /// Run the design without faults. The outage is in microseconds.
-    Survey { seeds: Option<Range<u64>>, outage: Option<u64> },
+    Survey { seeds: Option<Range<u64>>, outage: Option<u64>, screens: bool },
     /// Run these experiments.
     Faults(Survey, Vec<Vec<Fault>>),
+    /// Run these experiments at a low rate where that tells the same.
+    Screen(Survey, Vec<Vec<Fault>>),
     /// Repeat some experiments with the opposite of a guess.
     Guess(Survey, guesses::Trial),
     /// Say why the run of a finding breaks the property with this index.
@@ -50,13 +52,19 @@ pub enum Error {
 
 pub(super) fn perform(order: &Order, scenario: &Scenario) -> Result<Outcome, Error> {
     Ok(match order {
-        Order::Survey { seeds, outage } => {
+        Order::Survey { seeds, outage, screens } => {
             let options = Options { seeds: seeds.clone(), outage: outage.map(Duration) };
-            Outcome::Survey(Plan::new(scenario, &options)?.survey)
+            let mut plan = Plan::new(scenario, &options)?;
+            if *screens {
+                plan.prepare_screening()?;
+            }
+            Outcome::Survey(plan.survey)
         }
-        Order::Faults(survey, experiments) => {
+        Order::Faults(survey, experiments) | Order::Screen(survey, experiments) => {
             let plan = Plan::from_survey(scenario, survey.clone())?;
-            let run = |faults: &Vec<Fault>| match catch(|| plan.run_sparingly(faults)) {
+            let runs =
+                if matches!(order, Order::Screen(..)) { Plan::screen } else { Plan::run_sparingly };
+            let run = |faults: &Vec<Fault>| match catch(|| runs(&plan, faults)) {
                 Ok(runs) => Ok(runs?),
                 Err(message) => Err(Error::Panicked { faults: plan.describe(faults), message }),
             };

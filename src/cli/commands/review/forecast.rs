@@ -1,9 +1,14 @@
 //! The notice before a long review: how much work is ahead, and how to ask for less.
 
 use super::args::Args;
-use kernel::prose::{count, number};
+use kernel::prose::count;
 use review::faults::{Forecast, Traffic};
 use run::syntax::shown;
+
+/// What one thread of a modest machine simulates in a minute.
+const RECORDS_PER_MINUTE: u64 = 60_000_000;
+/// Screening divides the work of a long review by at least this.
+const SCREENING_SAVES: u64 = 2;
 
 /// The notice for the design with this name. It suggests only flags that go with those given.
 pub fn notice(name: &str, forecast: &Forecast, args: &Args) -> String {
@@ -14,12 +19,15 @@ pub fn notice(name: &str, forecast: &Forecast, args: &Args) -> String {
         Some(_) => " in all shards together",
         None => "",
     };
+    let saving = if args.screens() { SCREENING_SAVES } else { 1 };
+    let minutes =
+        (forecast.records / saving).div_ceil(RECORDS_PER_MINUTE * args.threads.count() as u64);
     let mut text = format!(
-        "{}: this is a long review: {} under {}, roughly {} million events{scope}, judging by a run without faults.",
+        "{}: this is a long review: {} under {} may take {}{scope}.",
         shown(name),
         count(forecast.faults, "fault"),
         count(forecast.seeds, "seed"),
-        number(forecast.records / 10_000_000 * 10),
+        count(minutes, "minute"),
     );
 
     text += " For less, shorten the faults with --for";

@@ -4,6 +4,7 @@ use std::io::{self, Write};
 
 use super::args::Args;
 use crate::json;
+use kernel::prose::count;
 use operations::review::{FindingRow, HOW_TO_ACCEPT, Report, Summary, WeaknessRow};
 use review::findings::{Finding, clearest_cell};
 use review::guesses::{Choice, Question};
@@ -27,11 +28,21 @@ pub fn fix_command(report: &Report, finding: &Finding, args: &Args) -> String {
     args.fix_command(&id, (own.is_some() && any != own).then_some(property))
 }
 
-/// Prints the findings, then what the design survives and what the runs leave out.
-pub fn print(report: &Report, args: &Args, out: &mut dyn Write) -> io::Result<()> {
-    writeln!(out, "{}", report.findings.headline)?;
-    report.findings.caveat.iter().try_for_each(|caveat| writeln!(out, "{caveat}"))?;
-    for entry in report.findings.entries() {
+/// Prints the headline and the findings, or else those about capacity that have come after the `printed` ones.
+pub fn print_list(
+    report: &Report,
+    printed: usize,
+    args: &Args,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let entries = report.findings.entries();
+    if printed == 0 {
+        writeln!(out, "{}", report.findings.headline)?;
+        report.findings.caveat.iter().try_for_each(|caveat| writeln!(out, "{caveat}"))?;
+    } else if entries.len() > printed {
+        writeln!(out, "\n{} about capacity:", count(entries.len() - printed, "more finding"))?;
+    }
+    for entry in &entries[printed..] {
         if let Some(heading) = entry.heading {
             writeln!(out, "\n{heading}:")?;
         }
@@ -43,7 +54,12 @@ pub fn print(report: &Report, args: &Args, out: &mut dyn Write) -> io::Result<()
             writeln!(out, "{:1$}{line}", "", number.len())?;
         }
     }
+    Ok(())
+}
 
+/// Prints the findings that are left, then what the design survives and what the runs leave out.
+pub fn print(report: &Report, printed: usize, args: &Args, out: &mut dyn Write) -> io::Result<()> {
+    print_list(report, printed, args, out)?;
     print_questions(&report.findings.questions, out)?;
 
     let mut remarks = report.table.remarks();

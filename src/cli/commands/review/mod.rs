@@ -76,12 +76,19 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
 
     let wants_capacity =
         (args.has_findings() || args.fail_on_open) && !args.no_capacity && shard.number == 1;
+    // The capacity takes about as long again, so findings do not wait for it. Without any, the headline has to.
+    let is_text = args.has_findings() && !args.json && !args.html && !args.markdown;
+    let printed = if is_text { report.findings.entries().len() } else { 0 };
+    if printed > 0 {
+        findings::print_list(&report, 0, args, cx.out)?;
+        cx.out.flush()?;
+    }
     let measured = (wants_capacity && !report.findings.nothing_ran && !pipe::is_closed(cx.out)?)
         .then(|| report.measure_capacity(&scenario, &environment));
     if args.html || args.markdown && args.has_findings() {
         document::print(&scenario, &report, measured.as_ref(), engine.as_ref(), args, cx)?;
     } else {
-        print(&report, page.as_deref(), args, cx.out)?;
+        print(&report, printed, page.as_deref(), args, cx.out)?;
         measured
             .iter()
             .filter(|_| args.has_findings())
@@ -112,10 +119,16 @@ fn record_answers(source: &Source, answered: &Scenario, args: &Args, cx: &mut Co
 }
 
 /// Prints what has not been printed as it came.
-fn print(report: &Report, page: Option<&str>, args: &Args, out: &mut dyn Write) -> io::Result<()> {
+fn print(
+    report: &Report,
+    printed: usize,
+    page: Option<&str>,
+    args: &Args,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     match args.has_findings() {
         true if args.json => findings::print_json(report, out),
-        true => findings::print(report, args, out),
+        true => findings::print(report, printed, args, out),
         false if args.json => Ok(()),
         false if args.markdown => table::print_markdown(report, page, out),
         false => table::print(report, out),

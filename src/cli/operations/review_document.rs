@@ -11,7 +11,7 @@ use crate::environment::Environment;
 use crate::review::Report;
 use crate::{crash, fix, parallel};
 
-/// After this many simulated records, no further search for a repair begins unless the user has asked for it.
+/// After this many simulated records, further findings get their cure only in words, unless the user has asked for repairs.
 const REPAIR_RECORDS: u64 = 30_000_000;
 
 /// What a report has besides the results of the faults.
@@ -54,7 +54,7 @@ fn repairs(
     let mut searches = Vec::new();
     let mut records = 0;
     for cell in report::to_repair(&reviewed.findings) {
-        if wanted.map_or(records >= REPAIR_RECORDS, |wanted| searches.len() >= wanted) {
+        if wanted.is_some_and(|wanted| searches.len() >= wanted) {
             break;
         }
         let Some((scenario, _)) = &reviewed.table.example(&cell) else { continue };
@@ -64,8 +64,11 @@ fn repairs(
         }
 
         // A search that fails costs its finding the repair, and not the reader the document.
-        let search =
-            || fix::first(&fix::Request { scenario, options }, Some(&reviewed.table), environment);
+        let request = fix::Request { scenario, options };
+        let search = || match wanted.is_none() && records >= REPAIR_RECORDS {
+            true => fix::advice(&request, environment),
+            false => fix::first(&request, Some(&reviewed.table), environment),
+        };
         let mut found = review::fix::Report::default();
         match crash::catch(search).and_then(|result| result) {
             Ok(report) => found = report.found,

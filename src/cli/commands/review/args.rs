@@ -76,7 +76,7 @@ pub struct Args {
     #[arg(long)]
     pub no_engine: bool,
     /// With --html or --markdown, searches for repairs of the first N open findings; default: as many
-    /// as a fixed amount of simulation allows
+    /// as a fixed amount of simulation allows, and a cure in words for the others
     #[arg(long, value_name = "N", conflicts_with = "table")]
     pub repairs: Option<usize>,
     /// Prints a JSON object per line

@@ -67,6 +67,13 @@ pub fn first(
     watch(review.into_iter().fold(search, Search::with_review), environment, &mut |_| {})
 }
 
+/// Finds the cure in words, and tries no edit.
+pub(crate) fn advice(request: &Request, environment: &Environment) -> Result<Report, String> {
+    let mut search = Search::new(request.scenario, request.options)?;
+    search.pause_at_advice(true);
+    watch(search, environment, &mut |_| {})
+}
+
 /// Reviews a design, and begins the search for one of its findings. Also returns the fault of that finding, in words.
 pub fn search_for_finding(
     request: &Request,

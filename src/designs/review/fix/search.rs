@@ -76,6 +76,7 @@ pub struct Search {
     trials: VecDeque<Trial<Order>>,
     outcomes: Vec<Option<Outcome>>,
     pauses_at_first: bool,
+    pauses_at_advice: bool,
     /// The records of a run, as far as known.
     run_cost: u64,
     /// What its complete rounds have found.
@@ -108,7 +109,8 @@ impl Work for Search {
     }
 
     fn is_done(&self) -> bool {
-        let has_enough = self.pauses_at_first && !self.report.repairs.is_empty();
+        let has_enough = self.pauses_at_first && !self.report.repairs.is_empty()
+            || self.pauses_at_advice && self.report.is_diagnosed;
         self.report.is_complete || has_enough && self.is_between_rounds()
     }
 }
@@ -137,6 +139,7 @@ impl Search {
             trials: VecDeque::new(),
             outcomes: Vec::new(),
             pauses_at_first: false,
+            pauses_at_advice: false,
             run_cost: 1,
             report: Report::default(),
             progress: Progress { stage: "", runs: 0, permille: 0 },
@@ -166,6 +169,11 @@ impl Search {
     /// Sets whether it is done once it has a repair, whose range is then still unknown. It can be resumed.
     pub fn pause_at_first(&mut self, pauses: bool) {
         self.pauses_at_first = pauses;
+    }
+
+    /// Sets whether it is done once it has the cure in words, before it has tried any edit. It can be resumed.
+    pub fn pause_at_advice(&mut self, pauses: bool) {
+        self.pauses_at_advice = pauses;
     }
 
     /// Whether no trial of the next round is handed out yet. The report only changes when a round ends.

@@ -182,10 +182,15 @@ impl Decision {
 impl Remedy {
     fn of(found: &fix::Report) -> Remedy {
         let Some(repair) = found.repairs.first() else {
-            if !found.is_complete && found.error.is_none() {
+            let is_unfinished = !found.is_complete && found.error.is_none();
+            if is_unfinished && found.advice().is_empty() {
                 return Remedy::Unfinished;
             }
-            let hints = found.questions.iter().cloned().chain([found.summary()]);
+            let outcome = match is_unfinished {
+                true => vec!["No edit has been confirmed for this advice.".into()],
+                false => [found.summary()].into_iter().chain(found.did_not_help()).collect(),
+            };
+            let hints = found.questions.iter().cloned().chain(outcome);
             return Remedy::NotFound(found.advice().into_iter().chain(hints).collect());
         };
 

@@ -16,8 +16,8 @@ use review::findings::Harm;
 
 /// For how many findings a fix is sought before anyone asks.
 const FIXED_UNASKED: usize = 3;
-/// The same while the dialog offers the review as a document.
-const FIXED_FOR_SHARING: usize = 10;
+/// While the dialog offers the review as a document, the others get their cure in words.
+const ADVISED_FOR_SHARING: usize = usize::MAX;
 
 /// The minimum wall time between two renderings of progress.
 const DRAWN_MS: f64 = 200.0;
@@ -27,10 +27,12 @@ impl Model {
     pub(super) fn start_due_jobs(&mut self, opened: Option<Cell>) {
         let shown = self.fixes_for_shown_run(opened);
         let is_story = !self.designs();
-        let wanted = if self.sharing.wants_review() { FIXED_FOR_SHARING } else { FIXED_UNASKED };
+        let wanted = if self.sharing.wants_review() { ADVISED_FOR_SHARING } else { FIXED_UNASKED };
         let Some(study) = &mut self.review.study else { return };
         for (index, fixes) in study.fixes.iter_mut().enumerate() {
-            fixes.work.iter_mut().for_each(|work| work.pause_at_first(shown != Some(index)));
+            let Some(work) = &mut fixes.work else { continue };
+            work.pause_at_first(shown != Some(index));
+            work.pause_at_advice(shown != Some(index) && index >= FIXED_UNASKED);
         }
         let shown = shown.filter(|index| study.fixes[*index].is_due());
         if let Some(index) = shown {

@@ -140,7 +140,6 @@ test("tutorial: draw a design, review it and fix it", async ({ page }) => {
   await page.keyboard.press("Enter");
   await tutorial.press("Close");
   await expect(findings).toHaveCount(0);
-  await finished(page, "Capacity");
   await expect(await finished(page, "Review")).toContainText("No findings");
   await picture(page, "canvas-fixed");
 

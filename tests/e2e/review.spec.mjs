@@ -30,6 +30,11 @@ const why = (page) => section(page, "Why");
 const fixes = (page) => section(page, "Changes that keep the promise");
 const table = (page) => section(page, "Review");
 const capacity = (page) => section(page, "Capacity");
+const measure = async (page) => {
+  await done(table(page));
+  await capacity(page).getByRole("button", { name: "Find the capacity" }).click();
+  await done(capacity(page));
+};
 const done = (it) => expect(it).toHaveAttribute("data-status", "done", { timeout: 60_000 });
 const branches = (page) => page.getByLabel("Branch", { exact: true });
 
@@ -69,7 +74,7 @@ test("the table and the capacity are those of the command line, and cells open t
   const native = spawnSync(PROGRAM, ["review", "-"], { input: SOUND, encoding: "utf8" });
   const nativeCapacity = spawnSync(PROGRAM, ["capacity", "-"], { input: SOUND, encoding: "utf8" });
   await review(page, SOUND);
-  await done(capacity(page));
+  await measure(page);
   await expect(capacity(page).getByRole("heading")).toHaveText(nativeCapacity.stdout.split("\n")[0]);
   await expect(capacity(page).getByRole("img")).toContainText("goodput");
 
@@ -146,7 +151,7 @@ edge api -> ads timeout=100ms
 edge api -> jobs timeout=200ms
 promise 99% of users succeed
 `);
-  await done(capacity(page));
+  await measure(page);
   const card = page.locator(".findings > li").last();
   await expect(card).toContainText("Too little capacity with worker0 down");
   await expect(card.getByRole("button")).toHaveText(["Accept", "Add a note"]);
@@ -187,7 +192,7 @@ test("axe finds nothing in a review", async ({ page }) => {
   await review(page, BROKEN);
   await done(fixes(page));
   await done(table(page));
-  await done(capacity(page));
+  await measure(page);
   await table(page).getByRole("button", { name: /all \d+ faults/i }).click();
   const { violations } = await new AxeBuilder({ page }).include(".review").include(".traffic-bar").analyze();
   expect(violations).toEqual([]);

@@ -64,7 +64,6 @@ fn capacity(bar: &TrafficBar) -> Html {
     let (limit, mark) = match (&bar.ceiling, bar.mark) {
         (Ceiling::Measured(limit), Some(mark)) => (limit, mark),
         (Ceiling::Measured(_), None) => return remark("capacity unknown for this mix"),
-        (Ceiling::Queued, _) => return remark("capacity: after the findings"),
         (Ceiling::Awaited, _) => return remark("measuring the capacity…"),
         (Ceiling::Failed, _) => return remark("capacity unknown"),
         (Ceiling::Unknown, _) => return html! {},

@@ -39,8 +39,6 @@ pub enum Ceiling {
     /// Nothing, until the user asks.
     #[default]
     Unknown,
-    /// It will be measured after the findings.
-    Queued,
     /// It is being measured.
     Awaited,
     /// It cannot be measured.

@@ -1,7 +1,7 @@
 //! Decides which jobs of a review have workers, and passes on their events.
 //!
-//! Each job uses all processors, so they take turns: the findings, the capacity, and then a fix for each of the first
-//! findings. Only the fixes for the run that the user looks at do not wait.
+//! Each job uses all processors, so they take turns: the findings, the capacity if the user has asked for it, and then a fix for
+//! each of the first findings. Only the fixes for the run that the user looks at do not wait.
 
 use crate::effect::Effect;
 use crate::model::Model;
@@ -45,13 +45,13 @@ impl Model {
             return;
         }
 
-        let has_limit = matches!(study.ceiling(true), Ceiling::Measured(_) | Ceiling::Failed);
+        let is_measuring = study.ceiling() == Ceiling::Awaited;
         let faults = study.faults.as_ref().map(|faults| &faults.crew.status);
         let capacity = study.capacity.as_ref().map(|capacity| &capacity.crew.status);
         match (faults, capacity) {
             (None | Some(Status::Waiting), _) => self.start_job(Job::Faults),
-            (Some(Status::Done), None | Some(Status::Waiting)) => self.start_job(Job::Capacity),
-            (Some(Status::Done), _) if has_limit && shown.is_none() => {
+            (Some(Status::Done), Some(Status::Waiting)) => self.start_job(Job::Capacity),
+            (Some(Status::Done), _) if !is_measuring && shown.is_none() => {
                 if let Some(index) = next_unfixed(study, wanted) {
                     start_fixes(study, index, &mut self.effects);
                 }

@@ -46,6 +46,7 @@ impl Study {
             Some(Capacity { search: Ok(search), .. }) if search.is_done() => {
                 search.report().error.as_deref().map_or(Ok(search.report()), Err)
             }
+            None => Err("The page measures it on request, with “Find the capacity”"),
             _ => Err("The review was saved before that search had ended"),
         };
         let repairs = self.fixes.iter().flat_map(|fixes| {

@@ -162,13 +162,8 @@ impl Study {
         findings.map_or(&self.unanswered, |findings| &findings.questions)
     }
 
-    /// What the traffic bar says of the capacity. `is_due` says whether the jobs start by themselves.
-    pub fn ceiling(&self, is_due: bool) -> Ceiling {
-        let is_halted = self.faults.as_ref().is_some_and(|faults| faults.crew.status.is_halted());
-        match &self.capacity {
-            Some(capacity) => capacity.ceiling(),
-            None if is_due && !is_halted => Ceiling::Queued,
-            None => Ceiling::Unknown,
-        }
+    /// What the traffic bar says of the capacity.
+    pub fn ceiling(&self) -> Ceiling {
+        self.capacity.as_ref().map_or(Ceiling::Unknown, Capacity::ceiling)
     }
 }

@@ -73,7 +73,7 @@ impl Page {
         Page::at(scenario::link::fragment(address).map(String::from), vec![0])
     }
 
-    fn at(fragment: Option<String>, workers: Vec<u32>) -> Page {
+    pub fn at(fragment: Option<String>, workers: Vec<u32>) -> Page {
         let browser = Browser::still();
         let mut model =
             Model::open(&StartupSources { fragment, stored: Vec::new(), tab: None }, browser);
@@ -292,10 +292,13 @@ fn the_chain_is_about_the_promise_of_the_opened_cell() {
 }
 
 #[test]
-fn the_capacity_follows_the_findings_and_goes_with_its_design() {
+fn the_capacity_is_measured_on_request_and_goes_with_its_design() {
     let mut page = Page::open(vec![0, 1]);
     page.press(Command::Edit(Edit::Remove(0)));
     page.press(Command::Tab(Tab::Break));
+    page.work(usize::MAX);
+    assert!(page.panel().capacity.is_none());
+    page.review(ReviewCommand::Start(Job::Capacity));
     page.work(usize::MAX);
     let capacity = page.panel().capacity.as_ref().expect("a capacity");
     assert!(capacity.status == Status::Done && capacity.plot.is_some() && !capacity.is_exceeded);

@@ -191,7 +191,7 @@ impl Model {
             let mut studies = self.review.study.iter().chain(&self.review.earlier);
             let study = studies.find(|study| study.is_about(pane.session.reviewed()));
             let is_listed = listed == Some(pane.id);
-            pane.traffic.ceiling = study.map_or(Ceiling::Unknown, |study| study.ceiling(is_listed));
+            pane.traffic.ceiling = study.map_or(Ceiling::Unknown, Study::ceiling);
 
             // The numbers mean nothing without their list, and the steps of a chain have numbers too.
             let has_chain = self.review.panel.as_ref().is_some_and(|panel| panel.why.is_some());

@@ -10,6 +10,7 @@ use review::report::{Example, Report, ReportEntry};
 use scenario::checkpoints;
 use scenario::link::Link;
 
+use super::names::Names;
 use super::outline::{self, COLOPHON, Fact, Part};
 use crate::markdown::{escape, fenced, link};
 
@@ -56,11 +57,12 @@ pub fn comment(
     page: Option<&str>,
     command: &dyn Fn(&ReportEntry) -> Option<String>,
 ) -> String {
+    let names = &Names::of(report);
     let mut pieces = Vec::new();
     let mut add = |rank, text| pieces.push(Piece { rank, text });
     add(Rank::Frame, format!("# Design review: {}", escape(&report.title)));
     add(Rank::Frame, format!("Reviewed on {}.", report.date));
-    add(Rank::Frame, bullets(&report.summary));
+    add(Rank::Frame, bullets(&report.summary, names));
 
     for section in outline::sections(report) {
         add(Rank::Frame, format!("## {}", section.heading));
@@ -68,8 +70,11 @@ pub fn comment(
             match part {
                 Part::Diagram => add(Rank::Diagram, diagram(report)),
                 Part::Finding(entry) => {
-                    add(Rank::Title, format!("### {}. {}", entry.number, escape(&entry.title)));
-                    add(Rank::Details, details(entry));
+                    add(
+                        Rank::Title,
+                        format!("### {}. {}", entry.number, prose(&entry.title, names)),
+                    );
+                    add(Rank::Details, details(entry, names));
                     let run = page
                         .zip(entry.example.as_ref())
                         .and_then(|(page, run)| run_link(page, run));
@@ -78,8 +83,8 @@ pub fn comment(
                     });
                     run.into_iter().chain(command).for_each(|text| add(Rank::Reproduction, text));
                 }
-                Part::Folded(..) => add(Rank::Appendix, block(part)),
-                _ => add(Rank::Context, block(part)),
+                Part::Folded(..) => add(Rank::Appendix, block(part, names)),
+                _ => add(Rank::Context, block(part, names)),
             }
         }
     }
@@ -120,10 +125,10 @@ fn fit(mut pieces: Vec<Piece>) -> String {
     texts.join(SEPARATOR) + "\n"
 }
 
-fn block(part: &Part) -> String {
+fn block(part: &Part, names: &Names) -> String {
     match part {
         Part::Paragraph(text) => escape(text),
-        Part::List(items) => bullets(items),
+        Part::List(items) => bullets(items, names),
         Part::Table(titles, rows) => {
             let line = |cells: &[&str; 2]| format!("| {} |", cells.map(escape).join(" | "));
             format!(
@@ -134,25 +139,40 @@ fn block(part: &Part) -> String {
         }
         Part::Code(lines) => fenced("text", lines),
         Part::Folded(label, inner) => {
-            format!("<details>\n<summary>{label}</summary>\n\n{}\n\n</details>", block(inner))
+            format!(
+                "<details>\n<summary>{label}</summary>\n\n{}\n\n</details>",
+                block(inner, names)
+            )
         }
         Part::Diagram | Part::Agenda | Part::Finding(_) | Part::Plot => String::new(),
     }
 }
 
-fn bullets(items: &[String]) -> String {
-    Vec::from_iter(items.iter().map(|item| format!("- {}", escape(item)))).join("\n")
+fn prose(text: &str, names: &Names) -> String {
+    // Escaping trims a text, but the spaces beside a name have to stay.
+    let plain = |text: &str| {
+        let space = |is_there: bool| if is_there { " " } else { "" };
+        let has_last = text.ends_with(' ') && !text.trim().is_empty();
+        format!("{}{}{}", space(text.starts_with(' ')), escape(text), space(has_last))
+    };
+    names.mark(text.trim(), plain, |name| format!("`{name}`"))
 }
 
-fn details(entry: &ReportEntry) -> String {
+fn bullets(items: &[String], names: &Names) -> String {
+    Vec::from_iter(items.iter().map(|item| format!("- {}", prose(item, names)))).join("\n")
+}
+
+fn details(entry: &ReportEntry, names: &Names) -> String {
     let mut lines = Vec::new();
     for Fact { label, text, code, steps, remark } in outline::facts(entry) {
-        lines.push(format!("- **{label}:** {}", escape(&text)).trim_end().into());
-        lines.extend(steps.iter().map(|(label, step)| format!("  - {label}: {}", escape(step))));
+        lines.push(format!("- **{label}:** {}", prose(&text, names)).trim_end().into());
+        lines.extend(
+            steps.iter().map(|(label, step)| format!("  - {label}: {}", prose(step, names))),
+        );
         if !code.is_empty() {
             lines.extend(fenced("text", &code).lines().map(|line| format!("  {line}")));
         }
-        lines.extend((!remark.is_empty()).then(|| format!("  {}", escape(&remark))));
+        lines.extend((!remark.is_empty()).then(|| format!("  {}", prose(&remark, names))));
     }
     lines.push(format!("- **Id:** {}", escape(&entry.ids.join(" "))));
     lines.join("\n")

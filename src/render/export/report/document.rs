@@ -10,6 +10,7 @@ use scenario::link::{Link, LinkTarget};
 use scenario::{Scenario, checkpoints};
 use view::image::svg::escape;
 
+use super::names::Names;
 use super::outline::{self, COLOPHON, Fact, Part, status};
 use super::pictures::{self, Figure};
 use crate::html::{Front, Packer};
@@ -31,6 +32,7 @@ struct Main<'a> {
     /// The fragment of the link to the design.
     link: &'a str,
     has_engine: bool,
+    names: Names,
 }
 
 impl Document<'_> {
@@ -52,7 +54,8 @@ impl Document<'_> {
         let link = checkpoints::add_of(&link, kernel::time::Time::ZERO, Some(design), None);
         Ok(Front {
             title: format!("Design review: {title}"),
-            main: Main { document: self, link: &link, has_engine }.to_string(),
+            main: Main { document: self, link: &link, has_engine, names: Names::of(self.report) }
+                .to_string(),
             site: self.site.map(String::from),
             patterns: vec![design.pattern.info.id],
             has_design: true,
@@ -88,6 +91,10 @@ impl fmt::Display for Main<'_> {
 }
 
 impl Main<'_> {
+    fn prose(&self, text: &str) -> String {
+        self.names.mark(text, escape, |name| format!("<code>{}</code>", escape(name)))
+    }
+
     fn part(&self, f: &mut Formatter, part: &Part) -> fmt::Result {
         let report = self.document.report;
         match part {
@@ -97,7 +104,7 @@ impl Main<'_> {
             Part::Agenda => {
                 writeln!(f, "<nav aria-label=\"Findings\">")?;
                 for entry in &report.entries {
-                    writeln!(f, "<a href=\"#finding-{}\">{}</a>", entry.number, title(entry))?;
+                    writeln!(f, "<a href=\"#finding-{}\">{}</a>", entry.number, self.title(entry))?;
                 }
                 writeln!(f, "</nav>")
             }
@@ -105,7 +112,7 @@ impl Main<'_> {
             Part::Paragraph(text) => writeln!(f, "<p>{}</p>", escape(text)),
             Part::List(items) => {
                 writeln!(f, "<ul>")?;
-                items.iter().try_for_each(|item| writeln!(f, "<li>{}</li>", escape(item)))?;
+                items.iter().try_for_each(|item| writeln!(f, "<li>{}</li>", self.prose(item)))?;
                 writeln!(f, "</ul>")
             }
             Part::Table(titles, rows) => {
@@ -136,17 +143,22 @@ impl Main<'_> {
 
     fn finding(&self, f: &mut Formatter, entry: &ReportEntry) -> fmt::Result {
         let Document { report, stills, .. } = self.document;
-        writeln!(f, "<article id=\"finding-{}\">\n<h3>{}</h3>\n<dl>", entry.number, title(entry))?;
+        writeln!(
+            f,
+            "<article id=\"finding-{}\">\n<h3>{}</h3>\n<dl>",
+            entry.number,
+            self.title(entry)
+        )?;
         for Fact { label, text, code, steps, remark } in outline::facts(entry) {
-            write!(f, "<dt>{label}</dt><dd>{}", escape(&text))?;
+            write!(f, "<dt>{label}</dt><dd>{}", self.prose(&text))?;
             if !code.is_empty() {
                 self.part(f, &Part::Code(code))?;
             }
             for (label, step) in steps {
-                write!(f, "<div><b>{label}:</b> {}</div>", escape(&step))?;
+                write!(f, "<div><b>{label}:</b> {}</div>", self.prose(&step))?;
             }
             if !remark.is_empty() {
-                write!(f, "<small>{}</small>", escape(&remark))?;
+                write!(f, "<small>{}</small>", self.prose(&remark))?;
             }
             writeln!(f, "</dd>")?;
         }
@@ -162,6 +174,21 @@ impl Main<'_> {
         writeln!(f, "</article>")
     }
 
+    /// The number, title and status of a finding.
+    fn title(&self, entry: &ReportEntry) -> String {
+        let class = match entry.decision.is_open() {
+            true if entry.is_violation => "violation",
+            true => "outage",
+            false => "accepted",
+        };
+        format!(
+            "<span class=\"number {class}\">{}</span> <span>{}</span> <span class=\"status {class}\">{}</span>",
+            entry.number,
+            self.prose(&entry.title),
+            status(&entry.decision)
+        )
+    }
+
     /// A link into the file's own page, which stays hidden unless the loader runs, or else into the site.
     fn button(&self, f: &mut Formatter, label: &str, fragment: &str) -> fmt::Result {
         let (base, hidden) = match self.document.site {
@@ -175,21 +202,6 @@ impl Main<'_> {
             "<a class=\"button\" href=\"{address}\" target=\"_blank\" rel=\"noopener\"{hidden}>{label}</a>"
         )
     }
-}
-
-/// The number, title and status of a finding.
-fn title(entry: &ReportEntry) -> String {
-    let class = match entry.decision.is_open() {
-        true if entry.is_violation => "violation",
-        true => "outage",
-        false => "accepted",
-    };
-    format!(
-        "<span class=\"number {class}\">{}</span> <span>{}</span> <span class=\"status {class}\">{}</span>",
-        entry.number,
-        escape(&entry.title),
-        status(&entry.decision)
-    )
 }
 
 fn figure(f: &mut Formatter, figure: &Result<Figure, String>) -> fmt::Result {

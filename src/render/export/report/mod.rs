@@ -6,6 +6,7 @@
 
 mod comment;
 mod document;
+mod names;
 mod outline;
 mod pictures;
 

@@ -265,7 +265,7 @@ impl Model {
             thumbnails: Thumbnails::default(),
             search: ByAddress::new(SearchPanel::default()),
             request: Following::default(),
-            review: Review::default(),
+            review: Review::new(setting(settings::RECAP)),
             reviewer: None,
             saved: SavedWork::default(),
             importing: None,

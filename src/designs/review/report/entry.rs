@@ -5,7 +5,7 @@ use kernel::time::{Duration, Time};
 use scenario::Scenario;
 use serde::Serialize;
 
-use super::{Results, as_text};
+use super::{Recalled, Results, as_text};
 use crate::faults::{Cell, Table};
 use crate::findings::cause::Cause;
 use crate::findings::{Entry, Finding, Findings, Harm, words};
@@ -34,6 +34,8 @@ pub struct ReportEntry {
     pub decision: Decision,
     pub notes: Vec<String>,
     pub example: Option<Example>,
+    #[serde(skip)]
+    pub recalled: Recalled,
 }
 
 /// How to confirm a finding on a staging system, in four sentences.
@@ -119,6 +121,7 @@ impl ReportEntry {
             cause: finding.and_then(|finding| finding.why.clone()),
             evidence,
             remedy,
+            recalled: Recalled::of(entry),
             staging: finding.and_then(|finding| Staging::of(finding, results.table)),
             decision: Decision::of(entry),
             notes: entry.ruling.notes.clone(),

@@ -6,6 +6,7 @@
 
 mod defaults;
 mod entry;
+mod recalled;
 mod scope;
 
 use std::time::{Duration, UNIX_EPOCH};
@@ -18,6 +19,7 @@ use crate::faults::{Cell, Table};
 use crate::findings::Findings;
 use crate::{capacity, fix};
 pub use entry::{Decision, Example, Remedy, ReportEntry, Staging, to_repair};
+pub use recalled::Recalled;
 pub use scope::{FaultResult, PromiseResult};
 
 /// What is known of a design.
@@ -44,6 +46,9 @@ pub struct Report {
     pub title: String,
     /// The day of the review in UTC: `1 Jan 2027`.
     pub date: String,
+    /// Whether all faults have run, and the findings are explained.
+    #[serde(skip)]
+    pub is_complete: bool,
     #[serde(serialize_with = "as_text")]
     pub design: Scenario,
     /// The verdict, the finding to discuss first, and the capacity.
@@ -111,6 +116,7 @@ impl Report {
             } else {
                 design.title.clone()
             },
+            is_complete: results.is_complete,
             date: date(results.unix_time),
             design: design.clone(),
             defaults: defaults::sentences(&table.plan.model),

@@ -122,3 +122,26 @@ fn an_injected_fault_is_not_part_of_the_story_after_a_reload() {
     assert_eq!(session.document().setup.actions.len(), 2);
     assert_eq!(session.written().setup.actions.len(), 1);
 }
+
+#[test]
+fn a_received_document_lists_its_findings_before_any_run() {
+    let author = Page::reviewed(DESIGN);
+    let study = author.model.review.study.as_ref().unwrap();
+    let findings = study.findings().unwrap();
+    let recalled = findings.entries().iter().map(review::report::Recalled::of).collect();
+    let recap = export::report::recap::Recap::new(&study.scenario, "2 Jan 2027".into(), recalled);
+    let title = author.table().findings.cards[0].title.clone();
+    let link = scenario::link::Link { text: DESIGN.into(), moment: None }.encode().unwrap();
+    let open = |packed: &str| Page::at(Some(format!("{link}&reviewed={packed}")), vec![0]);
+
+    let mut reader = open(&recap.pack().unwrap());
+    let list = reader.panel().recalled.as_ref().expect("the findings");
+    assert!(list.cards[0].title == title && list.cards[0].is_final);
+    assert!(list.headline.starts_with("These findings are from the review of 2 Jan 2027"));
+
+    reader.press(drop_retries("pay"));
+    assert!(reader.panel().recalled.as_ref().unwrap().headline.contains("out of date"));
+    reader.finish_findings();
+    assert!(reader.panel().recalled.is_none());
+    assert!(open("1damaged").panel().recalled.is_none());
+}

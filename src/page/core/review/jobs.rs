@@ -155,7 +155,11 @@ impl Model {
             }
             _ => return false,
         }
-        study.running(job).is_none() || (self.browser.clock)() - self.review.panel_ms >= DRAWN_MS
+        let has_ended = study.running(job).is_none();
+        if job == Job::Faults && has_ended && study.finished_table().is_some() {
+            self.store_recap();
+        }
+        has_ended || (self.browser.clock)() - self.review.panel_ms >= DRAWN_MS
     }
 
     fn on_explainer(&mut self, event: WorkerEvent) -> bool {

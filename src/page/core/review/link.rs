@@ -2,9 +2,12 @@
 //!
 //! The link has the finding's run as a branch. `&finding=2` adds the index of the property, since one run can show
 //! several findings. The recipient's own review then finds the same one again. With `&play=1` the run also plays.
+//!
+//! The link of a review's document has `&reviewed=` instead, with its findings in words.
 
 use crate::model::Model;
 use crate::panels::tab::Tab;
+use crate::review::recap::Packed;
 
 const KEY: &str = "finding=";
 
@@ -14,6 +17,17 @@ impl Model {
         match self.panes.active().session.example().and_then(|example| example.property) {
             Some(property) => format!("{fragment}&{KEY}{property}"),
             None => fragment,
+        }
+    }
+
+    /// Opens the review if the opened link has the findings of one.
+    pub(crate) fn show_linked_recap(&mut self, fragment: &str) {
+        let text = fragment.trim().split('&').find_map(|part| part.strip_prefix("reviewed="));
+        let pane = self.panes.active();
+        if let Some(text) = text.filter(|_| pane.is_design() && !self.browser.embedded) {
+            let document = Some(pane.session.document_id());
+            self.review.recap = Some(Packed { text: text.into(), document });
+            self.open_panel(Tab::Break);
         }
     }
 

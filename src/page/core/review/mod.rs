@@ -16,6 +16,7 @@ pub mod findings;
 pub mod fixes;
 mod jobs;
 pub mod link;
+mod recap;
 mod report;
 pub mod shown;
 pub mod study;
@@ -25,6 +26,7 @@ pub mod update;
 pub mod why;
 pub mod work;
 
+use crate::review::recap::Packed;
 use crate::review::shown::ReviewPanel;
 use crate::review::study::Study;
 use crate::review::why::Explanations;
@@ -45,4 +47,13 @@ pub struct Review {
     study: Option<Study>,
     /// The same for the design before it, to which an undo or a press on the other pane returns.
     earlier: Option<Study>,
+    recap: Option<Packed>,
+}
+
+impl Review {
+    /// Begins with the recap that the browser has stored.
+    pub fn new(stored: Option<&str>) -> Review {
+        let recap = stored.map(|text| Packed { text: text.into(), document: None });
+        Review { recap, ..Review::default() }
+    }
 }

@@ -37,6 +37,8 @@ pub struct ReviewPanel {
     pub questions: Vec<Question>,
     /// The table of faults; `None` until it is begun.
     pub faults: Option<FaultTable>,
+    /// The findings of an earlier review, which stand in until the table is done.
+    pub recalled: Option<FindingList>,
     /// The capacity; `None` until its search is begun.
     pub capacity: Option<CapacityCard>,
 }

@@ -35,7 +35,7 @@ pub struct Study {
     /// The document and the branch that have the design.
     origin: (u32, BranchId),
     /// The design's decisions as they are now. They change without a new study.
-    decisions: Vec<Decision>,
+    pub(super) decisions: Vec<Decision>,
     /// The last finished review of that branch before it was edited.
     before: Option<Rc<EarlierReview>>,
 }
@@ -78,7 +78,7 @@ impl Study {
         }
     }
 
-    fn finished_table(&self) -> Option<&Table> {
+    pub(super) fn finished_table(&self) -> Option<&Table> {
         self.faults.as_ref().filter(|faults| faults.crew.status == Status::Done)?.work.table()
     }
 

@@ -112,7 +112,9 @@ impl Model {
             self.start_due_jobs(opened);
         }
 
-        self.review.panel = self.review_panel(opened).map(ByAddress::new);
+        let recalled = self.recalled_findings();
+        let panel = self.review_panel(opened).map(|panel| ReviewPanel { recalled, ..panel });
+        self.review.panel = panel.map(ByAddress::new);
         self.review.panel_ms = (self.browser.clock)();
         self.mark_panes();
         self.offer_review();
@@ -180,6 +182,7 @@ impl Model {
             why: has_why.then(|| (status, pane.chain.clone())),
             fixes: fixes.map(|index| FixList::of(&study.fixes[index], page)),
             faults: study.faults.as_ref().map(|faults| FaultTable::of(faults, study, opened)),
+            recalled: None,
             capacity: study.capacity.as_ref().map(Capacity::card),
         })
     }

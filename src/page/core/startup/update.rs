@@ -228,6 +228,7 @@ impl Model {
         if Address::read(fragment).is_some_and(|it| it.parameters.is_empty()) {
             self.begin_story();
         }
+        self.show_linked_recap(fragment);
         self.show_linked_finding(fragment);
         self.present_linked(fragment);
     }

@@ -18,5 +18,7 @@ pub const TIMELINE: &str = "faultline.strip";
 pub const PACE: &str = "faultline.pace";
 /// The name with which the user signs notes.
 pub const AUTHOR: &str = "faultline.author";
+/// The findings of the last review, packed.
+pub const RECAP: &str = "faultline.recap";
 /// The key of the earlier work that was offered last after opening a link.
 pub const OFFERED: &str = "faultline.offered";

@@ -70,10 +70,17 @@ impl Model {
             }
             StorageCommand::OpenFile(name, text) => {
                 self.saved.dragged = false;
-                let opened = text.and_then(|text| import::open(&text));
-                self.open_or_report(
-                    opened.map_err(|it| format!("“{name}” cannot be opened: {it}")),
-                );
+                match text.and_then(|text| Ok((import::open(&text)?, text))) {
+                    Ok((opened, text)) => {
+                        self.open_given(opened);
+                        // Somebody may have sent the file back, with comments and a review.
+                        self.panes.active_mut().receive();
+                        self.show_linked_recap(&text);
+                    }
+                    Err(reason) => {
+                        self.open_or_report(Err(format!("“{name}” cannot be opened: {reason}")));
+                    }
+                }
             }
             StorageCommand::Paste(text) if self.designs() && self.importing.is_none() => {
                 self.offer_pasted(text)

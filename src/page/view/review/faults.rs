@@ -20,7 +20,7 @@ const TITLE: &str = "Review";
 pub fn section(panel: &ReviewPanel, about_run: &Html, act: &Callback<ReviewCommand>) -> Html {
     let table = panel.faults.as_ref();
     let is_done = table.is_some_and(|table| table.status == Status::Done);
-    let list = table.map(|table| &table.findings);
+    let list = panel.recalled.as_ref().or(table.map(|table| &table.findings));
     let has_open_finding = list.is_some_and(|list| list.cards.iter().any(|card| card.is_open));
     let begin = act.reform(|_| ReviewCommand::Start(Job::Faults));
 
@@ -50,6 +50,7 @@ pub fn section(panel: &ReviewPanel, about_run: &Html, act: &Callback<ReviewComma
                 <p class="help">{ "Each block, edge and zone fails in turn, against each promise." }</p>
                 <p class="further"><button type="button" class="action" onclick={begin}>{ "Start now" }</button></p>
             }
+            <div>{ for panel.recalled.as_ref().map(|list| html! { <p class="help">{ &list.headline }</p> }) }</div>
             { findings(list.unwrap_or(&FindingList::default()), &panel.questions, about_run, act) }
             <div>{ for table.map(|table| folded(table, has_open_finding, act)) }</div>
             <div>{ for below }</div>

@@ -13,6 +13,7 @@ use view::image::svg::escape;
 use super::names::Names;
 use super::outline::{self, COLOPHON, Fact, Part, status};
 use super::pictures::{self, Figure};
+use super::recap::Recap;
 use crate::html::{Front, Packer};
 
 const STYLE: &str = include_str!("document.css");
@@ -52,6 +53,10 @@ impl Document<'_> {
             .encode()
             .map_err(|error| error.to_string())?;
         let link = checkpoints::add_of(&link, kernel::time::Time::ZERO, Some(design), None);
+        let findings = self.report.entries.iter().map(|entry| entry.recalled.clone()).collect();
+        let recap = Recap::new(design, self.report.date.clone(), findings).pack();
+        let recap = recap.filter(|_| self.report.is_complete);
+        let link = link + &recap.map_or(String::new(), |packed| format!("&reviewed={packed}"));
         Ok(Front {
             title: format!("Design review: {title}"),
             main: Main { document: self, link: &link, has_engine, names: Names::of(self.report) }

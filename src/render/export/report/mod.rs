@@ -9,6 +9,7 @@ mod document;
 mod names;
 mod outline;
 mod pictures;
+pub mod recap;
 
 pub use comment::comment;
 pub use document::Document;

@@ -7,7 +7,7 @@
 
 use crate::model::Model;
 use crate::panels::tab::Tab;
-use crate::review::recap::Packed;
+use crate::review::Packed;
 
 const KEY: &str = "finding=";
 

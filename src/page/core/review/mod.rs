@@ -26,7 +26,6 @@ pub mod update;
 pub mod why;
 pub mod work;
 
-use crate::review::recap::Packed;
 use crate::review::shown::ReviewPanel;
 use crate::review::study::Study;
 use crate::review::why::Explanations;
@@ -48,6 +47,13 @@ pub struct Review {
     /// The same for the design before it, to which an undo or a press on the other pane returns.
     earlier: Option<Study>,
     recap: Option<Packed>,
+}
+
+/// A recap as it has arrived. Only the review's chunk can read it.
+struct Packed {
+    text: String,
+    /// The id of the document that it came with. A stored one has none until a document has its design.
+    document: Option<u32>,
 }
 
 impl Review {

@@ -12,13 +12,6 @@ use crate::review::crew::Status;
 use crate::review::findings::{FindingCard, FindingList, FirstFix};
 use crate::storage::settings;
 
-/// A recap as it has arrived. Only the review's chunk can read it.
-pub struct Packed {
-    pub text: String,
-    /// The id of the document that it came with. A stored one has none until a document has its design.
-    pub document: Option<u32>,
-}
-
 impl Model {
     /// Stores the findings of a review that has just ended.
     pub(super) fn store_recap(&mut self) {

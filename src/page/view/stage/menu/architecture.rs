@@ -79,7 +79,7 @@ fn distances(menu: &Menu, diagram: &Diagram, region: &str) -> Html {
         }
     };
     let fields: Vec<Html> = own.map(field).collect();
-    html! { if !fields.is_empty() { { row("Distance", html! { for fields }) } } }
+    html! { if !fields.is_empty() { { row("Distance", Html::from_iter(fields)) } } }
 }
 
 fn block(menu: &Menu, diagram: &Diagram, index: usize) -> (String, Html) {

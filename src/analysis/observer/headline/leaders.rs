@@ -32,6 +32,12 @@ pub(super) fn tenure(sim: &dyn Sim, ledger: &Ledger) -> Option<String> {
     Some(format!("exactly one leader for {}", share(times.one, times)))
 }
 
+/// `leaders overlapped for 2 s of 10 s`.
+pub(super) fn overlap(sim: &dyn Sim, ledger: &Ledger) -> Option<String> {
+    let times = times(sim, ledger).filter(|times| times.several > Duration::ZERO)?;
+    Some(format!("leaders overlapped for {}", share(times.several, times)))
+}
+
 fn share(part: Duration, times: LeaderTimes) -> String {
     if part == times.total() {
         return prose::duration(part);

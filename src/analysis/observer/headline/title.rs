@@ -16,7 +16,7 @@ use run::Sim;
 use run::faults;
 
 use super::data::Durability;
-use super::{Clause, Kind, Tone, requests};
+use super::{Clause, Kind, Tone, leaders, requests};
 
 /// A second harm is added only up to this many words.
 const WORDS_MAX: usize = 20;
@@ -52,12 +52,7 @@ impl Title {
         };
         let second = others.iter().find(fits);
 
-        // A message counts requests only up to its violation. Without the total, an outage would look small.
         let failures = others.iter().find(|clause| clause.kind == Kind::Failures);
-        if let (Kind::Guarantee, None, Some(failures)) = (first.kind, second, failures) {
-            verdict = format!("{verdict}; {}", failures.lead);
-        }
-
         if let Some(promise) = broken_promise {
             let with_promise = |harm: &str| {
                 let named = format!("{harm}, and the promise “{promise}” is broken");
@@ -67,9 +62,9 @@ impl Title {
                     format!("{harm}, and a promise is broken")
                 }
             };
-            match (first.kind, second) {
+            match (first.kind, failures) {
                 // A promise about requests has a count of its own, and two counts would compete.
-                (Kind::Guarantee, Some(Clause { kind: Kind::Failures, title, .. })) => {
+                (Kind::Guarantee, Some(Clause { title, .. })) => {
                     return Title { sentence: with_promise(&title.sentence), verdict };
                 }
                 // “27 duplicates” does not say of what.
@@ -80,6 +75,11 @@ impl Title {
                 }
                 _ => {}
             }
+        }
+
+        // A message counts requests only up to its violation. Without the total, an outage would look small.
+        if let (Kind::Guarantee, None, Some(failures)) = (first.kind, second, failures) {
+            verdict = format!("{verdict}; {}", failures.lead);
         }
 
         let testimony = sim.testimony();
@@ -95,6 +95,9 @@ impl Title {
                     sentence: format!("{harm}. {sentence}"),
                     verdict: labels.substitute(&verdict),
                 };
+            }
+            (Kind::Recovered, ..) if let Some(overlap) = leaders::overlap(sim, ledger) => {
+                sentence = format!("{sentence}; {overlap}");
             }
             (Kind::Backlog, ..) if is_withstood && succeeded > 0 => {
                 sentence =

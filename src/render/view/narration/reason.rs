@@ -6,7 +6,7 @@
 //! | users who have suffered | the faults of that time, and what the pattern needs their nodes for |
 //! | users who were served under a fault | that fault, and why the pattern can do without its nodes |
 //! | a stale leader, or anything else that a figure tells | the figure's sentence |
-//! | a design | the fault, and what it has done to calls ([`Impact`]) |
+//! | a design | the fault, and what it has done to calls ([`Impact`]), or that the outage has outlasted it |
 //!
 //! For example: `The relay is down; an event waits in the outbox until the relay has published it`.
 
@@ -33,6 +33,9 @@ const WORDS_MAX: usize = 26;
 /// Harm is over after this long without a failure. The traffic of a live run asks at least this often.
 const CALM: Duration = Duration::secs(1);
 
+/// A restart or a back-off can keep requests from being served for this long after a repair.
+const RECOVERY_MAX: Duration = Duration::secs(3);
+
 /// The sentence, without a full stop. `None` if nothing is known.
 pub fn reason(
     sim: &dyn Sim,
@@ -55,7 +58,15 @@ pub fn reason(
     let clause = match (figure.and_then(cause_of), design.zip(impact)) {
         (Some(cause), _) if run.is_violated() => Some(cause.into()),
         (Some(cause), _) => Some(run.with_faults(cause)),
-        (None, Some((design, impact))) => Some(impact.reason(design, &named(sim, &impact.faults)?)),
+        (None, Some((design, impact))) => {
+            let faults = named(sim, &impact.faults)?;
+            Some(match run.outage_since_repair().map(prose::duration) {
+                Some(length) => {
+                    format!("{faults}, and {length} later the system has still not recovered")
+                }
+                None => impact.reason(design, &faults),
+            })
+        }
         (None, None) => (run.earlier_faults())
             .or_else(|| run.present_need(state.is_some()))
             .or_else(|| Some(run.with_faults(state?)))
@@ -134,6 +145,14 @@ impl Evidence<'_> {
             ledger.failures().is_some_and(|failures| now.since(failures.last) < CALM);
         let hangs = self.has_hanging_request();
         self.onset().is_some() && !has_failed_lately && !hangs && !self.is_broken()
+    }
+
+    /// For how long all faults have been over, if nothing has been served since, for longer than a recovery takes.
+    fn outage_since_repair(&self) -> Option<Duration> {
+        let ends: Option<Vec<Time>> = self.episodes.iter().map(|fault| fault.until).collect();
+        let repaired = ends?.into_iter().max()?;
+        self.ledger.gaps(Class::Request).unserved_since().filter(|since| *since < repaired)?;
+        Some(self.sim.now().since(repaired)).filter(|length| *length >= RECOVERY_MAX)
     }
 
     /// How the outcome relates to the faults, if those in force do not explain it.

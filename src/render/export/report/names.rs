@@ -26,7 +26,9 @@ impl Names {
             let is_counted =
                 !previous.is_empty() && previous.bytes().all(|byte| byte.is_ascii_digit());
             let is_noun = is_counted || DETERMINERS.contains(&&*previous.to_lowercase());
-            if !is_quoted && !is_noun && self.0.iter().any(|known| known == word) {
+            // A block may be called “a”, which is far more often the article.
+            let is_ordinary = is_noun || DETERMINERS.contains(&word);
+            if !is_quoted && !is_ordinary && self.0.iter().any(|known| known == word) {
                 marked += &(plain(&std::mem::take(&mut prose)) + &name(word));
                 prose += &piece[word.len()..];
             } else {

@@ -224,12 +224,19 @@ fn ids(scenario: &Scenario, screens: bool) -> (BTreeSet<String>, bool) {
     (ids.collect(), cells.any(|cell| table.is_screened(&cell)))
 }
 
+/// At ten times its rate, an outage of `db` fills the workers of `api` for good, but under only one seed of five.
+const RARE_HANG: &str = "faultline 2\npattern design\nload buyers open 25/s\n  do api.buy
+cron nightly every 10s\n  do repeat 40: send reports.part
+service api replicas=2 workers=640\n  on buy: work 3ms; write db
+service reports workers=400\n  on part: repeat 4: read db\nstore db replicas=2 workers=80 read=100ms
+promise p99 of buyers < 200ms\nuntil 25s\n";
+
 #[test]
 #[ignore = "takes minutes, so the soak runs it"]
 fn every_mutation_gets_its_answer_when_it_is_screened_at_ten_times_the_rate() {
     let designs = mutations().into_iter().flat_map(|mutation| mutation.mutants.into_iter().take(1));
     let mut compared = 0;
-    for design in BTreeSet::from_iter(designs) {
+    for design in BTreeSet::from_iter(designs.chain([RARE_HANG.into()])) {
         let mut scenario = Scenario::parse(&design, ALL).expect(&design);
         let lines = Vec::from_iter(scenario.setup.statements.iter().map(String::as_str));
         let busier = (scenario.pattern.editor.unwrap().change)(&lines, &Change::Load(1_000));

@@ -7,8 +7,6 @@ use run::syntax::shown;
 
 /// What one thread of a modest machine simulates in a minute.
 const RECORDS_PER_MINUTE: u64 = 60_000_000;
-/// Screening divides the work of a long review by at least this.
-const SCREENING_SAVES: u64 = 2;
 
 /// The notice for the design with this name. It suggests only flags that go with those given.
 pub fn notice(name: &str, forecast: &Forecast, args: &Args) -> String {
@@ -19,9 +17,7 @@ pub fn notice(name: &str, forecast: &Forecast, args: &Args) -> String {
         Some(_) => " in all shards together",
         None => "",
     };
-    let saving = if args.screens() { SCREENING_SAVES } else { 1 };
-    let minutes =
-        (forecast.records / saving).div_ceil(RECORDS_PER_MINUTE * args.threads.count() as u64);
+    let minutes = forecast.records.div_ceil(RECORDS_PER_MINUTE * args.threads.count() as u64);
     let mut text = format!(
         "{}: this is a long review: {} under {} may take {}{scope}.",
         shown(name),

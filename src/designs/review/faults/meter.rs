@@ -131,7 +131,7 @@ fn pressure(usual: &Part, now: &Statistics, before: &Statistics) -> u64 {
     let gauges = now.gauges();
     let lock_waits: u32 = now.nodes.iter().map(|node| node.lock_waits).sum();
     let waiting = gauges.queue + gauges.lag.saturating_sub(usual.backlog + 1) + lock_waits;
-    if waiting > 0 { fill.max(FULL) + u64::from(waiting) } else { fill }
+    if waiting > 0 { fill.max(FULL) } else { fill }
 }
 
 impl<'a> Meter<'a> {

@@ -43,5 +43,4 @@ pub use table::{Cell, Outcome, Row, Table};
 
 pub(crate) use fault::LONGEST;
 pub(crate) use meter::{Impact, Strain};
-pub(crate) use screen::FULL;
 pub(crate) use toll::Lapse;

@@ -3,7 +3,7 @@
 //! Two things depend on the rate. One is whether a pool fills: a screened run therefore has a
 //! [pressure](Run::pressure), which scales its busiest pool up to the real rate. The other is what is in flight at the
 //! moment of a crash: a short second run has the real rate up to that moment, and no load afterwards. If either run leaves
-//! a doubt, the fault runs at the real rate right away. `stages::screening` chooses which of the others are confirmed.
+//! a doubt, the fault runs at the real rate right away. Of the others, those that a finding quotes are confirmed later.
 
 use kernel::action::{Action, Timed};
 use kernel::order::by_key;
@@ -34,7 +34,9 @@ const VICTIMS_MIN: u64 = 8;
 /// For how long the real load goes on after the onset, so that requests meet the fault before anything reacts to it.
 const GLIMPSE: Duration = Duration::millis(50);
 /// The pressure of a pool that is just full, in percent.
-pub(crate) const FULL: u64 = 100;
+pub(super) const FULL: u64 = 100;
+/// The pressure from which a pool could fill. Arrivals come in bursts, and a low rate measures them roughly.
+const HIGH: u64 = FULL / 2;
 
 /// A design at the low rate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,7 +105,7 @@ impl Plan {
         let (Some(screen), [fault]) = (&self.survey.screen, faults) else {
             return self.run_sparingly(faults);
         };
-        if !self.can_screen(fault, &screen.survey) {
+        if !self.can_screen(fault, &screen.survey) || self.reacts_to_rate(fault) {
             return self.run_sparingly(faults);
         }
 
@@ -111,12 +113,12 @@ impl Plan {
         low.survey.clone_from(&screen.survey);
         low.base.setup.statements.clone_from(&screen.statements);
         let mut run = low.measure(faults, self.seeds().start)?.remove(0);
-        if !low.is_beyond_doubt(fault, &run) || self.has_hidden_race(fault, &run)? {
+        let is_doubtful = run.pressure >= HIGH || !low.is_beyond_doubt(fault, &run);
+        if is_doubtful || self.has_hidden_race(fault, &run)? {
             return self.run_sparingly(faults);
         }
 
         run.is_screened = true;
-        run.pressure += if self.reacts_to_rate(fault) { FULL } else { 0 };
         Ok(vec![run])
     }
 

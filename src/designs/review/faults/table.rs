@@ -155,7 +155,7 @@ impl Table {
     }
 
     /// The run of an experiment, if it was only screened.
-    pub(crate) fn screened(&self, experiment: usize) -> Option<&Run> {
+    fn screened(&self, experiment: usize) -> Option<&Run> {
         self.runs(Some(experiment))?.first().filter(|run| run.is_screened)
     }
 

@@ -412,7 +412,10 @@ pub(crate) fn unconfirmed(table: &Table, with_worst: bool) -> Vec<usize> {
         let worst = screened.max_by_key(|found| found.victims()).filter(|_| with_worst);
         cells.extend([alike[0].0.cell].into_iter().chain(worst.map(|found| found.cell)));
     }
-    cells.into_iter().filter_map(|cell| cell.experiment).collect()
+    let screened = cells.into_iter().filter(|cell| table.is_screened(cell));
+    Vec::from_iter(std::collections::BTreeSet::from_iter(
+        screened.filter_map(|cell| cell.experiment),
+    ))
 }
 
 /// Cells that look alike. Only the first is explained.

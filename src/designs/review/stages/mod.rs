@@ -4,7 +4,6 @@
 //! tried depends on the table alone, and not on the order in which it was filled.
 
 mod order;
-mod screening;
 #[cfg(test)]
 mod tests;
 
@@ -22,7 +21,6 @@ use crate::guesses;
 use crate::work::{Trial, Work};
 pub use order::Error;
 use order::{Order, Outcome};
-use screening::Screening;
 
 /// The most experiments of a trial, which share the cost of its order and its plan: the modes of a block.
 const BATCH: usize = 6;
@@ -101,8 +99,8 @@ pub struct Review {
     /// The findings of the table as it is now.
     findings: OnceCell<Findings>,
     reasons: Vec<(Cell, Reason)>,
-    /// `None` until all single faults have their first results.
-    screening: Option<Screening>,
+    /// Whether screened faults have been chosen for the real rate at least once.
+    has_confirmed: bool,
     added: Option<Added>,
     /// The id of a trial is the index of its task. There are none at the end.
     round: Vec<Task>,
@@ -136,7 +134,7 @@ impl Review {
             table,
             findings: OnceCell::new(),
             reasons: Vec::new(),
-            screening: None,
+            has_confirmed: false,
             added: None,
             round: Vec::new(),
             handed_out: 0,
@@ -197,9 +195,8 @@ impl Review {
                 let has_singles =
                     (0..table.singles()).all(|index| table.runs(Some(index)).is_some());
                 if self.settings.screens && has_singles {
-                    let is_first = self.screening.is_none();
-                    let screening = self.screening.get_or_insert_with(|| Screening::of(table));
-                    let open = screening.open(table, is_first);
+                    let is_first = !std::mem::replace(&mut self.has_confirmed, true);
+                    let open = crate::findings::unconfirmed(table, is_first);
                     if !open.is_empty() {
                         return open.into_iter().map(Task::Confirm).collect();
                     }

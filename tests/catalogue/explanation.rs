@@ -52,6 +52,8 @@ fn check(scenario: &Scenario, sim: &dyn Sim, context: &str) -> Vec<Event> {
             let (kind, loss) = match record.what {
                 EventKind::Delivered { kind, .. } => (kind, None),
                 EventKind::Lost { kind, why, .. } => (kind, Some(why)),
+                // A paused node has yet to get it.
+                EventKind::Sent { kind, .. } => (kind, None),
                 other => panic!("{context}: {other:?}"),
             };
             let kind = sim.info().messages[usize::from(kind)].name;
@@ -60,7 +62,8 @@ fn check(scenario: &Scenario, sim: &dyn Sim, context: &str) -> Vec<Event> {
                 (Some(arrow.id), arrow.kind, arrow.loss),
                 "{context}"
             );
-            assert_eq!(event.kind == Kind::Failure, loss.is_some(), "{context}");
+            let has_arrived = matches!(record.what, EventKind::Delivered { .. });
+            assert_eq!(event.kind == Kind::Failure, !has_arrived, "{context}");
         }
     }
     STAGES.iter().for_each(|size| check_numbers(sim, &events, *size, context));
@@ -190,7 +193,7 @@ fn many_faults_share_their_places_with_their_repairs() {
     let said = sentences(&format!("pattern raft\nseed 1\n{faults}\nuntil 5s"));
     assert_eq!(
         said[..2],
-        ["n0 crashes; 100 ms later, n0 restarts.", "n1 crashes; 100 ms later, n1 restarts."]
+        ["n0 crashes, and 100 ms later n0 restarts.", "n1 crashes, and 100 ms later n1 restarts."]
     );
     assert_eq!((said[2].as_str(), said.len()), ("n2, n3 and n4 crash.", EVENTS_MAX));
 }

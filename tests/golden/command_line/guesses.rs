@@ -30,7 +30,7 @@ const RESERVATION: &str = "Depends on the guess that api fails without clicks.";
 fn all_formats_name_the_guess_and_ask_about_it() {
     let review = |flags: &[&str]| printed(&[&QUICK[..], &["-"], flags].concat(), DESIGN).1;
     let question = "Does api fail if clicks is down?";
-    for text in [review(&[]), review(&["--markdown"])] {
+    for text in [review(&[]), review(&["--markdown"]).replace('`', "")] {
         for part in [
             "Follows from the files",
             TITLE,

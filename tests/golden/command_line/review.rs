@@ -52,12 +52,13 @@ fn the_report_is_a_list_of_findings() {
         assert!(text.lines().any(|printed| printed == line), "{line}: {text}");
     }
     assert!(
-        text.contains("\n3 expected outages: ") && text.contains(" pairs break a promise."),
+        text.contains("\n3 expected outages, without a finding: ")
+            && text.contains(" pairs break a promise."),
         "{text}"
     );
 
     let markdown = review(&["--markdown", "--page", "https://example.org/"]);
-    assert!(markdown.contains("\n### 1. my\\_api is a single point of failure\n"), "{markdown}");
+    assert!(markdown.contains("\n### 1. `my_api` is a single point of failure\n"), "{markdown}");
     assert!(markdown.contains("\n[Open the run](<https://example.org/#1"), "{markdown}");
 }
 
@@ -127,7 +128,8 @@ service worker replicas=2 workers=1\n  on jobs.new: work 150ms\nedge users -> jo
     let (status, text, _) = review(&["--markdown"]);
     assert!(text.contains("\n- 1 finding about capacity, and none from "), "{text}");
     assert!(
-        text.contains(&format!("### 1. {title}\n")) && !text.contains("faultline fix"),
+        text.contains("### 1. Too little capacity with `worker0` down\n")
+            && !text.contains("faultline fix"),
         "{text}"
     );
     assert_eq!(status, Some(0));
@@ -197,7 +199,7 @@ fn a_long_review_begins_with_the_work_ahead() {
     let repository = Repository::with(&[("calm.faultline", DESIGN)]);
     repository.write("busy.faultline", &DESIGN.replace("every 100ms", "closed 200"));
     for (args, present, absent) in [
-        ("busy.faultline", ["under 1 seed,", "--shard", "think="], "--seeds"),
+        ("busy.faultline", ["under 1 seed may take", "--shard", "think="], "--seeds"),
         ("calm.faultline --seeds 5000", ["5,000 seeds", "--seeds 1", "a lower rate"], "think="),
         ("--base main --annotations", ["::notice", "busy.faultline", "--for"], "--shard"),
     ] {

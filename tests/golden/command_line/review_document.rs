@@ -45,7 +45,9 @@ fn both_formats_have_the_repairs_and_decisions_and_keep_text_as_text() {
     for text in [&html, &rendered] {
         let (open, accepted) = text.split_once("<h2>Accepted findings").expect(text);
         assert!(open.contains("charged twice") && open.contains("idempotent"), "{open}");
-        for part in ["Workers per node: 16 for api", "Confirm on staging", "After 5 s, "] {
+        for part in
+            ["Workers per node: 16 for <code>api</code>", "Confirm on staging", "After 5 s, "]
+        {
             assert!(open.contains(part), "{part}: {open}");
         }
         for part in [
@@ -73,7 +75,7 @@ fn the_document_opens_again_with_its_decisions() {
 #[test]
 fn relying_on_an_external_to_deduplicate_is_an_assumption() {
     let assumes = |design: &str| {
-        review(design, &["--markdown", "--repairs=0"]).contains("honour idempotency keys: pay.")
+        review(design, &["--markdown", "--repairs=0"]).contains("honour idempotency keys: `pay`.")
     };
     assert!(assumes(&design().replace("retries=1", "retries=1 idempotent")));
     assert!(!assumes(&design()));
@@ -87,7 +89,7 @@ service api\n  on order: work exp(2ms,4); pay.charge\n  on look: work p50=1ms p9
 external pay latency=20ms~\n  on charge: fact charged
 edge api -> pay timeout=100ms retries=1\npromise charged at most once\n";
     let html = review(design, &["--html", "--no-engine", "--repairs=0"]);
-    assert!(html.contains("dependencies: pay (median 20ms, long tail)."));
+    assert!(html.contains("dependencies: <code>pay</code> (median 20ms, long tail)."));
     assert_eq!(html.matches("20ms~").count(), html.matches("latency=20ms~").count());
 }
 

@@ -32,6 +32,7 @@ mod since;
 mod survival;
 #[cfg(test)]
 mod tests;
+mod unconfirmed;
 mod weakness;
 pub(crate) mod words;
 
@@ -52,6 +53,7 @@ use reason::Topic;
 pub use reason::{Reason, TestedCause, explain};
 pub use ruling::{Ruling, decide, unmatched_sentence};
 pub use since::{Changes, EarlierReview};
+pub(crate) use unconfirmed::unconfirmed;
 pub use weakness::Weakness;
 
 /// What a review has found so far.
@@ -392,30 +394,6 @@ fn diagnose(
     by_key(&mut diagnoses, |diagnosis| obscurity(table, diagnosis));
     ranking::promote_worst(&mut diagnoses);
     (diagnoses, expected)
-}
-
-/// The screened experiments that a finding would quote: the clearest of each sort and of each id. `with_worst` adds those with
-/// the most victims, which can be compared only until some have run at the real rate.
-pub(crate) fn unconfirmed(table: &Table, with_worst: bool) -> Vec<usize> {
-    let (diagnoses, _) = diagnose(table, all_experiments(table));
-    let named =
-        Vec::from_iter(diagnoses.iter().map(|found| (found, identity::of_diagnosis(found))));
-    let sort = |found: &Diagnosis| (found.cause, found.block, found.callee);
-
-    let mut cells = Vec::from_iter(survival::worst_unpromised(table).map(|(cell, _)| cell));
-    for alike in gather(named.clone(), |one, other| one.1 == other.1) {
-        cells.push(alike[0].0.cell);
-    }
-    for alike in gather(named, |one, other| sort(one.0) == sort(other.0)) {
-        let screened =
-            alike.iter().rev().map(|(found, _)| found).filter(|found| found.run.is_screened);
-        let worst = screened.max_by_key(|found| found.victims()).filter(|_| with_worst);
-        cells.extend([alike[0].0.cell].into_iter().chain(worst.map(|found| found.cell)));
-    }
-    let screened = cells.into_iter().filter(|cell| table.is_screened(cell));
-    Vec::from_iter(std::collections::BTreeSet::from_iter(
-        screened.filter_map(|cell| cell.experiment),
-    ))
 }
 
 /// Cells that look alike. Only the first is explained.

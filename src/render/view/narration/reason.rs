@@ -56,7 +56,7 @@ pub fn reason(
     let state = figure.map(|figure| &*figure.sentence).filter(|sentence| !sentence.is_empty());
     let impact = design.and_then(|design| Impact::worst(design, sim, &run.episodes));
     let clause = match (figure.and_then(cause_of), design.zip(impact)) {
-        (Some(cause), _) if run.is_violated() => Some(cause.into()),
+        (Some(cause), _) if run.is_broken() => Some(cause.into()),
         (Some(cause), _) => Some(run.with_faults(cause)),
         (None, Some((design, impact))) => {
             let faults = named(sim, &impact.faults)?;

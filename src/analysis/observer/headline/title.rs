@@ -52,7 +52,6 @@ impl Title {
         };
         let second = others.iter().find(fits);
 
-        let failures = others.iter().find(|clause| clause.kind == Kind::Failures);
         if let Some(promise) = broken_promise {
             let with_promise = |harm: &str| {
                 let named = format!("{harm}, and the promise “{promise}” is broken");
@@ -62,9 +61,9 @@ impl Title {
                     format!("{harm}, and a promise is broken")
                 }
             };
-            match (first.kind, failures) {
+            match (first.kind, second) {
                 // A promise about requests has a count of its own, and two counts would compete.
-                (Kind::Guarantee, Some(Clause { title, .. })) => {
+                (Kind::Guarantee, Some(Clause { kind: Kind::Failures, title, .. })) => {
                     return Title { sentence: with_promise(&title.sentence), verdict };
                 }
                 // “27 duplicates” does not say of what.
@@ -78,6 +77,7 @@ impl Title {
         }
 
         // A message counts requests only up to its violation. Without the total, an outage would look small.
+        let failures = others.iter().find(|clause| clause.kind == Kind::Failures);
         if let (Kind::Guarantee, None, Some(failures)) = (first.kind, second, failures) {
             verdict = format!("{verdict}; {}", failures.lead);
         }

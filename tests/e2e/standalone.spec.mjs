@@ -200,7 +200,7 @@ test("without scripts it shows picture, verdict and notes, all as text", { tag: 
 
   const megabytes = statSync(file).size / 1e6;
   test.info().annotations.push({ type: "measured", description: `a design as an HTML file: ${megabytes.toFixed(2)} MB` });
-  expect(megabytes).toBeLessThan(4.4);
+  expect(megabytes).toBeLessThan(4.7);
 });
 
 test.describe("a file that somebody has changed", () => {

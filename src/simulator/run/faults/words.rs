@@ -1,6 +1,6 @@
 //! Puts episodes into words, in the present or the past tense. A clause stays short however many nodes it is about.
 
-use kernel::action::{Action, Timed};
+use kernel::action::{Action, LinkChange, Timed};
 use kernel::ids::{Names, NodeId};
 use kernel::order::by_key;
 use kernel::prose::{agree, count, list};
@@ -44,6 +44,21 @@ pub(crate) fn grouped(
     groups
 }
 
+impl Kind {
+    /// What one such fault is called, if it has a common name.
+    pub fn noun(self) -> Option<&'static str> {
+        Some(match self {
+            Kind::Partition { .. } => "partition",
+            Kind::Down => "crash",
+            Kind::Paused => "pause",
+            Kind::Slow => "slowdown",
+            Kind::Cut => "cut link",
+            Kind::Loss => "lossy network",
+            _ => return None,
+        })
+    }
+}
+
 impl Words<'_> {
     /// One group of [`grouped`] as a clause: `n0 and n1 are down`.
     pub(crate) fn clause(&self, group: &[Episode]) -> String {
@@ -71,7 +86,17 @@ impl Words<'_> {
             Kind::Duplication => {
                 format!("{who} {} messages", verb("duplicates", "duplicate", "duplicated"))
             }
-            Kind::Latency => format!("{who} {} a different latency", verb("has", "have", "had")),
+            Kind::Latency => {
+                let latency = match action {
+                    Action::Shape(_, LinkChange { latency: Some(latency), .. })
+                        if group.iter().all(|episode| episode.action == group[0].action) =>
+                    {
+                        format!("a latency of {latency}")
+                    }
+                    _ => "a different latency".into(),
+                };
+                format!("{who} {} {latency}", verb("has", "have", "had"))
+            }
             Kind::Reordering => {
                 format!("{who} {} messages", verb("reorders", "reorder", "reordered"))
             }

@@ -14,6 +14,8 @@ pub struct Leadership {
     changed_at: Option<Time>,
     /// The totals up to that change.
     totals: LeaderTimes,
+    /// The start and the length of the longest time without a leader that has ended.
+    vacancy: (Time, Duration),
 }
 
 /// The time since the first election, by the number of nodes that believed they led.
@@ -46,12 +48,25 @@ impl Leadership {
         totals
     }
 
+    /// When the longest time without a leader began, if it was longer than a handover.
+    pub fn vacant_from(&self, now: Time) -> Option<Time> {
+        let (from, length) = self.longest_vacancy(now);
+        (length >= HANDOVER).then_some(from)
+    }
+
+    fn longest_vacancy(&self, now: Time) -> (Time, Duration) {
+        let current = self.changed_at.filter(|_| self.leaders.is_empty());
+        let current = current.map(|from| (from, now.since(from)));
+        current.filter(|(_, length)| *length > self.vacancy.1).unwrap_or(self.vacancy)
+    }
+
     #[inline(never)]
     pub(crate) fn set(&mut self, now: Time, node: NodeId, leads: bool) {
         if self.leaders.contains(&node) == leads {
             return;
         }
         self.totals = self.up_to(now);
+        self.vacancy = self.longest_vacancy(now);
         self.changed_at = Some(now);
         self.leaders.retain(|leader| *leader != node);
         self.leaders.extend(leads.then_some(node));

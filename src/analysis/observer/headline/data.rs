@@ -48,22 +48,32 @@ pub(super) fn harms(parts: &[Statistics], report: Option<&Report>, has_wipe: boo
         Clause { detail: detail.clone(), ..clause.titled(count.phrase() + &detail) }
     });
 
-    let damaged = damage(parts).into_iter().map(|(damage, total)| {
-        let lead = format!("{} {}", number(total), agree(total, damage.one, damage.many));
-        Clause::new(Kind::Data, Tone::Harm, lead).about(total)
+    // Other damage can heal, so the promise that it has broken tells it.
+    let lasting =
+        damage(parts).into_iter().filter(|(damage, _)| damage.class != DamageClass::Other);
+    let damaged = lasting.map(|(damage, total)| {
+        Clause::new(Kind::Data, Tone::Harm, counted_damage(damage, total)).about(total)
     });
     counted.chain(damaged).collect()
 }
 
-/// The total of each kind of loss or duplication over all blocks of a design.
+/// The most frequent damage of a design, with losses and duplicates before all else.
+pub(super) fn gravest_damage(parts: &[Statistics]) -> Option<String> {
+    let totals = damage(parts).into_iter();
+    let (damage, total) =
+        totals.max_by_key(|(damage, total)| (damage.class != DamageClass::Other, *total))?;
+    Some(counted_damage(damage, total))
+}
+
+fn counted_damage(damage: &Damage, total: u64) -> String {
+    format!("{} {}", number(total), agree(total, damage.one, damage.many))
+}
+
+/// The total of each kind of damage over all blocks of a design.
 fn damage(parts: &[Statistics]) -> Vec<(&'static Damage, u64)> {
     let mut totals: Vec<(&Damage, u64)> = Vec::new();
     for counter in parts.iter().flat_map(counters).filter(|counter| counter.total > 0) {
         let Counted::Damage(_, damage) = counter.subject else { continue };
-        // Other damage can heal, so the promise that it has broken tells it.
-        if damage.class == DamageClass::Other {
-            continue;
-        }
         match totals.iter_mut().find(|(known, _)| *known == damage) {
             Some((_, total)) => *total += counter.total,
             None => totals.push((damage, counter.total)),

@@ -51,7 +51,7 @@ pub(super) fn broken(assessment: &Assessment, now: Time, labels: &Labels) -> Opt
     // A message is in the present tense, which would be untrue of what is over.
     let title = match kind {
         Kind::Recovered => Title {
-            sentence: format!("for a while, {}", in_past_tense(message(assessment))),
+            sentence: in_past_tense(message(assessment)),
             verdict: format!("{result}, at {at}"),
         },
         _ => Title { sentence: message(assessment).into(), verdict: lead.clone() },
@@ -105,7 +105,7 @@ pub(super) fn blocked(
 }
 
 /// The clause of a run without requests in which nothing is broken. `purpose` counts what the pattern exists for.
-pub(super) fn kept(assessments: &[Assessment], purpose: Option<String>) -> Clause {
+pub(super) fn kept(assessments: &[Assessment], purpose: Option<String>, has_fault: bool) -> Clause {
     let has = |result| count(assessments, result) > 0;
     let (kind, tone, lead) = match (has(PropertyResult::Holds), has(PropertyResult::Pending)) {
         (true, false) => (Kind::Well, Tone::Good, "no guarantee broken"),
@@ -114,7 +114,15 @@ pub(super) fn kept(assessments: &[Assessment], purpose: Option<String>) -> Claus
     };
     let clause = Clause::new(kind, tone, lead.into());
     let Some(purpose) = purpose else { return clause };
-    Clause { detail: format!("; {purpose}"), ..clause.titled(purpose) }
+
+    // A leader that can do nothing is no good news, although its allowance has not run out.
+    let is_awaited =
+        |found: &&Assessment| found.result == PropertyResult::Pending && found.violation.is_some();
+    let title = match assessments.iter().rfind(is_awaited).filter(|_| has_fault) {
+        Some(awaited) => format!("{purpose}, but {}", message(awaited)),
+        None => purpose.clone(),
+    };
+    Clause { detail: format!("; {purpose}"), ..clause.titled(title) }
 }
 
 fn message(assessment: &Assessment) -> &str {

@@ -32,10 +32,10 @@ pub(super) fn tenure(sim: &dyn Sim, ledger: &Ledger) -> Option<String> {
     Some(format!("exactly one leader for {}", share(times.one, times)))
 }
 
-/// `leaders overlapped for 2 s of 10 s`.
+/// `leaders overlapped for 2 s`.
 pub(super) fn overlap(sim: &dyn Sim, ledger: &Ledger) -> Option<String> {
     let times = times(sim, ledger).filter(|times| times.several > Duration::ZERO)?;
-    Some(format!("leaders overlapped for {}", share(times.several, times)))
+    Some(format!("leaders overlapped for {}", prose::duration(times.several)))
 }
 
 fn share(part: Duration, times: LeaderTimes) -> String {

@@ -36,6 +36,7 @@ use serde::Serialize;
 
 use crate::{Report, Service};
 use data::Durability;
+use title::Situation;
 pub use title::Title;
 
 /// What a headline leads with, the gravest first.
@@ -245,7 +246,7 @@ impl Headline {
             let success = requests::progress(&service).unwrap_or_else(|| {
                 let purpose = leaders::tenure(sim, ledger)
                     .or_else(|| detectors::accuracy(testimony.detection?));
-                guarantees::kept(assessments, purpose)
+                guarantees::kept(assessments, purpose, faults.is_some())
             });
             clauses.insert(0, success);
         }
@@ -257,16 +258,13 @@ impl Headline {
         // The page makes no report for a design, whose requests are in the ledger all the same.
         let has_users = report.is_some() || service.requests > 0;
         let durability = Durability::of(report, has_wipe && has_users);
-        let promise =
+        let broken_promise =
             broken.filter(|_| sim.language().is_some()).map(|(_, found)| found.property.name);
-        let title = Title::of(
-            &clauses,
-            promise,
-            durability,
-            is_withstood || service.requests == 0,
-            sim,
-            labels,
-        );
+        let is_withstood = is_withstood || service.requests == 0;
+        let damage = data::gravest_damage(&parts);
+        let situation =
+            Situation { sim, ledger, labels, broken_promise, damage, durability, is_withstood };
+        let title = Title::of(&clauses, &situation);
 
         let first = clauses.remove(0);
         let mut sentence = clauses.into_iter().fold(first, Clause::followed_by);

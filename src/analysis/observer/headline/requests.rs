@@ -118,7 +118,18 @@ pub(super) fn past_stall(sim: &dyn Sim, ledger: &Ledger, labels: &Labels) -> Opt
     Some(Clause { detail, ..Clause::new(Kind::Backlog, Tone::Warning, lead).titled(title) })
 }
 
-/// The mean latency before the first fault and under the faults, if it has risen by half or more.
+/// The longest time without a success, if that was under a fault and far longer than any other. It is no outage only because
+/// the pattern allows its requests to wait.
+pub(super) fn pause(sim: &dyn Sim, ledger: &Ledger) -> Option<Duration> {
+    let gaps = ledger.gaps(Class::Request);
+    let gap = gaps.longest?;
+    let middle = gap.from + Duration(gap.length().0 / 2);
+    let is_under_fault = faults::of(sim).iter().any(|episode| episode.lasts_at(middle));
+    let is_unusual = gap.length() >= OUTAGE_MIN_AMID_HARM.max(gaps.others.max() * 2);
+    (is_under_fault && is_unusual).then(|| gap.length())
+}
+
+/// The mean latency before the first fault and under the faults, if it has risen by a third or more.
 pub(super) fn slowdown(sim: &dyn Sim, ledger: &Ledger) -> Option<[Duration; 2]> {
     let episodes = faults::of(sim);
     let first_fault = episodes.first()?.from;
@@ -131,7 +142,7 @@ pub(super) fn slowdown(sim: &dyn Sim, ledger: &Ledger) -> Option<[Duration; 2]> 
 
     let before = mean(&|at| at + series.width() <= first_fault)?;
     let during = mean(&|at| episodes.iter().any(|episode| episode.lasts_at(at)))?;
-    (during.0 * 2 >= before.0 * 3 && during > before + SLOWDOWN_MIN).then_some([before, during])
+    (during.0 * 3 >= before.0 * 4 && during > before + SLOWDOWN_MIN).then_some([before, during])
 }
 
 /// Whether a request has been served that was wanted after all faults in force had begun.

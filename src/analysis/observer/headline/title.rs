@@ -11,7 +11,7 @@
 
 use kernel::prose::{self, capital};
 use pattern::labels::Labels;
-use pattern::ledger;
+use pattern::ledger::Ledger;
 use run::Sim;
 use run::faults;
 
@@ -30,132 +30,167 @@ pub struct Title {
     pub verdict: String,
 }
 
+/// What a title needs to know beside its clauses.
+pub(super) struct Situation<'a> {
+    pub sim: &'a dyn Sim,
+    pub ledger: &'a Ledger,
+    pub labels: &'a Labels,
+    /// The sentence of the gravest broken promise of a design.
+    pub broken_promise: Option<&'a str>,
+    /// The greatest damage that its promises have counted: `27 duplicates`.
+    pub damage: Option<String>,
+    pub durability: Durability,
+    /// Whether the system works under the faults in force.
+    pub is_withstood: bool,
+}
+
 impl Title {
-    /// The title of these clauses, the gravest first. `is_withstood` says that the system works under the faults in force.
-    pub(super) fn of(
-        clauses: &[Clause],
-        broken_promise: Option<&str>,
-        durability: Durability,
-        is_withstood: bool,
-        sim: &dyn Sim,
-        labels: &Labels,
-    ) -> Title {
+    /// The title of these clauses, the gravest first.
+    pub(super) fn of(clauses: &[Clause], run: &Situation) -> Title {
         let Some((first, others)) = clauses.split_first() else { return Title::default() };
-        let Title { mut sentence, mut verdict } = first.title.clone();
-
-        let words = |text: &str| text.split(' ').count();
-        let fits = |next: &&Clause| {
-            (next.kind <= Kind::Outage
-                || first.kind == Kind::Guarantee && next.kind == Kind::Backlog)
-                && next.title.verdict.is_empty()
-                && words(&sentence) + 1 + words(&next.title.sentence) <= WORDS_MAX
-        };
-        let second = others.iter().find(fits);
-
-        if let Some(promise) = broken_promise {
-            let with_promise = |harm: &str| {
-                let named = format!("{harm}, and the promise “{promise}” is broken");
-                if words(&named) <= WORDS_MAX {
-                    named
-                } else {
-                    format!("{harm}, and a promise is broken")
-                }
-            };
-            match (first.kind, second) {
-                // A promise about requests has a count of its own, and two counts would compete.
-                (Kind::Guarantee, Some(Clause { kind: Kind::Failures, title, .. })) => {
-                    return Title { sentence: with_promise(&title.sentence), verdict };
-                }
-                // “27 duplicates” does not say of what.
-                (Kind::Data, _) => {
-                    let verdict =
-                        second.map(|next| next.title.sentence.clone()).unwrap_or_default();
-                    return Title { sentence: with_promise(&sentence), verdict };
-                }
-                _ => {}
-            }
-        }
-
-        // A message counts requests only up to its violation. Without the total, an outage would look small.
-        let failures = others.iter().find(|clause| clause.kind == Kind::Failures);
-        if let (Kind::Guarantee, None, Some(failures)) = (first.kind, second, failures) {
-            verdict = format!("{verdict}; {}", failures.lead);
-        }
-
-        let testimony = sim.testimony();
-        let ledger = ledger::of(&testimony);
-        let succeeded = ledger.outcomes().succeeded;
-        // What users got comes before a known limitation, and before work that they do not wait for.
-        match (first.kind, first.tone, second) {
-            (Kind::Guarantee, Tone::Warning, Some(next)) if next.kind == Kind::Failures => {
-                let harm = capital(&next.title.sentence);
-                let limitation = in_sentence_case(sentence, &verdict, sim);
-                let sentence = labels.sentence(&limitation);
-                return Title {
-                    sentence: format!("{harm}. {sentence}"),
-                    verdict: labels.substitute(&verdict),
-                };
-            }
-            (Kind::Recovered, ..) if let Some(overlap) = leaders::overlap(sim, ledger) => {
-                sentence = format!("{sentence}; {overlap}");
-            }
-            (Kind::Backlog, ..) if is_withstood && succeeded > 0 => {
-                sentence =
-                    format!("{} succeeded, but {sentence}", prose::count(succeeded, "request"));
-            }
-            _ => {}
-        }
-
-        let ending = match (first.kind, durability, second) {
-            (Kind::Well, Durability::Unknown, _) => {
-                Some(", but whether data was lost is unknown".into())
-            }
-            (Kind::Well, ..)
-                if let Some(stall) = others.iter().find(|clause| clause.kind == Kind::Backlog) =>
+        let second = second_harm(first, others);
+        let of_promise = run.broken_promise.and_then(|name| of_promise(name, clauses, run));
+        of_promise.unwrap_or_else(|| match second {
+            // What users got comes before a known limitation.
+            Some(failures)
+                if (first.kind, first.tone) == (Kind::Guarantee, Tone::Warning)
+                    && failures.kind == Kind::Failures =>
             {
-                Some(format!(", but {}", stall.title.sentence))
+                let Title { sentence, verdict } = first.title.clone().finished(run);
+                let harm = capital(&failures.title.sentence);
+                Title { sentence: format!("{harm}. {sentence}"), verdict }
             }
-            (Kind::Well, ..) if let Some(means) = requests::slowdown(sim, ledger) => {
-                let [before, during] = means.map(prose::duration);
-                Some(format!(", but mean latency rose from {before} to {during} during the fault"))
+            _ => {
+                let mut title = opening(first, run);
+                title.sentence.extend(ending(first, second, others, run));
+                // A message counts requests only up to its violation. Without the total, an outage would look small.
+                let failures = others.iter().find(|clause| clause.kind == Kind::Failures);
+                if let (Kind::Guarantee, None, Some(failures)) = (first.kind, second, failures) {
+                    title.verdict += &format!("; {}", failures.lead);
+                }
+                title.finished(run)
             }
-            (Kind::Well, ..) => {
-                withstood(sim, is_withstood).map(|faults| format!(", despite the {faults}"))
-            }
-            (.., Some(next)) if verdict.is_empty() => {
-                Some(format!(", and {}", next.title.sentence))
-            }
-            // The message of a property has clauses of its own, which another one would blur.
-            (.., Some(next)) => Some(format!(". {}", capital(&next.title.sentence))),
-            (Kind::Outage, Durability::NothingLost, None) => Some(", but no data was lost".into()),
-            (Kind::Waiting, Durability::NothingLost, None) => Some("; no data was lost".into()),
-            _ => None,
-        };
-        sentence.extend(ending);
+        })
+    }
 
-        let sentence = in_sentence_case(sentence, &verdict, sim);
-        Title { sentence: labels.sentence(&sentence), verdict: labels.substitute(&verdict) }
+    fn finished(self, run: &Situation) -> Title {
+        let sentence = in_sentence_case(self.sentence, run.sim);
+        Title {
+            sentence: run.labels.sentence(&sentence),
+            verdict: run.labels.substitute(&self.verdict),
+        }
     }
 }
 
-/// Names and values keep their case, and in a design the sentence of a promise may begin with any name.
-fn in_sentence_case(sentence: String, verdict: &str, sim: &dyn Sim) -> String {
-    let first_word = sentence.split([' ', '’', '\'', ',']).next().unwrap_or_default();
-    let may_be_name = sim.names().find(first_word).is_some()
-        || first_word.contains('=')
-        || sim.language().is_some() && !verdict.is_empty();
-    if may_be_name { sentence } else { capital(&sentence) }
+fn words(text: &str) -> usize {
+    text.split(' ').count()
+}
+
+/// The next clause that is grave enough to be in a title, and short enough.
+fn second_harm<'a>(first: &Clause, others: &'a [Clause]) -> Option<&'a Clause> {
+    others.iter().find(|next| {
+        let is_grave = next.kind <= Kind::Outage
+            || first.kind == Kind::Guarantee && next.kind == Kind::Backlog;
+        is_grave
+            && next.title.verdict.is_empty()
+            && words(&first.title.sentence) + 1 + words(&next.title.sentence) <= WORDS_MAX
+    })
+}
+
+/// The title of a design with a broken promise, where the promise's message alone would lack a size or compete with one.
+fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Title> {
+    let broken = clauses.iter().find(|clause| clause.kind == Kind::Guarantee)?;
+    let Title { sentence: message, verdict } = &broken.title;
+    let failures = clauses.iter().find(|clause| clause.kind == Kind::Failures);
+
+    let Some(damage) = &run.damage else {
+        // A promise about requests counts them only up to its violation.
+        let sentence = failures?.title.sentence.clone();
+        return Some(Title { sentence, verdict: format!("“{promise}” {verdict}") });
+    };
+    // “27 duplicates” does not say of what, and one example does not say how many.
+    let sentence = format!("{message}; in all, {damage}");
+    let verdict = match failures {
+        Some(failures) => format!("{verdict}; {}", failures.title.sentence),
+        None => verdict.clone(),
+    };
+    Some(Title { sentence, verdict }.finished(run))
+}
+
+/// The gravest clause, with what gives it a size.
+fn opening(first: &Clause, run: &Situation) -> Title {
+    let Title { sentence, verdict } = first.title.clone();
+    let succeeded = run.ledger.outcomes().succeeded;
+    let sentence = match first.kind {
+        Kind::Recovered => match leaders::overlap(run.sim, run.ledger) {
+            Some(overlap) => format!("{overlap}: {sentence}"),
+            None => format!("for a while, {sentence}"),
+        },
+        // What users got comes before work that they do not wait for.
+        Kind::Backlog if run.is_withstood && succeeded > 0 => {
+            format!("{} succeeded, but {sentence}", prose::count(succeeded, "request"))
+        }
+        _ => sentence,
+    };
+    Title { sentence, verdict }
+}
+
+/// What follows the gravest clause, with its punctuation.
+fn ending(
+    first: &Clause,
+    second: Option<&Clause>,
+    others: &[Clause],
+    run: &Situation,
+) -> Option<String> {
+    Some(match (first.kind, run.durability, second) {
+        (Kind::Well, ..) => return price_of_success(others, run),
+        (.., Some(next)) if first.title.verdict.is_empty() => {
+            format!(", and {}", next.title.sentence)
+        }
+        // The message of a property has clauses of its own, which another one would blur.
+        (.., Some(next)) => format!(". {}", capital(&next.title.sentence)),
+        (Kind::Outage, Durability::NothingLost, None) => ", but no data was lost".into(),
+        (Kind::Waiting, Durability::NothingLost, None) => "; no data was lost".into(),
+        _ => return None,
+    })
+}
+
+/// What a run in which all went well has cost, or else what it has withstood.
+fn price_of_success(others: &[Clause], run: &Situation) -> Option<String> {
+    if run.durability == Durability::Unknown {
+        return Some(", but whether data was lost is unknown".into());
+    }
+    if let Some(stall) = others.iter().find(|clause| clause.kind == Kind::Backlog) {
+        return Some(format!(", but {}", stall.title.sentence));
+    }
+    if let Some(pause) = requests::pause(run.sim, run.ledger) {
+        return Some(format!(", but none for {} during the fault", prose::duration(pause)));
+    }
+    if let Some(means) = requests::slowdown(run.sim, run.ledger) {
+        let [before, during] = means.map(prose::duration);
+        return Some(format!(", but mean latency rose from {before} to {during} during the fault"));
+    }
+    withstood(run).map(|faults| format!(", despite the {faults}"))
+}
+
+/// Names and values keep their case. A block's name begins those of its nodes.
+fn in_sentence_case(sentence: String, sim: &dyn Sim) -> String {
+    let first_word = sentence.split([' ', '’', '\'', ',', '.', '[']).next().unwrap_or_default();
+    let mut names = sim.names().ids().map(|id| sim.names().of(id));
+    let is_name = names.any(|name| {
+        name.strip_prefix(first_word).is_some_and(|rest| rest.bytes().all(|c| c.is_ascii_digit()))
+    });
+    if is_name || first_word.contains('=') { sentence } else { capital(&sentence) }
 }
 
 /// One word for the faults in force, or else for those that are over.
-fn withstood(sim: &dyn Sim, is_withstood: bool) -> Option<&'static str> {
+fn withstood(run: &Situation) -> Option<&'static str> {
+    let Situation { sim, ledger, is_withstood, .. } = *run;
     let mut episodes = faults::of(sim);
     if episodes.iter().any(|episode| episode.until.is_none()) {
         episodes.retain(|episode| is_withstood && episode.until.is_none());
     } else {
         // A system that nobody has asked during a fault has not withstood it.
-        let testimony = sim.testimony();
-        let ledger = ledger::of(&testimony);
         episodes.retain(|episode| {
             let mut slots = ledger.series().slots();
             let has_no_users = ledger.outcomes().requests == 0 && episode.lasts_at(episode.from);
@@ -166,12 +201,7 @@ fn withstood(sim: &dyn Sim, is_withstood: bool) -> Option<&'static str> {
     let (first, last) = (episodes.first()?, episodes.last()?);
     Some(match first.kind {
         _ if first.action != last.action => "faults",
-        faults::Kind::Partition { .. } => "partition",
         faults::Kind::Down if episodes.len() > 1 => "crashes",
-        faults::Kind::Down => "crash",
-        faults::Kind::Paused => "pause",
-        faults::Kind::Slow => "slowdown",
-        faults::Kind::Loss => "lossy network",
-        _ => "fault",
+        kind => kind.noun().unwrap_or("fault"),
     })
 }

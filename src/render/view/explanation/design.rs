@@ -2,7 +2,7 @@
 
 use super::harm::stalled_work;
 use super::impact::Impact;
-use super::{Event, Explanation, Kind, Place, faults, finished, ordered};
+use super::{EVENTS_MAX, Event, Explanation, Kind, Place, faults, finished, ordered};
 use crate::architecture::scene::Step;
 use crate::narration::Narrator;
 use crate::steps::{FAILING_BELOW, StepKind, of_samples};
@@ -38,17 +38,27 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
         let is_new = known.as_ref().is_none_or(|(other, _)| *other != edge);
         is_new.then_some(Event { at: sample.to, kind: Kind::Failure, sentence, place })
     });
-    events.extend(failing.or_else(|| {
-        let impact = Impact::worst(design, sim, &episodes)?;
+    // The first calls that fail need not be those that hurt most, if there is a second fault.
+    let worst = Impact::worst(design, sim, &episodes, sim.now()).and_then(|impact| {
         let place = Place::Block(design.edges[impact.edge].from, Some(impact.edge));
-        let sentence = impact.event(design);
-        Some(Event { at: impact.faults.first()?.from, kind: Kind::Protocol, sentence, place })
-    }));
+        let at = impact.faults.last()?.from;
+        let is_news = match &failing {
+            Some(first) => impact.fails_requests() && first.at < at && first.place != place,
+            None => true,
+        };
+        is_news.then(|| Event { at, kind: Kind::Protocol, sentence: impact.event(design), place })
+    });
+    events.extend(failing.into_iter().chain(worst));
 
     let mut outcomes = of_samples(design, sim, scenario.until);
     outcomes.retain(|step| step.at <= sim.now());
     let users = Place::Block(loads(design).first().copied().unwrap_or(0), None);
-    if let Some(fall) = outcomes.iter().find(|step| step.kind == StepKind::Failure) {
+    // Of too many events, this one says least, since the headline has the failures too.
+    let has_room =
+        events.iter().filter(|event| event.kind != Kind::Repair).count() < EVENTS_MAX - 1;
+    if let Some(fall) =
+        outcomes.iter().find(|step| step.kind == StepKind::Failure).filter(|_| has_room)
+    {
         // The chart also counts overdue requests against the success rate, although they may yet succeed.
         let sample = samples.iter().find(|sample| sample.to == fall.at);
         let has_failures = |load: &usize| {

@@ -106,7 +106,9 @@ pub(super) fn add_recovery(
     let Some(repair) = events.iter_mut().find(is_final) else { return };
     let recovery =
         ends_outage(sim, repaired).then(|| "requests succeed again".into()).or(turning_point);
-    repair.sentence.extend(recovery.map(|clause| format!(", and then {clause}")));
+    let Some(clause) = recovery else { return };
+    let clause = without_subject_of(repair, &clause).unwrap_or(&clause);
+    repair.sentence += &format!(", and then {clause}");
 }
 
 /// Whether requests went unserved until a repair, and the latest one since has been served.
@@ -132,11 +134,24 @@ pub(super) fn join_neighbours(events: &mut Vec<Event>) {
         if events[index..index + 2].iter().all(Event::is_injected) {
             let later = events.remove(index + 1);
             let pause = prose::duration(later.at.since(events[index].at));
-            events[index].sentence += &format!(", and {pause} later {}", later.sentence);
+            let sequel = match without_subject_of(&events[index], &later.sentence) {
+                Some(predicate) => format!(", and {predicate} {pause} later"),
+                None => format!(", and {pause} later {}", later.sentence),
+            };
+            events[index].sentence += &sequel;
             if later.kind == Kind::Fault {
                 events[index].kind = Kind::Fault;
             }
         }
         index += 1;
     }
+}
+
+/// The rest of a clause whose subject is the one node that an event is about.
+fn without_subject_of<'a>(event: &Event, clause: &'a str) -> Option<&'a str> {
+    let is_of_one_node = matches!(&event.place, Place::Nodes(nodes) if nodes.len() == 1);
+    let (subject, _) = event.sentence.split_once(' ').filter(|_| is_of_one_node)?;
+    let predicate = clause.strip_prefix(subject)?.strip_prefix(' ')?;
+    // Otherwise the node is only the first of several subjects, or the word is an article.
+    (!predicate.starts_with("and ") && subject != "the").then_some(predicate)
 }

@@ -1,9 +1,9 @@
-//! The events that only the ledger knows of: a request that fails, and work that piles up.
+//! The events that only the ledger knows of: what became of the users' requests, and work that piles up.
 
 use super::{Event, Kind, Place};
 use kernel::prose;
-use kernel::time::Duration;
-use pattern::ledger;
+use kernel::time::{Duration, Time};
+use pattern::ledger::{self, Class, Failures, Ledger};
 use run::Sim;
 
 /// Work that has stood still for this long is not only waiting for a poll.
@@ -16,23 +16,80 @@ pub(super) fn unsaid(sim: &dyn Sim, events: &[Event]) -> Vec<Event> {
     };
     let testimony = sim.testimony();
     let ledger = ledger::of(&testimony);
-    let Some(failures) = ledger.failures() else { return stalled_work(sim, fault) };
+    let harm = match ledger.failures() {
+        Some(failures) => first_failure(ledger, failures, events),
+        None => long_wait(sim, ledger, fault.at),
+    };
+    let repaired = last_repair(events).unwrap_or(Time::NEVER);
+    match harm.filter(|harm| fault.at <= harm.at && harm.at < repaired) {
+        Some(harm) => vec![harm],
+        None if ledger.failures().is_none() => stalled_work(sim, fault),
+        None => Vec::new(),
+    }
+}
 
-    let is_of_client = |event: &Event| matches!(&event.place, Place::Nodes(nodes) if ledger.clients().any(|id| nodes.contains(&id)));
+/// The end of the last fault, unless another has begun since.
+fn last_repair(events: &[Event]) -> Option<Time> {
+    let last = events.iter().rfind(|event| event.is_injected())?;
+    (last.kind == Kind::Repair).then_some(last.at)
+}
+
+fn first_failure(ledger: &Ledger, failures: Failures, events: &[Event]) -> Option<Event> {
+    let is_of_client = |event: &Event| match &event.place {
+        Place::Nodes(nodes) => ledger.clients().any(|client| nodes.contains(&client)),
+        _ => false,
+    };
     let is_said = events
         .iter()
         .any(|event| !event.is_injected() && (event.at == failures.first || is_of_client(event)));
     // A rejection and a fallback are responses, for which the pattern has sentences.
     let outcomes = ledger.outcomes();
-    let repaired = events.iter().rfind(|event| event.kind == Kind::Repair);
-    let is_during =
-        fault.at <= failures.first && repaired.is_none_or(|end| failures.first < end.at);
-    if is_said || !is_during || outcomes.rejected + outcomes.degraded > 0 {
-        return Vec::new();
+    if is_said || outcomes.rejected + outcomes.degraded > 0 {
+        return None;
     }
     let wait = prose::duration(failures.first.since(failures.first_wanted));
     let sentence = format!("a request fails after {wait}");
-    vec![Event { at: failures.first, kind: Kind::Failure, sentence, place: Place::Nowhere }]
+    Some(Event { at: failures.first, kind: Kind::Failure, sentence, place: Place::Nowhere })
+}
+
+/// The moment after a fault at which requests that have not failed are overdue: all of a class, or else a single one.
+fn long_wait(sim: &dyn Sim, ledger: &Ledger, struck: Time) -> Option<Event> {
+    let overdue_after = ledger.overdue_after();
+    let hanging = ledger.waiting().min_by_key(|request| request.since).and_then(|oldest| {
+        let at = oldest.since.max(struck) + overdue_after;
+        let sentence = format!("{} keeps waiting", sim.names().of(oldest.client));
+        let place = Place::Nodes(vec![oldest.client]);
+        (at < sim.now()).then_some(Event { at, kind: Kind::Failure, sentence, place })
+    });
+
+    let classes = [(Class::Request, "requests"), (Class::Write, "writes"), (Class::Read, "reads")];
+    let outage = classes.into_iter().find_map(|(class, noun)| {
+        let gap = ledger.gaps(class).up_to(sim.now()).longest?;
+        let at = gap.from.max(struck) + overdue_after;
+        // A request that hangs keeps gaps open between the successes of other clients.
+        let is_between_successes =
+            hanging.as_ref().is_some_and(|hanging| hanging.at < gap.from || gap.to < sim.now());
+        let is_outage = at < gap.to && !is_between_successes;
+        let sentence = format!("{noun} wait, and none succeeds");
+        is_outage.then_some(Event { at, kind: Kind::Failure, sentence, place: Place::Nowhere })
+    });
+    outage.or(hanging)
+}
+
+/// The first request that is served after all that the list tells of a fault, if none has failed or is overdue.
+pub(super) fn unharmed(sim: &dyn Sim, events: &[Event]) -> Option<Event> {
+    let struck = events.iter().find(|event| event.kind == Kind::Fault)?.at;
+    let told = events.iter().rfind(|event| event.kind != Kind::Repair)?.at;
+    let testimony = sim.testimony();
+    let ledger = ledger::of(&testimony);
+    if ledger.failures().is_some() || long_wait(sim, ledger, struck).is_some() {
+        return None;
+    }
+
+    let (at, _) = ledger.series().slots().find(|(at, slot)| *at > told && slot.served > 0)?;
+    let sentence = "requests still succeed".into();
+    let event = Event { at, kind: Kind::Protocol, sentence, place: Place::Nowhere };
+    last_repair(events).is_none_or(|repaired| at < repaired).then_some(event)
 }
 
 /// The work that has piled up since a fault, which users do not notice, and when it moved again.

@@ -3,19 +3,24 @@
 //! An edge during a fault is compared with the same edge before it. So of two faults, the one that has failed no call
 //! is not named beside the one that has.
 
+use std::ops::Range;
+
 use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::architecture::{Architecture, Edge};
+use pattern::architecture::{Architecture, Edge, Kind as BlockKind};
+use pattern::statistics::{Counted, Counter, DamageClass, counters};
 use pattern::telemetry::Reason;
 use run::Sim;
-use run::faults::{self, Episode, Kind, Target};
+use run::faults::{Episode, Kind, Target};
 use run::monitor::{self, Window};
 
 /// Calls that a fault has hit can end this much later than the fault.
 const AFTERMATH: Duration = Duration::secs(1);
-/// Failures, retries and p99 must rise by this factor to count as an effect.
+/// Failures and retries must rise by this factor to count as an effect.
 const RISE: u64 = 2;
+/// The p99 must rise by half, and at least by this much.
+const DELAY_MIN: Duration = Duration::millis(5);
 /// A fault that was alone for this long is judged by that time.
 const ALONE_MIN: Duration = Duration::secs(1);
 /// Only this many of the latest faults are compared.
@@ -26,6 +31,8 @@ const COMPARED_MAX: usize = 8;
 enum Effect {
     /// Some nodes of the callee were out, and the calls succeeded as before.
     Rerouted,
+    /// All consumers of a broker were out, so its events waited.
+    Queued,
     Delayed,
     /// Attempts failed, but calls did not.
     Retried,
@@ -44,25 +51,42 @@ pub(crate) struct Impact {
     has_alternative: bool,
     /// Whether calls to the caller have failed meanwhile.
     has_spread: bool,
+    /// Whether calls were retried, and the callee has repeated an effect.
+    has_duplicates: bool,
 }
 
 impl Impact {
-    /// The gravest impact of any fault.
-    pub fn worst(design: &Architecture, sim: &dyn Sim, faults: &[Episode]) -> Option<Impact> {
+    /// The gravest impact of any fault that has begun by a time.
+    pub fn worst(
+        design: &Architecture,
+        sim: &dyn Sim,
+        faults: &[Episode],
+        by: Time,
+    ) -> Option<Impact> {
         let mut impacts = Vec::new();
-        for fault in faults.iter().rev().take(COMPARED_MAX) {
+        for fault in faults.iter().rev().filter(|fault| fault.from <= by).take(COMPARED_MAX) {
             let overlaps =
                 |other: &Episode| other.lasts_at(fault.from) || fault.lasts_at(other.from);
             for edge in struck_edges(design, sim, fault) {
                 let strikes = |other: &&Episode| {
                     overlaps(other) && struck_edges(design, sim, other).contains(&edge)
                 };
-                let faults = faults.iter().filter(strikes).copied().collect();
-                impacts.extend(Impact::on_edge(design, sim, edge, fault, faults));
+                let (striking, elsewhere): (Vec<Episode>, Vec<Episode>) =
+                    faults.iter().partition(strikes);
+                // What happens after a fault elsewhere may be that one's doing.
+                let onsets = elsewhere.iter().map(|other| other.from);
+                let end = fault.until.map_or(sim.now(), |until| sim.now().min(until + AFTERMATH));
+                let end = onsets.filter(|at| *at >= fault.from + ALONE_MIN).fold(end, Time::min);
+                impacts.extend(Impact::on_edge(design, sim, edge, fault.from..end, striking));
             }
         }
         impacts.into_iter().max_by_key(|impact| {
-            (impact.effect, !design.edges[impact.edge].is_async, impact.calls.failures())
+            (
+                impact.fails_requests(),
+                impact.effect,
+                !design.edges[impact.edge].is_async,
+                impact.calls.failures(),
+            )
         })
     }
 
@@ -70,19 +94,12 @@ impl Impact {
         design: &Architecture,
         sim: &dyn Sim,
         edge: usize,
-        fault: &Episode,
+        span: Range<Time>,
         faults: Vec<Episode>,
     ) -> Option<Impact> {
         let Edge { from: caller, to: callee, .. } = design.edges[edge];
-        let end = fault.until.map_or(sim.now(), |until| sim.now().min(until + AFTERMATH));
-        // What happens after a fault elsewhere may be that one's doing.
-        let later =
-            faults::of(sim).into_iter().filter(|other| other.from >= fault.from + ALONE_MIN);
-        let end = later
-            .filter(|other| !faults.contains(other))
-            .fold(end, |end, other| end.min(other.from));
-        let before = |part| Window::of(sim.samples(), part, Time::ZERO, fault.from);
-        let during = |part| Window::of(sim.samples(), part, fault.from, end);
+        let before = |part| Window::of(sim.samples(), part, Time::ZERO, span.start);
+        let during = |part| Window::of(sim.samples(), part, span.start, span.end);
         let has_risen = |part: usize, count: fn(&Window) -> u32| {
             let [earlier, later] = [before(part), during(part)];
             u64::from(count(&later)) * u64::from(earlier.requests.max(1))
@@ -92,19 +109,25 @@ impl Impact {
         let part = design.part_of_edge(edge);
         let calls = during(part);
         let p99 = |window: &Window| monitor::quantile(window, 990);
-        let is_slower = p99(&calls) > p99(&before(part)).map(|usual| usual * RISE);
+        let is_slower = p99(&calls)
+            > p99(&before(part)).map(|usual| usual + Duration(usual.0 / 2).max(DELAY_MIN));
         let is_out = |node: NodeId| faults.iter().any(|fault| is_taken_out(sim, fault, node));
         let nodes = || design.blocks[callee].ids();
         let has_alternative = nodes().any(is_out) && !nodes().all(is_out);
 
         let effect = if has_risen(part, Window::failures) {
             let is_served = !has_risen(caller, Window::failures)
-                && during(caller).successes >= calls.failures();
+                && during(caller).successes * 2 > during(caller).requests;
             if is_served { Effect::Absorbed } else { Effect::Failed }
         } else if has_risen(part, Window::retries) {
             Effect::Retried
         } else if is_slower && before(part).requests > 0 {
             Effect::Delayed
+        } else if design.blocks[caller].kind == BlockKind::Broker
+            && nodes().all(is_out)
+            && during(caller).successes > 0
+        {
+            Effect::Queued
         } else if has_alternative && calls.successes > 0 {
             Effect::Rerouted
         } else {
@@ -114,14 +137,24 @@ impl Impact {
             (0..design.edges.len()).filter(|other| design.edges[*other].to == caller);
         let has_spread =
             incoming.any(|other| has_risen(design.part_of_edge(other), Window::failures));
-        Some(Impact { faults, edge, effect, calls, has_alternative, has_spread })
+        let is_duplicate = |counter: &Counter| matches!(counter.subject, Counted::Damage(_, damage) if damage.class == DamageClass::Duplicated);
+        let has_duplicates = has_risen(part, Window::retries)
+            && counters(&sim.statistics()[callee]).iter().any(is_duplicate);
+        Some(Impact { faults, edge, effect, calls, has_alternative, has_spread, has_duplicates })
+    }
+
+    /// Whether the caller's own requests fail, whatever becomes of its calls.
+    pub(crate) fn fails_requests(&self) -> bool {
+        self.effect == Effect::Failed
+            || self.has_spread && matches!(self.effect, Effect::Delayed | Effect::Retried)
     }
 
     /// What the calls do, for the numbered list.
     pub(super) fn event(&self, design: &Architecture) -> String {
         let [from, to] = self.ends(design);
         match self.effect {
-            Effect::Rerouted => format!("the other nodes of {to} serve the calls from {from}"),
+            Effect::Rerouted => format!("{to} serves the calls from {from} as before"),
+            Effect::Queued => format!("{to} takes no events from {from}"),
             Effect::Delayed => format!("calls from {from} to {to} take longer"),
             Effect::Retried => format!("{from} retries its calls to {to}"),
             Effect::Absorbed | Effect::Failed => format!("calls from {from} to {to} fail"),
@@ -143,10 +176,15 @@ impl Impact {
 
         match self.effect {
             Effect::Rerouted => {
-                format!(
-                    "{faults}, but the other nodes of {to} {} its calls",
-                    tense("serve", "served")
-                )
+                format!("{faults}, but {calls} {} not need every node", tense("do", "did"))
+            }
+            Effect::Retried | Effect::Absorbed | Effect::Failed if self.has_duplicates => format!(
+                "{faults}, so {from} {} calls that {to} {} already executed",
+                tense("retries", "retried"),
+                tense("has", "had")
+            ),
+            Effect::Queued => {
+                format!("{faults}, so the events for {to} {} in {from}", tense("wait", "waited"))
             }
             Effect::Delayed | Effect::Retried if self.has_spread => format!(
                 "{faults}; {from} {} for {to}, while its own callers {} up",

@@ -178,8 +178,16 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     let mut events =
         roomier.filter(|events| events.len() <= EVENTS_MAX).unwrap_or_else(|| with_room(room));
 
-    // A list that has room left, and does not yet say what users got, says so.
-    let outcomes = harm::unsaid(sim, &events);
+    // What users got is worth more than the last detail of a request, but an election and a violation need every step.
+    let mut outcomes = harm::unsaid(sim, &events);
+    let is_full = events.len() >= EVENTS_MAX;
+    if is_full && !outcomes.is_empty() && room > THREAD_MIN && !thread.is_self_contained() {
+        events = with_room(room - 1);
+        outcomes = harm::unsaid(sim, &events);
+    }
+    if outcomes.is_empty() && gravest(results).is_none() {
+        outcomes.extend(harm::unharmed(sim, &events));
+    }
     events.extend(outcomes.into_iter().take(EVENTS_MAX.saturating_sub(events.len())));
     let mut events = ordered(events);
     if let Some(repair) = faults.last().filter(|event| event.kind == Kind::Repair) {

@@ -20,7 +20,7 @@ use scenario::sandbox::Declaration;
 const NAMED_MAX: usize = 3;
 
 /// What the kernel notes of the users of a demand, in any pattern.
-const GIVING_UP: &str = "a user gives up after {wait} => a user gives up after {wait}";
+const GIVING_UP: &str = "a user gives up after {wait} => a request times out after {wait}";
 
 pub(super) struct Sentences(Vec<Rule>);
 

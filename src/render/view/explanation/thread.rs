@@ -47,6 +47,8 @@ const BLAMED_MAX: usize = 3;
 const ROUTINE: usize = 4;
 /// How long before a fault the request that it hits may have begun.
 const REQUEST_SPAN: Duration = Duration::millis(250);
+/// What happens longer than this after a repair is not a part of the recovery.
+const RECOVERY_SPAN: Duration = Duration::secs(3);
 /// The number of deliveries that make up the current traffic.
 const RECENT: usize = 48;
 
@@ -64,6 +66,8 @@ pub(super) struct Thread<'a> {
     ranked: Vec<(Rank, Item)>,
     /// The event after which the subject was violated, if that is a violation.
     violated_in: Option<RecordId>,
+    /// Whether it is an election, or the violation of a property that should hold.
+    is_self_contained: bool,
     /// The first records of the latest faults that overlap, and of the time after them.
     incident: Option<(u32, Option<u32>)>,
 }
@@ -92,8 +96,15 @@ impl<'a> Thread<'a> {
         let incident = faults
             .first()
             .map(|first| (past.index_at(first.from), repaired.map(|at| past.index_at(at))));
-        let mut thread =
-            Thread { sim, past, sentences, ranked: Vec::new(), violated_in: None, incident };
+        let mut thread = Thread {
+            sim,
+            past,
+            sentences,
+            ranked: Vec::new(),
+            violated_in: None,
+            is_self_contained: false,
+            incident,
+        };
 
         // A limitation that is over gives way to a later fault.
         let is_current = |(severity, violation): &(Severity, &ViolationEvent)| {
@@ -103,7 +114,10 @@ impl<'a> Thread<'a> {
         let fault = main_fault(faults, ledger, sim.now());
         let entered = ledger.inputs().iter().rfind(|input| input.outcomes.requests > 0);
         match (gravest(results).filter(is_current), fault, entered) {
-            (Some((_, violation)), ..) => thread.violation(violation, episodes),
+            (Some((severity, violation)), ..) => {
+                thread.is_self_contained = severity > Severity::Limitation;
+                thread.violation(violation, episodes);
+            }
             (None, Some(fault), Some(request)) if request.handled.at >= fault.from => {
                 thread.request(request);
                 thread.fault(fault, BACKGROUND);
@@ -147,13 +161,17 @@ impl<'a> Thread<'a> {
                 && !self.sentences.is_giving_up(&point.clause)
                 && self.ranked.iter().all(|(_, item)| *item != Item::Change(point.record))
         };
-        let point =
-            self.turning_points(self.past.onwards(repaired), begun).into_iter().rfind(is_new)?;
+        let settled = self.past.index_at(self.past.get(RecordId(repaired))?.at + RECOVERY_SPAN);
+        let point = self.turning_points(repaired..settled, begun).into_iter().rfind(is_new)?;
         Some(self.sentences.say(&point.clause, self.sim, &[point.node], &[]))
     }
 
     pub fn is_violation(&self) -> bool {
         self.violated_in.is_some()
+    }
+
+    pub fn is_self_contained(&self) -> bool {
+        self.is_self_contained
     }
 
     fn is_repeat(&self, known: Item, item: Item) -> bool {
@@ -209,10 +227,8 @@ impl<'a> Thread<'a> {
         self.causes(violation.record, SUBJECT);
 
         let earlier = &episodes[..episodes.partition_point(|fault| fault.from <= violation.at)];
-        let period = latest_incident(earlier)
-            .first()
-            .map(|fault| self.past.index_at(fault.from)..violation.record.0);
-        let Some(period) = period else { return self.rivals() };
+        let Some(fault) = latest_incident(earlier).first() else { return self.rivals() };
+        let period = self.past.index_at(fault.from)..violation.record.0;
         for point in self.turning_points(period.clone(), period.start) {
             self.add(
                 Item::Change(point.record),
@@ -228,7 +244,8 @@ impl<'a> Thread<'a> {
         let on_thread = self.messages().find(|message| {
             message.is_lost() && !message.is_heartbeat(self.sim.info()) && !is_retry(*message)
         });
-        match on_thread.or_else(|| self.first_loss(period)) {
+        let held = || self.held(fault, period.end).filter(|held| !self.is_client(held.course.to));
+        match on_thread.or_else(|| self.first_loss(period.clone())).or_else(held) {
             Some(lost) => {
                 let rank = if lost.is_heartbeat(self.sim.info()) { CLOSE } else { SUBJECT };
                 self.add(Item::Message(lost), rank);
@@ -263,6 +280,7 @@ impl<'a> Thread<'a> {
                 self.ranked.truncate(known);
             }
             self.add(Item::Change(main.record), rank);
+            self.is_self_contained = main.is_promotion;
         }
         let has_own_giving_up = points
             .iter()
@@ -289,22 +307,18 @@ impl<'a> Thread<'a> {
         }
         // A lost heartbeat shows how the fault was noticed, but not what it has done to a request.
         let is_request = |message: &Message| !message.is_heartbeat(self.sim.info());
-        let held = match (fault.kind, fault.target) {
-            (faults::Kind::Paused, Target::Node(node)) => self
-                .past
-                .sent_to(node, self.past.action_at(fault.from).0..period.end)
-                .find(is_request),
-            _ => None,
-        };
         let is_call = |message: &Message| {
             fault.target == Target::Node(message.course.to) && is_request(message)
         };
+        let first_call = self.past.messages(period.clone()).find(is_call);
         let first_loss = self.first_loss(period.clone());
-        let hit = (own_loss.filter(is_request).or(held))
+        // A slow node loses nothing, so a loss is another fault's doing.
+        let delayed = first_call.filter(|_| fault.kind == faults::Kind::Slow);
+        let hit = (own_loss.filter(is_request).or(self.held(fault, period.end)).or(delayed))
             .or(first_loss.filter(is_request))
             .or(own_loss)
             .or(first_loss)
-            .or_else(|| self.past.messages(period.clone()).find(is_call));
+            .or(first_call);
         let Some(hit) = hit else { return };
         self.add(Item::Message(hit), rank + CLOSE);
         let Some(sender) = self.past.handler_of(hit) else { return };
@@ -314,13 +328,34 @@ impl<'a> Thread<'a> {
         }
 
         // What got through well before the fault is routine, and not a part of the request that it has hit.
-        let recent = self.past.index_at(fault.from - REQUEST_SPAN);
+        let attempt = self.attempt_of(sender).map_or(0, |begun| begun.0.min(period.start));
+        let recent = self.past.index_at(fault.from - REQUEST_SPAN).max(attempt);
         let is_routine = |message: &Message| {
             message.end.0
                 < if message.is_heartbeat(self.sim.info()) { period.start } else { recent }
         };
         let routine: Vec<Item> = self.messages().filter(is_routine).map(Item::Message).collect();
         self.ranked.retain(|(_, item)| !routine.contains(item));
+    }
+
+    /// The first request that waits for a paused node, up to a record.
+    fn held(&self, fault: &Episode, until: u32) -> Option<Message> {
+        let (faults::Kind::Paused, Target::Node(node)) = (fault.kind, fault.target) else {
+            return None;
+        };
+        let resumed = fault.until.map_or(until, |at| self.past.index_at(at).min(until));
+        let mut sent = self.past.sent_to(node, self.past.action_at(fault.from).0..resumed);
+        sent.find(|message| !message.is_heartbeat(self.sim.info()))
+    }
+
+    /// The timer of a client with which the attempt began that has led to an event.
+    fn attempt_of(&self, event: RecordId) -> Option<RecordId> {
+        let causes = std::iter::successors(Some(event), |id| Some(self.past.get(*id)?.cause));
+        causes.take(CAUSES_MAX).find(|id| {
+            self.past.get(*id).is_some_and(|record| {
+                matches!(record.what, EventKind::Expired { .. }) && self.is_client(record.node)
+            })
+        })
     }
 
     fn request(&mut self, request: &InputRequests) {
@@ -546,14 +581,14 @@ fn latest_incident(episodes: &[Episode]) -> &[Episode] {
     &episodes[first..]
 }
 
-/// Of overlapping faults, the last one before the longest outage, or else the last one.
+/// Of overlapping faults, the last one before the longest outage or time without a leader, or else the last one.
 fn main_fault<'a>(faults: &'a [Episode], ledger: &Ledger, now: Time) -> Option<&'a Episode> {
     let gaps = Class::ALL.iter().filter_map(|class| ledger.gaps(*class).up_to(now).longest);
     let outage =
         gaps.max_by_key(|gap| gap.length()).filter(|gap| gap.length() > ledger.overdue_after());
-    let before = outage.and_then(|gap| {
-        faults.iter().rfind(|fault| fault.from <= gap.from + ledger.overdue_after())
-    });
+    let noticed = outage.map(|gap| gap.from + ledger.overdue_after());
+    let noticed = noticed.or(ledger.leadership().vacant_from(now));
+    let before = noticed.and_then(|at| faults.iter().rfind(|fault| fault.from <= at));
     let at = before.or(faults.last())?.from;
     faults.iter().find(|fault| fault.from == at)
 }

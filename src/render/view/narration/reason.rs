@@ -3,7 +3,8 @@
 //! | the run has | the sentence |
 //! |---|---|
 //! | a violation whose cause its figure marks | that cause |
-//! | users who have suffered | the faults of that time, and what the pattern needs their nodes for |
+//! | users who have suffered | the faults of that time, and the obstacle that they are, or what the pattern needs their nodes for |
+//! | a known limitation | the faults of that time, and why the pattern does not guarantee the property |
 //! | users who were served under a fault | that fault, and why the pattern can do without its nodes |
 //! | a stale leader, or anything else that a figure tells | the figure's sentence |
 //! | a design | the fault, and what it has done to calls ([`Impact`]), or that the outage has outlasted it |
@@ -19,15 +20,17 @@ use kernel::ids::NodeId;
 use kernel::prose;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
+use pattern::clients::obstacle_in;
 use pattern::declare::Outline;
 use pattern::figure::Figure;
 use pattern::figure::cause::cause_of;
-use pattern::ledger::{self, Class, HANDOVER, Ledger};
+use pattern::ledger::{self, Class, Ledger};
 use run::Sim;
 use run::assessment::Assessment;
 use run::faults::{self, Episode, Kind, Target};
+use run::frame::PropertyStatus;
 
-/// A figure's sentence takes a fault after it only up to this many words in all.
+/// A sentence names its faults in full only up to this many words in all.
 const WORDS_MAX: usize = 26;
 
 /// Harm is over after this long without a failure. The traffic of a live run asks at least this often.
@@ -51,28 +54,31 @@ pub fn reason(
         ledger: ledger::of(&testimony),
         episodes,
         violation: gravest(results).map(|(severity, violation)| (severity, violation.at)),
+        limitation: limitation(results),
+        obstacle: obstacle_in(&testimony),
     };
 
     let state = figure.map(|figure| &*figure.sentence).filter(|sentence| !sentence.is_empty());
-    let impact = design.and_then(|design| Impact::worst(design, sim, &run.episodes));
-    let clause = match (figure.and_then(cause_of), design.zip(impact)) {
-        (Some(cause), _) if run.is_broken() => Some(cause.into()),
-        (Some(cause), _) => Some(run.with_faults(cause)),
-        (None, Some((design, impact))) => {
-            let faults = named(sim, &impact.faults)?;
-            Some(match run.outage_since_repair().map(prose::duration) {
-                Some(length) => {
-                    format!("{faults}, and {length} later the system has still not recovered")
-                }
-                None => impact.reason(design, &faults),
-            })
-        }
-        (None, None) => (run.earlier_faults())
+    let clause = match figure.and_then(cause_of) {
+        Some(cause) if run.is_broken() => Some(cause.into()),
+        Some(cause) => Some(run.with_faults(cause)),
+        None => (design.and_then(|design| run.impact(design)))
+            .or_else(|| run.earlier_faults())
             .or_else(|| run.present_need(state.is_some()))
             .or_else(|| Some(run.with_faults(state?)))
             .or_else(|| run.present_faults(design)),
     };
     Some(text::sentence(&clause?, sim.names()))
+}
+
+/// Why the pattern does not guarantee the property whose violation is the gravest, if it does not.
+fn limitation(results: &[Assessment]) -> Option<&'static str> {
+    let (_, violation) = gravest(results)?;
+    let is_its = |found: &&Assessment| match &found.property.status {
+        PropertyStatus::Violated(own) => std::ptr::eq(own, violation),
+        _ => false,
+    };
+    results.iter().find(is_its)?.property.limit
 }
 
 /// Faults as a clause, with their length if they began and ended together: `n0 was down for 2 s`.
@@ -86,6 +92,15 @@ fn named(sim: &dyn Sim, faults: &[Episode]) -> Option<String> {
     })
 }
 
+/// Two simultaneous faults of different kinds, without their nodes: `a crash and a partition overlapped`.
+fn overlap(faults: &[Episode]) -> Option<String> {
+    let [first, second] = faults else { return None };
+    let [one, other] = [first.kind.noun()?, second.kind.noun()?];
+    let verb =
+        if faults.iter().all(|fault| fault.until.is_none()) { "overlap" } else { "overlapped" };
+    (one != other && first.lasts_at(second.from)).then(|| format!("a {one} and a {other} {verb}"))
+}
+
 struct Evidence<'a> {
     sim: &'a dyn Sim,
     ledger: &'a Ledger,
@@ -93,6 +108,9 @@ struct Evidence<'a> {
     episodes: Vec<Episode>,
     /// The gravest violation, and its time.
     violation: Option<(Severity, Time)>,
+    limitation: Option<&'static str>,
+    /// What the pattern has found to keep requests from being served now.
+    obstacle: Option<&'static str>,
 }
 
 impl Evidence<'_> {
@@ -121,8 +139,18 @@ impl Evidence<'_> {
         let failure =
             self.ledger.failures().map(|failures| (failures.first_wanted, failures.first));
 
-        let earliest = outages.chain(failure).min_by_key(|(_, noticed)| *noticed);
+        let is_election = self.ledger.outcomes().requests == 0;
+        let vacancy = self.ledger.leadership().vacant_from(self.sim.now()).filter(|_| is_election);
+
+        let harms = outages.chain(failure).chain(vacancy.map(|from| (from, from)));
+        let earliest = harms.min_by_key(|(_, noticed)| *noticed);
         self.violation.map(|(_, at)| (at, at)).or(earliest)
+    }
+
+    /// The first second in which accepted work stood still, if it did for longer.
+    fn stall(&self) -> Option<(Time, Time)> {
+        let stalls = self.ledger.backlogs().iter().map(|backlog| backlog.longest_stall);
+        stalls.filter(|(from, to)| *from + CALM < *to).map(|(from, _)| (from, from + CALM)).min()
     }
 
     fn has_hanging_request(&self) -> bool {
@@ -132,10 +160,7 @@ impl Evidence<'_> {
 
     /// Whether requests have failed or hung, or an election has been without a leader.
     fn has_suffered(&self) -> bool {
-        let is_election = self.ledger.outcomes().requests == 0;
-        self.onset().is_some()
-            || self.has_hanging_request()
-            || is_election && self.ledger.leadership().up_to(self.sim.now()).none >= HANDOVER
+        self.onset().is_some() || self.has_hanging_request()
     }
 
     /// Whether users have suffered, and no longer do.
@@ -143,8 +168,8 @@ impl Evidence<'_> {
         let (ledger, now) = (self.ledger, self.sim.now());
         let has_failed_lately =
             ledger.failures().is_some_and(|failures| now.since(failures.last) < CALM);
-        let hangs = self.has_hanging_request();
-        self.onset().is_some() && !has_failed_lately && !hangs && !self.is_broken()
+        let goes_on = has_failed_lately || self.has_hanging_request() || self.is_broken();
+        self.onset().is_some() && !goes_on
     }
 
     /// For how long all faults have been over, if nothing has been served since, for longer than a recovery takes.
@@ -155,12 +180,35 @@ impl Evidence<'_> {
         Some(self.sim.now().since(repaired)).filter(|length| *length >= RECOVERY_MAX)
     }
 
+    /// What the faults have done to the calls of a design.
+    fn impact(&self, design: &Architecture) -> Option<String> {
+        let worst_by = |at| Impact::worst(design, self.sim, &self.episodes, at);
+        let worst = worst_by(self.sim.now())?;
+        let faults = named(self.sim, &worst.faults)?;
+        if let Some(length) = self.outage_since_repair().map(prose::duration) {
+            return Some(format!(
+                "{faults}, and {length} later the system has still not recovered"
+            ));
+        }
+
+        // A fault cannot explain a promise that was broken before it.
+        let broken_at = self.violation.map(|(_, at)| at).filter(|at| *at < worst.faults[0].from);
+        Some(match broken_at.and_then(worst_by) {
+            Some(first) => {
+                let reason = first.reason(design, &named(self.sim, &first.faults)?);
+                format!("{reason}; later, {faults}")
+            }
+            None => worst.reason(design, &faults),
+        })
+    }
+
     /// How the outcome relates to the faults, if those in force do not explain it.
     fn earlier_faults(&self) -> Option<String> {
         let mut faults = self.episodes.iter();
         let newest = self.lasting().map(|fault| fault.from).max();
         let Some((earliest, latest)) = self.onset() else {
-            let faults = self.lasting_at(faults.next_back().filter(|_| newest.is_none())?.from);
+            let last = faults.next_back().filter(|_| newest.is_none())?;
+            let faults = self.blamed(self.lasting_at(last.from));
             return self.with_need(&faults).or_else(|| named(self.sim, &faults));
         };
         let overlaps = |fault: &&Episode| {
@@ -201,7 +249,7 @@ impl Evidence<'_> {
 
     /// Of simultaneous faults, the one after which the harm began, with all faults of its role under which it went on.
     fn blamed(&self, simultaneous: Vec<Episode>) -> Vec<Episode> {
-        let Some((earliest, latest)) = self.onset() else { return simultaneous };
+        let Some((earliest, latest)) = self.onset().or(self.stall()) else { return simultaneous };
         let trigger = simultaneous.iter().rfind(|fault| fault.from <= latest);
         let Some(purpose) = trigger.and_then(|fault| self.need_of(fault, Need::Purpose)) else {
             return simultaneous;
@@ -261,10 +309,20 @@ impl Evidence<'_> {
 
     fn with_need(&self, faults: &[Episode]) -> Option<String> {
         let named = named(self.sim, faults)?;
-        match self.tolerance(faults) {
-            Some(tolerance) => Some(format!("{named}, but {tolerance}")),
-            None => Some(format!("{named}; {}", self.shared_need(faults, Need::Purpose)?)),
+        if let Some(tolerance) = self.tolerance(faults) {
+            return Some(format!("{named}, but {tolerance}"));
         }
+        // What the pattern has checked in this run says more than what its nodes are for.
+        let is_present = self.has_hanging_request() && self.lasting().eq(faults);
+        if let Some(obstacle) = self.obstacle.filter(|_| is_present) {
+            return Some(format!("{named}, so {obstacle}"));
+        }
+        let has_hurt_users = self.ledger.failures().is_some() || self.has_hanging_request();
+        let limitation = self.limitation.filter(|_| self.is_broken() && !has_hurt_users);
+        let mechanism =
+            limitation.map(String::from).or_else(|| self.shared_need(faults, Need::Purpose))?;
+        let is_long = format!("{named} {mechanism}").split(' ').count() > WORDS_MAX;
+        Some(format!("{}; {mechanism}", overlap(faults).filter(|_| is_long).unwrap_or(named)))
     }
 
     /// The faults in force with what they mean to the pattern, unless a figure has more to say.

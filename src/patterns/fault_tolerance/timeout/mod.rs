@@ -229,8 +229,9 @@ fn user_still_waits(_: &Timeout, (): &mut (), cluster: &Cluster<Timeout>, id: No
         begun.map(|request| (request.user, cluster.monotonic(request.user).since(request.due)));
     cluster.violation_if(late.filter(|(_, by)| *by > Duration::ZERO), |(user, by)| {
         format!(
-            "{} starts on a request {by} after {} timed out",
+            "{} starts on a request {} after {} has timed out",
             cluster.name(id),
+            kernel::prose::duration(by),
             cluster.name(user)
         )
     })

@@ -128,8 +128,11 @@ fn stranded_client(rules: &ServiceDiscovery, cluster: &Nodes) -> Option<(NodeId,
 fn sentence(it: &ServiceDiscovery, cluster: &Nodes) -> String {
     let (name, listed) = (|id| cluster.name(id), cluster.disk(THE_REGISTRY).listed);
     let lists = || keepers(it).filter_map(|id| Some((id, list(cluster, id)?)));
-    let stale =
-        lists().find_map(|(id, list)| Some((id, list.iter().find(|it| is_gone(cluster, *it))?)));
+    // A registry that is down lists nothing, whatever its disk has.
+    let is_registry_up = stopped(cluster, THE_REGISTRY).is_none();
+    let stale = lists()
+        .skip(usize::from(!is_registry_up))
+        .find_map(|(id, list)| Some((id, list.iter().find(|it| is_gone(cluster, *it))?)));
     let is_cut = |id: NodeId| {
         stopped(cluster, id).is_none() && obstacle(cluster, id, THE_REGISTRY).is_some()
     };
@@ -139,6 +142,11 @@ fn sentence(it: &ServiceDiscovery, cluster: &Nodes) -> String {
         copies().find_map(|(id, list)| Some((id, list.iter().find(|it| cluster.is_cut(id, *it))?)));
     if let Some((client, reason)) = stranded_client(it, cluster) {
         format!("{reason}, so the calls of {} fail", name(client))
+    } else if !is_registry_up && copies().all(|(_, list)| list.is_empty()) {
+        format!(
+            "{} cannot respond, and no client has a cached list, so every call fails",
+            name(THE_REGISTRY)
+        )
     } else if let Some((keeper, gone)) = stale {
         format!(
             "{} is gone, but {} still lists it, so calls to it are lost",

@@ -151,7 +151,10 @@ fn forward(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
 fn own_commands(_: &Cqrs, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     cluster.violation_if(client(cluster, id).and_then(Client::misses), |position| {
         blame_sender(cluster);
-        format!("{} does not see its own command, event {position}: a stale read", cluster.name(id))
+        format!(
+            "a stale read: {} does not see its own write, which is event {position}",
+            cluster.name(id)
+        )
     })
 }
 

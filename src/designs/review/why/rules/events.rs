@@ -10,7 +10,9 @@ use pattern::tracing::{Change, Effect};
 use super::failures::has_died;
 use super::processes::one_off;
 use super::{is_slower, skew};
-use crate::why::evidence::{Consumers, Delivery, Edge, Events, Fate, Flow, Tally, Wait, Window};
+use crate::why::evidence::{
+    Consumers, Delivery, Edge, Events, Fate, Flow, Impairment, Tally, Wait, Window,
+};
 use crate::why::graph::{Answer, Question};
 use crate::why::recording::waits::{self, Piece};
 use crate::why::recording::{Run, Subscription, heaviest, median};
@@ -189,6 +191,10 @@ fn consumers(
     at: Time,
 ) -> Option<Consumers> {
     let span = piece.span;
+    // The response to a paused consumer has long been there, so its callee is not to blame.
+    if run.impaired(span.node, piece.window(), Impairment::Paused).is_some() {
+        return None;
+    }
     let (callee, alike): (_, Vec<SpanRef>) = match piece.wait {
         Wait::Call(_) => (Some(run.edge_of(span).to), run.calls(run.edge_of(span)).collect()),
         Wait::Work => (None, run.consumed(edge).collect()),

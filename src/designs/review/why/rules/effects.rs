@@ -6,6 +6,7 @@ use pattern::telemetry::{OperationKind, Reason};
 use pattern::tracing::{Activity, Effect};
 
 use super::failures::has_died;
+use super::rows::lost_writes;
 use crate::why::evidence::{
     Edge, Effects, Events, Finding, Flaw, Goal, InDoubt, Interruption, Repetition,
 };
@@ -344,8 +345,13 @@ fn stuck_outbox<'a>(
         .filter(|call| call.error.is_some() || call.end > at);
     let has_gone = !run.is_serving(node, at) || run.last_takeover(node, at).is_some();
     let finding = Effects::StuckOutbox { edge, request: effect.request(), node }.at(effect.mark.at);
-    (is_unpublished && (slowest.is_some() || has_gone))
-        .then(|| Answer::from(finding).asks(slowest.map(|call| Question::trouble(call, at))))
+    (is_unpublished && (slowest.is_some() || has_gone)).then(|| {
+        match lost_writes(run, node).filter(|_| has_gone) {
+            // The outbox is a table like any other, so a failover that drops a commit drops its event.
+            Some(loss) => Answer::from(finding).and(loss),
+            None => Answer::from(finding).asks(slowest.map(|call| Question::trouble(call, at))),
+        }
+    })
 }
 
 /// All has ended well, so the steps or their conditions leave the goal out.

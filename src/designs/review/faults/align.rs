@@ -1,12 +1,13 @@
 //! Gives two versions of a design the same faults.
 //!
 //! A plan follows from its design, so a change also changes its own test: without its rate limit, a design gets a smaller
-//! surge. Each version therefore gets the other's faults as well. Parts are matched by name, so renames are undone first.
+//! surge. Each version therefore gets the other's faults as well.
 
 use kernel::time::Duration;
 use language::model::Claim;
 
-use super::fault::{Fault, Length, Mode, Scope, Target};
+use super::correspondence::Correspondence;
+use super::fault::{Fault, Length, Mode};
 use super::plan::Plan;
 use super::run::Run;
 use super::size::Size;
@@ -33,8 +34,9 @@ impl Plan {
     }
 
     fn adopt(&mut self, other: &Plan) {
-        for original in &other.faults {
-            for fault in self.translate(other, original) {
+        // Each version has its own story.
+        for original in other.faults.iter().filter(|fault| fault.mode != Mode::Story) {
+            for fault in Correspondence::between(other, self).faults(original) {
                 let slow_work = &mut self.targets[fault.target].slow_work;
                 *slow_work = other.targets[original.target].slow_work.max(*slow_work);
 
@@ -51,7 +53,8 @@ impl Plan {
 
     /// The indices of the faults that stand for one of another version. There are none if only that has the part.
     pub fn equivalents(&self, other: &Plan, fault: &Fault) -> Vec<usize> {
-        self.translate(other, fault).iter().filter_map(|fault| self.index_of(fault)).collect()
+        let faults = Correspondence::between(other, self).faults(fault);
+        faults.iter().filter_map(|fault| self.index_of(fault)).collect()
     }
 
     /// Finds a fault, or one that only differs in how long it has to be watched.
@@ -68,63 +71,6 @@ impl Plan {
             (fault.target, fault.mode, fault.traffic, length)
         };
         self.faults.iter().position(|fault| identity(fault) == identity(wanted))
-    }
-
-    fn translate(&self, other: &Plan, fault: &Fault) -> Vec<Fault> {
-        let wanted = &other.targets[fault.target];
-        let find = |fits: &dyn Fn(&Target) -> bool| {
-            let all = (0..self.targets.len()).map(|target| Fault { target, ..*fault });
-            let found: Vec<Fault> =
-                all.filter(|own| fits(&self.targets[own.target]) && self.can_try(own)).collect();
-            (!found.is_empty()).then_some(found)
-        };
-        let is_namesake = |target: &Target| target.name == wanted.name;
-        let blocks = other.names_in(wanted, false);
-        let is_peer = |target: &Target| {
-            target.scope == wanted.scope && self.names_in(target, false) == blocks
-        };
-
-        let found = match wanted.scope {
-            // The node with the same role, or else each single node: `db` stands for `db0` and `db1`.
-            Scope::Node => find(&|target| is_peer(target) && target.detail == wanted.detail)
-                .or_else(|| find(&is_peer))
-                .or_else(|| find(&is_namesake)),
-            Scope::Zone => {
-                // Blocks that move from one zone to another were a single point of failure before.
-                let confined = other.names_in(wanted, true);
-                let is_former_home = |zone: &Target| {
-                    let own = self.names_in(zone, true);
-                    !confined.is_empty() && confined.iter().all(|name| own.contains(name))
-                };
-                let distance = |zone: &Target| {
-                    let own = self.names_in(zone, false);
-                    own.len() + blocks.len()
-                        - 2 * own.iter().filter(|name| blocks.contains(name)).count()
-                };
-                let is_zone = |target: &Target| target.scope == Scope::Zone;
-                let nearest =
-                    self.targets.iter().filter(|target| is_zone(target)).map(distance).min();
-                find(&|target| is_zone(target) && (is_namesake(target) || is_former_home(target)))
-                    .or_else(|| {
-                        find(&|target| is_zone(target) && Some(distance(target)) == nearest)
-                    })
-            }
-            // Its name changes with a call in the opposite direction.
-            Scope::Edge => find(&is_peer),
-            Scope::Block | Scope::Region | Scope::Load => find(&is_namesake),
-            Scope::Story => None,
-        };
-        found.unwrap_or_default()
-    }
-
-    /// The sorted names of the blocks of a target, or of those that have no node elsewhere.
-    fn names_in(&self, target: &Target, only_confined: bool) -> Vec<&str> {
-        let blocks = target.blocks.iter().map(|block| &self.model.blocks[*block]);
-        let blocks = blocks
-            .filter(|block| !only_confined || block.ids().all(|node| target.nodes.contains(&node)));
-        let mut names: Vec<&str> = blocks.map(|block| block.name.as_str()).collect();
-        names.sort_unstable();
-        names
     }
 
     /// Runs faults under one seed, and measures their [`Plan::damage`].

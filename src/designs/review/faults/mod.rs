@@ -6,6 +6,7 @@
 
 mod aim;
 mod align;
+mod correspondence;
 mod derive;
 #[cfg(test)]
 mod derived_tests;
@@ -33,6 +34,7 @@ mod warm;
 
 pub use self::run::Run;
 pub use align::Damage;
+pub(crate) use correspondence::Correspondence;
 pub use fault::{Fault, Length, Mode, Scope, Target, Timer};
 pub use forecast::{Forecast, Traffic};
 pub use plan::{PAIRS_MAX, Plan};

@@ -2,7 +2,8 @@
 
 use scenario::Scenario;
 
-use super::fault::{Fault, Scope, Target};
+use super::correspondence::Correspondence;
+use super::fault::Fault;
 use super::plan::Plan;
 use super::survey::{Options, Survey};
 
@@ -29,7 +30,7 @@ impl Plan {
 
         // The same fault has to meet the same requests.
         for original in &self.targets {
-            if let Some(index) = plan.same_target(self, original) {
+            for index in Correspondence::between(self, &plan).targets(original, &|_| true) {
                 plan.targets[index].onset = original.onset;
             }
         }
@@ -38,24 +39,6 @@ impl Plan {
 
     /// The fault that stands for one of the original plan.
     pub(crate) fn counterpart(&self, original: &Plan, fault: Fault) -> Option<Fault> {
-        let same = self.same_target(original, &original.targets[fault.target])?;
-        // A deploy of a block's only node becomes one of all its replicas.
-        let siblings = (same..self.targets.len())
-            .take_while(|other| self.targets[*other].blocks == self.targets[same].blocks);
-        siblings.map(|target| Fault { target, ..fault }).find(|fault| self.can_try(fault))
-    }
-
-    /// Where a block has gained or lost replicas, one node stands for one node.
-    fn same_target(&self, original: &Plan, wanted: &Target) -> Option<usize> {
-        let is_same = |target: &Target| target.scope == wanted.scope && target.name == wanted.name;
-        let is_node_of_its_block = |target: &Target| {
-            matches!(wanted.scope, Scope::Node | Scope::Block)
-                && target.scope == Scope::Node
-                && self.block_name(target.blocks[0]) == original.block_name(wanted.blocks[0])
-        };
-        self.targets
-            .iter()
-            .position(is_same)
-            .or_else(|| self.targets.iter().position(is_node_of_its_block))
+        Correspondence::between(original, self).fault(&fault)
     }
 }

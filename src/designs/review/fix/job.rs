@@ -105,6 +105,8 @@ pub struct Failure {
 pub struct Diagnosis {
     /// The clause that follows “because”.
     pub cause: Option<String>,
+    /// Whether an experiment has confirmed it. Otherwise it only repeats the fault.
+    pub is_tested: bool,
     /// Whether the cause is that a block has only one node, zone or region.
     pub is_single_point: bool,
     /// The tested cause first.

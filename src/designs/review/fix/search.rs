@@ -378,7 +378,7 @@ impl Search {
     }
 
     fn after_diagnosis(&mut self) {
-        let Diagnosis { cause, is_single_point, troubles, cures } = take(&mut self.diagnosis);
+        let Diagnosis { cause, is_single_point, troubles, cures, .. } = take(&mut self.diagnosis);
         self.baseline = take(&mut self.current.results.measurement);
         let mut others = self.goal().judged.clone();
         others.retain(|other| self.baseline.broken.contains(other) && !self.goal().is_aim(*other));
@@ -489,14 +489,14 @@ impl Search {
 
     /// Another fault still damages the same data. That is another finding only if it has another cause.
     fn after_second_diagnosis(&mut self) {
-        let Diagnosis { cause, troubles, .. } = take(&mut self.diagnosis);
+        let Diagnosis { cause, is_tested, troubles, .. } = take(&mut self.diagnosis);
         let results = &mut self.current.results;
         if troubles.first() == self.cause.as_ref() {
             results
                 .objection
                 .get_or_insert("a review still finds the same cause with another fault".into());
         }
-        results.side_effects.other_cause = cause;
+        results.side_effects.other_cause = cause.filter(|_| is_tested);
         if results.are_good() { self.list() } else { self.next_size() }
     }
 

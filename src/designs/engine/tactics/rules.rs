@@ -51,7 +51,9 @@ impl Rule {
                 "The new failover would lose acknowledged writes, because replication stays asynchronous."
             }
             Rule::PoolsFit => "The pools would have more connections than their server accepts.",
-            Rule::TimeoutsNest => "A caller would time out before the calls that it waits for.",
+            Rule::TimeoutsNest => {
+                "The calls would then take longer than their caller's timeout, so shorten their own timeouts first."
+            }
             Rule::WorkersHaveWork => "The added capacity would get no work.",
             Rule::SafeRetries => "A retry would repeat an effect.",
             Rule::FewRetries => "That many retries would only wait for the fault to end.",

@@ -117,13 +117,13 @@ remedies! {
         "Each site needs the data, and the capacity for all traffic.";
     AUTOMATIC_FAILOVER "automatic failover" "replication/write-survives" Edits(redundancy::automatic_failover)
         "Let {to} fail over automatically"
-        "With automatic failover, a long pause of the primary also triggers one." "A third party or a majority decides, and fences the old primary.";
+        "A long pause of the primary then triggers a failover too." "A third party or a majority decides, and fences the old primary.";
     BRIDGE_FAILOVER "bridging" "retry/back-off" Advice(calls::can_bridge_failover)
         "Retry the calls to {to}, with short timeouts, back-off and idempotency keys, for as long as its failover takes"
         "Requests are slow meanwhile, and hold their workers. If that costs too much, accept that they fail during a failover.";
     ACCEPT_FAILOVER "acceptance" "replication/write-survives" Advice(|_| true)
-        "Accept the outage while {to} fails over, or take {to} out of the request with a cache or a queue"
-        "Some calls to {to} cannot wait as long as its failover takes, so retries would not help them.";
+        "Accept the outage while {to} fails over, or bridge it outside the request: serve reads from a cache, and buffer writes"
+        "Reads can be stale, and writes finish later. Retries are no alternative, since some calls to {to} cannot wait for its failover.";
     ARBITER "arbiter" "replication/sync-blocks" Edits(redundancy::arbiter)
         "Let an arbiter drop a silent standby of {to}"
         "Writes have one copy fewer until the standby has caught up." "The arbiter runs in another failure domain.";
@@ -231,10 +231,10 @@ remedies! {
         "Entries can be as old as the outage, which permissions and balances must not be.";
     WARM_CACHE "warm cache" "design/cold-cache" Advice(|_| true)
         "Warm a cold cache before it gets all traffic, or give {to} the capacity for all misses"
-        "A cache that {to} cannot do without needs replicas, like any store.";
+        "Either costs money, and a cache that {to} cannot do without needs replicas, like any store.";
     SINGLE_FLIGHT "single flight" "design/single-flight" Edits(capacity::single_flight)
         "Let only one request for each key refill the cache from {to}"
-        "The others wait for that request." "Fills are coordinated across all calling nodes.";
+        "Other requests for that key wait for it." "Fills are coordinated across all calling nodes.";
     CACHE_SIZE "cache size" "design/cold-cache" Edits(capacity::cache_size)
         "Make room in the cache for the working set of {to}"
         "The cache needs more memory." "There are no more keys than in the design.";
@@ -345,7 +345,7 @@ remedies! {
         "A poison message takes longer to reach the dead-letter queue. If the broker cannot delay a redelivery, use a retry queue with a TTL.";
     COMMIT_AFTER "commit order" "delivery/early-ack" Edits(events::commit_after)
         "Let {to} acknowledge an event only after processing it"
-        "After a crash, events are delivered again." "Its effects can be made idempotent, and an event that always fails is set aside.";
+        "After a crash, an event can be delivered again." "Its effects can be made idempotent, and an event that always fails is set aside.";
     QUEUE_BOUND "queue bound" "design/bounded-queue" Advice(|_| true)
         "Bound each queue of {to}, so that one stalled consumer cannot block all producers"
         "A consumer that falls that far behind misses events, unless they can be replayed.";

@@ -123,7 +123,10 @@ pub struct Size {
 impl Cure {
     /// Its words and its trade-off, as sentences.
     pub fn advice(&self) -> String {
-        format!("{}. {}", self.words, self.trade_off).trim_end().into()
+        match self.trade_off.as_str() {
+            "" => format!("{}.", self.words),
+            trade_off => format!("{}. Trade-off: {trade_off}", self.words),
+        }
     }
 }
 

@@ -30,7 +30,10 @@ pub fn of(table: &Table) -> Survival {
     let undecided: Vec<Cell> =
         cells().filter(|cell| cell.outcome() == Outcome::Undecided).collect();
     let undecided = (!undecided.is_empty()).then(|| Folded {
-        sentence: format!("A promise stays undecided with {}.", faults(table, &undecided)),
+        sentence: format!(
+            "With {}, the runs do not show whether every promise holds.",
+            faults(table, &undecided)
+        ),
         cells: undecided,
     });
 

@@ -187,8 +187,9 @@ impl Report {
 
     /// The changes that are no repair, in one sentence.
     pub fn did_not_help(&self) -> Option<String> {
-        let all: Vec<String> = self.unhelpful.iter().map(|it| it.lines.join(" and ")).collect();
-        (!all.is_empty()).then(|| format!("Tried and rejected: {}.", all.join("; ")))
+        let all: Vec<String> =
+            self.unhelpful.iter().map(|change| format!("“{}”", change.lines.join("; "))).collect();
+        (!all.is_empty()).then(|| format!("Tried, and not enough alone: {}.", all.join("; ")))
     }
 
     /// Notes why a candidate is no repair.

@@ -31,6 +31,8 @@ impl Names {
             if !is_quoted && !is_ordinary && self.0.iter().any(|known| known == word) {
                 marked += &(plain(&std::mem::take(&mut prose)) + &name(word));
                 prose += &piece[word.len()..];
+            } else if piece == "->" && !is_quoted {
+                prose += "→";
             } else {
                 prose += piece;
             }

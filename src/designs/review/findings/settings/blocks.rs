@@ -229,7 +229,7 @@ fn harsh_liveness(read: &mut Evidence) -> Option<String> {
     {
         let callee = read.name(edge.to);
         sentences.push(format!(
-            "The probe of {name} needs {callee}, so an outage of {callee} restarts every replica."
+            "The probe of {name} needs {callee}, so an outage of {callee} that outlasts its failure threshold restarts every replica."
         ));
     }
     let stall = further_probes + probe.timeout;

@@ -114,7 +114,11 @@ impl Writer<'_> {
         let hit = (0..system.architecture.blocks.len()).filter(|other| case.is_hit(*other));
         let mut troubled = hit.chain(behind.map(|other| other.site(system).target()));
         let callee = troubled.find(|other| need::waits_for(&system.model, operation, *other))?;
-        Some(format!("{cause}: its operation {} depends on {}", operation.name, self.block(callee)))
+        Some(format!(
+            "{cause}: it runs “{}”, which depends on {}",
+            operation.name,
+            self.block(callee)
+        ))
     }
 
     /// Adds the block for which the holders of a pool mostly wait, unless the pool is that of its connections.

@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use super::fingerprint::fingerprint;
 use kernel::ids::{MessageId, NodeId, Numbers};
+use kernel::order::by_key;
 use kernel::rng::Rng;
 use pattern::{HasKind, Pattern};
 use run::exploration::Budget;
@@ -84,7 +85,10 @@ impl<P: Pattern> Machine<P> {
 
     /// Updates its fingerprint after a change.
     pub fn update_fingerprint(&mut self) {
-        self.timers.sort_by_key(HasKind::kind);
+        // The standard library's sort would be compiled for each pattern, and most events leave the timers in order.
+        if !self.timers.is_sorted_by_key(HasKind::kind) {
+            by_key(&mut self.timers, |timer| timer.kind().into());
+        }
         self.print = fingerprint(&(&self.node, &self.disk, &self.timers, self.given));
     }
 }

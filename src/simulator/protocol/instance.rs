@@ -22,7 +22,7 @@ use slab::Slab;
 
 use crate::Pattern;
 use crate::bugs::Mutation;
-use crate::checker::{Checker, Occasion};
+use crate::checker::{self, Conditions, Moment, Occasion, PropertyKinds, Typed};
 use crate::clients::{Evidence, Journal, Sighting, Testimony, testimony_of};
 use crate::cluster::{Cause, Trigger};
 use crate::declare::{AlwaysCheck, Check, Cluster, Nodes};
@@ -30,6 +30,7 @@ use crate::figure::{Figure, Illustrated};
 use crate::handler::{self, Event, Handled, Subject};
 use crate::ledger;
 use crate::statistics::Statistics;
+use crate::survivors::SurvivorWaits;
 use crate::tracing::Tracer;
 use crate::view::{MessageView, NodeView, collect};
 
@@ -117,7 +118,9 @@ pub struct Instance<P: Pattern> {
     members: Members<P>,
     /// The messages in flight or waiting.
     messages: Slab<P::Msg>,
-    checker: Checker<P>,
+    /// What the checks remember.
+    audit: P::Audit,
+    survivor_waits: SurvivorWaits,
     journal: Journal,
     /// What runs instead of the handlers, in tests.
     mutant: Option<Rc<Mutant<P>>>,
@@ -159,13 +162,14 @@ impl<P: Pattern> Instance<P> {
             members: Members { list, names: shared(&config.names), cause: Cause::NONE },
             messages: Slab::new(),
             journal: Journal::default(),
-            checker: Checker { audit: P::Audit::default(), survivors: Default::default() },
+            audit: P::Audit::default(),
+            survivor_waits: SurvivorWaits::default(),
             mutant: None,
             illustrated: None,
         }
     }
 
-    /// The same with these disks for the first nodes.
+    /// Gives the first nodes these disks.
     pub fn with_disks(mut self, disks: Vec<P::Disk>) -> Instance<P> {
         for (member, disk) in self.members.list.iter_mut().zip(disks) {
             member.disk = disk;
@@ -173,7 +177,7 @@ impl<P: Pattern> Instance<P> {
         self
     }
 
-    /// The same with a planted bug.
+    /// Plants a bug.
     pub fn with_mutation(mut self, mutation: &'static Mutation<P>) -> Instance<P> {
         self.mutant = Some(Rc::new(|pattern, config, journal, subject, event| {
             subject.lend(config, Some(journal), |node, disk, cx| {
@@ -186,7 +190,7 @@ impl<P: Pattern> Instance<P> {
     /// Whether the check that ends a known limitation holds for all nodes.
     fn has_ended(&self, cluster: &Cluster<P>, index: usize) -> bool {
         let holds = |check: AlwaysCheck<P>| {
-            let mut audit = self.checker.audit.clone();
+            let mut audit = self.audit.clone();
             cluster.ids().all(|id| check(&self.pattern, &mut audit, cluster, id).is_ok())
         };
         P::PROPERTIES.get(index).and_then(|property| property.until).is_some_and(holds)
@@ -200,7 +204,12 @@ impl<P: Pattern> Instance<P> {
         on: Occasion,
         safety: PropertySet,
     ) {
-        self.checker.check((&self.pattern, &self.members), (world, recorder), on, safety);
+        let Instance { pattern, members, audit, .. } = self;
+        checker::check_event(pattern, members, audit, world, recorder, on, safety);
+    }
+
+    fn conditions(&self) -> Typed<'_, P> {
+        Typed { pattern: &self.pattern, members: &self.members, audit: &self.audit }
     }
 
     /// Shows the illustrator what actions have done to the nodes.
@@ -245,7 +254,7 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
     }
 
     fn awaited(&self, record: RecordId, now: Time, index: usize) -> Option<(String, Duration)> {
-        let (cluster, audit) = (self.cluster(record, now), &self.checker.audit);
+        let (cluster, audit) = (self.cluster(record, now), &self.audit);
         match P::PROPERTIES.get(index)?.check {
             Check::Eventually { happened, awaited, within } => {
                 let open = !happened(&self.pattern, audit, &cluster);
@@ -258,15 +267,16 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
     }
 
     fn progress(&self, world: &World, now: Time, index: usize) -> Progress {
-        self.checker.progress((&self.pattern, &self.members), (world, now), index)
+        let at = Moment::between_events(world, now);
+        checker::progress(&self.conditions(), &self.survivor_waits, at, index)
     }
 
     fn outstanding(&self, world: &World, now: Time, index: usize) -> Vec<u64> {
-        self.checker.outstanding(&self.pattern, &self.members.at(world, now), index)
+        self.conditions().outstanding(index, Moment::between_events(world, now))
     }
 
     fn unmet_assumption(&self, world: &World, index: usize) -> Option<String> {
-        Checker::unmet_assumption(&self.pattern, world.links.usual().into(), index)
+        checker::unmet_assumption(&self.conditions(), world.links.usual().into(), index)
     }
 
     fn is_over_in(&self, world: &World, now: Time, index: usize) -> bool {
@@ -284,14 +294,14 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
     fn statistics(&self, world: &World, now: Time) -> Vec<Statistics> {
         let cluster = self.members.at(world, now);
         let mut parts = self.pattern.statistics(&cluster);
-        self.pattern.count_damage(&self.checker.audit, &cluster, &mut parts);
+        self.pattern.count_damage(&self.audit, &cluster, &mut parts);
         parts
     }
 
     fn testimony(&self, world: &World, now: Time) -> Testimony {
         let evidence = Evidence {
             cluster: &self.members.at(world, now),
-            audit: &self.checker.audit,
+            audit: &self.audit,
             in_flight: collect(self.messages.iter().map(|(_, message)| message)),
             journal: &self.journal,
         };
@@ -399,13 +409,13 @@ impl<P: Pattern> Protocol for Instance<P> {
         let node = member.node.as_ref();
         let now = node.and_then(|node| self.pattern.fingerprint(node, &member.disk));
         let changed = now.is_none() || replace(&mut member.checked, now) != now;
-        let safety = if changed { Checker::<P>::SAFETY } else { 0 };
+        let safety = if changed { const { PropertyKinds::of::<P>().safety } } else { 0 };
         let trigger = self.members.cause.trigger;
         self.check_on(world, recorder, Occasion { id, record, trigger }, safety);
     }
 
     fn prepare(&mut self, world: &mut World) {
-        Checker::prepare(&self.pattern, world);
+        checker::prepare(&self.conditions(), world);
         world.set_forgotten_max(P::RECORDS_MAX);
         if let Some(geography) = self.pattern.geography() {
             world.links.set_geography(geography);
@@ -413,7 +423,7 @@ impl<P: Pattern> Protocol for Instance<P> {
     }
 
     fn memory(&self, world: &World) -> u64 {
-        self.pattern.memory(&self.checker.audit, &self.members.at(world, world.now))
+        self.pattern.memory(&self.audit, &self.members.at(world, world.now))
     }
 
     fn check_crash(
@@ -427,7 +437,7 @@ impl<P: Pattern> Protocol for Instance<P> {
         self.journal.ledger.begin_event(ledger::Event { node: id, at: world.now, record });
         self.journal.ledger.crash();
         let crash = Occasion { id, record, trigger: Trigger::Other };
-        self.check_on(world, recorder, crash, Checker::<P>::AFTER_CRASHES);
+        self.check_on(world, recorder, crash, const { PropertyKinds::of::<P>().after_crashes });
     }
 
     fn check_deadline(
@@ -444,7 +454,9 @@ impl<P: Pattern> Protocol for Instance<P> {
 
     fn poll(&mut self, world: &mut World, config: &Config) -> Option<Duration> {
         self.show_actions(world);
-        self.checker.poll((&self.pattern, &self.members), world, config.is_only_judged)
+        let Instance { pattern, members, audit, survivor_waits, .. } = self;
+        let conditions = Typed { pattern, members, audit };
+        checker::poll(&conditions, survivor_waits, world, config.is_only_judged)
     }
 
     fn state_hash(&self, id: NodeId) -> Option<u64> {
@@ -511,7 +523,7 @@ impl<P: Pattern> Members<P> {
 
     /// The nodes in a world, for a check outside of an event.
     pub(crate) fn at<'a>(&'a self, world: &'a World, now: Time) -> Cluster<'a, P> {
-        Cluster::new(self, NodeId(0), RecordId(world.records), now).within(world, Trigger::Other)
+        Moment::between_events(world, now).cluster(self)
     }
 }
 

@@ -1,6 +1,16 @@
 //! The scope of a property: when it applies, what exercises it, and what it assumes.
 //!
-//! [`properties!`](crate::properties) calls the methods of [`Scope`] for the clauses after a check.
+//! A check alone would claim too much. “No job runs twice” holds trivially if no job has run, means nothing without
+//! workers, and is not the protocol's fault if the lease is shorter than a round trip. A [`Scope`] says so:
+//!
+//! | clause | the property's result if the clause says no |
+//! |---|---|
+//! | [`only_if`](Scope::only_if) there are workers | *not applicable*, and it is not checked |
+//! | [`subject`](Scope::subject): a job has run | *not exercised*, in place of a tick |
+//! | [`assumes`](Scope::assumes) that the lease outlasts a round trip | *weak configuration*, in place of a violation |
+//!
+//! [`properties!`](crate::properties) calls these methods for the clauses that follow a check, and the checker
+//! evaluates them. The second half of this file is the [`Network`], in whose terms assumptions and allowances are stated.
 
 use kernel::action::{LinkSettings, Ppm};
 use kernel::dist::{LONG_TAIL, Latency};
@@ -16,7 +26,7 @@ use crate::odds::{attempts, both, not};
 pub type Subject<P> = fn(&P, &<P as Pattern>::Audit, &Cluster<P>, NodeId) -> bool;
 /// Checks what a property assumes of the parameters and the network; the error says what is not so.
 pub type Assumption<P> = fn(&P, Network) -> Result<(), String>;
-/// The same if it depends on options.
+/// An [`Assumption`] that depends on options.
 type AssumptionWith<P> = fn(&P, Options<P>, Network) -> Result<(), String>;
 /// Whether a property applies, if that depends on options.
 type AppliesWith<P> = fn(&P, Options<P>) -> bool;
@@ -80,7 +90,7 @@ impl<P: Pattern> Scope<P> {
         Scope { only_if: Some((reason, applies)), ..self }
     }
 
-    /// The same if that depends on the options of an extended pattern.
+    /// [`Scope::only_if`] for a condition on the options of an extended pattern.
     #[doc(hidden)]
     pub const fn only_with(self, reason: &'static str, applies: AppliesWith<P>) -> Scope<P> {
         Scope { only_with: Some((reason, applies)), ..self }
@@ -103,7 +113,7 @@ impl<P: Pattern> Scope<P> {
         Scope { assumes: Some(assumption), ..self }
     }
 
-    /// The same if that depends on the options of an extended pattern.
+    /// [`Scope::assumes`] for an assumption about the options of an extended pattern.
     #[doc(hidden)]
     pub const fn assumes_with(self, assumption: AssumptionWith<P>) -> Scope<P> {
         Scope { assumes_with: Some(assumption), ..self }
@@ -223,13 +233,13 @@ impl Network {
         self.delay() * 2
     }
 
-    /// The chance that none of so many messages is lost. No more loss counts than liveness assumes.
+    /// The chance that none of this many messages is lost. No more loss counts than liveness assumes.
     pub fn all_arrive(self, messages: u16) -> Ppm {
         let arrives = not(self.0.loss.min(Network::LOSS_MAX));
         (0..messages).fold(Ppm::ONE, |chance, _| both(chance, arrives))
     }
 
-    /// How many attempts to allow for if each needs so many messages to arrive: see [`attempts`].
+    /// How many attempts to allow for if each needs this many messages to arrive: see [`attempts`].
     pub fn attempts(self, messages: u16) -> u64 {
         attempts(self.all_arrive(messages))
     }
@@ -239,7 +249,7 @@ impl Network {
         self.attempts(messages) - 1
     }
 
-    /// Assumes that a parameter is longer than so many round trips.
+    /// Assumes that a parameter is longer than this many round trips.
     pub fn outlasts(self, key: &str, value: Duration, round_trips: u64) -> Result<(), String> {
         let what = match round_trips {
             1 => "a round trip".into(),

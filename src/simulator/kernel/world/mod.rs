@@ -1,14 +1,29 @@
-//! A world: the state of all nodes and the network at one moment, and how it moves on.
+//! The event loop. A [`World`] is the state of all machines and the network at one moment.
 //!
-//! [`World::step`] takes the earliest event or action and carries out everything that follows at
-//! the same time: it runs the node's handler, executes the effects, records everything, and checks
-//! the properties. The modules `messages`, `timers` and `act` have what is special to messages,
-//! timers and actions.
+//! [`World::step`] moves to the earliest of three things, which at equal times come in this order:
 //!
-//! The world knows which messages and timers exist, and their times. Their values and the states of
-//! the nodes are in the [`Protocol`].
+//! | what | is in | for example |
+//! |---|---|---|
+//! | an event | the [`Queue`] | a message arrives, or a timer expires |
+//! | an alarm of the checker | the `Alarms` | a poll of the liveness properties is due |
+//! | an action of the scenario | the [`Config`] | `at 2s crash n0` |
+//!
+//! Suppose that the event is a ping that arrives at `n1`. The world records the delivery, and `World::call` does the rest:
+//!
+//! 1. The [`Protocol`] runs the handler of `n1`, which changes that node and asks for effects, such as sending a pong.
+//! 2. If the node's state has changed, the world records that too.
+//! 3. It carries out the effects. The pong gets a latency from its link, and becomes an entry of the queue.
+//! 4. The protocol checks its properties.
+//!
+//! All of this takes no simulated time, and each record names the delivery as its cause.
+//!
+//! The world knows only that a message or a timer exists, and when it is due. Their values and the nodes' data are in the
+//! protocol, which is why this code is compiled once for all patterns. The modules `messages`, `timers` and `act` handle
+//! the three sorts of step; `recording` and `violations` write the trace.
 
-use std::hash::Hasher;
+mod recording;
+mod violations;
+
 use std::ops::ControlFlow;
 
 use crate::action::LinkSettings;
@@ -20,20 +35,21 @@ use crate::digest::Digest;
 use crate::effect::Effects;
 use crate::flights::Flights;
 use crate::history::HistoryChecker;
-use crate::host::Host;
-use crate::host::Status;
+use crate::host::{Host, Status};
 use crate::ids::{NodeId, Numbers, RecordId, Seed};
 use crate::limits;
 use crate::links::Links;
 use crate::protocol::{Call, Protocol};
 use crate::queue::{LAST_RANK, Owner, Queue, Rank};
-use crate::record::{EventKind, Record};
+use crate::record::EventKind;
 use crate::retransmissions::Retransmissions;
 use crate::rng::{Purpose, Rng};
 use crate::time::{Duration, Time};
-use crate::trace::{NoOpAction, Recorder, Trace};
+use crate::trace::{Recorder, Trace};
 use crate::users::Users;
-use crate::verdicts::{CheckFailure, Verdicts, Violation, ViolationEvent};
+use crate::verdicts::Verdicts;
+pub(crate) use recording::NO_WORDS;
+pub use violations::{BEYOND, WEAK};
 
 /// The changing state of a run, without that of the pattern. A checkpoint consists of clones of
 /// both.
@@ -43,11 +59,11 @@ pub struct World {
     pub now: Time,
     /// The machines of the nodes.
     pub hosts: Vec<Host>,
-    /// The links.
+    /// The latency, loss and order of each link.
     pub links: Links,
     /// The partition and the cuts.
     pub cuts: Cuts,
-    /// The clogs.
+    /// The nodes whose messages are held.
     pub clogs: Clogs,
     /// The messages in flight.
     pub flights: Flights,
@@ -55,7 +71,7 @@ pub struct World {
     pub(crate) queue: Queue,
     /// The number of active timers.
     pub(crate) timers: u32,
-    /// The rank of the next queue entry.
+    /// The rank of the next queue entry. Of two entries with the same time, the lower rank comes first.
     pub(crate) rank: Rank,
     /// The number of steps so far.
     pub steps: u64,
@@ -65,7 +81,7 @@ pub struct World {
     pub records: u32,
     /// The number of notes so far.
     pub notes: u32,
-    /// The number of misses of actions so far.
+    /// The number of actions so far that had no effect.
     pub misses: u32,
     /// The number of requests of the automatic workload so far.
     pub requests: u32,
@@ -102,14 +118,6 @@ pub struct Env<'a> {
     /// The writer of records.
     pub scribe: Recorder<'a>,
 }
-
-/// What is said of a property that broke under conditions for which the protocol does not guarantee it.
-pub const BEYOND: &str = "outside the fault model";
-/// The same if these conditions are its own parameters.
-pub const WEAK: &str = "weak configuration";
-
-/// For records that need no further description.
-pub(crate) const NO_WORDS: &dyn Fn(&Trace) -> String = &|_| String::new();
 
 impl<'a> Env<'a> {
     /// What a world needs to run: the handlers, the configuration, and the trace to record in.
@@ -236,10 +244,12 @@ impl World {
     /// comes first, it breaks with the result of [`World::step`].
     #[cold]
     fn step_before_event(&mut self, env: &mut Env, action: Option<Time>) -> ControlFlow<bool> {
+        // An alarm counts as a step only if it leaves a record.
         let steps = self.steps;
         let until = action.unwrap_or(Time::NEVER);
         while !self.is_event_next(action) {
             let goes_on = action.is_some() || self.queue.count() > 0 || self.alarms.has_deadline();
+            // Polls alone would keep a finished run going for ever.
             match action {
                 _ if goes_on && self.alarms.is_due(until) => self.pass_alarm(env),
                 Some(at) => self.pass_action(env, at),
@@ -253,7 +263,7 @@ impl World {
     }
 
     /// Moves past all events and actions up to a time; false if it has stopped before, at this number of
-    /// records or at a limit.
+    /// records or at a limit. The order is that of [`World::step`], but the inner loop sees only events.
     pub fn run(&mut self, env: &mut Env, to: Time, records: u32) -> bool {
         let config = env.scribe.plan;
         let stops = |world: &World| world.records >= records || world.limit(config).is_some();
@@ -360,178 +370,10 @@ impl World {
         }
     }
 
-    /// Reports that the running handler has found one of its invariants broken.
-    pub fn report_bug(&mut self, reason: &'static str) {
-        self.bug = Some(reason);
-    }
-
-    /// Records a broken invariant as a violation of the implicit property, unless that is violated already.
-    #[cold]
-    fn record_bug(&mut self, recorder: &mut Recorder, id: NodeId, cause: RecordId, reason: &str) {
-        self.bug = None;
-        let index = self.verdicts.diagrams();
-        if self.verdicts.breach(index).is_none() {
-            let why = recorder.plan.describe_bug(id, reason);
-            self.breach(recorder, id, cause, index, CheckFailure { why, blame: Vec::new() });
-        }
-    }
-
-    /// A node has changed its state. This is a violation if its state diagram has no such
-    /// transition.
-    #[cold]
-    fn moved(&mut self, recorder: &mut Recorder, id: NodeId, cause: RecordId, to: u8) {
-        let host = &mut self.hosts[id.index()];
-        let from = std::mem::replace(&mut host.state, to);
-        host.moved = Some((from, self.now));
-        self.record(recorder, cause, id, EventKind::Moved { from, to }, NO_WORDS);
-        let index = self.verdicts.diagrams();
-        if self.verdicts.breach(index).is_none()
-            && let Some(reason) = recorder.plan.undeclared(id, from, to)
-        {
-            self.breach(
-                recorder,
-                id,
-                cause,
-                index,
-                CheckFailure { why: reason, blame: Vec::new() },
-            );
-        }
-    }
-
-    /// Adds a note without including its text in the digest.
-    pub(crate) fn note(
-        &mut self,
-        recorder: &mut Recorder,
-        id: NodeId,
-        cause: RecordId,
-        text: String,
-    ) {
-        let index = self.notes;
-        self.notes += 1;
-        self.told += limits::of_text(&text);
-        self.record(recorder, cause, id, EventKind::Noted(index), &|_| text.clone());
-        recorder.trace.note(index, text);
-    }
-
-    /// The current action has found nothing to act on at a node. The digest does not need the note,
-    /// because it follows from what is already included.
-    pub(crate) fn miss(
-        &mut self,
-        recorder: &mut Recorder,
-        id: NodeId,
-        acted: RecordId,
-        text: &str,
-    ) {
-        self.miss_silently(recorder, format!("{} {text}", recorder.plan.names.of(id)));
-        self.note(recorder, id, acted, text.into());
-    }
-
-    /// The same without a record, for what had none when the first links were published: their runs stay
-    /// the same.
-    pub(crate) fn miss_silently(&mut self, recorder: &mut Recorder, reason: String) {
-        self.miss_action(recorder, self.acted - 1, reason);
-    }
-
-    /// The same for the action with this index, which may have waited at its node.
-    pub(crate) fn miss_action(&mut self, recorder: &mut Recorder, action: u32, reason: String) {
-        recorder.trace.miss(self.misses, NoOpAction { action, why: reason });
-        self.misses += 1;
-    }
-
-    /// Returns the rank for a new queue entry.
+    /// Takes the rank for a new queue entry.
     #[inline]
     pub(crate) fn draw(&mut self) -> Rank {
         self.rank += 1;
         self.rank - 1
-    }
-
-    /// The event of the record `cause` has violated a property, which concerns only its node.
-    pub fn breach(
-        &mut self,
-        recorder: &mut Recorder,
-        id: NodeId,
-        cause: RecordId,
-        index: usize,
-        failure: CheckFailure,
-    ) {
-        self.violate(recorder, id, cause, index, Violation::new(failure, Vec::new()));
-    }
-
-    /// The event of the record `cause` has violated a property. A violation without nodes concerns the
-    /// node of the event.
-    #[cold]
-    pub fn violate(
-        &mut self,
-        recorder: &mut Recorder,
-        id: NodeId,
-        cause: RecordId,
-        index: usize,
-        Violation { mut nodes, records: blame, message: reason }: Violation,
-    ) {
-        let heading = recorder.plan.properties.get(index);
-        let what = EventKind::Violated(index as u8);
-        // A move that no diagram has is a mistake after any fault.
-        let follows_fault = recorder.plan.is_beyond(self.acted);
-        let beyond = heading.is_some() && (follows_fault || self.verdicts.is_excused(index));
-        let words = |_: &Trace| match heading.and_then(|heading| heading.limit) {
-            Some(_) => format!("known limitation: {reason}"),
-            // Only another run can tell whether that fault is the cause.
-            None if beyond && follows_fault => format!("broken after a fault {BEYOND}: {reason}"),
-            None if beyond => format!("{WEAK}: {reason}"),
-            None => format!("violation: {reason}"),
-        };
-        let record = self.record(recorder, cause, id, what, &words);
-        if nodes.is_empty() {
-            nodes.push(id);
-        }
-        let breach = ViolationEvent { at: self.now, record, node: id, why: reason, beyond, blame };
-        self.verdicts.violated(index, breach, nodes, self.acted);
-    }
-
-    /// Adds a record, and includes it in the digest.
-    #[inline(never)]
-    pub(crate) fn record(
-        &mut self,
-        recorder: &mut Recorder,
-        cause: RecordId,
-        node: NodeId,
-        what: EventKind,
-        words: &dyn Fn(&Trace) -> String,
-    ) -> RecordId {
-        self.record_here(recorder, cause, node, what, words)
-    }
-
-    /// The same for what happens all the time. It is compiled wherever it is called, which is faster, but
-    /// takes more code.
-    #[inline(always)]
-    pub(crate) fn record_here(
-        &mut self,
-        recorder: &mut Recorder,
-        cause: RecordId,
-        node: NodeId,
-        what: EventKind,
-        words: impl Fn(&Trace) -> String,
-    ) -> RecordId {
-        let id = RecordId(self.records);
-        let record = Record { at: self.now, cause, node, what };
-        self.records += 1;
-        if !recorder.plan.forgets || self.has_window && !recorder.plan.is_only_judged {
-            recorder.trace.record(id, record);
-        } else if recorder.plan.is_only_judged {
-            return id;
-        }
-        for word in record.words() {
-            self.digest.word(word);
-        }
-        if recorder.trace.wants(id) {
-            let words = words(recorder.trace);
-            recorder.write_record(id, &Record { at: self.now, cause, node, what }, words);
-        }
-        id
-    }
-
-    /// The digest of everything so far.
-    pub fn digest(&self) -> u64 {
-        self.digest.finish()
     }
 }

@@ -1,13 +1,11 @@
 //! Tests the review by mutation: each of the language's protections is removed and weakened in `mutations.cases`.
 
-use std::collections::BTreeSet;
 use std::fs;
 
 use faultline::catalogue::ALL;
 use operations::change::{self, findings::Design};
 use operations::environment::Environment;
 use operations::review::{Options, Request, Settings, Stage};
-use pattern::editor::Change;
 use review::faults::{PROTECTIONS, Protection};
 use scenario::Scenario;
 
@@ -211,43 +209,6 @@ fn a_disguise_neither_hides_a_lost_protection_nor_fails_a_harmless_edit() {
 fn every_mutation_gets_its_answer() {
     let selection = std::env::var("PROTECTIONS").ok();
     assert_answers(|id| selection.as_ref().is_none_or(|ids| ids.split(',').any(|own| own == id)));
-}
-
-/// The ids of a design's review, and whether any fault was only screened.
-fn ids(scenario: &Scenario, screens: bool) -> (BTreeSet<String>, bool) {
-    let settings = Settings { screens, last_stage: Stage::Faults, ..Settings::default() };
-    let report =
-        operations::review::run(&Request { scenario, settings }, &Environment::quiet(ALL, 2));
-    let Ok(operations::review::Report { table, findings }) = report else { panic!("no review") };
-    let ids = findings.entries().into_iter().flat_map(|entry| entry.ids).map(|id| id.to_string());
-    let mut cells = (0..table.singles()).filter_map(|index| table.cell(Some(index), None));
-    (ids.collect(), cells.any(|cell| table.is_screened(&cell)))
-}
-
-/// At ten times its rate, an outage of `db` fills the workers of `api` for good, but under only one seed of five.
-const RARE_HANG: &str = "faultline 2\npattern design\nload buyers open 25/s\n  do api.buy
-cron nightly every 10s\n  do repeat 40: send reports.part
-service api replicas=2 workers=640\n  on buy: work 3ms; write db
-service reports workers=400\n  on part: repeat 4: read db\nstore db replicas=2 workers=80 read=100ms
-promise p99 of buyers < 200ms\nuntil 25s\n";
-
-#[test]
-#[ignore = "takes minutes, so the soak runs it"]
-fn every_mutation_gets_its_answer_when_it_is_screened_at_ten_times_the_rate() {
-    let designs = mutations().into_iter().flat_map(|mutation| mutation.mutants.into_iter().take(1));
-    let mut compared = 0;
-    for design in BTreeSet::from_iter(designs.chain([RARE_HANG.into()])) {
-        let mut scenario = Scenario::parse(&design, ALL).expect(&design);
-        let lines = Vec::from_iter(scenario.setup.statements.iter().map(String::as_str));
-        let busier = (scenario.pattern.editor.unwrap().change)(&lines, &Change::Load(1_000));
-        scenario.setup.statements = busier.expect(&design);
-        if let (screened, true) = ids(&scenario, true) {
-            assert_eq!(screened, ids(&scenario, false).0, "{design}");
-            compared += 1;
-        }
-    }
-    assert!(compared > 0, "no design was screened");
-    println!("{compared} designs were screened");
 }
 
 fn failures_of_gate(before: &str, after: &str) -> usize {

@@ -49,10 +49,6 @@ pub struct Args {
     /// Exits with 1 only if a finding is not accepted or nothing ran, and not for expected outages
     #[arg(long, conflicts_with = "show")]
     pub fail_on_open: bool,
-    /// Runs every fault at the design's own rate, as --json, --table and --shard do; by default a
-    /// busy design is screened at a low rate, and only what may differ runs at its own
-    #[arg(long)]
-    full: bool,
     /// Leaves out the capacity and its findings
     #[arg(long)]
     pub no_capacity: bool,
@@ -197,11 +193,6 @@ impl Args {
     /// Whether the output has the findings, and not only the results of all faults.
     pub fn has_findings(&self) -> bool {
         if self.json { self.findings } else { !self.table }
-    }
-
-    /// Whether faults may run at a low rate. Output with a row for each has to measure each.
-    pub fn screens(&self) -> bool {
-        !self.full && !self.json && !self.table && self.shard.is_none() && self.revision().is_none()
     }
 
     /// The command that prints the scenario of a fault, under the same seeds and for as long as this one.

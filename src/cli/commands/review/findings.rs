@@ -62,7 +62,7 @@ pub fn print(report: &Report, printed: usize, args: &Args, out: &mut dyn Write) 
     print_list(report, printed, args, out)?;
     print_questions(&report.findings.questions, out)?;
 
-    let mut remarks = report.table.remarks();
+    let mut remarks = report.table.plan.remarks();
     remarks.push(match report.findings.list.is_empty() {
         true => "--table shows all faults.".into(),
         false => "--table shows all faults, and --show prints the run of one, for “faultline why -” or “faultline open -”."

@@ -55,7 +55,6 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         shard,
         last_stage,
         in_table_order: args.json,
-        screens: args.screens(),
         ..Settings::default()
     };
     let request = Request { scenario: &scenario, settings };

@@ -83,7 +83,6 @@ pub fn search_for_finding(
     let settings = Settings {
         options: finding.review.clone(),
         last_stage: Stage::Faults,
-        screens: true,
         ..Settings::default()
     };
     let reviewed = crate::review::run(

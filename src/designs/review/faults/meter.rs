@@ -8,7 +8,6 @@ use pattern::statistics::{Phase, Statistics};
 use pattern::telemetry::Reason;
 use serde::{Deserialize, Serialize};
 
-use super::screen::FULL;
 use super::survey::{Part, backlog};
 
 const MILLION: u64 = 1_000_000;
@@ -73,8 +72,6 @@ pub(super) struct Meter<'a> {
     grew: Time,
     /// When work last grew or a request last suffered.
     worsened: Time,
-    /// See [`Run::pressure`](super::Run::pressure).
-    pub pressure: u64,
 }
 
 /// An impact while it is measured.
@@ -120,20 +117,6 @@ fn slower_than(limit: u64, now: &Statistics, before: &Statistics) -> u64 {
     ended.filter(|(latency, _)| latency.0 > limit).map(|(_, count)| count).sum()
 }
 
-/// How full the pool of a screened part would have been since the last poll, at the real rate.
-fn pressure(usual: &Part, now: &Statistics, before: &Statistics) -> u64 {
-    let [(busy, available), (was_busy, was_available)] =
-        [now, before].map(|part| part.utilisation.unwrap_or_default());
-    let scaled = busy.saturating_sub(was_busy) * usual.scale;
-    let fill = scaled.checked_div(available.saturating_sub(was_available)).unwrap_or(0);
-
-    // How long a queue, a lag or a lock takes to clear depends on the rate, however idle the workers are.
-    let gauges = now.gauges();
-    let lock_waits: u32 = now.nodes.iter().map(|node| node.lock_waits).sum();
-    let waiting = gauges.queue + gauges.lag.saturating_sub(usual.backlog + 1) + lock_waits;
-    if waiting > 0 { fill.max(FULL) } else { fill }
-}
-
 impl<'a> Meter<'a> {
     /// A meter that begins with these metrics. `baseline` has the impacts of the run without faults.
     pub fn new(
@@ -172,7 +155,6 @@ impl<'a> Meter<'a> {
             peaks: usual.iter().map(|part| part.backlog).collect(),
             grew: Time::ZERO,
             worsened: polled,
-            pressure: 0,
             before: start,
             polled,
         }
@@ -207,8 +189,6 @@ impl<'a> Meter<'a> {
             let (now, before) = (&now[index], &self.before[index]);
             let strain = &mut self.strains[index];
             let has_failed = strain.count(usual, now, before);
-
-            self.pressure = self.pressure.max(pressure(usual, now, before));
 
             let gauges = now.gauges();
             self.troubled[index] = has_failed || u64::from(gauges.queue) > usual.queue;

@@ -17,7 +17,6 @@ mod plan;
 mod protections;
 mod run;
 mod runner;
-mod screen;
 mod seeds;
 mod size;
 mod staging;

@@ -38,10 +38,6 @@ pub struct Run {
     pub(crate) strains: Vec<Strain>,
     /// The requests that broke promises about data. Only the first run that breaks one counts them.
     pub(crate) tolls: Vec<Toll>,
-    /// Whether it had a low rate instead of the design's. Its sizes are then not printed.
-    pub(crate) is_screened: bool,
-    /// If so, how full the busiest pool would be at the real rate, in percent. Work that has waited counts as more than full.
-    pub(crate) pressure: u64,
 }
 
 impl Run {

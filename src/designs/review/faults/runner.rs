@@ -106,7 +106,6 @@ impl Plan {
         trial.judge_window(&endless);
 
         let Trial { mut run, meter, .. } = trial;
-        run.pressure = if self.survey.parts[0].scale > 0 { meter.pressure } else { 0 };
         (run.impacts, run.strains) = meter.finish();
         if run.broken.is_empty() {
             run.strains.clear();

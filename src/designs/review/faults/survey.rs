@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize};
 
 use super::meter::{self, Meter};
 use super::run::Run;
-use super::screen::Screen;
 use super::toll;
 use crate::trial::{self, Verdict};
 
@@ -64,8 +63,6 @@ pub struct Survey {
     /// One run for each seed.
     pub(super) runs: Vec<Run>,
     pub(super) holds: Vec<Hold>,
-    /// The same design at a low rate, if its faults are screened.
-    pub(super) screen: Option<Box<Screen>>,
 }
 
 /// A moment at which a node holds a lease, a lock, an event or the lead.
@@ -95,8 +92,6 @@ pub(crate) struct Part {
     pub slowest: u64,
     /// The nodes that run after the warm-up, and whether each leads.
     pub running: Vec<(u16, bool)>,
-    /// At a low rate: its requests at the real one, in percent of these. Otherwise 0.
-    pub scale: u64,
 }
 
 impl Part {

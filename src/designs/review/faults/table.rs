@@ -154,31 +154,6 @@ impl Table {
         }
     }
 
-    /// The run of an experiment, if it was only screened.
-    fn screened(&self, experiment: usize) -> Option<&Run> {
-        self.runs(Some(experiment))?.first().filter(|run| run.is_screened)
-    }
-
-    /// Whether the result of a cell is from a low rate.
-    pub fn is_screened(&self, cell: &Cell) -> bool {
-        cell.experiment.is_some_and(|experiment| self.screened(experiment).is_some())
-    }
-
-    /// Sentences that say what the runs are, and what they leave out.
-    pub fn remarks(&self) -> Vec<String> {
-        let mut remarks = self.plan.remarks();
-        let screened = (0..self.singles()).filter_map(|index| self.screened(index)).count();
-        remarks.extend((screened > 0).then(|| {
-            format!(
-                "{} of the {} ran only at a low rate, {}. Each finding was confirmed and measured at the real rate.",
-                number(screened),
-                count(self.singles(), "single fault"),
-                self.plan.screened_traffic(),
-            )
-        }));
-        remarks
-    }
-
     /// The result of an experiment for a property, once it has run.
     pub fn cell(&self, experiment: Option<usize>, property: Option<usize>) -> Option<Cell> {
         let runs = self.runs(experiment)?;
@@ -215,7 +190,7 @@ impl Table {
     /// How many requests suffer in that run, if it breaks a promise and they were counted. A cell for any promise has
     /// the size of the one that most requests break.
     pub fn size_of(&self, cell: &Cell) -> Option<Size> {
-        let run = self.run_of(cell).filter(|run| !run.is_screened)?;
+        let run = self.run_of(cell)?;
         let broken = run.broken.iter().map(|&(property, _)| property);
         let own = broken.filter(|property| cell.property.is_none_or(|own| own == *property));
         let sizes = own.filter_map(|property| Size::of(&self.plan, run, property));

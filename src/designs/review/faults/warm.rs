@@ -29,19 +29,16 @@ thread_local! {
 /// The run of a design under a seed, just before the onset of its faults.
 pub(super) fn run(base: &Scenario, seed: u64, onset: Time) -> Result<Box<dyn Sim>, String> {
     let mut runs = RUNS.take();
-    // What happens from the onset on is set afterwards.
-    let mut base = base.clone();
-    base.setup.actions.retain(|timed| timed.at < onset);
-    let is_same = |warm: &WarmRun| (warm.seed, warm.onset) == (seed, onset) && warm.base == base;
-    let warm = match runs.iter().position(is_same) {
+    runs.retain(|warm| warm.base == *base);
+    let warm = match runs.iter().position(|warm| warm.seed == seed && warm.onset == onset) {
         Some(index) => runs.remove(index),
         None => {
-            let mut sim = survey::start(&base, seed)?;
+            let mut sim = survey::start(base, seed)?;
             if onset > Time::ZERO {
                 // A run that reaches a limit reaches it again at its first poll.
                 let _ = sim.seek(onset - Duration::micros(1));
             }
-            WarmRun { base, seed, onset, sim }
+            WarmRun { base: base.clone(), seed, onset, sim }
         }
     };
 

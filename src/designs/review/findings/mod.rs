@@ -32,7 +32,6 @@ mod since;
 mod survival;
 #[cfg(test)]
 mod tests;
-mod unconfirmed;
 mod weakness;
 pub(crate) mod words;
 
@@ -53,7 +52,6 @@ use reason::Topic;
 pub use reason::{Reason, TestedCause, explain};
 pub use ruling::{Ruling, decide, unmatched_sentence};
 pub use since::{Changes, EarlierReview};
-pub(crate) use unconfirmed::unconfirmed;
 pub use weakness::Weakness;
 
 /// What a review has found so far.
@@ -549,9 +547,7 @@ fn finding(samples: &[Sample]) -> Finding {
     });
 
     // Sizes are comparable only within one promise.
-    let alike = all().filter(|found| {
-        found.property == first.property && found.faults.len() == 1 && !found.run.is_screened
-    });
+    let alike = all().filter(|found| found.property == first.property && found.faults.len() == 1);
     let clauses = standing.guesses.iter().map(|guess| guesses::words::clause(plan, *guess));
     let finding = Finding {
         number: 0,

@@ -71,7 +71,7 @@ fn lossy(table: &Table) -> impl DoubleEndedIterator<Item = (Cell, &Impact)> {
     cells.filter(Cell::holds).filter_map(|cell| Some((cell, unpromised_loss(table, &cell)?)))
 }
 
-pub fn worst_unpromised(table: &Table) -> Option<(Cell, &Impact)> {
+fn worst_unpromised(table: &Table) -> Option<(Cell, &Impact)> {
     lossy(table).rev().max_by_key(|(_, impact)| impact.requests)
 }
 

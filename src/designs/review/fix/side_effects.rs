@@ -368,9 +368,8 @@ fn is_near(plan: &Plan, fault: &Fault, edit: &Edit) -> bool {
 fn has_run(table: &Table, fault: Fault, seeds: Seeds) -> bool {
     experiment(table, fault).and_then(|index| table.runs(Some(index))).is_some_and(|runs| {
         seeds == Seeds::First
-            || !runs[0].is_screened
-                && (runs.len() >= table.plan.baseline().len()
-                    || table.plan.has_enough(&[fault], runs))
+            || runs.len() >= table.plan.baseline().len()
+            || table.plan.has_enough(&[fault], runs)
     })
 }
 

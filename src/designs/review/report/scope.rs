@@ -138,7 +138,7 @@ pub(super) fn tried(results: &Results) -> Vec<String> {
     let Results { table, findings, .. } = *results;
     let mut harmless = findings.lines();
     harmless.retain(|line| !findings.unchecked.contains(line));
-    [vec![table.summary()], table.remarks(), harmless].concat()
+    [vec![table.summary()], table.plan.remarks(), harmless].concat()
 }
 
 pub(super) fn not_tried(results: &Results, entries: &[ReportEntry]) -> Vec<String> {
@@ -198,11 +198,8 @@ pub(super) fn faults(table: &Table) -> Vec<FaultResult> {
             table.runs(cell.experiment).into_iter().flatten().flat_map(|run| &run.impacts);
         let failed =
             impacts.filter(|impact| impact.limit.is_none()).map(|impact| impact.requests).max();
-        match failed.filter(|failed| *failed > 0 && cell.broken == 0) {
-            Some(_) if table.is_screened(&cell) => result += " at a low rate, but requests failed",
-            None if table.is_screened(&cell) => result += " at a low rate",
-            Some(failed) => result += &format!(", but {} failed", count(failed, "request")),
-            None => {}
+        if let Some(failed) = failed.filter(|failed| *failed > 0 && cell.broken == 0) {
+            result += &format!(", but {} failed", count(failed, "request"));
         }
         let (plan, faults) = (&table.plan, table.faults(cell.experiment));
         let unjudged =

@@ -30,7 +30,7 @@ const BATCH: usize = 6;
 pub enum Stage {
     /// Runs the design without faults.
     Survey,
-    /// Runs single faults, confirms those that were screened, and then runs pairs.
+    /// Runs single faults, and then pairs.
     Faults,
     /// Tests the findings against the opposites of the design's guesses.
     Guesses,
@@ -53,8 +53,6 @@ pub struct Settings {
     pub min_trials: usize,
     /// Whether faults run in the order of the table, instead of the telling ones first.
     pub in_table_order: bool,
-    /// Whether the faults of a busy design run at a low rate first. The findings are the same, but other cells lack their size.
-    pub screens: bool,
 }
 
 impl Default for Settings {
@@ -66,7 +64,6 @@ impl Default for Settings {
             last_stage: Stage::Causes,
             min_trials: 1,
             in_table_order: false,
-            screens: false,
         }
     }
 }
@@ -99,8 +96,6 @@ pub struct Review {
     /// The findings of the table as it is now.
     findings: OnceCell<Findings>,
     reasons: Vec<(Cell, Reason)>,
-    /// Whether screened faults have been chosen for the real rate at least once.
-    has_confirmed: bool,
     added: Option<Added>,
     /// The id of a trial is the index of its task. There are none at the end.
     round: Vec<Task>,
@@ -116,8 +111,6 @@ enum Task {
         indices: Range<usize>,
         is_own: bool,
     },
-    /// Runs a screened experiment at the real rate.
-    Confirm(usize),
     Guess(guesses::Trial),
     Explain {
         cell: Cell,
@@ -134,7 +127,6 @@ impl Review {
             table,
             findings: OnceCell::new(),
             reasons: Vec::new(),
-            has_confirmed: false,
             added: None,
             round: Vec::new(),
             handed_out: 0,
@@ -192,15 +184,6 @@ impl Review {
             Stage::Faults => {
                 // The table may gain its pairs.
                 self.findings.take();
-                let has_singles =
-                    (0..table.singles()).all(|index| table.runs(Some(index)).is_some());
-                if self.settings.screens && has_singles {
-                    let is_first = !std::mem::replace(&mut self.has_confirmed, true);
-                    let open = crate::findings::unconfirmed(table, is_first);
-                    if !open.is_empty() {
-                        return open.into_iter().map(Task::Confirm).collect();
-                    }
-                }
                 open_experiments(table, &self.settings)
             }
             Stage::Guesses => guesses::trials(table).into_iter().map(Task::Guess).collect(),
@@ -276,18 +259,12 @@ impl Work for Review {
         let order = match self.round.get(id)? {
             Task::Survey => {
                 let Options { seeds, outage } = self.settings.options.clone();
-                let screens = self.settings.screens && self.settings.shard == Shard::WHOLE;
-                Order::Survey { seeds, outage: outage.map(|outage| outage.0), screens }
+                Order::Survey { seeds, outage: outage.map(|outage| outage.0) }
             }
             Task::Experiments { indices, .. } => {
                 let table = self.table()?;
                 let experiments = indices.clone().map(|index| table.faults(Some(index)).to_vec());
-                let order = if self.settings.screens { Order::Screen } else { Order::Faults };
-                order(table.plan.survey.clone(), experiments.collect())
-            }
-            Task::Confirm(index) => {
-                let table = self.table()?;
-                Order::Faults(table.plan.survey.clone(), vec![table.faults(Some(*index)).to_vec()])
+                Order::Faults(table.plan.survey.clone(), experiments.collect())
             }
             Task::Guess(trial) => Order::Guess(self.table()?.plan.survey.clone(), trial.clone()),
             Task::Explain { cell, example } => {
@@ -314,11 +291,6 @@ impl Work for Review {
             (Task::Experiments { indices, is_own }, Outcome::Faults(runs), Some(table)) => {
                 indices.clone().zip(runs).for_each(|(index, runs)| table.set(index, Some(runs)));
                 self.added = is_own.then(|| Added::Experiments(indices.clone()));
-                self.findings.take();
-            }
-            (Task::Confirm(index), Outcome::Faults(mut runs), Some(table)) if runs.len() == 1 => {
-                table.set(*index, runs.pop());
-                self.added = Some(Added::Experiments(*index..index + 1));
                 self.findings.take();
             }
             (Task::Guess(_), Outcome::Guess(outcome), Some(table)) => {
@@ -348,7 +320,7 @@ impl Task {
     fn stage(&self) -> Stage {
         match self {
             Task::Survey => Stage::Survey,
-            Task::Experiments { .. } | Task::Confirm(_) => Stage::Faults,
+            Task::Experiments { .. } => Stage::Faults,
             Task::Guess(_) => Stage::Guesses,
             Task::Explain { .. } => Stage::Causes,
         }

@@ -15,11 +15,9 @@ use crate::{findings, guesses};
 #[derive(Serialize, Deserialize)]
 pub enum Order {
     /// Run the design without faults. The outage is in microseconds.
-    Survey { seeds: Option<Range<u64>>, outage: Option<u64>, screens: bool },
+    Survey { seeds: Option<Range<u64>>, outage: Option<u64> },
     /// Run these experiments.
     Faults(Survey, Vec<Vec<Fault>>),
-    /// Run these experiments at a low rate where that tells the same.
-    Screen(Survey, Vec<Vec<Fault>>),
     /// Repeat some experiments with the opposite of a guess.
     Guess(Survey, guesses::Trial),
     /// Say why the run of a finding breaks the property with this index.
@@ -52,19 +50,13 @@ pub enum Error {
 
 pub(super) fn perform(order: &Order, scenario: &Scenario) -> Result<Outcome, Error> {
     Ok(match order {
-        Order::Survey { seeds, outage, screens } => {
+        Order::Survey { seeds, outage } => {
             let options = Options { seeds: seeds.clone(), outage: outage.map(Duration) };
-            let mut plan = Plan::new(scenario, &options)?;
-            if *screens {
-                plan.prepare_screening()?;
-            }
-            Outcome::Survey(plan.survey)
+            Outcome::Survey(Plan::new(scenario, &options)?.survey)
         }
-        Order::Faults(survey, experiments) | Order::Screen(survey, experiments) => {
+        Order::Faults(survey, experiments) => {
             let plan = Plan::from_survey(scenario, survey.clone())?;
-            let runs =
-                if matches!(order, Order::Screen(..)) { Plan::screen } else { Plan::run_sparingly };
-            let run = |faults: &Vec<Fault>| match catch(|| runs(&plan, faults)) {
+            let run = |faults: &Vec<Fault>| match catch(|| plan.run_sparingly(faults)) {
                 Ok(runs) => Ok(runs?),
                 Err(message) => Err(Error::Panicked { faults: plan.describe(faults), message }),
             };

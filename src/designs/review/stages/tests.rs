@@ -118,37 +118,3 @@ fn a_loss_for_good_is_watched_until_it_is_steady_or_does_harm() {
 cache hot ttl=20s\nedge api -> db timeout=100ms\npromise 99% of users succeed\n";
     assert!(matches!(lose(cached, "db"), (20.., Some(true))));
 }
-
-/// A crash of the primary loses writes only if some are in flight, which they rarely are at a low rate.
-const CHECKOUT: &str = "load buyers open 600/s\n  do shop.order
-service shop replicas=2 workers=2000\n  on order: bank.charge; write orders[request]
-external bank\n  on charge: work 40ms; fact charged\nstore orders replicas=3 mode=async workers=2000
-edge buyers -> shop timeout=2s\nedge shop -> bank timeout=300ms retries=2\nedge shop -> orders timeout=300ms
-promise charged at most once\npromise acknowledged writes stay in orders\n";
-
-#[test]
-fn screening_changes_no_id_and_leaves_no_finding_unconfirmed() {
-    let [full, screened] = [false, true].map(|screens| {
-        let options = Options { seeds: Some(0..1), outage: None };
-        let settings =
-            Settings { options, screens, last_stage: Stage::Faults, ..Settings::default() };
-        let mut review = Review::new(&parse(CHECKOUT), settings, None);
-        while !review.is_done() {
-            perform_round(&mut review, screens);
-        }
-        review
-    });
-    let ids = |review: &Review| {
-        let entries = review.findings().unwrap().entries();
-        std::collections::BTreeSet::from_iter(entries.into_iter().flat_map(|entry| entry.ids))
-    };
-    assert!(ids(&full).len() > 1);
-    assert_eq!(ids(&screened), ids(&full));
-
-    let table = screened.table().unwrap();
-    assert!(screened.findings().unwrap().list.iter().all(|found| !table.is_screened(&found.cell)));
-    let cells = (0..table.singles()).filter_map(|index| table.cell(Some(index), None));
-    let low = Vec::from_iter(cells.filter(|cell| table.is_screened(cell)));
-    assert!(low.len() > 10 && low.iter().all(|cell| table.size_of(cell).is_none()));
-    assert!(table.remarks().concat().contains("ran only at a low rate, 10/s from buyers"));
-}

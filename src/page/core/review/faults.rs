@@ -30,7 +30,7 @@ pub struct Faults {
 impl Faults {
     /// A table for the design of a scenario, without workers.
     pub fn new(scenario: &Scenario) -> Faults {
-        let settings = Settings { min_trials: MIN_TRIALS, screens: true, ..Settings::default() };
+        let settings = Settings { min_trials: MIN_TRIALS, ..Settings::default() };
         Faults {
             crew: Crew::default(),
             work: Review::new(scenario, settings, None),

@@ -257,7 +257,7 @@ impl FaultTable {
             is_expanded,
             summary_of_pairs: table.summary_of_pairs(),
             pairs,
-            remarks: table.remarks().join(" "),
+            remarks: plan.remarks().join(" "),
         }
     }
 }
@@ -274,9 +274,6 @@ fn title(table: &Table, cell: &Cell) -> String {
         Outcome::SometimesBroken | Outcome::AlwaysBroken => ("broken", cell.broken),
     };
     let mut title = format!("{faults}: {result} in {count} of {} seeds", cell.runs);
-    if table.is_screened(cell) {
-        title += ", at a low rate";
-    }
     if let Some(size) = table.size_of(cell) {
         title += &format!("; {size}");
     }

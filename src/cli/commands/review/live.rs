@@ -37,6 +37,13 @@ impl<'a> Live<'a> {
         }
     }
 
+    /// Prints what a preview has found. Its sizes are left out, because they are not those of the real rate.
+    pub fn announce_likely(&mut self, preview: &Findings) {
+        for finding in &preview.list {
+            writeln!(self.err, "likely (seen at a low rate): {}", finding.title).ok();
+        }
+    }
+
     pub fn finish(self) -> io::Result<()> {
         self.result
     }

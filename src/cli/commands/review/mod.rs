@@ -39,8 +39,9 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
 
     let page = args.address()?;
     let engine = document::engine(args, cx)?;
-    if let Some(work) = review::forecast(&scenario, &args.options()) {
-        writeln!(cx.err, "{}", forecast::notice(&name, &work, args)).ok();
+    let forecast = review::forecast(&scenario, &args.options());
+    if let Some(work) = &forecast {
+        writeln!(cx.err, "{}", forecast::notice(&name, work, args)).ok();
     }
 
     let shard = args.shard.unwrap_or(Shard::WHOLE);
@@ -60,8 +61,14 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let request = Request { scenario: &scenario, settings };
     let environment = cx.environment(args.threads.count());
     let mut live = Live::new(args.json, cx);
+    // JSON rows keep the table's order, and a shard has only some of the faults.
+    let wants_preview = !args.json && args.shard.is_none();
+    let preview = wants_preview.then(|| review::preview(&request, &environment)).flatten();
+    if let Some(preview) = preview.as_ref().filter(|_| forecast.is_some()) {
+        live.announce_likely(&preview.findings);
+    }
     let run = || {
-        review::run_with(&request, &environment, &mut |table, experiments| {
+        review::run_after(preview, &request, &environment, &mut |table, experiments| {
             live.report(table, experiments)
         })
         .map_err(|error| error.into_problems(&name))

@@ -69,7 +69,27 @@ pub fn run_with(
     environment: &Environment,
     listener: &mut Listener,
 ) -> Result<Report, Error> {
-    finish(Review::new(request.scenario, request.settings.clone(), None), environment, listener)
+    run_after(None, request, environment, listener)
+}
+
+/// Reviews a busy design at a low rate. Errors and panics are left to the real review.
+pub fn preview(request: &Request, environment: &Environment) -> Option<Report> {
+    let preview = Review::new(request.scenario, request.settings.clone(), None).preview()?;
+    crash::catch(|| finish(preview, environment, &mut |_, _| {})).ok()?.ok()
+}
+
+/// Reviews a design, beginning with the faults that head the findings of its [`preview`].
+pub fn run_after(
+    preview: Option<Report>,
+    request: &Request,
+    environment: &Environment,
+    listener: &mut Listener,
+) -> Result<Report, Error> {
+    let mut review = Review::new(request.scenario, request.settings.clone(), None);
+    if let Some(preview) = preview {
+        review.follow(preview.table);
+    }
+    finish(review, environment, listener)
 }
 
 /// Runs the stages that a review has left.

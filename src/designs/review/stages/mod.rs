@@ -4,6 +4,7 @@
 //! tried depends on the table alone, and not on the order in which it was filled.
 
 mod order;
+mod preview;
 #[cfg(test)]
 mod tests;
 
@@ -93,6 +94,8 @@ pub struct Review {
     scenario: Arc<Scenario>,
     settings: Settings,
     table: Option<Table>,
+    /// The results of the same design at a low rate, which only decide the order of the faults.
+    preview: Option<Table>,
     /// The findings of the table as it is now.
     findings: OnceCell<Findings>,
     reasons: Vec<(Cell, Reason)>,
@@ -125,6 +128,7 @@ impl Review {
             scenario: Arc::new(scenario.clone()),
             settings,
             table,
+            preview: None,
             findings: OnceCell::new(),
             reasons: Vec::new(),
             added: None,
@@ -184,7 +188,8 @@ impl Review {
             Stage::Faults => {
                 // The table may gain its pairs.
                 self.findings.take();
-                open_experiments(table, &self.settings)
+                let leads = self.preview.take().map(|preview| preview::leads(&preview, table));
+                open_experiments(table, &self.settings, &leads.unwrap_or_default())
             }
             Stage::Guesses => guesses::trials(table).into_iter().map(Task::Guess).collect(),
             Stage::Causes => self.unexplained().unwrap_or_default(),
@@ -203,8 +208,9 @@ impl Review {
     }
 }
 
-/// The shard's single faults, or else what its pairs need. Adds the pairs to the table once they are known.
-fn open_experiments(table: &mut Table, settings: &Settings) -> Vec<Task> {
+/// The shard's single faults, with the `leads` first, or else what its pairs need. Adds the pairs to the table once they
+/// are known.
+fn open_experiments(table: &mut Table, settings: &Settings, leads: &[usize]) -> Vec<Task> {
     let of_shard = |all: Range<usize>| {
         let own = settings.shard.of(all.start as u64..all.end as u64);
         own.start as usize..own.end as usize
@@ -216,6 +222,7 @@ fn open_experiments(table: &mut Table, settings: &Settings) -> Vec<Task> {
         let mut open: Vec<Range<usize>> = open.collect();
         if !settings.in_table_order {
             by_key(&mut open, |batch| turn(table, batch.start));
+            leads.iter().rev().for_each(|lead| move_to_front(&mut open, *lead));
         }
         open.into_iter().map(|indices| Task::Experiments { indices, is_own }).collect()
     };
@@ -237,6 +244,15 @@ fn open_experiments(table: &mut Table, settings: &Settings) -> Vec<Task> {
         others.into_iter().flatten().for_each(|index| table.set(index, None));
     }
     batches(table, of_shard(table.singles()..table.size()), true)
+}
+
+/// Takes an experiment out of its batch, and puts it before all batches.
+fn move_to_front(batches: &mut Vec<Range<usize>>, experiment: usize) {
+    let Some(at) = batches.iter().position(|batch| batch.contains(&experiment)) else { return };
+    let Range { start, end } = batches[at];
+    let rest = [start..experiment, experiment + 1..end];
+    batches.splice(at..=at, rest.into_iter().filter(|part| !part.is_empty()));
+    batches.insert(0, experiment..experiment + 1);
 }
 
 /// Most findings come from one node or zone. If a whole block, edge or region fails, the outage is usually expected.

@@ -80,6 +80,34 @@ fn a_clear_result_needs_one_seed_in_any_shard_but_a_race_gets_all() {
 }
 
 #[test]
+fn a_preview_puts_the_telling_fault_first_and_changes_no_result() {
+    let options = Options { seeds: Some(0..1), outage: None };
+    let settings = Settings { options, last_stage: Stage::Faults, ..Settings::default() };
+    let begin = |design: &str| Review::new(&parse(design), settings.clone(), None);
+    let finish = |mut review: Review| {
+        while !review.is_done() {
+            perform_round(&mut review, false);
+        }
+        review
+    };
+    assert!(begin(SHOP).preview().is_none());
+
+    let busy =
+        "load users every 10ms\n  do api.order\nservice api replicas=2\n  on order: pay.charge
+external pay\n  on charge: fact charged; work 10ms\nedge api -> pay timeout=100ms retries=1
+promise charged at most once\n";
+    let mut led = begin(busy);
+    led.follow(finish(led.preview().unwrap()).table().unwrap().clone());
+    perform_round(&mut led, false);
+    let first = led.next().unwrap();
+    led.accept(first.id, Review::perform(&first.order, &first.scenario).unwrap()).unwrap();
+    assert_eq!(led.progress().unwrap().done, 1);
+    assert_eq!(led.findings().unwrap().list.len(), 1);
+
+    assert_eq!(finish(led).findings(), finish(begin(busy)).findings());
+}
+
+#[test]
 fn only_zones_with_the_same_replicas_in_the_same_roles_stand_for_each_other() {
     for (replicas, tried) in [("db replicas=3", [true, true, false]), ("db replicas=2", [true; 3])]
     {

@@ -94,9 +94,9 @@ impl JobState for ChartRuns {
         idle
     }
 
-    fn lose(&mut self, worker: u32) {
+    fn lose(&mut self, worker: u32, how: &str) {
         if self.seeds.held_by(worker).is_some() {
-            self.failure = Some("A worker has stopped".into());
+            self.failure = Some(format!("A worker {how}"));
         }
     }
 }
@@ -177,9 +177,9 @@ mod tests {
     fn only_a_worker_that_has_seeds_is_missed() {
         let mut runs = ChartRuns::new(&scenario());
         runs.ask(0);
-        runs.lose(1);
+        runs.lose(1, "has stopped");
         assert!(runs.is_running());
-        runs.lose(0);
+        runs.lose(0, "has stopped");
         assert!(!runs.is_running() && runs.ask(2).is_none());
     }
 }

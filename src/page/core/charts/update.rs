@@ -6,7 +6,6 @@ use crate::command::Edit;
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
-use crate::workers::update::drive;
 use kernel::ids::Seed;
 use scenario::Scenario;
 use std::rc::Rc;
@@ -55,7 +54,7 @@ impl Model {
         }
         let Some(mut pool) = runs.pool.take() else { return false };
         let before = runs.finished();
-        let mut effects = drive(&mut pool, Job::Charts, runs, event);
+        let mut effects = pool.drive(Job::Charts, runs, event);
         let changed = runs.finished() != before || !runs.is_running();
         if runs.is_running() {
             runs.pool = Some(pool);

@@ -211,8 +211,8 @@ impl JobState for Reruns {
         !matches!(cell.state, CellState::Asked(..))
     }
 
-    fn lose(&mut self, worker: u32) {
-        self.receive(worker, Response::Refused("A worker has stopped".into()));
+    fn lose(&mut self, worker: u32, how: &str) {
+        self.receive(worker, Response::Refused(format!("A worker {how}")));
     }
 }
 

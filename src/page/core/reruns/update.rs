@@ -7,7 +7,6 @@ use crate::notices::Notice;
 use crate::reruns::command::RerunsCommand;
 use crate::reruns::{Question, Reruns, violated};
 use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
-use crate::workers::update::drive;
 use std::rc::Rc;
 
 impl Model {
@@ -58,7 +57,7 @@ impl Model {
                     return false;
                 }
                 let Some(mut pool) = reruns.pool.take() else { return false };
-                let mut effects = drive(&mut pool, Job::Reruns, reruns, event);
+                let mut effects = pool.drive(Job::Reruns, reruns, event);
                 if reruns.left() == 0 {
                     effects.push(Effect::DismissWorkers(Job::Reruns));
                 } else {

@@ -1,18 +1,17 @@
-//! The workers of one job of a review.
+//! Runs the [`Work`] of a review on a pool of workers, and remembers where it stands while it has none.
 //!
-//! Unlike those of a search, they are never replaced by the page itself, and may be silent for long: a run of a design
-//! is not interrupted, and the user can stop it.
+//! A run of a design is not interrupted. So its workers may be silent for long, and the page itself never replaces them.
 
 use std::fmt::Display;
 
-use review::{Trial, Work};
+use review::Work;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::effect::Effect;
 use crate::review::work::{read, request};
 use crate::workers::messages::{Request, Response};
-use crate::workers::pool::{Job, PAGE, WorkerEvent};
+use crate::workers::pool::{Job, JobState, PAGE, WorkerEvent, WorkerPool};
 
 /// Why nothing can be computed in a browser that refuses workers.
 const NO_WORKERS: &str = "This needs web workers, which the browser could not start.";
@@ -45,16 +44,24 @@ impl Status {
 pub struct Crew {
     /// Where the job stands.
     pub status: Status,
-    idle: Vec<u32>,
-    /// The others that have started, each with its trial.
-    busy: Vec<(u32, SentTrial)>,
-    /// The trials of workers that were ended. The next workers repeat them first.
-    interrupted: Vec<SentTrial>,
+    pool: WorkerPool,
+    /// The trials that have no outcome yet.
+    open: Vec<OpenTrial>,
 }
 
-struct SentTrial {
+struct OpenTrial {
     id: usize,
     request: Request,
+    /// `None` if its worker was ended. The next workers repeat such trials first.
+    worker: Option<u32>,
+}
+
+/// A work as the pool sees it, for the duration of one event.
+struct Trials<'a, W> {
+    job: Job,
+    work: &'a mut W,
+    open: &'a mut Vec<OpenTrial>,
+    failure: Option<String>,
 }
 
 impl Crew {
@@ -79,8 +86,8 @@ impl Crew {
 
     fn forget_workers(&mut self, status: Status) {
         self.status = status;
-        self.idle.clear();
-        self.interrupted.extend(self.busy.drain(..).map(|(_, trial)| trial));
+        self.pool = WorkerPool::default();
+        self.open.iter_mut().for_each(|trial| trial.worker = None);
     }
 
     /// Handles an event, and sends trials to idle workers. Ends them when there is no more work.
@@ -96,54 +103,63 @@ impl Crew {
         if !self.is_running() {
             return;
         }
-        let mut accept =
-            |id, outcome: &str| work.accept(id, read(outcome)?).map_err(|error| error.to_string());
-        if let Err(sentence) = self.receive(event, &mut accept) {
-            return self.end(job, Status::Failed(sentence), effects);
-        }
-        if work.is_done() {
-            self.end(job, Status::Done, effects);
-            return self.interrupted.clear();
-        }
+        let mut trials = Trials { job, work, open: &mut self.open, failure: None };
+        effects.append(&mut self.pool.drive(job, &mut trials, event));
 
-        while let Some(&worker) = self.idle.last() {
-            let sent = |trial: Trial<_>| SentTrial { request: request(job, &trial), id: trial.id };
-            let Some(trial) = self.interrupted.pop().or_else(|| work.next().map(sent)) else {
-                break;
-            };
-            effects.push(Effect::AskWorker(job, worker, trial.request.clone()));
-            self.idle.pop();
-            self.busy.push((worker, trial));
-        }
-        // The work has paused.
-        if self.busy.is_empty() && !self.idle.is_empty() {
+        if let Some(sentence) = trials.failure {
+            self.end(job, Status::Failed(sentence), effects);
+        } else if work.is_done() {
+            self.end(job, Status::Done, effects);
+            self.open.clear();
+        } else if self.open.is_empty() && !self.pool.idle().is_empty() {
+            // The work has paused.
             self.end(job, Status::Done, effects);
         }
     }
+}
 
-    fn receive(
-        &mut self,
-        event: WorkerEvent,
-        accept: &mut dyn FnMut(usize, &str) -> Result<(), String>,
-    ) -> Result<(), String> {
-        match event {
-            WorkerEvent::Started(ids) if ids.contains(&PAGE) => return Err(NO_WORKERS.into()),
-            WorkerEvent::Failed(_) => return Err("A worker has crashed.".into()),
-            WorkerEvent::Panicked(_, reason) => {
-                return Err(format!("A worker hit a bug in Faultline ({reason})."));
-            }
-            WorkerEvent::Responded(_, Response::Refused(sentence)) => return Err(sentence),
-            WorkerEvent::Responded(worker, Response::Ready) => self.idle.push(worker),
-            WorkerEvent::Responded(worker, Response::Reviewed(outcome)) => {
-                if let Some(index) = self.busy.iter().position(|(busy, _)| *busy == worker) {
+impl<W> JobState for Trials<'_, W>
+where
+    W: Work<Order: Serialize, Outcome: DeserializeOwned, Error: Display>,
+{
+    fn ask(&mut self, worker: u32) -> Option<Request> {
+        if self.failure.is_some() || self.work.is_done() {
+            return None;
+        }
+        if self.open.iter().all(|trial| trial.worker.is_some()) {
+            let trial = self.work.next()?;
+            let request = request(self.job, &trial);
+            self.open.push(OpenTrial { id: trial.id, request, worker: None });
+        }
+        let trial = self.open.iter_mut().find(|trial| trial.worker.is_none())?;
+        trial.worker = Some(worker);
+        Some(trial.request.clone())
+    }
+
+    fn receive(&mut self, worker: u32, response: Response) -> bool {
+        let own = self.open.iter().position(|trial| trial.worker == Some(worker));
+        match (response, own) {
+            _ if worker == PAGE => self.failure = Some(NO_WORKERS.into()),
+            (Response::Refused(sentence), _) => self.failure = Some(sentence),
+            (Response::Reviewed(outcome), Some(index)) => {
+                let accept = |outcome| self.work.accept(self.open[index].id, outcome);
+                match read(&outcome).map(accept) {
+                    Ok(Ok(())) => drop(self.open.remove(index)),
                     // After an error the trial stays, so that the job can be started again.
-                    accept(self.busy[index].1.id, &outcome)?;
-                    self.busy.swap_remove(index);
-                    self.idle.push(worker);
+                    Ok(Err(error)) => self.failure = Some(error.to_string()),
+                    Err(sentence) => self.failure = Some(sentence),
                 }
             }
             _ => {}
         }
-        Ok(())
+        true
+    }
+
+    fn lose(&mut self, _: u32, how: &str) {
+        self.failure = Some(format!("A worker {how}."));
+    }
+
+    fn reports_progress(&self) -> bool {
+        false
     }
 }

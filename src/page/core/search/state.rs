@@ -6,6 +6,7 @@
 
 use crate::search::seed_queue::{SLICE, SeedQueue};
 use crate::workers::messages::{CounterExample, Request, Response};
+use crate::workers::pool::JobState;
 use search::coverage::Coverage;
 use std::ops::Range;
 
@@ -95,8 +96,14 @@ impl SearchState {
         }
     }
 
-    /// The next request for an idle worker, if there is one.
-    pub fn ask(&mut self, of: u32) -> Option<Request> {
+    /// Stops the search.
+    pub fn fail(&mut self, sentence: String) {
+        self.phase = SearchPhase::Failed { sentence, smallest: self.smallest().cloned() };
+    }
+}
+
+impl JobState for SearchState {
+    fn ask(&mut self, of: u32) -> Option<Request> {
         match &mut self.phase {
             SearchPhase::Trying => {
                 let seeds = self.seed_queue.give(of)?;
@@ -114,8 +121,7 @@ impl SearchState {
         }
     }
 
-    /// Handles a response. True if the worker is idle again.
-    pub fn receive(&mut self, worker: u32, response: Response) -> bool {
+    fn receive(&mut self, worker: u32, response: Response) -> bool {
         match response {
             // All but the first are answers to other requests.
             Response::Ready
@@ -155,8 +161,7 @@ impl SearchState {
         }
     }
 
-    /// A worker was lost; `how` completes the sentence that reports it.
-    pub fn lose(&mut self, worker: u32, how: &str) {
+    fn lose(&mut self, worker: u32, how: &str) {
         let during = match (&self.phase, self.seed_queue.held_by(worker)) {
             (SearchPhase::Shrinking { worker: Some(of), .. }, _) if *of == worker => {
                 "while shrinking the scenario".to_string()
@@ -167,11 +172,6 @@ impl SearchState {
             (_, None) => return,
         };
         self.fail(format!("The search stopped: a worker {how} {during}."));
-    }
-
-    /// Stops the search.
-    pub fn fail(&mut self, sentence: String) {
-        self.phase = SearchPhase::Failed { sentence, smallest: self.smallest().cloned() };
     }
 }
 

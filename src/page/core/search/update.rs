@@ -149,43 +149,18 @@ impl Model {
         let Some(search) = &mut self.search_panel().search else { return false };
         let Some(pool) = &mut search.pool else { return false };
         let state = &mut search.state;
-        let mut effects = Vec::new();
         let phase = std::mem::discriminant(state.phase());
-        let mut lose = |pool: &mut WorkerPool, state: &mut SearchState, worker: u32, how: &str| {
-            if pool.dismiss(worker) {
-                state.lose(worker, how);
+        if let WorkerEvent::Responded(_, response) = &event {
+            if *response == Response::Ready {
+                search.began_ms.get_or_insert(now);
             }
-            effects.push(Effect::StopWorker(Job::Search, worker));
-        };
-        match event {
-            WorkerEvent::Responded(worker, response) => {
-                if response == Response::Ready {
-                    search.began_ms.get_or_insert(now);
-                }
-                let trying = *state.phase() == SearchPhase::Trying;
-                let idle = state.receive(worker, response);
-                pool.answered(worker, idle);
-                if trying {
-                    search.lasted_ms = now - search.began_ms.unwrap_or(now);
-                }
-            }
-            WorkerEvent::Failed(worker) => lose(pool, state, worker, "has crashed"),
-            WorkerEvent::Panicked(worker, reason) => {
-                lose(pool, state, worker, &format!("hit a bug in Faultline ({reason})"));
-            }
-            _ => {
-                for worker in pool.look() {
-                    lose(pool, state, worker, "did not respond for 5 seconds");
-                }
+            if *state.phase() == SearchPhase::Trying {
+                search.lasted_ms = now - search.began_ms.unwrap_or(now);
             }
         }
+        let mut effects = pool.drive(Job::Search, state, event);
         search.workers = pool.workers();
-        for worker in pool.idle() {
-            if let Some(request) = state.ask(worker) {
-                pool.answered(worker, false);
-                effects.push(Effect::AskWorker(Job::Search, worker, request));
-            }
-        }
+
         let turned = phase != std::mem::discriminant(state.phase());
         if !state.is_running() {
             search.pool = None;

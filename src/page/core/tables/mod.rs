@@ -129,11 +129,9 @@ impl JobState for MeasuredTable {
         true
     }
 
-    fn lose(&mut self, worker: u32) {
-        self.settle(
-            worker,
-            &Cell::Failed("This was not measured, because a worker has stopped".into()),
-        );
+    fn lose(&mut self, worker: u32, how: &str) {
+        let reason = format!("This was not measured, because a worker {how}");
+        self.settle(worker, &Cell::Failed(reason));
     }
 }
 
@@ -167,7 +165,7 @@ mod tests {
         let table = tables.get_or_add(0);
         let all = table.left();
         (table.ask(1), table.ask(2)).0.expect("there is work");
-        table.lose(1);
+        table.lose(1, "has crashed");
         assert!(matches!(table.cells[0], Cell::Failed(_)));
         table.pause();
         assert_eq!((table.left(), table.cells[1].clone()), (all - 1, Cell::Waiting));

@@ -6,7 +6,6 @@ use crate::model::Model;
 use crate::tables::Cell;
 use crate::tables::command::TablesCommand;
 use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
-use crate::workers::update::drive;
 use kernel::time::Duration;
 use scenario::Scenario;
 use std::rc::Rc;
@@ -61,7 +60,7 @@ impl Model {
         let open = self.gallery.as_ref().and_then(|it| it.table);
         let table = self.tables.measured.iter_mut().find(|it| Some(it.index) == open);
         let (Some(table), Some(pool)) = (table, &mut self.tables.pool) else { return };
-        let mut effects = drive(pool, Job::Tables, table, event);
+        let mut effects = pool.drive(Job::Tables, table, event);
         let left = table.left();
         self.effects.append(&mut effects);
         if left == 0 {

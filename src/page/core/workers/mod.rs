@@ -5,4 +5,3 @@ pub mod messages;
 pub mod pool;
 mod remote;
 pub mod task;
-pub mod update;

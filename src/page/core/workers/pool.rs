@@ -1,6 +1,7 @@
-//! The workers of a search or a table: which are idle, and which have stopped answering. If no web
-//! workers can be started, the page itself is the only worker.
+//! The workers of a job: which are idle, which have stopped answering, and which gets the next request. If no web workers
+//! can be started, the page itself is the only worker.
 
+use crate::effect::Effect;
 pub use crate::workers::job::Job;
 use crate::workers::messages::{Request, Response};
 
@@ -18,8 +19,12 @@ pub trait JobState {
     fn ask(&mut self, worker: u32) -> Option<Request>;
     /// Handles a response. True if the worker is idle again.
     fn receive(&mut self, worker: u32, response: Response) -> bool;
-    /// A worker has stopped answering.
-    fn lose(&mut self, worker: u32);
+    /// A worker is gone. `how` completes a sentence that begins with “A worker”.
+    fn lose(&mut self, worker: u32, how: &str);
+    /// Whether its workers answer several times a second, so that one that stays silent can be given up.
+    fn reports_progress(&self) -> bool {
+        true
+    }
 }
 
 /// An event of a worker pool.
@@ -59,6 +64,41 @@ enum WorkerState {
 }
 
 impl WorkerPool {
+    /// Handles an event of the workers, and sends new requests to idle ones.
+    pub fn drive(&mut self, job: Job, work: &mut dyn JobState, event: WorkerEvent) -> Vec<Effect> {
+        let mut lost = Vec::new();
+        match event {
+            WorkerEvent::Started(ids) => *self = WorkerPool::starting(ids),
+            WorkerEvent::Responded(worker, response) => {
+                let is_idle = work.receive(worker, response);
+                self.answered(worker, is_idle);
+            }
+            WorkerEvent::Failed(worker) => lost.push((worker, "has crashed".into())),
+            WorkerEvent::Panicked(worker, reason) => {
+                lost.push((worker, format!("hit a bug in Faultline ({reason})")));
+            }
+            WorkerEvent::Tick if work.reports_progress() => {
+                let how = format!("did not respond for {MAX_MISSED_CHECKS} seconds");
+                lost.extend(self.look().into_iter().map(|worker| (worker, how.clone())));
+            }
+            WorkerEvent::Tick => {}
+        }
+
+        let mut effects = Vec::new();
+        for (worker, how) in lost {
+            self.dismiss(worker);
+            work.lose(worker, &how);
+            effects.push(Effect::StopWorker(job, worker));
+        }
+        for worker in self.idle() {
+            if let Some(request) = work.ask(worker) {
+                self.answered(worker, false);
+                effects.push(Effect::AskWorker(job, worker, request));
+            }
+        }
+        effects
+    }
+
     /// Workers that are starting.
     pub fn starting(ids: impl IntoIterator<Item = u32>) -> WorkerPool {
         let worker = |id| Worker { id, state: WorkerState::Starting, silent: 0 };
@@ -78,14 +118,14 @@ impl WorkerPool {
 
     /// Records that a worker was sent a request, or has answered. `idle` says whether it can be
     /// sent another one.
-    pub fn answered(&mut self, id: u32, idle: bool) {
+    fn answered(&mut self, id: u32, idle: bool) {
         let state = if idle { WorkerState::Idle } else { WorkerState::Working };
         let worker = self.list.iter_mut().find(|worker| worker.id == id);
         worker.into_iter().for_each(|worker| (worker.state, worker.silent) = (state, 0));
     }
 
     /// Counts a check, and returns the workers that have not answered for too long.
-    pub fn look(&mut self) -> Vec<u32> {
+    fn look(&mut self) -> Vec<u32> {
         let busy = self.list.iter_mut().filter(|worker| worker.state != WorkerState::Idle);
         busy.filter_map(|worker| {
             worker.silent += 1;
@@ -94,14 +134,12 @@ impl WorkerPool {
         .collect()
     }
 
-    /// Removes a worker. True if it was busy. If no worker is left, the page itself becomes one.
-    pub fn dismiss(&mut self, id: u32) -> bool {
-        let at = self.list.iter().position(|worker| worker.id == id);
-        let worked = at.is_some_and(|at| self.list.remove(at).state == WorkerState::Working);
+    /// Removes a worker. If none is left, the page itself becomes one.
+    fn dismiss(&mut self, id: u32) {
+        self.list.retain(|worker| worker.id != id);
         if self.list.is_empty() {
             *self = WorkerPool::starting([PAGE]);
         }
-        worked
     }
 }
 
@@ -117,7 +155,8 @@ mod tests {
         assert_eq!(pool.idle(), [0]);
         let looks = (0..MAX_MISSED_CHECKS).map(|_| pool.look()).collect::<Vec<_>>();
         assert_eq!(looks.concat(), [1]);
-        assert!(pool.dismiss(1) && !pool.dismiss(0));
+        pool.dismiss(1);
+        pool.dismiss(0);
         assert_eq!((pool.workers(), pool.idle()), (0, Vec::new()));
         pool.answered(PAGE, true);
         assert_eq!(pool.idle(), [PAGE]);

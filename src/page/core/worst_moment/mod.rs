@@ -39,7 +39,7 @@ impl JobState for Question {
         true
     }
 
-    fn lose(&mut self, _: u32) {
+    fn lose(&mut self, _: u32, _: &str) {
         // The page itself takes the place of the worker.
         self.is_asked = false;
     }

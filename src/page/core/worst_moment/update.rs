@@ -6,8 +6,7 @@ use crate::model::Model;
 use crate::notices::Notice;
 use crate::pane::Pane;
 use crate::workers::messages::WorstMoment;
-use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
-use crate::workers::update::drive;
+use crate::workers::pool::{Job, WorkerPool};
 use crate::worst_moment::command::WorstMomentCommand;
 use crate::worst_moment::{Question, WorstMomentSearch};
 use kernel::action::{Action, Timed};
@@ -62,11 +61,7 @@ impl Model {
         let Some(WorstMomentSearch { pool, question }) = &mut self.worst_moment else {
             return false;
         };
-        if let WorkerEvent::Started(ids) = event {
-            *pool = WorkerPool::starting(ids);
-            return false;
-        }
-        self.effects.append(&mut drive(pool, Job::Moments, question, event));
+        self.effects.append(&mut pool.drive(Job::Moments, question, event));
         let Some(answer) = question.answer.take() else { return false };
 
         // The user may have changed the run or left it meanwhile.

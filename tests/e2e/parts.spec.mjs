@@ -135,6 +135,23 @@ test.describe("without its host", () => {
     await expect(picture("bully")).toBeVisible();
   });
 
+  test("a card opens although its picture arrives during the click", async ({ page }) => {
+    let deliver;
+    const delivery = new Promise((resolve) => (deliver = resolve));
+    await page.route("**/parts/bully-*", (route) => delivery.then(() => route.continue()));
+    await open(page);
+    await page.locator(".bar .pattern").click();
+    const card = page.locator('[data-pattern="bully"]');
+    await card.locator(".still svg").scrollIntoViewIfNeeded();
+    const { x, y, width, height } = await card.locator(".still svg").boundingBox();
+    await page.mouse.move(x + width / 2, y + height / 2);
+    await page.mouse.down();
+    deliver();
+    await expect(card.locator("img")).toBeVisible();
+    await page.mouse.up();
+    await expect(page.locator(".bar .pattern")).toContainText("Bully");
+  });
+
   test("styles that cannot be fetched give a message, until another attempt succeeds", async ({ page }) => {
     await page.route("**/later-*", (route) => route.abort());
     await page.goto("./");

@@ -27,7 +27,6 @@ async function breaks(person, promise) {
 // J. Chew, N. Khisti, “Avoiding Double Payments in a Distributed Payments System”, Airbnb 2019: a payment is
 // recorded before and after the call to the processor, and clients repeat requests.
 test("payments at Airbnb: without a key, a repeated request pays twice", async ({ page }) => {
-  test.slow();
   const person = await begin(page, "pay");
   await person.name("api", "payments");
   await person.add("Database");

@@ -53,7 +53,6 @@ async function expectExamplesToRun(page, examples) {
 }
 
 test("every chapter has its pictures, fits a phone, and has working links and examples", async ({ page, host, browserName }) => {
-  test.slow();
   await page.setViewportSize({ width: 390, height: 844 });
   const targets = new Set([host.url]);
   const links = [];

@@ -39,7 +39,6 @@ function layout(page) {
 }
 
 test("a URL shortener goes from the first screen to a shared finding in 25 gestures @main", async ({ page, browser }) => {
-  test.slow();
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
   const person = new Person(page);

@@ -9,7 +9,6 @@ const RUNS = 500;
 test(`${RUNS} runs with faults have the same digests natively and in the browser`, async ({
   page,
 }) => {
-  test.setTimeout(120_000);
   const scenarios = Array.from({ length: RUNS }, (_, number) => troubled(number));
   const native = digestsNatively(scenarios);
 
@@ -30,7 +29,6 @@ test(`${RUNS} runs with faults have the same digests natively and in the browser
 test("every story of every pattern has the same digest, with other seeds too", async ({
   page,
 }) => {
-  test.setTimeout(120_000);
   const told = await stories();
   const seeded = (seed) => told.map((story) => story.replace(/^seed .*$/m, `seed ${seed}`));
   const scenarios = [...told, ...seeded("first"), ...seeded("second")];

@@ -9,7 +9,6 @@ test.use({ viewport: { width: 1366, height: 650 } });
 
 /** A new design with names, whose only request is chosen. */
 async function begin(page, { load, service, request }) {
-  test.slow();
   await open(page);
   const person = new Person(page);
   await person.press("Design a system");
@@ -76,6 +75,7 @@ test("ticket booking must not charge twice", async ({ page }) => {
 });
 
 test("payments reach webhooks through an outbox @soak", async ({ page }) => {
+  test.slow();
   const person = await begin(page, { load: "merchants", service: "payments", request: "pay" });
   await person.add("Database", "PostgreSQL");
   await person.add("Queue", "Kafka");
@@ -101,6 +101,7 @@ test("payments reach webhooks through an outbox @soak", async ({ page }) => {
 });
 
 test("a gateway falls back from a rate-limited provider @soak", async ({ page }) => {
+  test.slow();
   const person = await begin(page, { load: "apps", service: "gateway", request: "complete" });
   await person.add("External");
   await person.name("partner", "provider");

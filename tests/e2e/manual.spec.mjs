@@ -86,7 +86,6 @@ test("tutorial: break Raft and share it", async ({ page, browser }) => {
 });
 
 test("tutorial: draw a design, review it and fix it", async ({ page }) => {
-  test.slow();
   const tutorial = new Tutorial(page, "draw-a-design");
   // The reader comes from the first tutorial, so the page no longer welcomes them.
   await open(page, "raft/sandbox");

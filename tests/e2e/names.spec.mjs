@@ -54,7 +54,6 @@ async function check(page, screen) {
 }
 
 test("every control of every screen has a name, and a text or a tooltip", async ({ page }) => {
-  test.setTimeout(120_000);
   await open(page, `${written(STORY)}&b=1&t=2.5s&sel=n0`);
   await check(page, "the page");
   for await (const name of eachView(page)) await check(page, `view ${name}`);

@@ -45,8 +45,8 @@ export default {
   // A test that only passes sometimes is an error, in the test or in the page.
   retries: 0,
   forbidOnly: true,
-  // Generous, so that a busy machine fails no test.
-  timeout: 180_000,
+  // Enough for a busy machine, and the end of a test that hangs. Only tests of the soak ask for more.
+  timeout: 120_000,
   expect: { timeout: 20_000 },
   reporter: "./reporter.mjs",
   use: {

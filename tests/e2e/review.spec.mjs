@@ -43,8 +43,6 @@ async function review(page, text) {
   await show(page, "Break");
 }
 
-test.slow();
-
 test("a broken design is explained, and a fix is compared, applied and undone", { tag: "@main" }, async ({ page }) => {
   await review(page, BROKEN);
   await done(why(page));

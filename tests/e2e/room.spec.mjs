@@ -63,7 +63,6 @@ test("the first screen is mostly picture", { tag: "@main" }, async ({
 });
 
 test("every pattern is mostly picture", async ({ page }) => {
-	test.slow();
 	await open(page);
 	await page.locator(".bar .pattern").click();
 	await expect(page.locator("[data-pattern]").first()).toBeVisible();

@@ -127,7 +127,6 @@ test("an edited story travels as a file, and comes back with a note", { tag: "@m
 });
 
 test("a review is saved as a document, plays a finding, and opens again with its decision", async ({ page, receive }) => {
-  test.slow();
   const decided = `${DESIGN.replace("faultline 3", "faultline 4")}promise 99% of users succeed
 accept single-node/api/users single-node/pay/users "<b>Until May</b>"\n`;
   await open(page, written(decided));

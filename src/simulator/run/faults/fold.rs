@@ -7,6 +7,7 @@ use kernel::time::{Duration, Time};
 use kernel::vec_map::VecMap;
 use pattern::InputKind;
 use pattern::fault_model::{FaultModel, input_kind, usual_link};
+use pattern::scope::Network;
 
 use super::{Episode, Kind, Target};
 
@@ -175,10 +176,17 @@ impl Fold {
 
     fn shape(&mut self, link: &Link, change: &LinkChange, usual: LinkSettings) {
         let LinkChange { latency, loss, duplication, order } = *change;
+        let delay = |settings| Network::from(settings).delay();
         for link in directions(link) {
             self.set(Kind::Loss, link, loss.map(|share| share > usual.loss));
             self.set(Kind::Duplication, link, duplication.map(|share| share > usual.duplication));
-            self.set(Kind::Latency, link, latency.map(|latency| latency != usual.latency));
+            // A user repairs a slow link with any low latency, and rarely with exactly the usual one.
+            let was_changed = self.open_at(link).iter().any(|open| open.kind == Kind::Latency);
+            let is_unusual = |latency| match was_changed {
+                true => delay(LinkSettings { latency, ..usual }) > delay(usual),
+                false => latency != usual.latency,
+            };
+            self.set(Kind::Latency, link, latency.map(is_unusual));
             let reorders = |order| order == Order::Any && usual.order == Order::Fifo;
             self.set(Kind::Reordering, link, order.map(reorders));
         }

@@ -21,6 +21,7 @@ mod harm;
 pub(crate) mod impact;
 mod past;
 mod sentences;
+mod subject;
 mod texts;
 mod thread;
 mod wording;
@@ -40,9 +41,9 @@ use run::assessment::Assessment;
 use scenario::Scenario;
 use sentences::Sentences;
 pub(crate) use sentences::{Need, need};
+pub(crate) use subject::gravest;
 use texts::Texts;
 use thread::Thread;
-pub(crate) use thread::gravest;
 
 /// The most events in a list.
 pub const EVENTS_MAX: usize = 5;

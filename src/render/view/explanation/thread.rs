@@ -7,11 +7,11 @@
 //! | another fault | the first request that it has hit: what led to it, and what became of it |
 //! | neither | the latest request that was entered, or else the first election or request |
 
-use std::cmp::Reverse;
 use std::ops::Range;
 
 use super::past::{Course, Message, Past};
 use super::sentences::{Clause, Sentences};
+use super::subject::{gravest, latest_incident, main_fault};
 use crate::stage::verdict::Severity;
 use kernel::ids::{NodeId, RecordId};
 use kernel::order::by_key;
@@ -19,11 +19,10 @@ use kernel::record::{EventKind, Record};
 use kernel::time::{Duration, Time};
 use kernel::verdicts::ViolationEvent;
 use pattern::declare::{Outline, Tone};
-use pattern::ledger::{self, Class, InputRequests, Ledger};
+use pattern::ledger::{self, InputRequests};
 use run::Sim;
 use run::assessment::Assessment;
 use run::faults::{self, Episode, Target};
-use run::frame::PropertyStatus;
 
 /// The distance of an item from the subject. The weights were chosen by reading the lists of the gallery's drags.
 type Rank = u32;
@@ -48,7 +47,7 @@ const ROUTINE: usize = 4;
 /// How long before a fault the request that it hits may have begun.
 const REQUEST_SPAN: Duration = Duration::millis(250);
 /// What happens longer than this after a repair is not a part of the recovery.
-const RECOVERY_SPAN: Duration = Duration::secs(3);
+const RECOVERY_SPAN: Duration = Duration::secs(5);
 /// The number of deliveries that make up the current traffic.
 const RECENT: usize = 48;
 
@@ -126,7 +125,19 @@ impl<'a> Thread<'a> {
             (None, None, Some(request)) => thread.request(request),
             (None, None, None) => thread.beginning(),
         }
+        if !thread.is_self_contained {
+            thread.takeover();
+        }
         thread
+    }
+
+    /// Adds the first new leader under the latest faults, which a thread about a request or a later fault does not pass.
+    fn takeover(&mut self) {
+        let Some((begun, repaired)) = self.incident else { return };
+        let points = self.turning_points(begun..repaired.unwrap_or(u32::MAX), begun);
+        if let Some(point) = points.iter().find(|point| point.is_promotion) {
+            self.add(Item::Change(point.record), SUBJECT);
+        }
     }
 
     /// The items, the most important first.
@@ -152,7 +163,7 @@ impl<'a> Thread<'a> {
         [items, further_losses].concat()
     }
 
-    /// The last turning point after the last repair that was not reached under the faults too, as a clause.
+    /// The last new leader or else turning point after the last repair that was not reached under the faults too, as a clause.
     pub fn recovery(&self) -> Option<String> {
         let (begun, Some(repaired)) = self.incident? else { return None };
         let earlier = self.turning_points(self.past.onwards(begun).start..repaired, begun);
@@ -162,7 +173,8 @@ impl<'a> Thread<'a> {
                 && self.ranked.iter().all(|(_, item)| *item != Item::Change(point.record))
         };
         let settled = self.past.index_at(self.past.get(RecordId(repaired))?.at + RECOVERY_SPAN);
-        let point = self.turning_points(repaired..settled, begun).into_iter().rfind(is_new)?;
+        let points = self.turning_points(repaired..settled, begun).into_iter().filter(is_new);
+        let point = points.max_by_key(|point| point.is_promotion)?;
         Some(self.sentences.say(&point.clause, self.sim, &[point.node], &[]))
     }
 
@@ -557,38 +569,4 @@ impl<'a> Thread<'a> {
             }
         }
     }
-}
-
-/// The first of the gravest violations.
-pub(crate) fn gravest(results: &[Assessment]) -> Option<(Severity, &ViolationEvent)> {
-    let violations = results.iter().filter_map(|assessment| match &assessment.property.status {
-        PropertyStatus::Violated(violation) => Some((Severity::of(assessment)?, violation)),
-        _ => None,
-    });
-    violations.min_by_key(|(severity, violation)| (Reverse(*severity), violation.record.0))
-}
-
-/// The last faults between which the system was never healthy.
-fn latest_incident(episodes: &[Episode]) -> &[Episode] {
-    let mut first = 0;
-    let mut healthy_from = Time::ZERO;
-    for (index, episode) in episodes.iter().enumerate() {
-        if episode.from > healthy_from {
-            first = index;
-        }
-        healthy_from = healthy_from.max(episode.until.unwrap_or(Time::NEVER));
-    }
-    &episodes[first..]
-}
-
-/// Of overlapping faults, the last one before the longest outage or time without a leader, or else the last one.
-fn main_fault<'a>(faults: &'a [Episode], ledger: &Ledger, now: Time) -> Option<&'a Episode> {
-    let gaps = Class::ALL.iter().filter_map(|class| ledger.gaps(*class).up_to(now).longest);
-    let outage =
-        gaps.max_by_key(|gap| gap.length()).filter(|gap| gap.length() > ledger.overdue_after());
-    let noticed = outage.map(|gap| gap.from + ledger.overdue_after());
-    let noticed = noticed.or(ledger.leadership().vacant_from(now));
-    let before = noticed.and_then(|at| faults.iter().rfind(|fault| fault.from <= at));
-    let at = before.or(faults.last())?.from;
-    faults.iter().find(|fault| fault.from == at)
 }

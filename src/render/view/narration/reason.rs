@@ -126,23 +126,26 @@ impl Evidence<'_> {
         self.episodes.iter().filter(|fault| fault.until.is_none())
     }
 
-    /// The span within which the first harm was done. A request may have been wanted before the fault that fails it.
-    fn onset(&self) -> Option<(Time, Time)> {
+    /// The beginning of the longest outage of each class of requests, until they were overdue.
+    fn outages(&self) -> impl Iterator<Item = (Time, Time)> {
         let overdue_after = self.ledger.overdue_after();
         let first_fault = self.episodes.first().map_or(Time::NEVER, |fault| fault.from);
         let gaps = Class::ALL.map(|class| self.ledger.gaps(class).up_to(self.sim.now()).longest);
         // The wait for the first election is no harm.
-        let outages = gaps.into_iter().flatten();
-        let outages = outages.filter(|gap| gap.length() > overdue_after && gap.to > first_fault);
+        let gaps = gaps.into_iter().flatten();
+        let outages = gaps.filter(move |gap| gap.length() > overdue_after && gap.to > first_fault);
+        outages.map(move |gap| (gap.from, gap.from + overdue_after))
+    }
 
-        let outages = outages.map(|gap| (gap.from, gap.from + overdue_after));
+    /// The span within which the first harm was done. A request may have been wanted before the fault that fails it.
+    fn onset(&self) -> Option<(Time, Time)> {
         let failure =
             self.ledger.failures().map(|failures| (failures.first_wanted, failures.first));
 
         let is_election = self.ledger.outcomes().requests == 0;
         let vacancy = self.ledger.leadership().vacant_from(self.sim.now()).filter(|_| is_election);
 
-        let harms = outages.chain(failure).chain(vacancy.map(|from| (from, from)));
+        let harms = self.outages().chain(failure).chain(vacancy.map(|from| (from, from)));
         let earliest = harms.min_by_key(|(_, noticed)| *noticed);
         self.violation.map(|(_, at)| (at, at)).or(earliest)
     }
@@ -250,7 +253,10 @@ impl Evidence<'_> {
     /// Of simultaneous faults, the one after which the harm began, with all faults of its role under which it went on.
     fn blamed(&self, simultaneous: Vec<Episode>) -> Vec<Episode> {
         let Some((earliest, latest)) = self.onset().or(self.stall()) else { return simultaneous };
-        let trigger = simultaneous.iter().rfind(|fault| fault.from <= latest);
+        // An outage outranks the single failures that an earlier fault has caused.
+        let outage = self.outages().map(|(_, noticed)| noticed).max();
+        let noticed = outage.filter(|_| self.violation.is_none()).unwrap_or(latest);
+        let trigger = simultaneous.iter().rfind(|fault| fault.from <= noticed);
         let Some(purpose) = trigger.and_then(|fault| self.need_of(fault, Need::Purpose)) else {
             return simultaneous;
         };
@@ -322,7 +328,21 @@ impl Evidence<'_> {
         let mechanism =
             limitation.map(String::from).or_else(|| self.shared_need(faults, Need::Purpose))?;
         let is_long = format!("{named} {mechanism}").split(' ').count() > WORDS_MAX;
-        Some(format!("{}; {mechanism}", overlap(faults).filter(|_| is_long).unwrap_or(named)))
+        let named = overlap(faults).filter(|_| is_long).unwrap_or(named);
+        Some(format!("{named}; {mechanism}{}", self.accomplices(faults).unwrap_or_default()))
+    }
+
+    /// The other faults under which requests went on failing: ` (the manager is down too)`. Only a second run could tell
+    /// whether the harm needs them, so they are not given as its cause.
+    fn accomplices(&self, blamed: &[Episode]) -> Option<String> {
+        let failures = self.ledger.failures()?;
+        let began = blamed.first()?.from.max(failures.first);
+        let mut others = self.episodes.clone();
+        others.retain(|fault| {
+            let overlaps = fault.from < failures.last && fault.until.is_none_or(|end| end > began);
+            overlaps && !blamed.contains(fault)
+        });
+        Some(format!(" ({} too)", faults::in_words(self.sim, &others)?))
     }
 
     /// The faults in force with what they mean to the pattern, unless a figure has more to say.

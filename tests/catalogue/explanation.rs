@@ -193,7 +193,7 @@ fn many_faults_share_their_places_with_their_repairs() {
     let said = sentences(&format!("pattern raft\nseed 1\n{faults}\nuntil 5s"));
     assert_eq!(
         said[..2],
-        ["n0 crashes, and 100 ms later n0 restarts.", "n1 crashes, and 100 ms later n1 restarts."]
+        ["n0 crashes, and restarts 100 ms later.", "n1 crashes, and restarts 100 ms later."]
     );
     assert_eq!((said[2].as_str(), said.len()), ("n2, n3 and n4 crash.", EVENTS_MAX));
 }

@@ -204,8 +204,9 @@ impl Headline {
 
         let mut troubles = requests::troubles(&service, ledger, obstacle_in(&testimony), sim.now());
         if let Some(failures) = troubles.iter_mut().find(|clause| clause.kind == Kind::Failures) {
-            failures.lead.extend(blocks::hidden_load(&parts, &service));
-            failures.title.sentence.clone_from(&failures.lead);
+            let hidden_load = blocks::hidden_load(&parts, &service).unwrap_or_default();
+            failures.lead += &hidden_load;
+            failures.title.sentence += &hidden_load;
             // The faults in force end the sentence, and must not be taken for the cause of earlier failures.
             if let Some(at) = run::faults::failed_before_lasting(sim, ledger) {
                 failures.detail = match run::faults::in_force_at(sim, at) {
@@ -262,8 +263,19 @@ impl Headline {
             broken.filter(|_| sim.language().is_some()).map(|(_, found)| found.property.name);
         let is_withstood = is_withstood || service.requests == 0;
         let damage = data::gravest_damage(&parts);
-        let situation =
-            Situation { sim, ledger, labels, broken_promise, damage, durability, is_withstood };
+        let broken_at = broken.and_then(|(_, found)| found.broken_at());
+        let is_failure_a_violation =
+            ledger.failures().is_some_and(|failures| Some(failures.first) == broken_at);
+        let situation = Situation {
+            sim,
+            ledger,
+            labels,
+            broken_promise,
+            damage,
+            durability,
+            is_withstood,
+            is_failure_a_violation,
+        };
         let title = Title::of(&clauses, &situation);
 
         let first = clauses.remove(0);

@@ -153,22 +153,26 @@ pub(super) fn are_served_under_faults(sim: &dyn Sim, ledger: &Ledger) -> bool {
         .is_some_and(|from| ledger.series().slots().any(|(at, slot)| at >= from && slot.served > 0))
 }
 
-/// `7 of 80 requests failed and 3 were rejected`.
+/// `7 of 80 requests failed and 3 were rejected`. The title counts those two together.
 fn failures(service: &Service) -> Option<Clause> {
     let Service { requests, failed, rejected, degraded, .. } = *service;
-    let outcomes = [
-        (failed, "failed"),
-        (rejected, agree(rejected, "was rejected", "were rejected")),
-        (degraded, "got a fallback"),
-    ];
-    let mut occurred = outcomes.into_iter().filter(|(size, _)| *size > 0);
-
-    let (size, verb) = occurred.next()?;
-    let mut parts = vec![format!("{} of {} {verb}", number(size), count(requests, "request"))];
-    parts.extend(occurred.map(|(size, verb)| format!("{} {verb}", number(size))));
+    let in_words = |outcomes: &[(u64, &str)]| {
+        let mut occurred = outcomes.iter().filter(|(size, _)| *size > 0);
+        let (size, verb) = occurred.next()?;
+        let mut parts = vec![format!("{} of {} {verb}", number(*size), count(requests, "request"))];
+        parts.extend(occurred.map(|(size, verb)| format!("{} {verb}", number(*size))));
+        Some(prose::list(&parts))
+    };
+    let rejections = (rejected, agree(rejected, "was rejected", "were rejected"));
+    let fallbacks = (degraded, "got a fallback");
+    let lead = in_words(&[(failed, "failed"), rejections, fallbacks])?;
+    let title = match failed > 0 && rejected > 0 {
+        true => in_words(&[(failed + rejected, "failed or were rejected"), fallbacks])?,
+        false => lead.clone(),
+    };
 
     let tone = if failed + rejected > service.served() { Tone::Harm } else { Tone::Warning };
-    Some(Clause::new(Kind::Failures, tone, prose::list(&parts)).about(failed + rejected + degraded))
+    Some(Clause::new(Kind::Failures, tone, lead).titled(title).about(failed + rejected + degraded))
 }
 
 fn outage(gap: Gap, service: &Service, now: Time) -> Clause {

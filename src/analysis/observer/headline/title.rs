@@ -42,6 +42,8 @@ pub(super) struct Situation<'a> {
     pub durability: Durability,
     /// Whether the system works under the faults in force.
     pub is_withstood: bool,
+    /// Whether the gravest violation is the first failure of a request, so that its message is only an example of those.
+    pub is_failure_a_violation: bool,
 }
 
 impl Title {
@@ -58,7 +60,12 @@ impl Title {
             {
                 let Title { sentence, verdict } = first.title.clone().finished(run);
                 let harm = capital(&failures.title.sentence);
-                Title { sentence: format!("{harm}. {sentence}"), verdict }
+                let example = if run.is_failure_a_violation {
+                    String::new()
+                } else {
+                    format!(". {sentence}")
+                };
+                Title { sentence: harm + &example, verdict }
             }
             _ => {
                 let mut title = opening(first, run);
@@ -105,11 +112,18 @@ fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Titl
 
     let Some(damage) = &run.damage else {
         // A promise about requests counts them only up to its violation.
-        let sentence = failures?.title.sentence.clone();
+        let mut sentence = failures?.title.sentence.clone();
+        // Callers that retry for ever have no failure to count.
+        let are_more = |clause: &&Clause| {
+            clause.kind == Kind::Waiting && clause.size > failures.and_then(|clause| clause.size)
+        };
+        if let Some(waiting) = clauses.iter().find(are_more) {
+            sentence = format!("{}, and {sentence}", waiting.title.sentence);
+        }
         return Some(Title { sentence, verdict: format!("“{promise}” {verdict}") });
     };
     // “27 duplicates” does not say of what, and one example does not say how many.
-    let sentence = format!("{message}; in all, {damage}");
+    let sentence = format!("{damage}: {message}");
     let verdict = match failures {
         Some(failures) => format!("{verdict}; {}", failures.title.sentence),
         None => verdict.clone(),

@@ -174,7 +174,8 @@ fn updates_keep_edits_backups_and_line_ends() {
             "services:\n  web: {{image: web, ports: ['80:80'], deploy: {{replicas: {replicas}}}, environment: {{DB_HOST: db}}}}\n  db: {{image: postgres}}"
         )
     };
-    for (mark, ending) in [("", "\n"), ("\u{feff}", "\r\n")] {
+    for (mark, ending, version) in [("", "\n", "faultline 4"), ("\u{feff}", "\r\n", "faultline 5")]
+    {
         let folder = tempfile::tempdir().expect("a folder");
         let name = &format!("{}/shop.faultline", folder.path().display());
         let read = |suffix: &str| fs::read_to_string(format!("{name}{suffix}")).expect("a file");
@@ -185,7 +186,7 @@ fn updates_keep_edits_backups_and_line_ends() {
         update(2);
         edit("2..5ms", "30ms");
         let accepted = "accept  single-node/db/users \"a; b # c\"";
-        edit("faultline 3", "faultline 4");
+        edit("faultline 3", version);
         edit("\npromise ", &format!("\n{accepted}\npromise "));
         let edited = format!("{mark}{}", read("").replace('\n', ending));
         fs::write(name, &edited).expect("a file");

@@ -35,8 +35,6 @@ pub use update::{Importer, follow_edits, update};
 /// Begins the comment that records a conflict.
 pub const CONFLICT: &str = "# Conflict in ";
 
-const NEWEST_VERSION: &str = "faultline 4";
-
 /// Gives the canonical text of a scenario, or its errors, one in each line.
 pub type Canonical<'a> = &'a dyn Fn(&str) -> Result<String, String>;
 
@@ -112,7 +110,8 @@ pub fn merge(
 
     // The owner's layout stays, unless an older version of the language gives the same words another meaning.
     let version = version_line(design).map(str::trim);
-    let is_current = version == import.lines().next() || version == Some(NEWEST_VERSION);
+    let number = version.and_then(|line| line.strip_prefix("faultline ")?.parse().ok());
+    let is_current = version == version_line(import) || number >= Some(scenario::VERSION);
     let keeps_layout = is_current && read(design).is_ok();
     let design = &if keeps_layout { design.into() } else { canonical(design)? };
     let ours = read(design)?;
@@ -176,7 +175,7 @@ pub fn rewrite(original: &str, edited: &Scenario, parse: Parser) -> String {
     let canonical = |text: &str| parse(text).map(|scenario| scenario.to_text());
     let merged = || {
         // Under an older number, the merge would upgrade the whole text. The last check shows whether that is needed.
-        let design = with_version_line(original, NEWEST_VERSION);
+        let design = with_version_line(original, version_line(&printed)?);
         let merged = merge(Some(original), &design, &printed, "", &canonical).ok()?;
         Some(with_version_line(&merged.text, version_line(original)?))
     };

@@ -18,8 +18,10 @@ const SLOWER: u64 = 10;
 /// From how many thousandths on it is mentioned that more requests fail: without the fault, and with it.
 const CALM_LOSS: u64 = 5;
 const FAULTY_LOSS: u64 = 50;
+/// Of fewer requests, such as those of a cron job, one that is still in flight would make a loss.
+const REQUESTS_MIN: u64 = 20;
 /// The most terms in a list of faults.
-const NAMED_FAULTS: usize = 4;
+const NAMED_FAULTS: usize = 3;
 
 /// An edit with which the promise has held, and its finding is gone.
 #[derive(Clone, Debug)]
@@ -82,7 +84,7 @@ impl Repair {
             if checked.still_broken.contains(&property) {
                 still_broken.push(name.into());
             } else if checked.traded.contains(&property) && !daily.contains_key(&property) {
-                warnings.push(format!("“{name}” breaks, which holds without the change"));
+                warnings.push(format!("“{name}” breaks, which it did not without the change"));
             }
         }
         warnings
@@ -212,8 +214,11 @@ impl Repair {
     /// The faults under which its promise still breaks, as a clause.
     fn other_findings(&self) -> Option<String> {
         let SideEffects { remaining, other_cause, .. } = &self.side_effects;
-        let (first, faults) = (remaining.first()?, prose::list_at_most(remaining, NAMED_FAULTS));
-        let breaks = format!("“{}” still breaks with {faults}", self.promise);
+        let first = remaining.first()?;
+        // Expected outages break it too, so a count of the rest would be too low.
+        let faults = prose::list(&remaining[..remaining.len().min(NAMED_FAULTS)]);
+        let rest = if remaining.len() > NAMED_FAULTS { ", among other faults" } else { "" };
+        let breaks = format!("“{}” still breaks with {faults}{rest}", self.promise);
         Some(match other_cause {
             None => breaks,
             Some(cause) if remaining.len() == 1 => format!("{breaks}, because {cause}"),
@@ -261,7 +266,7 @@ fn losses(now: &Measurement, before: &Measurement) -> Vec<String> {
 
     let faulty = now.faulty.iter().zip(&before.faulty);
     for (now, before) in faulty.flat_map(|(now, before)| now.loads.iter().zip(&before.loads)) {
-        if now.success() + FAULTY_LOSS <= before.success() {
+        if now.success() + FAULTY_LOSS <= before.success() && now.total() >= REQUESTS_MIN {
             let (old, new) = (before.success_rate(), now.success_rate());
             all.push(format!("with the fault, {new} of {} succeed instead of {old}", now.name));
         }

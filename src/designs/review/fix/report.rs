@@ -187,8 +187,9 @@ impl Report {
 
     /// The changes that are no repair, in one sentence.
     pub fn did_not_help(&self) -> Option<String> {
-        let all: Vec<String> =
-            self.unhelpful.iter().map(|change| format!("“{}”", change.lines.join("; "))).collect();
+        let attempt =
+            |Attempt { lines, reason }: &Attempt| format!("“{}” ({reason})", lines.join("; "));
+        let all = Vec::from_iter(self.unhelpful.iter().map(attempt));
         (!all.is_empty()).then(|| format!("Tried, and not enough alone: {}.", all.join("; ")))
     }
 

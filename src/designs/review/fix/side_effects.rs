@@ -257,6 +257,10 @@ impl Comparison<'_> {
             findings(self.before).filter(is_planned).map(|found| of_diagnosis(&found)).collect();
 
         let mut added = Vec::from_iter(findings(self.after));
+        // The actions of a finding's run are not in the user's design, so their next review has no fault like them.
+        if self.reviewed.is_none() && self.own_fault().is_some() {
+            added.retain(|found| found.faults.iter().all(|fault| fault.mode != Mode::Story));
+        }
         added.retain(|found| {
             let id = of_diagnosis(found);
             let is_new = !known.iter().any(|old| covers(old, &id));
@@ -327,7 +331,7 @@ impl Comparison<'_> {
 
     fn clause(&self, cell: Cell, property: usize, has_held: bool) -> String {
         let (_, name) = self.after.plan.properties[property];
-        let contrast = if has_held { "holds without the change" } else { "is a new finding" };
+        let contrast = if has_held { "it did not without the change" } else { "is a new finding" };
         format!("with {}, “{name}” breaks, which {contrast}", self.describe(cell))
     }
 }

@@ -123,7 +123,7 @@ remedies! {
         "Requests are slow meanwhile, and hold their workers. If that costs too much, accept that they fail during a failover.";
     ACCEPT_FAILOVER "acceptance" "replication/write-survives" Advice(|_| true)
         "Accept the outage while {to} fails over, or bridge it outside the request: serve reads from a cache, and buffer writes"
-        "Reads can be stale, and writes finish later. Retries are no alternative, since some calls to {to} cannot wait for its failover.";
+        "Reads can be stale, and writes finish later. Retries help only callers that can wait for the whole failover.";
     ARBITER "arbiter" "replication/sync-blocks" Edits(redundancy::arbiter)
         "Let an arbiter drop a silent standby of {to}"
         "Writes have one copy fewer until the standby has caught up." "The arbiter runs in another failure domain.";

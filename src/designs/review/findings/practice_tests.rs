@@ -124,10 +124,9 @@ fn the_scenario_s_own_fault_joins_the_finding_with_its_cause() {
 cache mem\nexternal origin latency=30ms\nedge users -> web timeout=5s\nedge web -> origin timeout=1s
 promise users answered within 1s for 99%\nat 3s isolate mem\nat 9s heal\nuntil 15s\n",
     );
-    let of_timeout = findings
-        .list
-        .iter()
-        .filter(|found| found.why.as_ref().is_some_and(|why| why.contains("sets no timeout")));
+    let of_timeout = findings.list.iter().filter(|found| {
+        found.why.as_ref().is_some_and(|why| why.contains("waits for the default timeout"))
+    });
     assert_eq!(of_timeout.count(), 1, "{:?}", titles(&findings));
 }
 

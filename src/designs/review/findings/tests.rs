@@ -67,7 +67,7 @@ promise charged at most once\npromise 95% of visitors succeed\npromise p99 of bu
 
     assert_eq!(findings.list[2].title, "api and db are single points of failure");
     assert_eq!(why(&findings.list[3]), "calls to bank hold every worker of api");
-    assert_eq!(findings.list[4].title, "A timeout is missing on api -> db");
+    assert_eq!(findings.list[4].title, "A timeout is missing or too long on api -> db");
 }
 
 #[test]

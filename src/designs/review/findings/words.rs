@@ -135,7 +135,7 @@ pub fn expected(table: &Table, cells: Vec<Cell>) -> Option<Folded> {
         (false, _) => format!("{whole}, or {primary}"),
     };
     let sentence = format!(
-        "{}{}, without a finding: a promise breaks only because {reasons}.",
+        "{}{}, without a finding: a promise breaks while {reasons}.",
         count(cells.len(), "expected outage"),
         proviso(plan)
     );
@@ -173,7 +173,7 @@ pub fn why(reason: &Reason, cause: Cause, basis: Basis) -> Option<String> {
 pub fn other_places(finding: &Finding) -> Option<String> {
     let places = places(finding);
     (places.len() > 1 && finding.topic.is_none())
-        .then(|| format!("The same problem is also at {}.", list_at_most(&places[1..], LISTED)))
+        .then(|| format!("The same cause applies to {} too.", list_at_most(&places[1..], LISTED)))
 }
 
 fn places(finding: &Finding) -> Vec<String> {
@@ -275,7 +275,7 @@ pub fn title(finding: &Finding, diagnosis: &Diagnosis) -> String {
         }
         (Some(Topic::MissingTimeouts), _) => {
             let lack = agree(places.len(), "A timeout is", "Timeouts are");
-            format!("{lack} missing on {}", list_at_most(&places, LISTED))
+            format!("{lack} missing or too long on {}", list_at_most(&places, LISTED))
         }
         _ if has_mode(Mode::Story) => format!("{consequence} in the scenario as written"),
         (_, Harm::WithoutFault) => format!("{consequence} without any fault"),

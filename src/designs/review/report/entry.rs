@@ -190,7 +190,9 @@ impl Remedy {
                 return Remedy::Unfinished;
             }
             let outcome = match is_unfinished {
-                true => vec!["No edit has been confirmed for this advice.".into()],
+                true => {
+                    vec!["The search ended before it confirmed an edit for this advice.".into()]
+                }
                 false => [found.summary()].into_iter().chain(found.did_not_help()).collect(),
             };
             let hints = found.questions.iter().cloned().chain(outcome);

@@ -1,6 +1,6 @@
 //! How far a report reaches: what the design promises and assumes, and what was and was not tried.
 
-use kernel::prose::{count, exact_duration, list, list_at_most, number, rate, time};
+use kernel::prose::{count, exact_duration, list, number, rate, time};
 use kernel::time::Time;
 use language::model::{Arrivals, Block, Instruction, Kind, Model};
 use language::promises::PromiseId;
@@ -11,9 +11,6 @@ use serde::Serialize;
 use super::entry::{Remedy, ReportEntry};
 use super::{Results, finding_numbers};
 use crate::faults::{Cell, Outcome, Table};
-
-/// The most promises that a row of the faults names.
-const UNJUDGED_MAX: usize = 3;
 
 /// How a promise has fared under the single faults.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -202,14 +199,19 @@ pub(super) fn faults(table: &Table) -> Vec<FaultResult> {
             result += &format!(", but {} failed", count(failed, "request"));
         }
         let (plan, faults) = (&table.plan, table.faults(cell.experiment));
-        let unjudged =
-            (0..plan.properties.len()).filter(|property| !plan.judges(faults, *property));
-        let unjudged = Vec::from_iter(unjudged.map(|property| match PromiseId(property) {
-            PromiseId::RECOVERY => "recovery".into(),
-            _ => format!("“{}”", plan.properties[property].1),
-        }));
+        let (judged, unjudged): (Vec<usize>, Vec<usize>) =
+            (0..plan.properties.len()).partition(|property| plan.judges(faults, *property));
         if !unjudged.is_empty() {
-            result += &format!("; not judged: {}", list_at_most(&unjudged, UNJUDGED_MAX));
+            // The shorter list is given in full, so that a reader can tell of each promise.
+            let (label, listed) = match judged.is_empty() || unjudged.len() <= judged.len() {
+                true => ("not judged", unjudged),
+                false => ("judged only", judged),
+            };
+            let names = listed.into_iter().map(|property| match PromiseId(property) {
+                PromiseId::RECOVERY => "recovery".into(),
+                _ => format!("“{}”", plan.properties[property].1),
+            });
+            result += &format!("; {label}: {}", list(&Vec::from_iter(names)));
         }
         FaultResult { name: plan.describe(faults), result }
     };

@@ -160,7 +160,7 @@ fn a_slow_bank_fills_two_pools() {
     ];
     assert_eq!((&texts[..3], texts.len()), (&expected[..], 4));
     assert_eq!(it.chain.cause, "calls to bank hold every worker of api");
-    assert!(it.chain.steps[1].detail.starts_with("pay → bank sets no timeout"));
+    assert!(it.chain.steps[1].detail.starts_with("pay → bank waits for the default timeout"));
     assert!(it.chain.steps[3].detail.contains("does not need pay"));
 }
 

@@ -318,7 +318,7 @@ impl Writer<'_> {
         let (name, time) = (self.edge(edge), duration(limit));
         Some(match policy.has_default_timeout {
             _ if limit < policy.timeout => clause!("{name} has a deadline of {time}"),
-            true => clause!("{name} sets no timeout, so it waits up to {time}"),
+            true => clause!("{name} waits for the default timeout of {time}"),
             false => clause!("{name} waits up to {time} for each attempt"),
         })
     }

@@ -191,9 +191,8 @@ impl Writer<'_> {
                         "“{call}” fails, and {name} neither completes its work nor undoes all of it"
                     ))
             }
-            Interruption::Failure => {
-                say!(what => " fails before {goal}").cause(clause!(what => " fails halfway"))
-            }
+            Interruption::Failure => say!(what => " fails before {goal}")
+                .cause(clause!(what => " fails, and the rest of the request is never done")),
         }
     }
 }

@@ -473,16 +473,21 @@ fn group(
 
     let mut findings =
         Vec::from_iter(gather(samples, Sample::joins).iter().map(|own| finding(own)));
-    by_key(&mut findings, |finding| {
-        let is_about_data = cause::is_about_data(table.plan.claim(finding.property));
-        let is_last = finding.topic == Some(Topic::MissingTimeouts)
-            || finding.cause == Cause::Hang && finding.causes.is_empty();
-        (finding.basis as u64) << 37
-            | u64::from(is_last) << 36
-            | (finding.harm as u64) << 33
-            | u64::from(!is_about_data) << 32
-            | descending(finding.size.as_ref())
-    });
+    let is_about_data =
+        |finding: &Finding| cause::is_about_data(table.plan.claim(finding.property));
+    let is_last = |finding: &Finding| {
+        finding.topic == Some(Topic::MissingTimeouts)
+            || finding.cause == Cause::Hang && finding.causes.is_empty()
+    };
+    let criteria: [&dyn Fn(&Finding) -> u64; 5] = [
+        &|finding| finding.basis as u64,
+        &|finding| is_last(finding).into(),
+        &|finding| finding.harm as u64,
+        &|finding| (!is_about_data(finding)).into(),
+        &|finding| descending(finding.size.as_ref()),
+    ];
+    // The sort is stable, so the criterion that it gets last counts most.
+    criteria.iter().rev().for_each(|criterion| by_key(&mut findings, criterion));
 
     let mut listed = 0;
     for index in 0..findings.len() {

@@ -1,14 +1,25 @@
 //! A run: its records, a world at the cursor, and checkpoints of earlier worlds.
 //!
-//! Only the world at the cursor moves. To go back, the latest checkpoint before the target is
-//! copied and moved forward. It creates the same records again, because the configuration determines
-//! everything. When the actions change, all checkpoints before the first difference are kept.
+//! The configuration determines every record, so the past never has to be stored as states. It is computed again from a
+//! checkpoint. This file has the data, and answers the questions of [`Sim`] about the cursor. The work is in the modules:
+//!
+//! | module | what it does |
+//! |---|---|
+//! | `start`, `origin` | build a run, and begin it again |
+//! | `seek` | moves the cursor, and keeps the checkpoints; read this one first |
+//! | `future` | changes the actions, and keeps all checkpoints before the first difference |
+//! | `lines` | turns records into text |
+//! | `window` | keeps only the records around the cursor of a long run |
+//! | `scrapes` | samples the metrics at intervals |
+//! | `properties`, `excuses` | give the results of the properties |
 
 mod excuses;
 mod future;
+mod lines;
 mod origin;
 mod properties;
 mod scrapes;
+mod seek;
 mod start;
 mod window;
 
@@ -30,13 +41,12 @@ use kernel::flights::Flight;
 use kernel::history::{Operation, WorkloadRequest};
 use kernel::ids::{MessageId, Names, NodeId, RecordId, Seed};
 use kernel::limits::RECORDS_MAX;
-use kernel::narrate::{Line, Narrator};
+use kernel::narrate::Line;
 use kernel::order::by_key;
 use kernel::record::Records;
 use kernel::span::TraceSpan;
 use kernel::time::{Duration, Time};
 use kernel::trace::{NoOpAction, Trace};
-use kernel::world::Env;
 use pattern::Pattern;
 use pattern::declare::{Cluster, Edge, Info};
 use pattern::dyn_pattern::DynPattern;
@@ -100,25 +110,8 @@ pub struct Run {
     /// A cache of the latest lines, of consecutive records.
     cached_lines: Vec<Line>,
     /// Whether lines are computed while the cursor moves, because someone reads them.
-    keep_lines: bool,
+    are_lines_read: bool,
 }
-
-/// The maximum number of checkpoints. Beyond it, every second one is dropped. Each has the complete
-/// state of all nodes, which soon needs more memory than the records in between.
-const CHECKPOINTS_MAX: usize = 32;
-/// The maximum size of all checkpoints in bytes, and of all states near the cursor. So thousands of nodes
-/// have a few, and if messages pile up there may be none besides the start.
-const CHECKPOINT_BYTES: u64 = 20_000_000;
-/// The initial distance between checkpoints in records. Replaying them takes a few milliseconds.
-/// Large clusters have fewer checkpoints, because copying all nodes takes longer than that.
-const SPACING: u32 = 8_192;
-/// The distances, in steps before the target of a step back, at which states are kept for further
-/// steps back.
-const NEAR: [u64; 3] = [4_096, 512, 64];
-/// The maximum number of cached lines.
-const CACHED_LINES_MAX: usize = 4_096;
-/// For longer moves of the cursor, only the lines of the last part are computed.
-const LINES_SPAN: Duration = Duration::secs(2);
 
 impl Run {
     /// A run without checkpoints, for searches that only move forward.
@@ -143,135 +136,6 @@ impl Run {
         let protocol: &dyn Any = self.here.protocol.as_ref();
         let instance: &Instance<P> = protocol.downcast_ref()?;
         Some(instance.cluster(RecordId(self.here.world.records), self.cursor))
-    }
-
-    /// Moves the world by one step, and creates a checkpoint if necessary.
-    fn advance(&mut self) -> bool {
-        self.scrape_until_next_event();
-        self.slide_window();
-        let stepped = self.here.step(&self.config, &mut self.trace);
-        self.keep_due_checkpoint();
-        stepped
-    }
-
-    /// The number of records at which a checkpoint is due.
-    fn next_checkpoint(&self) -> u32 {
-        let last = self.checkpoints.last().map_or(0, |moment| moment.world.records);
-        last.saturating_add(self.spacing)
-    }
-
-    /// Creates a checkpoint if one is due.
-    #[inline]
-    fn keep_due_checkpoint(&mut self) {
-        if self.here.world.records >= self.next_checkpoint() {
-            self.keep_checkpoint();
-        }
-    }
-
-    #[cold]
-    fn keep_checkpoint(&mut self) {
-        self.checkpoints.push(Rc::new(self.here.clone()));
-        while self.checkpoints.len() > CHECKPOINTS_MAX
-            || self.checkpoints.len() > 1 && self.checkpoint_bytes() > self.checkpoint_budget()
-        {
-            let mut number = 0;
-            self.checkpoints.retain(|_| {
-                number += 1;
-                number % 2 == 1
-            });
-            self.spacing = self.spacing.saturating_mul(2);
-        }
-    }
-
-    fn checkpoint_bytes(&self) -> u64 {
-        self.checkpoints.iter().map(|moment| moment.size()).sum()
-    }
-
-    /// Moves past all events up to a time; false if that needs more than `records` records.
-    fn advance_to(&mut self, to: Time, records: u32) -> Result<bool, String> {
-        let end = self.here.world.records.saturating_add(records);
-        loop {
-            self.slide_window();
-            let pause = end.min(self.next_checkpoint());
-            let scrape = self.next_scrape().filter(|due| *due <= to);
-            let env = &mut Env::new(self.here.protocol.as_mut(), &self.config, &mut self.trace);
-            let arrived = self.here.world.run(env, scrape.unwrap_or(to), pause);
-            if arrived && scrape.is_some() {
-                self.scrape();
-                continue;
-            }
-            self.keep_due_checkpoint();
-            let world = &self.here.world;
-            self.cursor = if arrived { to } else { world.now };
-            if arrived || world.records >= end {
-                return Ok(arrived);
-            }
-            if let Some(limit) = world.limit(&self.config) {
-                return Err(format!(
-                    "The run was stopped at {}, at the limit of {limit}",
-                    world.now
-                ));
-            }
-        }
-    }
-
-    /// Moves the cursor to the latest checkpoint that satisfies `fits`.
-    fn go_back(&mut self, fits: &dyn Fn(&Checkpoint) -> bool) {
-        self.here = self.latest(fits).clone();
-    }
-
-    /// Computes lines while `body` moves the world, and adds them to the cache.
-    #[inline(never)]
-    fn keep_lines<T>(&mut self, body: impl FnOnce(&mut Self) -> T) -> T {
-        self.trace.narrator = Some(Narrator::of(self.cached_until()..u32::MAX));
-        let result = body(self);
-        if let Some(narrator) = self.trace.narrator.take() {
-            self.keep(narrator.lines);
-        }
-        result
-    }
-
-    /// The index after the last cached line, or the cursor's position if there is none.
-    fn cached_until(&self) -> u32 {
-        self.cached_lines.last().map_or(self.here.world.records, |line| line.record.0 + 1)
-    }
-
-    fn keep(&mut self, lines: Vec<Line>) {
-        let Some(first) = lines.first() else { return };
-        if first.record.0 != self.cached_until() {
-            self.cached_lines.clear();
-        }
-        self.cached_lines.extend(lines);
-        let surplus = self.cached_lines.len().saturating_sub(CACHED_LINES_MAX);
-        self.cached_lines.drain(..surplus);
-    }
-
-    /// Computes the lines of a range of records by running them again.
-    fn compute_lines(&self, range: Range<u32>) -> Vec<Line> {
-        let mut lines = self.read_from(range.start).read(range.end, u32::MAX);
-        lines.retain(|line| line.record.0 < range.end);
-        lines
-    }
-
-    fn read_from(&self, from: u32) -> LineReader {
-        let checkpoint = self.latest(&|it| it.world.records <= from);
-        // Texts need the answers that they tell, which the reader computes again.
-        let asked = self.trace.history.iter().map(|it| Operation {
-            client: it.client,
-            call: it.call.clone(),
-            invoked: it.invoked,
-            answer: None,
-        });
-        let trace =
-            Trace { history: asked.collect(), spans: self.trace.spans.clone(), ..Trace::default() };
-        let boots = self.boots.get(from as usize..).unwrap_or_default();
-        LineReader::new(
-            Checkpoint::clone(checkpoint),
-            self.config.clone(),
-            trace,
-            from,
-            boots.to_vec(),
-        )
     }
 
     fn node_frame(&self, id: NodeId, detailed: bool) -> NodeFrame {
@@ -341,40 +205,11 @@ impl Sim for Run {
     }
 
     fn step(&mut self) -> bool {
-        let stepped = if self.keep_lines { self.keep_lines(Run::advance) } else { self.advance() };
-        if stepped {
-            self.cursor = self.here.world.now;
-        }
-        stepped
+        self.step_forward()
     }
 
     fn step_back(&mut self) -> bool {
-        let start = self.checkpoints[0].world.steps;
-        if self.here.world.steps == start {
-            self.cursor = Time::ZERO;
-            return false;
-        }
-        let wanted = self.here.world.steps - 1;
-        self.go_back(&|it| it.world.steps <= wanted);
-        self.near.retain(|moment| moment.world.steps <= wanted);
-        if let Some(near) = self.near.last()
-            && near.world.steps > self.here.world.steps
-        {
-            self.here = near.clone();
-        }
-        for back in NEAR {
-            let stop = wanted.saturating_sub(back);
-            if stop > self.here.world.steps {
-                while self.here.world.steps < stop && self.advance() {}
-                self.near.push(self.here.clone());
-                let most = (CHECKPOINT_BYTES / self.here.size().max(1)) as usize;
-                let surplus = self.near.len().saturating_sub(most.min(2 * NEAR.len()));
-                self.near.drain(..surplus);
-            }
-        }
-        while self.here.world.steps < wanted && self.advance() {}
-        self.cursor = self.here.world.now;
-        true
+        self.step_backward()
     }
 
     fn seek(&mut self, to: Time) -> Result<(), String> {
@@ -382,21 +217,7 @@ impl Sim for Run {
     }
 
     fn seek_bounded(&mut self, to: Time, records: u32) -> Result<bool, String> {
-        if self.here.world.now > to || self.skips_to(self.latest(&|it| it.world.now <= to)) {
-            self.go_back(&|it| it.world.now <= to);
-        }
-        self.leave_trail();
-        if !self.keep_lines {
-            return self.advance_to(to, records);
-        }
-        // If someone reads lines, they need the last ones. Computing them now avoids running this
-        // part twice.
-        let (from, quiet) = (self.here.world.records, to - LINES_SPAN);
-        if self.here.world.now < quiet && !self.advance_to(quiet, records)? {
-            return Ok(false);
-        }
-        let left = records.saturating_sub(self.here.world.records - from);
-        self.keep_lines(|run| run.advance_to(to, left))
+        self.move_to(to, records)
     }
 
     fn limit(&mut self, records: u32) {
@@ -531,18 +352,7 @@ impl Sim for Run {
     }
 
     fn lines(&mut self, range: Range<u32>) -> Vec<Line> {
-        let range = range.start..range.end.min(self.trace.records.len() as u32);
-        if range.is_empty() {
-            return Vec::new();
-        }
-        self.keep_lines = !self.has_window();
-        let first = self.cached_lines.first().map_or(u32::MAX, |line| line.record.0);
-        if first > range.start || self.cached_until() < range.end || self.cached_lines.is_empty() {
-            self.cached_lines = self.compute_lines(range.clone());
-        }
-        let first = self.cached_lines.first().map_or(0, |line| line.record.0);
-        let offset = (range.start - first) as usize;
-        self.cached_lines[offset..].iter().take(range.len()).cloned().collect()
+        self.read_lines(range)
     }
 
     fn line_reader(&self, from: u32) -> LineReader {

@@ -128,7 +128,7 @@ impl Run {
         control.config.beyond = None;
         control.config.forgets = true;
         control.config.is_only_judged = true;
-        control.keep_lines = false;
+        control.are_lines_read = false;
 
         control.reboot(network_within(&self.fault_model, network));
         control.cursor = control.here.world.now;

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use super::{Run, SPACING};
+use super::Run;
+use super::seek::SPACING;
 use crate::Sim;
 use crate::checkpoint::Checkpoint;
 use kernel::action::Timed;
@@ -62,7 +63,7 @@ impl Run {
                 && (scraped == Time::ZERO || scraped < difference)
         };
         if !fits(&self.here) {
-            self.go_back(&fits);
+            self.restore_latest(&fits);
         }
         self.config.actions.truncate(same);
         // A window can be far ahead, and is filled again anyway.

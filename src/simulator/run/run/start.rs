@@ -4,7 +4,8 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use super::origin::{Booted, Origin};
-use super::{Run, SPACING, config};
+use super::seek::SPACING;
+use super::{Run, config};
 use crate::Sim;
 use crate::checkpoint::Checkpoint;
 use crate::entry::Setup;
@@ -110,7 +111,7 @@ impl Run {
             spacing,
             boots,
             cached_lines: Vec::new(),
-            keep_lines: false,
+            are_lines_read: false,
         })
     }
 }

@@ -5,7 +5,8 @@
 
 use std::rc::Rc;
 
-use super::{CHECKPOINT_BYTES, Run};
+use super::Run;
+use super::seek::CHECKPOINT_BYTES;
 use crate::checkpoint::Checkpoint;
 use kernel::action::Action;
 use kernel::config::nodes;
@@ -54,13 +55,6 @@ impl Run {
             records.restart_at(position, is_rare);
             self.ahead = None;
         }
-    }
-
-    /// The latest checkpoint or state near the cursor that satisfies `fits`, or else the start.
-    pub(super) fn latest(&self, fits: &dyn Fn(&Checkpoint) -> bool) -> &Checkpoint {
-        let near = self.near.iter().filter(|_| self.here.world.has_window());
-        let all = near.chain(self.checkpoints.iter().map(|it| &**it));
-        all.filter(|it| fits(it)).max_by_key(|it| it.world.steps).unwrap_or(&self.checkpoints[0])
     }
 
     /// Whether a move forward skips to a later state. It does not leave a gap in the window to save a little time.

@@ -59,6 +59,7 @@ pub mod review;
 pub mod sandbox;
 pub mod search;
 pub mod session;
+mod settle;
 pub mod share;
 pub mod shared;
 pub mod snapshot;

@@ -1,4 +1,8 @@
-//! Carries out commands and animation frames.
+//! Carries out commands and animation frames, in two steps.
+//!
+//! [`Model::execute`] passes a command to the module that it belongs to, which changes only its own part of the model.
+//! [`settle`] then brings all that depends on it up to date. So the drop of a node only has to add a partition to the
+//! scenario: the headline, the arrows and the review follow by themselves.
 
 use crate::command::{Command, Edit, Selection};
 use crate::comparison::command::ComparisonCommand;
@@ -8,11 +12,11 @@ use crate::embed;
 use crate::importing::command::ImportCommand;
 use crate::model::Model;
 use crate::notices::Notice;
-use crate::pane::Pane;
 use crate::panels::COMPARED;
 use crate::panels::tab::Tab;
 use crate::playback::SPEEDS;
 use crate::session::{LONGEST, Session};
+pub use crate::settle::settle;
 use crate::share::command::ShareCommand;
 use crate::stage::pointer::Pointer;
 use crate::startup::Startup;
@@ -34,70 +38,8 @@ pub fn update(model: &mut Model, command: Command) -> Vec<Effect> {
     settle(model, changed, is_frame)
 }
 
-/// Updates everything that depends on the model, after a command or a change from outside.
-/// `changed` says whether the page has to be rendered.
-pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
-    let changed = changed | model.sync_presentation() | model.pause_after_request();
-    model.fit_timelines();
-    if !model.playback.playing {
-        model.panes.active_mut().catch_up();
-    }
-    model.thumbnails.match_look(model.browser.dark);
-    model.drop_outdated_before();
-    if !is_frame {
-        model.panes.active_mut().show_selected();
-        model.panes.active_mut().draw_chart();
-        model.after_command();
-        model.drop_outdated_reruns();
-        model.drop_outdated_search();
-    }
-    let changed = changed | model.reviewer.is_some_and(|it| (it.follow)(model));
-    let changed = changed | model.match_chart_scales();
-    model.panes.iter_mut().for_each(Pane::follow_requests);
-    // While the run plays, animation frames do this in their own time.
-    let changed = changed | (!(is_frame && model.playback.playing) && model.narrate());
-    let seeking = model.is_seeking();
-    let changed = changed || !seeking && model.has_stale_account();
-    let pane = model.panes.active();
-    let moving = model.playback.playing
-        || seeking
-        || pane.picture.is_gliding()
-        || pane.gestures.is_waiting()
-        || model.other_moves();
-    if changed && !(is_frame && (model.playback.playing || seeking)) {
-        model.take_snapshot();
-    }
-    // Only now is it known whether the table has more work to do.
-    let busy = model.until.is_searching()
-        || model.panels.table.is_busy()
-        || model.seeks_transition()
-        || model.draws_slides()
-        || model.is_comparing_with_before()
-        || model.lacks_future()
-        || model.thumbnails.is_busy();
-    model.request_releases();
-    if moving || busy {
-        model.emit(Effect::Frame);
-    }
-    if changed {
-        model.panes.iter_mut().for_each(Pane::allow_all_figures);
-        model.panes.iter_mut().for_each(Pane::allow_machine);
-        model.panes.iter_mut().for_each(Pane::follow_steps);
-        model.panes.iter_mut().for_each(Pane::remember);
-        model.follow_arrows();
-        model.leave_hidden_canvas();
-        model.drop_outdated_selection();
-        model.follow_flows();
-        let is_paused = !model.playback.playing;
-        let is_on_canvas = model.designs();
-        model.panes.iter_mut().for_each(|pane| pane.draw_architecture(is_paused, is_on_canvas));
-        model.emit(Effect::Render);
-    }
-    std::mem::take(&mut model.effects)
-}
-
 impl Model {
-    /// Carries out a command; true if the page has to be rendered.
+    /// Carries out a command; true if the page has to be rendered, as it has after each arm that does not return.
     pub fn execute(&mut self, command: Command) -> bool {
         if self.browser.embedded && !embed::allows(&command) {
             return false;
@@ -112,6 +54,7 @@ impl Model {
         match command {
             Command::Comparison(command) => return self.execute_comparison(command),
             Command::On(side, command) => return self.execute_on(side, *command),
+            // A gesture that is complete comes back here as another command.
             Command::Pointer(input) => return self.point_at(input),
             Command::Frame(stamp_ms) => return self.frame(stamp_ms),
             Command::Measured(measures) => return self.measured(&measures),
@@ -320,10 +263,10 @@ impl Model {
         if let TimelineCommand::Hint(at) = command {
             self.emit(Effect::TimelineHint { active: true, at });
         }
-        let timeline_state = &mut self.panes.active_mut();
-        let (rendered, next) = timeline_state.execute_timeline(command);
-        if std::mem::take(&mut timeline_state.timeline_state.unsaved) {
-            let text = timeline_state.timeline_state.write();
+        let pane = self.panes.active_mut();
+        let (rendered, next) = pane.execute_timeline(command);
+        if std::mem::take(&mut pane.timeline_state.unsaved) {
+            let text = pane.timeline_state.write();
             self.emit(Effect::Store(settings::TIMELINE, text));
         }
         next.map_or(rendered, |command| self.execute(command))
@@ -364,7 +307,7 @@ impl Model {
 
     /// Pauses the playback, and shows an error.
     pub fn stop_with(&mut self, sentence: &str) {
-        // The first picture needs this. `set_playing` would take the parser and the timeline into the page's main file.
+        // This function is in the page's main file, into which `Model::set_playing` would pull the parser and the timeline.
         self.playback.set_playing(false);
         self.menu.resume = false;
         self.notify(Notice::alert(sentence));

@@ -7,8 +7,8 @@ use crate::share::command::{Copied, HtmlRequest};
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::Saving;
+use crate::workers::job::Job;
 use crate::workers::messages::Request;
-use crate::workers::pool::Job;
 use kernel::ids::NodeId;
 
 /// One thing that the browser has to do.

@@ -1,6 +1,6 @@
 //! Web workers: the messages to and from them, their pool, and the tasks that they run.
 
-mod job;
+pub mod job;
 pub mod messages;
 pub mod pool;
 mod remote;

@@ -2,14 +2,17 @@
 //! exchange, and held to promises.
 //!
 //! ```text
-//! language::model::Model ──► blocks ──► observations ──► promises
-//!                              │
-//!                           runtime
+//! statements ──► language::model::Model ──► blocks ──► observations ──► promises
 //! ```
 //!
-//! The crate `language` turns statements into a model, and `frontend` offers that language to scenarios. Each kind of
-//! block has its state and its handlers in `blocks`, and `runtime` has what they share. Pools, topics, locks, breakers,
-//! back-off, budgets and limiters are those of the patterns that explain them. `promises` only see what nodes observe.
+//! Take `on checkout: bank.charge; write orders` with `promise charged at most once`. The crate `language` has compiled
+//! these into a model. A request reaches a node of the service as a message, and `Design::handle` passes it to that kind of
+//! block in `blocks`, which runs the steps with what all kinds share in `runtime`: calls, timeouts, retries, pools. While
+//! the bank handles its call, it lists an *observation*, here the fact `charged` for this request. `promises` read that
+//! list and nothing else, and the node's next event clears it. If a retry yields the same fact again, the promise is broken.
+//!
+//! `frontend` offers the language to scenarios. Pools, topics, locks, breakers, back-off, budgets and limiters are those of
+//! the patterns that explain them.
 //!
 //! # Design
 //!
@@ -64,8 +67,8 @@ use runtime::context::{Common, Context};
 use runtime::message::Message;
 use runtime::timers::Timer;
 
-/// TCP sends a call again if its timeout is longer than this. With a shorter one, the timeout comes about as soon as the
-/// retransmission would, so it alone decides.
+/// If a cut loses a message of a call whose timeout is longer than this, the transport sends it again until that timeout,
+/// as TCP does. A shorter timeout would expire about as soon as the retransmission came, so its message stays lost.
 const RETRANSMITTED_ABOVE: Duration = Duration::secs(5);
 
 /// The design of a scenario without statements.
@@ -138,11 +141,17 @@ impl Design {
     fn handle(&self, node: &mut Node, disk: &mut Disk, event: Event, kernel: &mut Cx<Design>) {
         let Node { state, common, observations, block, .. } = node;
         let Disk { serial, meters, kept, .. } = disk;
-        let (model, now) = (&*self.model, kernel.monotonic());
-        let (block, observations, meters) =
-            (model.block(*block), &mut observations.0, &mut meters.0);
-        observations.clear();
+        let model = &*self.model;
+        let block = model.block(*block);
+        let now = kernel.monotonic();
+        let meters = &mut meters.0;
         meters.last = now;
+
+        // The promises have seen those of the last event.
+        let observations = &mut observations.0;
+        observations.clear();
+
+        // A busy node keeps most of its timers itself, behind one of the kernel. The one that is due may have been cancelled.
         let event = match event {
             Event::Timer(Timer::Backlog) => common.backlog.expire(now, kernel).map(Event::Timer),
             event => Some(event),
@@ -240,20 +249,30 @@ impl Pattern for Design {
 
     fn boot(&self, disk: &mut Disk, kernel: &mut Cx<Design>) -> Node {
         let Disk { boots, serial, meters, kept } = disk;
-        let (model, id, now, meters) =
-            (&*self.model, kernel.me(), kernel.monotonic(), &mut meters.0);
-        let (block, mut common, mut observations) =
-            (model.block_of(id), Common::default(), Vec::new());
+        let model = &*self.model;
+        let id = kernel.me();
+        let block = model.block_of(id);
+        let now = kernel.monotonic();
         if matches!(block.kind, model::Kind::Load(_)) {
             pattern::ledger::allow(kernel, self.allowances[usize::from(kernel.role())]);
         }
+
+        // Metrics are on the disk, so that they outlive a crash. What was in progress ended with the node's last event.
+        let meters = &mut meters.0;
         meters.stop(meters.last);
         meters.edges.resize(block.edges.len(), Default::default());
-        (meters.last, *boots) = (now, *boots + 1);
-        // A node that has lost its disk must not take the responses to its earlier calls for those to new ones.
-        if *boots == 1 {
+        meters.last = now;
+
+        // A node that has lost its disk must not take the responses to its earlier calls for those to new ones. So its
+        // serial numbers begin at the reversed bits of the time, which are far apart even for two close boots.
+        let boot = if *boots == 0 { Boot::Disk } else { Boot::Machine };
+        if boot == Boot::Disk {
             *serial = (now.0 as u32).reverse_bits();
         }
+        *boots += 1;
+
+        let mut common = Common::default();
+        let mut observations = Vec::new();
         let cx = &mut Context {
             model,
             block,
@@ -265,7 +284,6 @@ impl Pattern for Design {
             serial,
             tracer: self.tracer.as_ref(),
         };
-        let boot = if *boots == 1 { Boot::Disk } else { Boot::Machine };
         let state = State::boot(kept, self.loads == Loads::On, boot, cx);
         Node {
             state,

@@ -186,6 +186,8 @@ impl Settings {
 
     /// The value of a key, or its default. A key that the table lacks has neither.
     pub fn optional<T: FromValue>(&self, key: &str) -> Option<T> {
+        // Statements share code that reads keys which some of them lack, so only a key of no table is a mistake.
+        debug_assert!(super::tables::has_key(key), "no statement has the setting “{key}”");
         let default = || self.table.iter().find(|it| it.about.key == key)?.default_value();
         let value = self.stated(key).map(|it| it.value.clone()).or_else(default)?;
         if matches!(value, Value::Flag(false)) {

@@ -65,6 +65,13 @@ pub fn of(kind: Kind) -> &'static [Spec] {
     }
 }
 
+/// Whether any kind of statement has a setting with this key.
+pub(super) fn has_key(key: &str) -> bool {
+    let of_blocks = [LOAD, SERVICE, EXTERNAL, balancer::BALANCER, STORE, CACHE, BROKER];
+    let mut specs = of_blocks.into_iter().chain([EDGE, OPERATION, REGION]).flatten();
+    specs.any(|spec| spec.about.key == key)
+}
+
 type Text = &'static str;
 
 const fn spec(key: Text, default: Text, syntax: Syntax, help: Text) -> Spec {

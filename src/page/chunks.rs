@@ -1,7 +1,8 @@
 //! The chunks that are loaded on demand.
 //!
 //! Code that only one chunk uses is left out of the main file. So a chunk is a table of functions,
-//! and nothing else may call them.
+//! and nothing else may call them. A direct call still works, but moves that code into an earlier file, which the ceilings
+//! in `tests/e2e/weight.spec.mjs` catch. The chunks of the patterns are in `src/patterns/catalogue/parts.rs`.
 //!
 //! Each chunk needs those above it in this tree, and shared code goes into the lowest common ancestor.
 //!
@@ -9,7 +10,7 @@
 //! main file             plays a run and shows the stage
 //! ├─ raft               the opening scenario needs no third file
 //! └─ drag               partitions, cuts and heals while the rest is on its way
-//!    │
+//!    │                  (everything below needs `shared`, its only child)
 //!    shared             reads scenarios and links; what patterns share
 //!    ├─ opener          for a link or a saved scenario
 //!    ├─ each pattern    with its stories, when it is opened

@@ -9,18 +9,23 @@
 //! [`text`] parses statements into a syntax tree with positions and comments, and prints its canonical form. [`model`]
 //! resolves names, fills in defaults and compiles steps. Both continue after an error, so all errors are reported
 //! together. Every change is made to the tree, which is then printed: [`editor`] makes those of the page, [`edit`] those
-//! of repairs.
+//! of repairs, and [`promises`] those of promises.
 //!
 //! ```
 //! use faultline_language::{promises::PromiseId, read};
 //!
 //! let lines = ["load users 20/s", "  do read orders", "db orders", "promise recover in 5 s"];
+//! // The second argument has the scenario's own keywords, which a mistyped one may mean.
 //! let design = read(&lines, &[]).expect("it has no errors");
 //! assert_eq!(design.canonical[3], "promise recovers within 5s");
 //! assert_eq!(design.model.deadline(PromiseId::RECOVERY), Some(kernel::time::Duration::secs(5)));
 //! ```
 //!
-//! In the page, the parser belongs to the chunk `design`. Code of other chunks goes through the [`Toolkit`], as [`model_of`] does.
+//! The other modules describe designs. [`profiles`] has the settings of real products. [`origins`] says which imported file
+//! states a setting. [`assist`] serves the text editor.
+//!
+//! The page loads the parser on demand, with the chunk `design`. Code of other chunks goes through the [`Toolkit`], as
+//! [`model_of`] does.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod assist;

@@ -1,4 +1,6 @@
 //! Converts pointer events of the browser to positions and targets.
+//!
+//! It decides nothing about gestures: each `PointerInput` goes to `Model::point_at` as a `Command::Pointer`.
 
 use crate::dom::browser::Listener;
 use crate::dom::focus::give_focus;
@@ -37,6 +39,7 @@ impl Listeners {
             wheel: listen(to, move |event: &WheelEvent| turned(event, point_in(&over, event))),
             menu: listen(to, move |event: &MouseEvent| {
                 let target = target_of(event);
+                // These have no menu, so the browser shows its own.
                 if matches!(target, Target::Ground | Target::Fault) {
                     return None;
                 }
@@ -186,7 +189,8 @@ fn target_of(event: &web_sys::Event) -> Target {
     element.map_or(Target::Ground, |it| under(&it))
 }
 
-/// The target that an element of the stage represents.
+/// The target that an element of the stage represents. The views mark their elements with the attributes below, and the
+/// first one that encloses the element wins.
 pub fn under(element: &Element) -> Target {
     let closest = |selector: &str| element.closest(selector).ok().flatten();
     if let Some(it) = closest(".flight") {

@@ -9,6 +9,7 @@
 //! | [`subject`](Scope::subject): a job has run | *not exercised*, in place of a tick |
 //! | [`assumes`](Scope::assumes) that the lease outlasts a round trip | *weak configuration*, in place of a violation |
 //!
+//! These are three of its clauses; the others are mostly about liveness under faults.
 //! [`properties!`](crate::properties) calls these methods for the clauses that follow a check, and the checker
 //! evaluates them. The second half of this file is the [`Network`], in whose terms assumptions and allowances are stated.
 
@@ -262,7 +263,7 @@ impl Network {
     pub(crate) fn stretch(self, allowance: Duration) -> Duration {
         let usual = Network(LinkSettings::default()).delay();
         let slow = allowance + Duration(self.delay().0.saturating_sub(usual.0)) * Network::HOPS;
-        // Each 5 % of loss add as much again. No allowance makes up for more than liveness assumes.
+        // Each 5 % of loss (50,000 ppm) add as much again. With more loss than liveness assumes, no allowance would do.
         let loss = if self.delivers().is_ok() { u64::from(self.0.loss.0) } else { 0 };
         slow + Duration(slow.0 / 50_000) * loss
     }

@@ -1,6 +1,6 @@
 //! A session: a scenario with its branches, the run of the shown branch, and a cursor.
 //!
-//! Every change goes through [`Session::edit`], becomes part of the scenario, and can be undone.
+//! A user's edit ([`Session::edit`]) becomes part of the scenario, and can be undone. `apply` has these rules:
 //!
 //! **An action in the past creates a branch.** If the user acts before the latest time that they
 //! have watched, they ask “what if”. The watched branch stays, and a new branch that starts at the
@@ -10,7 +10,7 @@
 //! and acting is a correction. In both cases the branch itself changes. Removing an action or
 //! setting a parameter never creates a branch either.
 //!
-//! **A fault takes over a story.** The story's later faults and repairs leave, traffic begins, and undo returns.
+//! **A fault takes over a story.** Its later faults and repairs are removed, and traffic starts. Undo restores the story.
 //!
 //! This module uses no browser, so its tests run natively.
 
@@ -391,7 +391,7 @@ impl Session {
         self.change_to(self.version.after(edit, self.now(), &self.sim.fault_model())?)
     }
 
-    /// The same for a gesture on the stage, without the code of all other edits.
+    /// [`Session::edit`] for drags before the page has fully loaded. It keeps all other edits out of the chunk `drag`.
     pub(crate) fn gesture(
         &mut self,
         action: Option<Action>,

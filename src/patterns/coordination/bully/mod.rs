@@ -5,10 +5,10 @@
 //!
 //! # How it works
 //!
-//! A node that hears nothing from its leader for a while starts an **election**:
-//! it sends ELECTION
-//! to every node with a higher number. Each of them answers, which tells the lower node to wait, and starts its own election. A node without an answer has no running node above it: it leads, and informs all
-//! lower nodes with COORDINATOR. A node that waits for a new leader, but hears of none, starts another election.
+//! A node that hears nothing from its leader for a while starts an **election**: it sends ELECTION to every node with a
+//! higher number. Each of them answers, which tells the lower node to wait, and starts its own election. A node without
+//! an answer has no running node above it: it leads, and informs all lower nodes with COORDINATOR. A node that waits for
+//! a new leader, but hears of none, starts another election.
 //!
 //! A node that comes back starts an election immediately. If its number is the highest it takes over from a leader
 //! that did nothing wrong, which gave the algorithm its name.
@@ -49,6 +49,7 @@ params! {
     }
 }
 
+// Each message has its name, and its glyph and tone in the picture.
 messages! {
     /// A message between nodes. It has no content except its kind.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -64,6 +65,7 @@ messages! {
     }
 }
 
+// `ring` shows a timer as a dial at its node.
 timers! {
     pub enum Timer {
         Leader = "leader timeout", ring;
@@ -73,6 +75,7 @@ timers! {
     }
 }
 
+// Each state has its tone, and its place in the state diagram in hundredths.
 states! {
     enum State {
         /// Follows a leader, or waits to hear from one.
@@ -215,14 +218,13 @@ impl Pattern for Bully {
             },
             // Only higher nodes send these.
             Message::Coordinator | Message::Heartbeat => {
-                let settled = match node.state {
+                let ignores = match node.state {
                     State::Leader => !self.yields,
-                    // The leader has a lower number than another leader; the two will settle this
-                    // themselves.
+                    // The sender is below the leader that this node follows, whose heartbeats will make it step down.
                     State::Follower => message == Message::Heartbeat && Some(from) < node.leader,
                     State::Standing | State::Waiting => false,
                 };
-                if !settled {
+                if !ignores {
                     self.follow(node, from, cx);
                 }
             }
@@ -232,6 +234,7 @@ impl Pattern for Bully {
     fn on_timer(&self, node: &mut Node, _: &mut Disk, timer: Timer, cx: &mut Cx<Bully>) {
         match timer {
             Timer::Leader => {
+                // The second text is the one that the digests of released links have hashed.
                 cx.note_reworded("suspects that its leader has failed", "misses its leader");
                 self.start_election(node, cx);
             }
@@ -318,7 +321,7 @@ impl Bully {
     }
 }
 
-/// Enters a state, and cancels the timer of the previous one.
+/// Enters a state: cancels all timers, forgets the leader, and updates the metric of leaders.
 fn enter(node: &mut Node, state: State, cx: &mut Cx<Bully>) {
     for timer in [Timer::Leader, Timer::Answer, Timer::Coordinator, Timer::Heartbeat] {
         cx.cancel_timer(timer);
@@ -345,6 +348,8 @@ pub struct Audit {
     was_challenged: bool,
 }
 
+// `always` takes a check. `eventually` takes what is missing, its sentence, and how long it may be missing. `until` says when
+// a limitation is over, and `Scope` explains the clauses with a dot.
 properties! {
     const PROPERTIES: [Property<Bully>];
 

@@ -18,8 +18,8 @@
 //! All of this takes no simulated time, and each record names the delivery as its cause.
 //!
 //! The world knows only that a message or a timer exists, and when it is due. Their values and the nodes' data are in the
-//! protocol, which is why this code is compiled once for all patterns. The modules `messages`, `timers` and `act` handle
-//! the three sorts of step; `recording` and `violations` write the trace.
+//! protocol, which is why this code is compiled once for all patterns. The modules `messages` and `timers` handle
+//! events, `alarms` the alarms, and `act` the actions; `recording` and `violations` write the trace.
 
 mod recording;
 mod violations;
@@ -217,7 +217,7 @@ impl World {
         config.actions.get(self.acted as usize).map(|timed| timed.at.max(self.now))
     }
 
-    /// Moves past the next event, action or missed deadline; false if there is none or a limit is
+    /// Moves past the next event, action, or alarm that leaves a record; false if there is none or a limit is
     /// reached.
     #[inline]
     pub fn step(&mut self, env: &mut Env) -> bool {
@@ -234,13 +234,13 @@ impl World {
         true
     }
 
-    /// Whether an event comes before the checker's timers, and before the next action, which is at this time.
+    /// Whether an event comes before the alarms, and before the next action, which is at this time.
     #[inline]
     fn is_event_next(&self, action: Option<Time>) -> bool {
         self.queue.is_due(action.unwrap_or(Time::NEVER).min(self.alarms.next))
     }
 
-    /// Passes the checker's timers until an event is next. If an action, a missed deadline or the end of the run
+    /// Passes the alarms until an event is next. If an action, an alarm with a record or the end of the run
     /// comes first, it breaks with the result of [`World::step`].
     #[cold]
     fn step_before_event(&mut self, env: &mut Env, action: Option<Time>) -> ControlFlow<bool> {
@@ -291,7 +291,7 @@ impl World {
     #[cold]
     fn pass_action(&mut self, env: &mut Env, at: Time) {
         self.now = at;
-        // The action ends all waits, so this is the last chance to see that the first work is done.
+        // An action ends all waits. Poll first, so that work that has completed since the last poll still exercises its property.
         if self.verdicts.awaited_set() & !self.verdicts.exercised() != 0 {
             self.poll(env);
         }
@@ -310,13 +310,16 @@ impl World {
         self.count_step(env);
         match event.owner {
             Owner::Flight(slot) => {
+                // The messages of a clogged node are held.
                 if !(self.clogs.any() && self.hold(slot)) {
                     self.arrive_here(env, slot);
                 }
             }
             Owner::Timer(node) => self.ring(env, node),
+            // Work is the next step of a node's users, or else a slow node that finishes an event.
             Owner::Work(node) if self.users.awaits(event.rank) => self.serve_users(env, node),
             Owner::Work(node) => self.finish_work(env, node),
+            // A swizzle clogs and unclogs nodes at random times.
             Owner::Swizzle => self.swizzle_on(env, event.rank),
         }
         self.settle();

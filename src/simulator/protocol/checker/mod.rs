@@ -1,7 +1,8 @@
 //! Checks the properties of a pattern while it runs.
 //!
 //! A pattern only declares conditions. This module decides when to evaluate them, and writes the results into the
-//! world's [`Verdicts`](kernel::verdicts::Verdicts). Take a Raft cluster whose leader crashes:
+//! world's [`Verdicts`](kernel::verdicts::Verdicts). A liveness property may be unmet for its *allowance*, and is judged
+//! during a fault only if its scope says so. Take a Raft cluster whose leader crashes:
 //!
 //! | when | what happens | file |
 //! |---|---|---|
@@ -47,7 +48,7 @@ pub(crate) struct Occasion {
     pub(crate) trigger: Trigger,
 }
 
-/// Tells the world which properties apply, and which are excused because their assumptions are not met.
+/// Tells the world which properties apply, and which have unmet assumptions, so that a failure is a weak configuration.
 pub(crate) fn prepare(conditions: &dyn Conditions, world: &mut World) {
     let network = world.links.usual().into();
     let mut applicable = 0;
@@ -74,8 +75,8 @@ pub(crate) fn unmet_assumption(
     own.or_else(|| network.delivers().err().filter(|_| is_liveness))
 }
 
-/// Whether this is the first completed work of a property that nothing else exercises: it has waited for a key that is
-/// not among the `outstanding` ones.
+/// Whether this poll exercises a property about work: it has no subject, is not exercised yet, and a key that it has waited
+/// for is no longer `outstanding`.
 fn has_completed_work(
     kinds: &PropertyKinds,
     world: &World,

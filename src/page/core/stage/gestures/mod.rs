@@ -1,5 +1,7 @@
-//! A gesture recogniser: it maps pointer events in window coordinates to points on the stage, and
-//! decides whether pointers act on something, scroll the stage or pinch it.
+//! Decides whether pointers scroll the stage, pinch it or act on it, and maps window coordinates to points on the stage.
+//!
+//! A second finger pinches. The middle button scrolls, as does the main one with Space. A finger scrolls or taps, unless
+//! it is on something movable or the cut tool is on. Any other press of the main button acts on the stage.
 //!
 //! [`super::picture`] decides what a press on something does.
 
@@ -248,6 +250,7 @@ impl Gestures {
             GestureState::Pointing(it) if it == id => Some(Pointer::Move(self.zoom.back(at))),
             GestureState::Pushing { id: it, from, tap } if it == id => {
                 if tap.is_some() && from.distance(at) <= SLACK {
+                    // It is still a tap. Keep the old position, so that a scroll begins from there.
                     self.fingers[index].1 = before[index].1;
                     return None;
                 }

@@ -225,10 +225,9 @@ test("a message in flight is duplicated, and delivered early", async ({ page }) 
   await expect(page.locator(`[data-message="${name}+1"]:not([display])`)).toHaveCount(1);
   const box = await page.locator(`[data-message="${name}+1"] .hit`).boundingBox();
   await page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
-  const before = await flying.count();
   await page.getByRole("button", { name: "Deliver now" }).click();
   expect((await actions(page))[1]).toMatch(/^deliver /);
-  expect(await flying.count()).toBeLessThanOrEqual(before + 1);
+  await expect(page.locator(`[data-message="${name}+1"]:not([display])`)).toHaveCount(0);
 });
 
 test("a link keeps the order of messages, in one direction", async ({ page }) => {

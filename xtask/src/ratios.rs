@@ -105,6 +105,9 @@ fn complaints(
     let unknown = unknown.map(|name| format!("{name} is not recorded."));
     let worse = recorded.iter().filter_map(|(name, it)| match measured.get(name) {
         None => Some(format!("{name} is recorded, and nothing has measured it.")),
+        Some(now) if now.is_nan() || *now <= 0.0 => {
+            Some(format!("{name} is {now}, which is not a measurement."))
+        }
         Some(now) if *now > it.ceiling => {
             Some(format!("{name} is {now:.3}, above its ceiling of {}.", it.ceiling))
         }

@@ -41,8 +41,9 @@ pub(crate) fn check_run(
     moments.sort();
     let mut figures = Vec::new();
     for at in moments {
-        if sim.seek(at).is_err() {
-            return Ok(());
+        if let Err(reason) = sim.seek(at) {
+            // Only random runs have a limit of records here.
+            return if is_story { Err(reason) } else { Ok(()) };
         }
         check_moment(sim.as_ref(), scenario.until, is_story)
             .map_err(|wrong| format!("at {at}: {wrong}"))?;

@@ -257,6 +257,7 @@ fn the_nodes_own_spans_are_enough_for_an_export() {
 #[test]
 fn a_history_has_the_same_result_after_an_export() {
     let mut asked = 0;
+    let mut forgeries = 0;
     for seed in 0..6 {
         let mut played = Played::with_faults(seed, 12);
         let mut history = edn::read(&played.export("jepsen", Time::ZERO)).expect("a history");
@@ -276,7 +277,8 @@ fn a_history_has_the_same_result_after_an_export() {
             history.initial = "absent".into();
             let verdict = check_history(&register, &history.operations, u64::MAX);
             assert!(matches!(verdict, CheckResult::NotLinearizable(_)), "seed {seed}");
+            forgeries += 1;
         }
     }
-    assert!(asked > 300, "{asked}");
+    assert!(asked > 300 && forgeries > 0, "{asked} operations, {forgeries} forgeries");
 }

@@ -87,9 +87,10 @@ mod tests {
             let delay: Delay = text.parse().expect("a delay");
             let found = fit((0..4_000).map(|_| delay.draw(&mut rng).0).collect());
             assert_eq!(std::mem::discriminant(&found), std::mem::discriminant(&delay), "{found}");
-            let digit = |text: String| text.chars().find(char::is_ascii_digit);
-            assert!(found.to_string() == text || digit(found.to_string()).is_some(), "{found}");
-            println!("{text} is found as {found}");
+            let mut total =
+                |delay: &Delay| (0..40_000).map(|_| delay.draw(&mut rng).0).sum::<u64>();
+            let [given, fitted] = [&delay, &found].map(&mut total);
+            assert!(given.abs_diff(fitted) * 10 <= given, "{text} is found as {found}");
         }
     }
 }

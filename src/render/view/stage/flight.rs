@@ -137,7 +137,7 @@ mod tests {
         assert!(there.at(0.0).distance(layout.at(NodeId(0))) < 1.5 * layout.radius(NodeId(0)));
         assert!(there.at(1.0).distance(layout.at(NodeId(2))) < 1.5 * layout.radius(NodeId(2)));
         assert!((there.at(0.5).distance(back.at(0.5)) - 10.0 * layout.measures.scale).abs() < 0.1);
-        assert!((there.angle - back.angle).abs() - 180.0 < 1e-6);
+        assert!(((there.angle - back.angle).abs() - 180.0).abs() < 1e-6);
     }
 
     #[test]

@@ -40,14 +40,13 @@ use std::{env, fs};
 
 use experiment::Experiment;
 use summary::Summary;
-use verdict::{Score, Verdict};
+use verdict::Verdict;
 
 /// The seeds of each design. An odd number has a median.
 const SEEDS: u64 = 21;
 
-/// Of the experiments that the engine was developed against, how many must reach each verdict.
-const MIN_SAME_CONCLUSION: usize = 29;
-const MIN_AGREEING: usize = 26;
+/// The experiments that reach the same conclusion as the real servers, but with other numbers. All others must agree.
+const OTHER_NUMBERS: [&str; 1] = ["sentinel-freeze"];
 
 /// The real and the simulated runs of an experiment.
 struct Comparison {
@@ -109,8 +108,13 @@ fn designs_behave_like_real_servers() {
     if is_updating() || measured::fresh_folder().is_none() {
         manual::check(&comparisons);
     }
-    let known = comparisons.iter().filter(|comparison| !comparison.experiment.is_held_out);
-    let score = Score::of(known.map(Comparison::verdict));
-    assert!(score.same_conclusion >= MIN_SAME_CONCLUSION, "{score:?}");
-    assert!(score.agreeing >= MIN_AGREEING, "{score:?}");
+    let is_too_far = |comparison: &&Comparison| {
+        // A machine that is measured anew has its own noise.
+        let may_differ = OTHER_NUMBERS.contains(&&*comparison.experiment.name)
+            || measured::fresh_folder().is_some();
+        let least = if may_differ { Verdict::SameConclusion } else { Verdict::WithinNoise };
+        comparison.verdict() < least
+    };
+    let far = comparisons.iter().filter(is_too_far);
+    assert_eq!(Vec::from_iter(far.map(|comparison| &*comparison.experiment.name)), [""; 0]);
 }

@@ -144,10 +144,8 @@ impl Audit {
         );
         unknown.iter().for_each(|name| println!("unknown: {name}"));
         assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));
-        assert!(
-            chains >= least && unknown.len() * 20 <= chains,
-            "{chains} chains, unknown: {unknown:?}"
-        );
+        assert!(chains >= least, "{chains} chains");
+        assert_eq!(unknown, [""; 0], "these runs have no cause");
     }
 }
 

@@ -41,11 +41,11 @@ pub fn story(pattern_id: &str, title: &str) -> Scenario {
 }
 
 /// How many of `most` seeds to try. The environment variable `FAULTLINE_SEEDS` is a percentage,
-/// which may be greater than 100; the default is 25.
+/// which may be greater than 100; the default is a sample of 5, and `cargo xtask test` sets 25.
 pub fn seeds(most: u64) -> u64 {
     let percent = match std::env::var("FAULTLINE_SEEDS") {
         Ok(percent) => percent.parse().expect("FAULTLINE_SEEDS is a percentage"),
-        Err(_) => 25,
+        Err(_) => 5,
     };
     (most * percent).div_ceil(100)
 }

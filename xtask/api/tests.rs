@@ -79,6 +79,7 @@ impl Project {
 
 #[rustversion::attr(not(stable(1.95)), ignore = "needs the rustdoc of `rust-version`")]
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn a_break_fails_and_cannot_be_recorded() {
     let project = Project::released();
     for (old, new, lost) in [
@@ -185,6 +186,7 @@ fn only_what_the_documentation_shows_needs_a_comment() {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn internals_change_freely() {
     let project = Project::released();
     for (old, new) in [

@@ -1,9 +1,9 @@
-//! The tests that need other programs than Rust and git. `cargo test` ignores them, and `cargo xtask test` runs them.
+//! The tests that need other programs than Rust and git, and the longest sweeps. `cargo test` ignores them, and `cargo xtask test` runs them.
 
 use crate::report::Report;
 use crate::sh;
 
-/// Their filters.
+/// The filters of those that need other programs.
 const TESTS: [&str; 7] = [
     "command_line::action::",
     "command_line::import::rendering::",
@@ -12,6 +12,17 @@ const TESTS: [&str; 7] = [
     "the_documented_scripts_divide_a_search",
     "an_archive_unpacks_to_one_folder",
     "tools::prebuilt::tests::",
+];
+
+/// The filters of the sweeps.
+const SWEEPS: [&str; 7] = [
+    "every_story_begins_soon_and_comes_to_its_point",
+    "a_users_note_covers_no_node_in_any_story",
+    "the_guides_can_be_followed",
+    "each_short_help_fits_a_screen_and_its_examples_run",
+    "damaged_examples_are_refused_in_a_sentence_or_give_designs",
+    "a_break_fails_and_cannot_be_recorded",
+    "internals_change_freely",
 ];
 
 /// The programs that a Debian system may lack. Each is in the package of its name.
@@ -24,8 +35,8 @@ pub fn missing_packages() -> Vec<&'static str> {
 /// Runs the tests. No package is selected, so that the build of `cargo test` is reused.
 pub fn test(report: &mut Report) {
     let mut cargo = sh::cargo();
-    cargo.args(["test", "--tests", "--no-fail-fast", "--", "--ignored"]).args(TESTS);
-    report.tests("Tests that need other programs", &mut cargo);
+    cargo.args(["test", "--tests", "--no-fail-fast", "--", "--ignored"]).args(TESTS).args(SWEEPS);
+    report.tests("Sweeps, and tests that need other programs", &mut cargo);
 }
 
 #[cfg(test)]
@@ -83,7 +94,7 @@ mod tests {
         let ignored: Vec<String> =
             folders.flat_map(|folder| ignored_below(&sh::root().join(folder), "")).collect();
         let in_soak = [POSTGRES_TESTS, MDBOOK_TEST, MUTATIONS_TEST, EVIDENCE_TEST];
-        let filters = [&TESTS[..], &in_soak, &REPAIRS_TESTS, &CAPACITY_TESTS].concat();
+        let filters = [&TESTS[..], &SWEEPS, &in_soak, &REPAIRS_TESTS, &CAPACITY_TESTS].concat();
 
         for name in &ignored {
             assert!(filters.iter().any(|filter| name.contains(filter)), "nothing runs {name}");

@@ -15,6 +15,9 @@ pub enum Extent {
     WithoutBrowser,
 }
 
+/// The percentage of seeds that the gate tries: five times the sample of `cargo test`.
+const GATE_SEEDS: &str = "25";
+
 /// The ignored tests that start a PostgreSQL server.
 pub const POSTGRES_TESTS: &str = "postgres::";
 
@@ -66,6 +69,9 @@ pub fn test(extent: Extent) -> ExitCode {
 pub fn native_tests(targets: &[&str]) -> Command {
     let mut cargo = sh::cargo();
     cargo.args(["test", "--no-fail-fast"]).args(targets).arg("--");
+    if std::env::var_os("FAULTLINE_SEEDS").is_none() {
+        cargo.env("FAULTLINE_SEEDS", GATE_SEEDS);
+    }
     if std::env::var_os("FAULTLINE_CORPORA").is_some() {
         cargo.arg("--include-ignored");
         let others = [POSTGRES_TESTS, MDBOOK_TEST, MUTATIONS_TEST, EVIDENCE_TEST];

@@ -82,6 +82,7 @@ fn run_example(example: &str, folder: &Path) {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn each_short_help_fits_a_screen_and_its_examples_run() {
     let folder = tempfile::tempdir().unwrap();
     check_help(&out(&[], ""), folder.path());

@@ -27,6 +27,7 @@ fn the_tutorials_and_the_readme_can_be_followed() {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn the_guides_can_be_followed() {
     follow_all(&["docs/guides"]);
 }

@@ -26,7 +26,7 @@ fn words(list: &'static str) -> impl Strategy<Value = &'static str> {
 
 fn config() -> ProptestConfig {
     let percent =
-        std::env::var("FAULTLINE_SEEDS").map_or(25, |it| it.parse().expect("a percentage"));
+        std::env::var("FAULTLINE_SEEDS").map_or(5, |it| it.parse().expect("a percentage"));
     ProptestConfig { cases: 6 * percent, failure_persistence: None, ..ProptestConfig::default() }
 }
 

@@ -127,6 +127,7 @@ fn examples_become_designs_that_keep_their_promise() {
 /// Parts of the examples are removed, repeated, exchanged and mixed at random. Whatever can still be read gives a
 /// design without an error.
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn damaged_examples_are_refused_in_a_sentence_or_give_designs() {
     let examples = examples();
     let mut rng = Rng::stream(Seed(11), Purpose::Faults);

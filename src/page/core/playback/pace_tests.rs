@@ -2,7 +2,7 @@
 //! the user loses patience.
 //!
 //! `tests/catalogue/stories.md` lists all stories with these seconds and with what the stage says then. `UPDATE_GOLDEN=1 cargo
-//! test --lib pace_tests` writes it anew.
+//! test --lib pace_tests -- --ignored` writes it anew.
 
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -33,6 +33,7 @@ struct Watched {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn every_story_begins_soon_and_comes_to_its_point() {
     let mut slow = Vec::new();
     let mut table = HEAD.to_string();

@@ -59,6 +59,7 @@ fn wrong(layout: &Layout, bubbles: &[(Option<NodeId>, Bubble)]) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn a_users_note_covers_no_node_in_any_story() {
     let mut complaints = Vec::new();
     for entry in catalogue::ALL {

@@ -188,6 +188,29 @@ fn a_broadcast_is_one_sentence_and_so_are_its_responses() {
 }
 
 #[test]
+fn a_new_leader_is_told_although_a_later_fault_is_the_subject() {
+    let said = sentences(
+        "pattern raft nodes=5 clients=1 request_every=0ms
+at 0s input c0 demand every=200ms deadline=1s: put x={n}; get x
+at 4s crash n0\nat 9s crash n3\nuntil 16s",
+    );
+    assert_eq!(said[..2], ["n0 crashes.", "n2 becomes the leader of term 2."]);
+}
+
+#[test]
+fn the_reason_blames_the_fault_of_the_outage_and_mentions_the_other() {
+    let (_, sim) = started(
+        "pattern replication clients=1 every=0ms
+at 0s input c0 demand every=300ms deadline=1.5s: write\nat 3s crash m0\nat 7s crash n0\nuntil 15s",
+    );
+    let reason = view::narration::reason(&*sim, &sim.assess(), None, None).unwrap();
+    assert!(
+        reason.starts_with("n0 is down; ") && reason.ends_with(" (m0 is down too)"),
+        "{reason}"
+    );
+}
+
+#[test]
 fn many_faults_share_their_places_with_their_repairs() {
     let faults = "at 1s crash n0\nat 1.1s restart n0\nat 2s crash n1\nat 2.1s restart n1\nat 3s crash n2 n3 n4";
     let said = sentences(&format!("pattern raft\nseed 1\n{faults}\nuntil 5s"));

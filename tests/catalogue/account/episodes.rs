@@ -56,7 +56,7 @@ fn action(usual: LinkSettings) -> impl Strategy<Value = Action> {
         |nodes| Action::Slow(nodes, Duration::millis(1)),
     ];
     let share = || option::of(sample::select(vec![Ppm(0), usual.loss, Ppm::ONE]));
-    let latency = option::of(sample::select(vec![usual.latency, Latency::Fixed(Duration(7))]));
+    let latency = option::of(sample::select(vec![usual.latency, Latency::Fixed(Duration::millis(7))]));
     let order = option::of(sample::select(vec![Order::Any, Order::Fifo]));
     let change =
         (latency, share(), share(), order).prop_map(|(latency, loss, duplication, order)| {
@@ -179,6 +179,8 @@ fn lasting_faults_are_told_briefly() {
          cut n0-n1 n2>n3 => 2 links are cut
          link n0>n1 loss=5% => the link from n0 to n1 loses messages
          link n0>n1 loss=5%; link n0>n1 loss=0% =>
+         link n0>n1 latency=700ms => the link from n0 to n1 has a latency of 700ms
+         link n0>n1 latency=700ms; link n0>n1 latency=5ms =>
          swizzle n0 n1 over 9s => the messages of n0 and n1 are held at random
          swizzle n0 n1 over 1s =>",
     );

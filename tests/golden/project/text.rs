@@ -102,6 +102,8 @@ const NEEDS: [&str; 7] =
     ["the corpora", "PostgreSQL", "mdBook", "sh", "tar", "curl and tar", "bash, jq and tar"];
 /// The reason of a test that is too slow for the gate. The soak has to name it.
 const SLOW: &str = "\"takes minutes, so the soak runs it\"]";
+/// The reason of a test that only the gate runs.
+const SWEEP: &str = "\"a sweep, so `cargo xtask test` runs it\"]";
 
 #[test]
 fn nothing_is_unfinished_or_switched_off() {
@@ -121,7 +123,7 @@ fn nothing_is_unfinished_or_switched_off() {
         |place: &str| NEEDS.iter().any(|it| place.ends_with(&format!("\"needs {it}\"]")));
     let may_need = |place: &str| place.starts_with("tests/") || place.starts_with("xtask/");
     found.retain(|place| !(may_need(place) && has_reason(place)));
-    found.retain(|place| !place.ends_with(SLOW));
+    found.retain(|place| !place.ends_with(SLOW) && !place.ends_with(SWEEP));
     none(found);
 }
 

@@ -57,7 +57,7 @@ fn long_wait(sim: &dyn Sim, ledger: &Ledger, struck: Time) -> Option<Event> {
     let overdue_after = ledger.overdue_after();
     let hanging = ledger.waiting().min_by_key(|request| request.since).and_then(|oldest| {
         let at = oldest.since.max(struck) + overdue_after;
-        let sentence = format!("{} keeps waiting", sim.names().of(oldest.client));
+        let sentence = format!("a request of {} hangs", sim.names().of(oldest.client));
         let place = Place::Nodes(vec![oldest.client]);
         (at < sim.now()).then_some(Event { at, kind: Kind::Failure, sentence, place })
     });
@@ -70,7 +70,10 @@ fn long_wait(sim: &dyn Sim, ledger: &Ledger, struck: Time) -> Option<Event> {
         let is_between_successes =
             hanging.as_ref().is_some_and(|hanging| hanging.at < gap.from || gap.to < sim.now());
         let is_outage = at < gap.to && !is_between_successes;
-        let sentence = format!("{noun} wait, and none succeeds");
+        let sentence = match gap.to < sim.now() {
+            true => format!("{noun} wait for {}, and then succeed", prose::duration(gap.length())),
+            false => format!("{noun} wait, and none succeeds"),
+        };
         is_outage.then_some(Event { at, kind: Kind::Failure, sentence, place: Place::Nowhere })
     });
     outage.or(hanging)

@@ -230,7 +230,7 @@ test("the picture of a comparison is current", async ({ page }) => {
 test("the pictures of a design and of an import are current", async ({ page }) => {
   await open(page, "design/slow-dependency&t=6s");
   await expect.poll(async () => (await moment(page)).now).toBe(6e6);
-  await expect(page.locator(".verdict.violated")).toContainText("because", { timeout: 120_000 });
+  await expect(page.getByRole("list", { name: "Sequence of events" })).toContainText("workers of api", { timeout: 100_000 });
   await picture(page, "diagram");
 
   const [, compose] = /```yaml\n([^`]+)/.exec(read("guides/import.md"));

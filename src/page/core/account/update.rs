@@ -67,17 +67,9 @@ impl Pane {
         self.account.next_report_ms = ended_ms + (ended_ms - began_ms) * REST_FACTOR;
     }
 
-    /// The results of the properties, with what a review has found out about this run.
+    /// The results of the properties that the headline is about.
     fn reviewed_results(&self) -> Vec<Assessment> {
-        let mut results = self.session.assessments().to_vec();
-        if let Some(chain) = self.chain.as_ref().filter(|chain| !chain.cause.is_empty())
-            && let Some(Assessment { violation: Some(violation), .. }) =
-                results.get_mut(chain.property)
-        {
-            let reason = violation.message.trim_end_matches('.');
-            violation.message = format!("{reason}, because {}", chain.cause);
-        }
-
+        let results = self.session.assessments().to_vec();
         // The run of a finding is about one property, whatever else has broken earlier.
         match self.session.example().and_then(|example| results.get(example.property?)) {
             Some(subject) if subject.result.is_broken() => vec![subject.clone()],

@@ -103,11 +103,13 @@ impl Pane {
         if let Some(invitation) = self.invitation().filter(|_| can_drag) {
             caption = Caption { text: invitation.into(), source: Source::Note, ..caption };
         }
-        if caption.source == Source::Live {
-            let live = &mut self.narration.live;
-            caption.text = live.sentence(&mut self.session, playing_ms).into();
-        } else {
-            self.narration.live = Live::default();
+        match (caption.source, self.tested_cause()) {
+            (Source::Live, Some(cause)) => caption.text = format!("Because {cause}"),
+            (Source::Live, None) => {
+                let live = &mut self.narration.live;
+                caption.text = live.sentence(&mut self.session, playing_ms).into();
+            }
+            _ => self.narration.live = Live::default(),
         }
         caption.text = self.session.frame().labels.sentence(caption.text.trim_end_matches('.'));
         if caption.source == Source::Live && !self.sandbox.response.is_empty() {
@@ -117,6 +119,14 @@ impl Pane {
                 if self.is_design() { response } else { format!("{response}. {}", caption.text) };
         }
         std::mem::replace(&mut self.narration.caption, caption) != self.narration.caption
+    }
+
+    /// What a review's experiments have shown to break a promise, once that is broken at the cursor. It says more than the
+    /// metrics of this run alone.
+    fn tested_cause(&self) -> Option<&str> {
+        let chain = self.chain.as_ref().filter(|chain| !chain.cause.is_empty())?;
+        let result = self.session.assessments().get(chain.property)?.result;
+        result.is_broken().then_some(&chain.cause)
     }
 
     /// The caption without a live sentence; `None` if no story is told at the cursor.

@@ -155,6 +155,9 @@ fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
     page.work(usize::MAX);
     let chain = page.model.panes.active().chain.clone().expect("a chain");
     assert!(page.panel().fixes.is_none() && page.panel().faults.is_none());
+    page.press(Command::SeekEnd);
+    let caption = &page.model.panes.active().narration.caption;
+    assert_eq!(caption.text, format!("Because {}", chain.cause));
     page.review(ReviewCommand::ShowStep(0));
     let pane = page.model.panes.active();
     assert_eq!(pane.session.now(), chain.steps[0].at);

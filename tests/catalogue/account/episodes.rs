@@ -56,7 +56,8 @@ fn action(usual: LinkSettings) -> impl Strategy<Value = Action> {
         |nodes| Action::Slow(nodes, Duration::millis(1)),
     ];
     let share = || option::of(sample::select(vec![Ppm(0), usual.loss, Ppm::ONE]));
-    let latency = option::of(sample::select(vec![usual.latency, Latency::Fixed(Duration::millis(7))]));
+    let latency =
+        option::of(sample::select(vec![usual.latency, Latency::Fixed(Duration::millis(7))]));
     let order = option::of(sample::select(vec![Order::Any, Order::Fifo]));
     let change =
         (latency, share(), share(), order).prop_map(|(latency, loss, duplication, order)| {

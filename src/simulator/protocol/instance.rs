@@ -112,7 +112,6 @@ impl Clone for Box<dyn ErasedPattern> {
 }
 
 /// The values of a pattern in a world.
-#[derive(Clone)]
 pub struct Instance<P: Pattern> {
     pattern: P,
     members: Members<P>,
@@ -126,6 +125,25 @@ pub struct Instance<P: Pattern> {
     mutant: Option<Rc<Mutant<P>>>,
     /// What derives the figure, in a run that is drawn.
     illustrated: Option<Illustrated<P>>,
+}
+
+// A derived implementation would add a bound for the audit to the released ones.
+impl<P: Clone + Pattern> Clone for Instance<P>
+where
+    P::Msg: Clone,
+{
+    fn clone(&self) -> Instance<P> {
+        Instance {
+            pattern: self.pattern.clone(),
+            members: self.members.clone(),
+            messages: self.messages.clone(),
+            audit: self.audit.clone(),
+            survivor_waits: self.survivor_waits.clone(),
+            journal: self.journal.clone(),
+            mutant: self.mutant.clone(),
+            illustrated: self.illustrated.clone(),
+        }
+    }
 }
 
 /// Changed handlers. As a closure, their code is only in programs that plant bugs.

@@ -135,7 +135,7 @@ test.describe("without its host", () => {
     await expect(picture("bully")).toBeVisible();
   });
 
-  test("a card opens although its picture arrives during the click", async ({ page }) => {
+  test("a card opens although its picture arrives during the click @main", async ({ page }) => {
     let deliver;
     const delivery = new Promise((resolve) => (deliver = resolve));
     await page.route("**/parts/bully-*", (route) => delivery.then(() => route.continue()));

@@ -16,8 +16,9 @@ use crate::restate::lines;
 
 /// The requests a second of a lowered load. A brief outage still hits 50 of them.
 const LOW_RATE: u64 = 10;
-/// The requests a second from which a design is busy. Its preview then costs about a tenth of one seed.
-const BUSY_RATE: u64 = 100;
+/// The requests a second from which a design is busy. At a tenth of that, a preview added a fifth to a review, whose
+/// findings came as early without it.
+const BUSY_RATE: u64 = 1_000;
 
 impl Review {
     /// The review of the same single faults with each steady load at a low rate; `None` unless the design is busy.

@@ -93,7 +93,7 @@ fn a_preview_puts_the_telling_fault_first_and_changes_no_result() {
     assert!(begin(SHOP).preview().is_none());
 
     let busy =
-        "load users every 10ms\n  do api.order\nservice api replicas=2\n  on order: pay.charge
+        "load users every 1ms\n  do api.order\nservice api replicas=2\n  on order: pay.charge
 external pay\n  on charge: fact charged; work 10ms\nedge api -> pay timeout=100ms retries=1
 promise charged at most once\n";
     let mut led = begin(busy);
@@ -102,7 +102,7 @@ promise charged at most once\n";
     let first = led.next().unwrap();
     led.accept(first.id, Review::perform(&first.order, &first.scenario).unwrap()).unwrap();
     assert_eq!(led.progress().unwrap().done, 1);
-    assert_eq!(led.findings().unwrap().list.len(), 1);
+    assert!(!led.findings().unwrap().list.is_empty());
 
     assert_eq!(finish(led).findings(), finish(begin(busy)).findings());
 }

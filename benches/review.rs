@@ -1,6 +1,7 @@
 //! The time of `faultline review` on two threads, against one run of the same design: the first finding and the whole
 //! review of a shop with 15 blocks, the review of four such shops as one design, and that of six blocks at 400 requests a
-//! second. And the time until `faultline fix` prints its first repair of the shop.
+//! second. And the time until `faultline fix` prints its first repair of the shop. A slower engine would slow both sides of
+//! those ratios, so the simulated time of the reviews is bounded too, which no machine affects.
 //!
 //! `cargo bench --bench review`
 #![allow(
@@ -14,6 +15,9 @@ use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, Command, Stdio};
 use std::time::Instant;
 
+use operations::environment::Environment;
+use operations::review::{Request, Settings};
+use scenario::Scenario;
 use stopwatch::ratio;
 
 const SHOP: &str = include_str!("shop.faultline");
@@ -38,6 +42,20 @@ fn main() {
     for (name, design) in [("6-busy-blocks", BUSY), ("60-blocks", &shops(4))] {
         ratio(&format!("review/{name}-to-a-run"), review(name, design).whole / single_run(design));
     }
+    for (name, design) in [("15-blocks", SHOP), ("6-busy-blocks", BUSY)] {
+        ratio(&format!("review/simulated-time-of-{name}-to-a-run"), simulated_runs(design));
+    }
+}
+
+/// How many times as much simulated time all faults take under load as the design's own run.
+fn simulated_runs(design: &str) -> f64 {
+    let scenario = Scenario::parse(design, catalogue::ALL).expect("a design");
+    let request = Request { scenario: &scenario, settings: Settings::default() };
+    let report = operations::review::run(&request, &Environment::quiet(catalogue::ALL, 2));
+    let table = report.unwrap_or_else(|_| panic!("the design can be reviewed")).table;
+
+    let runs = (0..table.size()).filter_map(|experiment| table.runs(Some(experiment))).flatten();
+    runs.map(|run| run.end).sum::<u64>() as f64 / scenario.until.0 as f64
 }
 
 /// The seconds that `faultline check` takes for a design. One run is short and noisy, so this is the mean of many.

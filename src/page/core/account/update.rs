@@ -22,7 +22,7 @@ impl Model {
             pane.observe(is_moving, self.browser.clock);
             let report = pane.account.report.as_ref();
             pane.account.headline =
-                Some(Headline::of(pane.session.run(), &pane.reviewed_results(), report));
+                Some(Headline::of(pane.session.run(), pane.reviewed_results(), report));
         }
     }
 
@@ -68,11 +68,11 @@ impl Pane {
     }
 
     /// The results of the properties that the headline is about.
-    fn reviewed_results(&self) -> Vec<Assessment> {
-        let results = self.session.assessments().to_vec();
+    fn reviewed_results(&self) -> &[Assessment] {
+        let results = self.session.assessments();
         // The run of a finding is about one property, whatever else has broken earlier.
         match self.session.example().and_then(|example| results.get(example.property?)) {
-            Some(subject) if subject.result.is_broken() => vec![subject.clone()],
+            Some(subject) if subject.result.is_broken() => std::slice::from_ref(subject),
             _ => results,
         }
     }

@@ -113,7 +113,7 @@ fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Titl
     let Some(damage) = &run.damage else {
         // A promise about requests counts them only up to its violation.
         let mut sentence = failures?.title.sentence.clone();
-        // Callers that retry for ever have no failure to count.
+        // Callers that retry forever have no failure to count.
         let are_more = |clause: &&Clause| {
             clause.kind == Kind::Waiting && clause.size > failures.and_then(|clause| clause.size)
         };

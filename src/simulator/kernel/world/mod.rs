@@ -249,7 +249,7 @@ impl World {
         let until = action.unwrap_or(Time::NEVER);
         while !self.is_event_next(action) {
             let goes_on = action.is_some() || self.queue.count() > 0 || self.alarms.has_deadline();
-            // Polls alone would keep a finished run going for ever.
+            // Polls alone would keep a finished run going forever.
             match action {
                 _ if goes_on && self.alarms.is_due(until) => self.pass_alarm(env),
                 Some(at) => self.pass_action(env, at),

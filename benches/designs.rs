@@ -2,6 +2,9 @@
 //! ten times the duration or the rate; and 100 blocks at 10,000 requests a second, against real time.
 //!
 //! `cargo bench --bench designs`; the comparison needs `pip install simpy ciw`.
+//!
+//! All runs use one core and keep no records. A record of a large design costs more than one of a small design. With thin LTO,
+//! a request through M/M/10 takes 0.10 to 0.12 times as long as in SimPy.
 
 mod entries;
 mod stopwatch;

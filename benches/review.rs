@@ -4,6 +4,9 @@
 //! those ratios, so the simulated time of the reviews is bounded too, which no machine affects.
 //!
 //! `cargo bench --bench review`
+//!
+//! `tests/e2e/findings.mjs` reviews the six blocks in the page. With the design engine at `opt-level = 2` that takes about 30 %
+//! less time, but its chunk grows by 91 kB, so the page compiles it for size.
 #![allow(
     clippy::disallowed_types,
     reason = "the stopwatch does not see the time of another process"

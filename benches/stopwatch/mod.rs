@@ -1,4 +1,8 @@
 //! Time measurements for benchmarks, and ratios in the format that `cargo xtask bench` reads.
+//!
+//! On shared virtual cores, the same binary can pass in one run and exceed a ceiling in the next, so repeat a failing benchmark.
+//! Measure with the default profile, which users build; `CARGO_PROFILE_RELEASE_LTO=thin` makes a search of Raft 1.1 to 1.4 times
+//! as fast.
 #![allow(clippy::disallowed_types, reason = "what is measured here is real time")]
 // Each benchmark uses some of these functions.
 #![allow(dead_code)]

@@ -207,3 +207,10 @@ pub fn quick_explanation(
     let Some(case) = Case::of(scenario, property)? else { return Ok(None) };
     Ok(Some(chain::explanation(&case, &Diagnosis::of(&case)?, None)))
 }
+
+/// The chain of an explanation. Its cause is empty unless the promise holds in a run without that cause.
+pub fn confirmed_chain(explanation: Explanation) -> Chain {
+    let is_confirmed = explanation.cause_tests.iter().any(|test| test.broken.is_none());
+    let cause = if is_confirmed { explanation.chain.cause } else { String::new() };
+    Chain { cause, ..explanation.chain }
+}

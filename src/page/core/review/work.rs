@@ -52,7 +52,7 @@ pub fn explain(scenario: &Scenario, wanted: Option<usize>) -> Result<Option<Flat
     let broken = trial::broken_in_order(&trial::verdicts(sim.as_ref()));
     let property = wanted.filter(|wanted| broken.contains(wanted)).or(broken.first().copied());
     let Some(property) = property else { return Ok(None) };
-    Ok(review::why::explain(scenario, Some(property))?.map(flatten))
+    Ok(review::why::explanation(scenario, property)?.map(review::why::confirmed_chain).map(flatten))
 }
 
 fn flatten(chain: Chain) -> FlatChain {

@@ -199,11 +199,11 @@ at 4s crash n0\nat 9s crash n3\nuntil 16s",
 
 #[test]
 fn the_reason_blames_the_fault_of_the_outage_and_mentions_the_other() {
-    let (_, sim) = started(
+    let (scenario, sim) = started(
         "pattern replication clients=1 every=0ms
 at 0s input c0 demand every=300ms deadline=1.5s: write\nat 3s crash m0\nat 7s crash n0\nuntil 15s",
     );
-    let reason = view::narration::reason(&*sim, &sim.assess(), None, None).unwrap();
+    let reason = view::narration::reason(&scenario, &*sim, &sim.assess(), None, None).unwrap();
     assert!(
         reason.starts_with("n0 is down; ") && reason.ends_with(" (m0 is down too)"),
         "{reason}"
@@ -264,4 +264,37 @@ fn actions_and_conditions_accept_the_names_that_sentences_use() {
     ] {
         assert_eq!(with(called), with(named), "{called}");
     }
+}
+
+#[test]
+fn the_reason_is_that_of_the_mode_that_runs() {
+    let reason = |without: &str| {
+        let (scenario, sim) = started(&format!(
+            "pattern rate-limiter clients=1 every=100ms algorithms=none\n{without}at 2s crash r0\nuntil 5s"
+        ));
+        view::narration::reason(&scenario, &*sim, &sim.assess(), None, None).unwrap()
+    };
+    assert!(reason("").contains("fail closed"), "{}", reason(""));
+    assert!(!reason("without fail-closed\n").contains("fail closed"));
+}
+
+#[test]
+fn a_late_recovery_is_told_with_its_delay() {
+    let list = sentences(
+        "pattern etcd-election\nat 4s crash s0\nat 7s crash s1\nat 14s restart s0 s1\nuntil 25s",
+    );
+    let expected =
+        "Server 0 and server 1 restart, and 3.84 s later candidate 1 becomes the leader.";
+    assert_eq!(list.last().unwrap(), expected);
+}
+
+#[test]
+fn the_list_follows_the_request_that_fails() {
+    let list = sentences(
+        "pattern cache-invalidation clients=2 every=0ms
+at 0s input c0 demand every=400ms deadline=1s: read
+at 0s input c1 demand every=800ms deadline=1s: write\nat 5s crash k0\nuntil 14s",
+    );
+    let lost = list.iter().find(|sentence| sentence.ends_with("but the cache is down.")).unwrap();
+    assert!(lost.starts_with("Client 1 "), "{list:?}");
 }

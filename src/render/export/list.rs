@@ -5,19 +5,28 @@ use run::Sim;
 use scenario::Scenario;
 use view::explanation::{Cache, EVENTS_MAX, Event, Explanation, Kind, Place, explain};
 
-/// The list at the cursor.
-pub fn of_run(scenario: &Scenario, sim: &dyn Sim) -> Explanation {
+/// How a run has come about.
+pub struct Account {
+    pub list: Explanation,
+    /// What an experiment has shown to break a design's promise, as a clause that can follow “because”.
+    pub cause: Option<String>,
+}
+
+/// The account at the cursor.
+pub fn of_run(scenario: &Scenario, sim: &dyn Sim) -> Account {
     let results = sim.assess();
     let is_broken_design =
         sim.language().is_some() && results.iter().any(|found| found.result.is_broken());
     let chain = || {
         let so_far = Scenario { until: sim.now(), ..scenario.clone() };
         let property = *why::broken(&so_far).ok()?.first()?;
-        Some(why::quick_explanation(&so_far, property).ok()??.chain)
+        why::quick_explanation(&so_far, property).ok()?.map(why::confirmed_chain)
     };
     let mut plain = explain(scenario, sim, &results, &mut Cache::default());
     // A run that is too large to be diagnosed still has the list from its metrics.
-    let Some(chain) = is_broken_design.then(chain).flatten() else { return plain };
+    let Some(chain) = is_broken_design.then(chain).flatten() else {
+        return Account { list: plain, cause: None };
+    };
 
     // A chain ends with the violation, so a later recovery comes from the metrics.
     let mut listed = of_chain(&chain);
@@ -25,7 +34,7 @@ pub fn of_run(scenario: &Scenario, sim: &dyn Sim) -> Explanation {
     let recovery =
         plain.events.pop().filter(|event| event.kind == Kind::Repair && Some(event.at) > ended);
     listed.events.extend(recovery.filter(|_| chain.steps.len() < EVENTS_MAX));
-    listed
+    Account { list: listed, cause: Some(chain.cause).filter(|cause| !cause.is_empty()) }
 }
 
 pub fn of_chain(chain: &Chain) -> Explanation {

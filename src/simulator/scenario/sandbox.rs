@@ -135,8 +135,11 @@ pub fn param(scenario: &Scenario, key: &str) -> Option<(ParamInfo, Value)> {
     Some((param, set.map_or(param.default, |(_, value)| *value)))
 }
 
-/// Whether the condition of a line holds, such as `data_type=or-set,rga`. An empty one does.
+/// Whether the condition of a line holds, such as `data_type=or-set,rga` or `without quorum`. An empty one does.
 pub fn holds(condition: &str, scenario: &Scenario) -> bool {
+    if let Some(safeguard) = condition.strip_prefix("without ") {
+        return scenario.setup.without.contains(&safeguard);
+    }
     condition.split_once('=').is_none_or(|(key, values)| {
         let value = param(scenario, key).map(|(_, value)| value.to_string());
         values.split(',').any(|wanted| Some(wanted) == value.as_deref())

@@ -38,7 +38,7 @@ pub fn print(
         },
     );
     let explained = replay.as_deref().unwrap_or(sim);
-    let events = export::list::of_run(scenario, explained).events;
+    let events = export::list::of_run(scenario, explained).list.events;
 
     print_heading(scenario, layout, out)?;
     let width = text::clock(sim.now()).chars().count();

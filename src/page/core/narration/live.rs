@@ -40,6 +40,8 @@ impl Live {
 fn describe(session: &mut Session) -> String {
     let figure = session.figure();
     let design = session.architecture().map(|design| &**design);
-    let reason = narration::reason(session.run(), session.assessments(), figure.as_deref(), design);
+    let results = session.assessments();
+    let reason =
+        narration::reason(session.scenario(), session.run(), results, figure.as_deref(), design);
     reason.unwrap_or_else(|| session.info().summary.into())
 }

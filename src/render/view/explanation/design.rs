@@ -81,7 +81,7 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
     {
         events.extend(stalled_work(sim, &fault.clone()));
     }
-    Explanation { events: finished(sim, ordered(events)), bystanders: Vec::new() }
+    Explanation { events: finished(sim, ordered(sim, events)), bystanders: Vec::new() }
 }
 
 /// The numbers of a design's list, for its diagram.

@@ -14,6 +14,9 @@ use run::faults::{self, Episode, Target};
 /// Only the latest faults and repairs are told. Joined in pairs, this many leave room for the thread.
 const TOLD_MAX: usize = 6;
 
+/// A recovery within this time is told with “then”, and a later one with its delay.
+const PROMPT: Duration = Duration::millis(500);
+
 /// An event for each time at which faults begin or end. Actions without an effect have none.
 pub(super) fn events(sim: &dyn Sim, narrator: &Narrator, episodes: &[Episode]) -> Vec<Event> {
     let model = sim.fault_model();
@@ -100,45 +103,42 @@ pub(super) fn add_recovery(
     events: &mut [Event],
     repaired: Time,
     sim: &dyn Sim,
-    turning_point: Option<String>,
+    turning_point: Option<Event>,
 ) {
     let is_final = |event: &&mut Event| event.kind == Kind::Repair && event.at == repaired;
     let Some(repair) = events.iter_mut().find(is_final) else { return };
-    let recovery =
-        ends_outage(sim, repaired).then(|| "requests succeed again".into()).or(turning_point);
-    let Some(clause) = recovery else { return };
-    let clause = without_subject_of(repair, &clause).unwrap_or(&clause);
-    repair.sentence += &format!(", and then {clause}");
+    let served = outage_end(sim, repaired).map(|at| Event {
+        at,
+        kind: Kind::Protocol,
+        sentence: "requests succeed again".into(),
+        place: Place::Nowhere,
+    });
+    if let Some(recovery) = served.or(turning_point) {
+        append(repair, &recovery, sim);
+    }
 }
 
-/// Whether requests went unserved until a repair, and the latest one since has been served.
-fn ends_outage(sim: &dyn Sim, repaired: Time) -> bool {
+/// When requests were served again, if they went unserved until a repair, and the latest one has been served.
+fn outage_end(sim: &dyn Sim, repaired: Time) -> Option<Time> {
     let testimony = sim.testimony();
     let ledger = ledger::of(&testimony);
-    let lasted = |class: &Class| {
-        ledger.gaps(*class).longest.is_some_and(|gap| {
-            let is_harm = gap.has_failure || gap.length() > ledger.overdue_after();
-            is_harm && gap.from < repaired && repaired <= gap.to + Duration(gap.length().0 / 4)
-        })
-    };
-    let last_ended =
-        ledger.series().slots().filter(|(_, slot)| slot.served + slot.failed > 0).last();
-    Class::ALL.iter().any(lasted)
-        && last_ended.is_some_and(|(at, slot)| at >= repaired && slot.failed == 0)
+    let (last_at, last) =
+        ledger.series().slots().filter(|(_, slot)| slot.served + slot.failed > 0).last()?;
+    let outages = Class::ALL.iter().filter_map(|class| ledger.gaps(*class).longest).filter(|gap| {
+        let is_harm = gap.has_failure || gap.length() > ledger.overdue_after();
+        is_harm && gap.from < repaired && repaired <= gap.to + Duration(gap.length().0 / 4)
+    });
+    let end = outages.map(|gap| gap.to.max(repaired)).max()?;
+    (last_at >= repaired && last.failed == 0).then_some(end)
 }
 
 /// While there are too many ordered events, joins neighbouring faults and repairs in pairs.
-pub(super) fn join_neighbours(events: &mut Vec<Event>) {
+pub(super) fn join_neighbours(events: &mut Vec<Event>, sim: &dyn Sim) {
     let mut index = 0;
     while events.len() > EVENTS_MAX && index + 1 < events.len() {
         if events[index..index + 2].iter().all(Event::is_injected) {
             let later = events.remove(index + 1);
-            let pause = prose::duration(later.at.since(events[index].at));
-            let sequel = match without_subject_of(&events[index], &later.sentence) {
-                Some(predicate) => format!(", and {predicate} {pause} later"),
-                None => format!(", and {pause} later {}", later.sentence),
-            };
-            events[index].sentence += &sequel;
+            append(&mut events[index], &later, sim);
             if later.kind == Kind::Fault {
                 events[index].kind = Kind::Fault;
             }
@@ -147,11 +147,22 @@ pub(super) fn join_neighbours(events: &mut Vec<Event>) {
     }
 }
 
-/// The rest of a clause whose subject is the one node that an event is about.
-fn without_subject_of<'a>(event: &Event, clause: &'a str) -> Option<&'a str> {
-    let is_of_one_node = matches!(&event.place, Place::Nodes(nodes) if nodes.len() == 1);
-    let (subject, _) = event.sentence.split_once(' ').filter(|_| is_of_one_node)?;
-    let predicate = clause.strip_prefix(subject)?.strip_prefix(' ')?;
-    // Otherwise the node is only the first of several subjects, or the word is an article.
-    (!predicate.starts_with("and ") && subject != "the").then_some(predicate)
+/// Continues the sentence of an event with a later one: `n0 crashes, and restarts 2 s later`.
+fn append(event: &mut Event, later: &Event, sim: &dyn Sim) {
+    let common_subject = match &event.place {
+        Place::Nodes(nodes) if nodes.len() == 1 && later.place == event.place => {
+            Some(format!("{} ", sim.names().of(nodes[0])))
+        }
+        _ => None,
+    };
+    let predicate = common_subject.and_then(|subject| later.sentence.strip_prefix(&subject));
+
+    let pause = later.at.since(event.at);
+    event.sentence += &match predicate {
+        _ if pause < PROMPT && !later.is_injected() => {
+            format!(", and then {}", predicate.unwrap_or(&later.sentence))
+        }
+        Some(predicate) => format!(", and {predicate} {} later", prose::duration(pause)),
+        None => format!(", and {} later {}", prose::duration(pause), later.sentence),
+    };
 }

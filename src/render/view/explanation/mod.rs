@@ -170,7 +170,7 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
         let mut all: Vec<_> =
             faults.map(|fault| (past.action_at(fault.at), fault.clone())).chain(told).collect();
         by_key(&mut all, |(record, _)| u64::from(record.0));
-        ordered(all.into_iter().map(|(_, event)| event).collect())
+        ordered(sim, all.into_iter().map(|(_, event)| event).collect())
     };
 
     // A violation takes one more sentence, if two faults can share one for it.
@@ -180,17 +180,21 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
         roomier.filter(|events| events.len() <= EVENTS_MAX).unwrap_or_else(|| with_room(room));
 
     // What users got is worth more than the last detail of a request, but an election and a violation need every step.
-    let mut outcomes = harm::unsaid(sim, &events);
+    let outcomes_of = |events: &[Event]| {
+        let mut outcomes = harm::unsaid(sim, events);
+        if outcomes.is_empty() && gravest(results).is_none() {
+            outcomes.extend(harm::unharmed(sim, events));
+        }
+        outcomes
+    };
+    let mut outcomes = outcomes_of(&events);
     let is_full = events.len() >= EVENTS_MAX;
     if is_full && !outcomes.is_empty() && room > THREAD_MIN && !thread.is_self_contained() {
         events = with_room(room - 1);
-        outcomes = harm::unsaid(sim, &events);
-    }
-    if outcomes.is_empty() && gravest(results).is_none() {
-        outcomes.extend(harm::unharmed(sim, &events));
+        outcomes = outcomes_of(&events);
     }
     events.extend(outcomes.into_iter().take(EVENTS_MAX.saturating_sub(events.len())));
-    let mut events = ordered(events);
+    let mut events = ordered(sim, events);
     if let Some(repair) = faults.last().filter(|event| event.kind == Kind::Repair) {
         faults::add_recovery(&mut events, repair.at, sim, thread.recovery());
     }
@@ -198,9 +202,9 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     Explanation { bystanders: bystanders(sim, &events, results), events }
 }
 
-fn ordered(mut events: Vec<Event>) -> Vec<Event> {
+fn ordered(sim: &dyn Sim, mut events: Vec<Event>) -> Vec<Event> {
     by_key(&mut events, |event| event.at.0);
-    faults::join_neighbours(&mut events);
+    faults::join_neighbours(&mut events, sim);
     events
 }
 

@@ -14,7 +14,8 @@ use kernel::prose;
 use kernel::record::{EventKind, Record};
 use pattern::declare::Info;
 use run::Sim;
-use scenario::sandbox::Declaration;
+use scenario::Scenario;
+use scenario::sandbox::{self, Declaration};
 
 /// Of more nodes than this, two are named. They are not counted, because only a part of a large broadcast is followed.
 const NAMED_MAX: usize = 3;
@@ -139,15 +140,17 @@ pub(crate) enum Need {
     Redundancy,
 }
 
-/// That declaration for a node, as a clause.
-pub(crate) fn need(info: &Info, kind: Need, node: &str) -> Option<String> {
+/// The first such declaration for a node that holds in the scenario's mode, as a clause.
+pub(crate) fn need(scenario: &Scenario, kind: Need, node: &str) -> Option<String> {
     let keyword = match kind {
         Need::Purpose => "role",
         Need::Redundancy => "spare",
     };
-    let declaration = Declaration::in_document(info.doc);
-    let mut roles = declaration.lines(keyword).filter_map(|line| line.split_once(" => "));
-    roles.find(|(prefix, _)| *prefix == prefix_of(node)).map(|(_, clause)| clause.into())
+    Declaration::of(scenario.pattern).lines(keyword).find_map(|line| {
+        let (head, clause) = line.split_once(" => ")?;
+        let (prefix, condition) = head.split_once(" when ").unwrap_or((head, ""));
+        (prefix == prefix_of(node) && sandbox::holds(condition, scenario)).then(|| clause.into())
+    })
 }
 
 fn prefix_of(node: &str) -> &str {

@@ -29,6 +29,7 @@ use run::Sim;
 use run::assessment::Assessment;
 use run::faults::{self, Episode, Kind, Target};
 use run::frame::PropertyStatus;
+use scenario::Scenario;
 
 /// A sentence names its faults in full only up to this many words in all.
 const WORDS_MAX: usize = 26;
@@ -41,6 +42,7 @@ const RECOVERY_MAX: Duration = Duration::secs(3);
 
 /// The sentence, without a full stop. `None` if nothing is known.
 pub fn reason(
+    scenario: &Scenario,
     sim: &dyn Sim,
     results: &[Assessment],
     figure: Option<&Figure>,
@@ -50,6 +52,7 @@ pub fn reason(
     let mut episodes = faults::of(sim);
     episodes.retain(|fault| fault.until != Some(fault.from));
     let run = Evidence {
+        scenario,
         sim,
         ledger: ledger::of(&testimony),
         episodes,
@@ -102,6 +105,7 @@ fn overlap(faults: &[Episode]) -> Option<String> {
 }
 
 struct Evidence<'a> {
+    scenario: &'a Scenario,
     sim: &'a dyn Sim,
     ledger: &'a Ledger,
     /// The faults that have lasted for some time.
@@ -273,7 +277,7 @@ impl Evidence<'_> {
 
     fn need_of(&self, fault: &Episode, kind: Need) -> Option<String> {
         let sim = self.sim;
-        let of_node = |node: &NodeId| need(sim.info(), kind, sim.names().of(*node));
+        let of_node = |node: &NodeId| need(self.scenario, kind, sim.names().of(*node));
         let is_server = |node: &&NodeId| {
             sim.info().roles[usize::from(sim.roles()[node.index()])].outline != Outline::Square
         };
@@ -316,7 +320,8 @@ impl Evidence<'_> {
     fn with_need(&self, faults: &[Episode]) -> Option<String> {
         let named = named(self.sim, faults)?;
         if let Some(tolerance) = self.tolerance(faults) {
-            return Some(format!("{named}, but {tolerance}"));
+            let others = self.accomplices(faults).unwrap_or_default();
+            return Some(format!("{named}, but {tolerance}{others}"));
         }
         // What the pattern has checked in this run says more than what its nodes are for.
         let is_present = self.has_hanging_request() && self.lasting().eq(faults);
@@ -332,14 +337,17 @@ impl Evidence<'_> {
         Some(format!("{named}; {mechanism}{}", self.accomplices(faults).unwrap_or_default()))
     }
 
-    /// The other faults under which requests went on failing: ` (the manager is down too)`. Only a second run could tell
-    /// whether the harm needs them, so they are not given as its cause.
+    /// The other faults under which requests went on failing, or else of the same time: ` (the manager is down too)`.
+    /// Only a second run could tell whether the harm needs them, so they are not given as its cause.
     fn accomplices(&self, blamed: &[Episode]) -> Option<String> {
-        let failures = self.ledger.failures()?;
-        let began = blamed.first()?.from.max(failures.first);
+        let first = blamed.first()?;
+        let (began, ended) = match self.ledger.failures() {
+            Some(failures) => (first.from.max(failures.first), failures.last),
+            None => (first.from, first.until.unwrap_or(Time::NEVER)),
+        };
         let mut others = self.episodes.clone();
         others.retain(|fault| {
-            let overlaps = fault.from < failures.last && fault.until.is_none_or(|end| end > began);
+            let overlaps = fault.from < ended && fault.until.is_none_or(|end| end > began);
             overlaps && !blamed.contains(fault)
         });
         Some(format!(" ({} too)", faults::in_words(self.sim, &others)?))

@@ -7,11 +7,14 @@
 //! | another fault | the first request that it has hit: what led to it, and what became of it |
 //! | neither | the latest request that was entered, or else the first election or request |
 
+mod walks;
+
 use std::ops::Range;
 
-use super::past::{Course, Message, Past};
+use super::past::{Message, Past};
 use super::sentences::{Clause, Sentences};
 use super::subject::{gravest, latest_incident, main_fault};
+use super::{Event, Kind, Place};
 use crate::stage::verdict::Severity;
 use kernel::ids::{NodeId, RecordId};
 use kernel::order::by_key;
@@ -38,8 +41,6 @@ const RANK_MAX: Rank = 12;
 
 /// The most records in a chain of causes. A periodic timer makes long ones.
 const CAUSES_MAX: usize = 256;
-/// The most events whose effects are followed.
-const EFFECTS_MAX: usize = 24;
 /// The most records of a violation's blame that are followed.
 const BLAMED_MAX: usize = 3;
 /// A turning point that was reached this often before a fault is routine, such as taking a lock.
@@ -48,8 +49,6 @@ const ROUTINE: usize = 4;
 const REQUEST_SPAN: Duration = Duration::millis(250);
 /// What happens longer than this after a repair is not a part of the recovery.
 const RECOVERY_SPAN: Duration = Duration::secs(5);
-/// The number of deliveries that make up the current traffic.
-const RECENT: usize = 48;
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Item {
@@ -163,19 +162,25 @@ impl<'a> Thread<'a> {
         [items, further_losses].concat()
     }
 
-    /// The last new leader or else turning point after the last repair that was not reached under the faults too, as a clause.
-    pub fn recovery(&self) -> Option<String> {
+    /// After the last repair: the last new leader, or else the last turning point that was not reached under the faults too.
+    pub fn recovery(&self) -> Option<Event> {
         let (begun, Some(repaired)) = self.incident? else { return None };
         let earlier = self.turning_points(self.past.onwards(begun).start..repaired, begun);
         let is_new = |point: &TurningPoint| {
-            earlier.iter().all(|known| known.clause.rule != point.clause.rule)
+            let is_repeat = earlier.iter().any(|known| known.clause.rule == point.clause.rule);
+            (point.is_promotion || !is_repeat)
                 && !self.sentences.is_giving_up(&point.clause)
                 && self.ranked.iter().all(|(_, item)| *item != Item::Change(point.record))
         };
         let settled = self.past.index_at(self.past.get(RecordId(repaired))?.at + RECOVERY_SPAN);
         let points = self.turning_points(repaired..settled, begun).into_iter().filter(is_new);
         let point = points.max_by_key(|point| point.is_promotion)?;
-        Some(self.sentences.say(&point.clause, self.sim, &[point.node], &[]))
+        Some(Event {
+            at: self.past.get(point.record)?.at,
+            kind: Kind::Protocol,
+            sentence: self.sentences.say(&point.clause, self.sim, &[point.node], &[]),
+            place: Place::Nodes(vec![point.node]),
+        })
     }
 
     pub fn is_violation(&self) -> bool {
@@ -293,18 +298,28 @@ impl<'a> Thread<'a> {
             }
             self.add(Item::Change(main.record), rank);
             self.is_self_contained = main.is_promotion;
+            // A decision that cannot be delivered, such as an abort, is why a request stays open.
+            let sent = self.past.get(main.record).map(|made| self.past.sent_by(made.cause));
+            let undelivered = sent.into_iter().flatten().find(Message::is_lost);
+            if let Some(lost) = undelivered.filter(|_| !main.is_promotion) {
+                self.add(Item::Message(lost), rank + MESSAGE);
+            }
         }
         let has_own_giving_up = points
             .iter()
             .any(|point| self.is_client(point.node) && !self.sentences.is_giving_up(&point.clause));
-        let distance =
-            if main.is_some_and(|main| main.is_promotion) { BACKGROUND } else { MESSAGE + CLOSE };
+        // What precedes an election, such as the end of a lease, has made it possible.
+        let distance = |point: &TurningPoint| match main.filter(|main| main.is_promotion) {
+            Some(main) if (period.start..main.record.0).contains(&point.record.0) => MESSAGE,
+            Some(_) => BACKGROUND,
+            None => MESSAGE + CLOSE,
+        };
         let earlier = self
             .incident
             .map_or(Vec::new(), |(begun, _)| self.turning_points(begun..period.start, begun));
         for point in points.iter().chain(&earlier) {
             if !(has_own_giving_up && self.sentences.is_giving_up(&point.clause)) {
-                self.add(Item::Change(point.record), rank + distance);
+                self.add(Item::Change(point.record), rank + distance(point));
             }
         }
 
@@ -323,7 +338,10 @@ impl<'a> Thread<'a> {
             fault.target == Target::Node(message.course.to) && is_request(message)
         };
         let first_call = self.past.messages(period.clone()).find(is_call);
-        let first_loss = self.first_loss(period.clone());
+        let victim = points.iter().find(|point| self.sentences.is_giving_up(&point.clause));
+        let first_loss = victim
+            .and_then(|victim| self.loss_of(victim.node, period.start..victim.record.0))
+            .or_else(|| self.first_loss(period.clone()));
         // A slow node loses nothing, so a loss is another fault's doing.
         let delayed = first_call.filter(|_| fault.kind == faults::Kind::Slow);
         let hit = (own_loss.filter(is_request).or(self.held(fault, period.end)).or(delayed))
@@ -439,134 +457,12 @@ impl<'a> Thread<'a> {
         lost.min_by_key(|message| message.is_heartbeat(self.sim.info()))
     }
 
-    /// The other party of a race acts through a server's state, which causes do not follow. So this adds what the
-    /// server nearest to the harm handled before: the same from another sender, and the last message of another kind.
-    fn rivals(&mut self) {
-        let Some(own) = self.messages().find(|message| !self.is_client(message.course.to)) else {
-            return;
-        };
-        let earlier = self.past.messages(0..own.end.0).rev().take(RECENT);
-        let handled: Vec<Message> = earlier
-            .filter(|other| {
-                other.course.to == own.course.to && !other.is_heartbeat(self.sim.info())
-            })
-            .collect();
-        let twin = handled.iter().find(|other| {
-            other.course.kind == own.course.kind && other.course.from != own.course.from
-        });
-        let last = handled.iter().find(|other| other.course.kind != own.course.kind);
-        for rival in twin.into_iter().chain(last) {
-            self.add(Item::Message(*rival), MESSAGE);
-        }
-    }
-
-    /// Adds the turning points that the handler of an event has reached; false if there are none.
-    fn changes(&mut self, event: RecordId, rank: Rank) -> bool {
-        let mut made: Vec<_> = self.past.made_by(event).collect();
-        made.retain(|(_, record)| self.sentences.of_change(self.sim, record).is_some());
-        made.iter().for_each(|(id, _)| self.add(Item::Change(*id), rank));
-        !made.is_empty()
-    }
-
-    /// Follows the causes of a record until they repeat themselves, as those of a client in a closed loop do.
-    fn causes(&mut self, mut id: RecordId, first_rank: Rank) {
-        let past = self.past;
-        let mut rank = first_rank;
-        let mut passed: Vec<Course> = Vec::new();
-        let mut earliest = None;
-        let mut last_timer = None;
-        for _ in 0..CAUSES_MAX {
-            let Some(record) = past.get(id).filter(|_| rank <= RANK_MAX) else { break };
-            if let Some(message) = Message::of(id, record) {
-                if passed.contains(&message.course) {
-                    break;
-                }
-                // A turning point says more than the last message that has brought it about.
-                let distance = if self.changes(id, rank) { MESSAGE + CLOSE } else { CLOSE };
-                self.add(Item::Message(message), rank + distance);
-                self.asides(id, rank);
-                passed.push(message.course);
-                earliest = Some(message);
-                rank += MESSAGE;
-            } else if let EventKind::Expired { kind } = record.what {
-                if last_timer.replace((record.node, kind)) == Some((record.node, kind)) {
-                    break;
-                }
-                self.changes(id, rank);
-                self.asides(id, rank);
-
-                // A timeout is caused by what did not arrive, and not by the last such message that did.
-                let is_missed =
-                    |message: &Message| message.is_lost() && message.course.to == record.node;
-                let missed = past.messages(record.cause.0.min(id.0)..id.0).find(is_missed);
-                if let Some(missed) =
-                    missed.or_else(|| past.sent_by(record.cause).into_iter().find(Message::is_lost))
-                {
-                    // Beside a violation, a missed heartbeat says less than a lost write.
-                    let is_minor = self.is_violation() && missed.is_heartbeat(self.sim.info());
-                    self.add(
-                        Item::Message(missed),
-                        first_rank + if is_minor { MESSAGE } else { CLOSE },
-                    );
-                    break;
-                }
-                rank += MESSAGE;
-            }
-            id = record.cause;
-        }
-        // How a chain began says more than its middle.
-        if let Some(earliest) = earliest {
-            self.add(Item::Message(earliest), first_rank + MESSAGE);
-        }
-    }
-
-    /// What else a handler on the way to a violation has sent: a response to a client, and what was lost, such as the
-    /// acknowledgement of a write and its copy.
-    fn asides(&mut self, event: RecordId, rank: Rank) {
-        if self.violated_in.is_none_or(|handler| event.0 >= handler.0) {
-            return;
-        }
-        for sent in self.past.sent_by(event) {
-            if sent.is_lost() || self.is_client(sent.course.to) {
-                self.add(Item::Message(sent), if sent.is_lost() { rank + CLOSE } else { rank });
-            }
-        }
-    }
-
-    /// Follows the effects of an event, breadth first, until they repeat themselves. After a loss, its timeout is one of them.
-    fn effects(&mut self, event: RecordId, first_rank: Rank) {
-        let mut events = vec![(event, first_rank)];
-        let earlier = self.messages().filter(|message| message.end.0 <= event.0);
-        let mut seen: Vec<(Course, Rank)> =
-            earlier.map(|message| (message.course, SUBJECT)).collect();
-        for index in 0..EFFECTS_MAX {
-            let Some(&(event, rank)) = events.get(index) else { return };
-            self.changes(event, first_rank + CLOSE);
-            let all_sent = self.past.sent_by(event);
-            // A server that sends nothing yet responds when its work is done.
-            if all_sent.is_empty()
-                && self.past.get(event).is_some_and(|record| !self.is_client(record.node))
-            {
-                events.extend(self.past.timeout_of(event).map(|done| (done, rank)));
-            }
-            for sent in all_sent {
-                let is_next_round =
-                    seen.iter().any(|(course, earlier)| *course == sent.course && *earlier < rank);
-                if is_next_round || index > 0 && sent.is_heartbeat(self.sim.info()) {
-                    continue;
-                }
-                seen.push((sent.course, rank));
-                let is_close = sent.is_lost() || self.is_client(sent.course.to);
-                self.add(
-                    Item::Message(sent),
-                    if is_close { rank.min(first_rank + CLOSE) } else { rank },
-                );
-                let next =
-                    if sent.is_lost() { self.past.timeout_of(event) } else { Some(sent.end) };
-                events.extend(
-                    next.map(|next| (next, rank + CLOSE)).filter(|next| !events.contains(next)),
-                );
-            }
-        }
+    /// The first request of a client that is lost in a range. Other clients may lose messages that they can do without.
+    fn loss_of(&self, client: NodeId, range: Range<u32>) -> Option<Message> {
+        self.past.messages(range).find(|message| {
+            message.is_lost()
+                && message.course.from == client
+                && !message.is_heartbeat(self.sim.info())
+        })
     }
 }

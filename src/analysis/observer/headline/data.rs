@@ -58,11 +58,11 @@ pub(super) fn harms(parts: &[Statistics], report: Option<&Report>, has_wipe: boo
 }
 
 /// The most frequent damage of a design, with losses and duplicates before all else.
-pub(super) fn gravest_damage(parts: &[Statistics]) -> Option<String> {
+pub(super) fn gravest_damage(parts: &[Statistics]) -> Option<(DamageClass, String)> {
     let totals = damage(parts).into_iter();
     let (damage, total) =
         totals.max_by_key(|(damage, total)| (damage.class != DamageClass::Other, *total))?;
-    Some(counted_damage(damage, total))
+    Some((damage.class, counted_damage(damage, total)))
 }
 
 fn counted_damage(damage: &Damage, total: u64) -> String {

@@ -12,6 +12,7 @@
 use kernel::prose::{self, capital};
 use pattern::labels::Labels;
 use pattern::ledger::Ledger;
+use pattern::statistics::DamageClass;
 use run::Sim;
 use run::faults;
 
@@ -38,7 +39,7 @@ pub(super) struct Situation<'a> {
     /// The sentence of the gravest broken promise of a design.
     pub broken_promise: Option<&'a str>,
     /// The greatest damage that its promises have counted: `27 duplicates`.
-    pub damage: Option<String>,
+    pub damage: Option<(DamageClass, String)>,
     pub durability: Durability,
     /// Whether the system works under the faults in force.
     pub is_withstood: bool,
@@ -110,7 +111,7 @@ fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Titl
     let Title { sentence: message, verdict } = &broken.title;
     let failures = clauses.iter().find(|clause| clause.kind == Kind::Failures);
 
-    let Some(damage) = &run.damage else {
+    let Some((class, damage)) = &run.damage else {
         // A promise about requests counts them only up to its violation.
         let mut sentence = failures?.title.sentence.clone();
         // Callers that retry forever have no failure to count.
@@ -122,6 +123,12 @@ fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Titl
         }
         return Some(Title { sentence, verdict: format!("“{promise}” {verdict}") });
     };
+    // A loss says what was lost, and needs no example.
+    if *class == DamageClass::Lost {
+        let failures = failures.map(|failures| format!(", and {}", failures.title.sentence));
+        let sentence = format!("{damage}{}", failures.unwrap_or_default());
+        return Some(Title { sentence, verdict: format!("“{promise}” {verdict}") });
+    }
     // “27 duplicates” does not say of what, and one example does not say how many.
     let sentence = format!("{damage}: {message}");
     let verdict = match failures {

@@ -61,3 +61,11 @@ test("one press finds the worst moment of a crash, and undo returns", async ({
 	await notice.getByRole("button", { name: "Undo" }).click();
 	await expect(page.locator('[data-state-name="Blocked"]')).toHaveCount(0);
 });
+
+test("on a phone, a block that is dragged away comes into view", async ({ page }) => {
+	await page.setViewportSize({ width: 390, height: 664 });
+	await open(page, "payment/live&t=3s");
+	await page.getByRole("button", { name: /^merchants/ }).focus();
+	await page.keyboard.press("Shift+ArrowRight");
+	await expect(page.locator("[data-node=merchants] .body")).toBeInViewport({ ratio: 1 });
+});

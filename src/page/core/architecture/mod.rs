@@ -62,6 +62,8 @@ pub struct Diagram {
     selected: Vec<String>,
     /// The first block in focus when it was last drawn.
     focused: Option<usize>,
+    /// The block that the last fault has struck, when the stage last showed it.
+    pub(crate) struck: Option<usize>,
     /// What the plan was made for.
     planned: Planned,
     /// The arrangement of its cards.
@@ -119,6 +121,7 @@ impl Diagram {
             folding: Folding { opened, ..Folding::default() },
             is_arranging,
             focused: None,
+            struck: None,
             planned: Planned { folding: None, ..planned },
             layout: Layout::default(),
             plan: Plan::default(),

@@ -2,6 +2,7 @@
 
 use crate::architecture::Diagram;
 use crate::pane::Pane;
+use crate::stage::gestures::Gestures;
 use kernel::ids::NodeId;
 use kernel::time::Time;
 use run::faults;
@@ -17,6 +18,13 @@ use view::geometry::{Point, Rect};
 /// A stage that cannot be panned shows all of a diagram down to this scale, at which the smallest text has 9 px.
 const NEARLY_LEGIBLE: f64 = 9.0 / 11.0;
 
+/// Where the stage shows a card, with its present zoom.
+fn card_area(diagram: &Diagram, card: usize, gestures: &Gestures) -> Rect {
+    let corners = diagram.plan.cards[card].area.corners();
+    let [corner, _, opposite, _] = corners.map(|at| gestures.zoom().onto(at * diagram.scale()));
+    Rect::spanned(corner, opposite)
+}
+
 impl Pane {
     /// Whether the stage shows an architecture diagram, and not single nodes.
     pub fn is_design(&self) -> bool {
@@ -26,10 +34,7 @@ impl Pane {
     /// Pans the stage until a card of the diagram is in view.
     pub(crate) fn scroll_to_card(&mut self, card: usize) {
         let Some(diagram) = &self.diagram else { return };
-        let zoom = self.gestures.zoom();
-        let corners = diagram.plan.cards[card].area.corners();
-        let [corner, _, opposite, _] = corners.map(|at| zoom.onto(at * diagram.scale()));
-        self.gestures.show(Rect::spanned(corner, opposite));
+        self.gestures.show(card_area(diagram, card, &self.gestures));
     }
 
     /// The point of the stage at which a node is drawn.
@@ -65,15 +70,24 @@ impl Pane {
         let selected = self.selection.node().and_then(|it| diagram.architecture.block_of(it));
         let wanted: Vec<usize> = focus.iter().copied().chain(selected).collect();
         let is_new = diagram.lay_out(self.picture.size(), &wanted);
+        // A stage that is too small for the whole diagram shows where the last fault is, once the user has let go.
+        let sim = self.session.run();
+        let fault = faults::episodes(sim.actions(), &sim.fault_model(), Time::NEVER).pop();
+        let struck =
+            fault.and_then(|fault| design::struck_block(&diagram.architecture, sim, &fault));
+        let is_newly_struck = !diagram.hold.is_busy()
+            && std::mem::replace(&mut diagram.struck, struck) != struck
+            && struck.is_some();
         if diagram.turn_to(focus.first().copied()) || is_new {
-            // A stage that is too small for the whole diagram shows where the last fault is.
-            let sim = self.session.run();
-            let fault = faults::episodes(sim.actions(), &sim.fault_model(), Time::NEVER).pop();
-            let struck =
-                fault.and_then(|fault| design::struck_block(&diagram.architecture, sim, &fault));
             let is_whole = !self.scene.room.can_scroll && diagram.scale() >= NEARLY_LEGIBLE;
             let zoom = if is_whole { 1.0 } else { diagram.legible_zoom() };
             self.gestures.look_at(diagram.middle(wanted.first().copied().or(struck)), zoom);
+        } else if is_newly_struck
+            && let Some(block) = struck
+            && let Some(card) =
+                diagram.plan.cards.iter().position(|card| card.blocks.contains(&block))
+        {
+            self.gestures.show(card_area(diagram, card, &self.gestures));
         }
         let frame = Rc::clone(self.session.frame());
         // The numbers on the cards are those of the list beside or below them.

@@ -54,6 +54,9 @@ impl Version {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Seeds {
     First,
+    /// Those that a review gives it, which is only the first if that leaves nothing to chance.
+    Usual,
+    /// One version can stop after a seed that breaks another promise, and so miss what the other one shows later.
     All,
 }
 
@@ -111,7 +114,7 @@ impl Comparison<'_> {
             (!faults.is_empty())
                 .then(|| (version, seeds, firsts.map(|index| faults[index]).collect()))
         };
-        let usual = if self.reviewed.is_some() { All } else { First };
+        let first_pass = if self.reviewed.is_some() { Usual } else { First };
 
         let mut nearby = all(after);
         nearby.retain(|fault| edits.iter().any(|edit| is_near(&after.plan, fault, edit)));
@@ -127,16 +130,16 @@ impl Comparison<'_> {
         let counterpart = |cell| self.counterpart(cell);
         let whole_original = if self.added().is_empty() { Vec::new() } else { all(before) };
 
-        open(Repaired, usual, nearby)
-            .or_else(|| open(Original, All, Vec::from_iter(self.own_fault())))
+        open(Repaired, first_pass, nearby)
+            .or_else(|| open(Original, Usual, Vec::from_iter(self.own_fault())))
             .or_else(|| open(Original, First, broken(after).filter_map(counterpart).collect()))
             .or_else(|| open(Original, All, differing().filter_map(counterpart).collect()))
             .or_else(|| open(Original, First, whole_original.clone()))
-            .or_else(|| open(Original, All, whole_original))
+            .or_else(|| open(Original, Usual, whole_original))
             .or_else(|| {
                 let differing = differing().flat_map(|cell| after.faults(cell.experiment));
-                open(Repaired, usual, all(after))
-                    .or_else(|| open(Repaired, All, differing.copied().chain(races).collect()))
+                open(Repaired, first_pass, all(after))
+                    .or_else(|| open(Repaired, Usual, differing.copied().chain(races).collect()))
                     .filter(|_| self.objection().is_none())
             })
     }
@@ -373,7 +376,7 @@ fn has_run(table: &Table, fault: Fault, seeds: Seeds) -> bool {
     experiment(table, fault).and_then(|index| table.runs(Some(index))).is_some_and(|runs| {
         seeds == Seeds::First
             || runs.len() >= table.plan.baseline().len()
-            || table.plan.has_enough(&[fault], runs)
+            || seeds == Seeds::Usual && table.plan.has_enough(&[fault], runs)
     })
 }
 

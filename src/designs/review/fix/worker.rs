@@ -67,7 +67,8 @@ pub fn perform(order: &Order, original: &Scenario) -> Outcome {
                 let run = |&fault: &Fault| -> Result<_, String> {
                     let runs = match seeds {
                         Seeds::First => plan.measure(&[fault], plan.seeds().start)?,
-                        Seeds::All => plan.run_sparingly(&[fault])?,
+                        Seeds::Usual => plan.run_sparingly(&[fault])?,
+                        Seeds::All => plan.run_until(&[fault], plan.seeds(), &|_| false)?,
                     };
                     runs.iter().for_each(|run| worker.count_run(survey.records_of(run)));
                     Ok((fault, runs))

@@ -3,6 +3,7 @@
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use pattern::telemetry::Reason;
+use pattern::tracing::Subject;
 
 use super::case::Case;
 use super::evidence::*;
@@ -39,6 +40,8 @@ pub struct Ranking<'a> {
     /// Whether the violation needs a fault.
     pub has_fault: bool,
     outlasts_faults: bool,
+    /// Whether an effect has come too late, or not at all.
+    misses_deadline: bool,
 }
 
 impl<'a> Ranking<'a> {
@@ -47,6 +50,7 @@ impl<'a> Ranking<'a> {
             findings,
             has_fault: !case.causes.is_empty(),
             outlasts_faults: case.outlasts_faults(),
+            misses_deadline: matches!(case.symptom.subject, Subject::Facts { .. }),
         }
     }
 
@@ -67,6 +71,10 @@ impl<'a> Ranking<'a> {
                 Flaw::VolatileStorage(_) | Flaw::Overlap(_) | Flaw::EarlyMarker(_) => Rank::Root,
                 Flaw::LongTimeout(_) if !self.outlasts_faults => Rank::Bottleneck,
                 Flaw::TightTimeout(_) => Rank::Consequence,
+                // An effect that waits for a long timeout is late however quick the failover is.
+                Flaw::SlowFailover(block) if self.misses_deadline && self.hangs_on(*block) => {
+                    Rank::Consequence
+                }
                 Flaw::SlowFailover(_) => Rank::Bottleneck,
                 _ => Rank::Amplifier,
             },
@@ -108,6 +116,13 @@ impl<'a> Ranking<'a> {
 
     fn has(&self, is: impl Fn(&Evidence) -> bool) -> bool {
         self.findings.iter().any(|finding| is(&finding.evidence))
+    }
+
+    /// Whether calls to a block wait for a long timeout.
+    fn hangs_on(&self, block: BlockId) -> bool {
+        self.has(
+            |other| matches!(other, Evidence::Flaw(Flaw::LongTimeout(edge)) if edge.to == block),
+        )
     }
 
     /// Whether a check only misses a write because the same event is delivered again while it is processed.

@@ -71,11 +71,10 @@ pub(super) fn sentences(model: &Model) -> Vec<String> {
         [(true, "Timeout of a call"), (false, "Redelivery timeout")].map(|(is_call, name)| {
             let values = model.declared_edges().filter_map(|edge| {
                 let [from, to] = [edge.from, edge.to].map(|block| model.block(block));
-                let is_meant = if is_call {
-                    edge.call.is_some()
-                } else {
-                    matches!(from.kind, Kind::Broker(_))
-                };
+                // An outbox waits for its broker as a caller does.
+                let is_delivery = matches!(from.kind, Kind::Broker(_));
+                let waits = edge.call.is_some() || matches!(to.kind, Kind::Broker(_));
+                let is_meant = if is_call { waits && !is_delivery } else { is_delivery };
                 let place = prose::edge(&format!("{} -> {}", from.name, to.name));
                 (is_meant && !model.written.edge_has(&from.name, &to.name, "timeout"))
                     .then(|| (duration(edge.policy.timeout), place))

@@ -8,7 +8,9 @@
 
 use pattern::view::join;
 
+use crate::text::settings::Settings;
 use crate::text::tree::{Comments, Tree};
+use crate::text::values;
 
 const HEAD: &str = "from: ";
 const GUESS: &str = " (guess)";
@@ -43,6 +45,39 @@ pub fn read(comment: &str) -> Vec<Origin> {
         Some(Origin { key: key.into(), place: place.into(), is_guess: entry.ends_with(GUESS) })
     };
     phrase.unwrap_or_default().split(", ").filter_map(origin).collect()
+}
+
+/// Removes the origins of the settings that an edit has changed, since their files state another value.
+pub(crate) fn withdraw(before: &Tree, after: &mut Tree) {
+    for block in &mut after.blocks {
+        if let Some(old) = before.blocks.iter().find(|old| old.name.text == block.name.text) {
+            withdraw_changed(&mut block.comments, &old.settings, &block.settings);
+        }
+    }
+    for edge in &mut after.edges {
+        let ends = (&edge.from.text, &edge.to.text);
+        if let Some(old) = before.edges.iter().find(|old| (&old.from.text, &old.to.text) == ends) {
+            withdraw_changed(&mut edge.comments, &old.settings, &edge.settings);
+        }
+    }
+}
+
+fn withdraw_changed(comments: &mut Comments, before: &Settings, after: &Settings) {
+    let Some(comment) = &comments.after else { return };
+    let value = |settings: &Settings, key: &str| {
+        settings.find(key).map(|setting| values::print(setting.spec.syntax, &setting.value))
+    };
+    let mut origins = read(comment);
+    let cited = write(&origins);
+    origins.retain(|origin| value(before, &origin.key) == value(after, &origin.key));
+    let kept = write(&origins);
+
+    if kept != cited {
+        let phrases =
+            comment.split("; ").map(|phrase| if phrase == cited { &kept } else { phrase });
+        let edited = join(phrases.filter(|phrase| !phrase.is_empty()), "; ");
+        comments.after = (!edited.is_empty()).then_some(edited);
+    }
 }
 
 /// The origins of a design, each with the names of its edge's ends, or with that of its block and an empty one.

@@ -5,6 +5,7 @@ use kernel::time::Duration;
 use super::{Edit, Effect, OperationPath, Setting, Target, steps};
 use crate::editor::{first_message, forms::assign, graph};
 use crate::model;
+use crate::origins;
 use crate::quantity::{Burst, Rate};
 use crate::text;
 use crate::text::settings::{Settings, Value};
@@ -13,6 +14,7 @@ use crate::text::tree::{Arrivals, Block, Comments, Edge, Name, Operation, Tree};
 /// The statements after some edits.
 pub fn apply(statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String> {
     let (mut tree, _) = model::read(statements, &[]).map_err(first_message)?;
+    let unedited = tree.clone();
     let before = graph::edges(&tree);
     for edit in edits {
         let printed = edit.printed();
@@ -28,6 +30,7 @@ pub fn apply(statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String>
         let block = tree.blocks.iter_mut().find(|it| it.name.text == gone.from.text);
         block.into_iter().for_each(|it| it.comments.append(gone.comments.clone()));
     }
+    origins::withdraw(&unedited, &mut tree);
     text::normalise(&mut tree);
     let lines = text::print(&tree);
     model::check(&lines).map(|()| lines).map_err(first_message)

@@ -31,7 +31,7 @@ use crate::quantity::{Multiplier, Rate};
 use crate::text::settings::Value;
 use crate::text::tree::{Arrivals, Block, Claim, Kind, Tree};
 use crate::text::{self, print};
-use crate::{limits, promises};
+use crate::{limits, origins, promises};
 
 /// The editor of designs.
 pub static EDITOR: Editor = Editor {
@@ -86,7 +86,8 @@ fn measured(lines: &[&str]) -> Vec<(String, AnswerTimes)> {
 }
 
 fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
-    let tree = &mut read(lines)?;
+    let before = read(lines)?;
+    let tree = &mut before.clone();
     assumptions::settle_before(tree, change)?;
     match change {
         Change::Add(kind, caller) => connect::add(tree, kind, caller.as_deref(), None)?,
@@ -125,6 +126,7 @@ fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
         Change::Step(name, step) => operations::add_step(tree, find(tree, name)?, step)?,
         Change::Promise(old, new) => promise(tree, old, new)?,
     }
+    origins::withdraw(&before, tree);
     finish(tree, matches!(change, Change::Remove(_) | Change::Disconnect(..)))
 }
 

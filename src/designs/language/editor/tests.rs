@@ -547,3 +547,14 @@ fn the_distance_between_regions_is_set_from_either_and_can_be_cleared() {
     assert!(!with(&stated, ["us", "eu"], "").unwrap().contains("distance"));
     assert!(with(&stated, ["us", "eu"], "far").is_err());
 }
+
+#[test]
+fn an_edited_value_loses_its_citation() {
+    let design = "load users open 1/s\n  do api.get
+service api replicas=2 workers=8  # Deployment api; from: replicas api.yaml:7, workers api.yaml:9
+  on get: work 5ms";
+    let edited = changed(design, &set(block("api"), "replicas", "3", false)).unwrap();
+    assert!(edited.contains("# Deployment api; from: workers api.yaml:9\n"), "{edited}");
+    let edited = changed(&edited, &set(block("api"), "workers", "4", false)).unwrap();
+    assert!(edited.contains("# Deployment api\n"), "{edited}");
+}

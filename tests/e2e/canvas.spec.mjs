@@ -152,6 +152,22 @@ test("settings are made where one points, and a wrong one changes nothing", asyn
   await expect(text(page)).toHaveValue(/region=main,europe/);
 });
 
+test("an arrow from a balancer shares its traffic, and a region has its distances", async ({ page }) => {
+  await begin(page, "Web application");
+  await text(page).fill(
+    `region eu\nregion us\nload users open 20/s\n  do front.ask\nbalancer front to=api
+service api\n  on ask: work 5ms\nservice copy region=us\n  on ask: work 5ms\n`,
+  );
+  await expect(card(page, "copy")).toBeVisible();
+  await connect(page, "front", "copy");
+  await expect(text(page)).toHaveValue(/balancer front to=api,copy traffic=shared/);
+
+  await page.getByRole("button", { name: /^region eu/ }).press("Enter");
+  await page.getByLabel("Distance to us").fill("70ms");
+  await page.keyboard.press("Enter");
+  await expect(text(page)).toHaveValue(/distance eu us 70ms/);
+});
+
 test("Delete removes a card or an edge, and undo brings it back", async ({ page }) => {
   const person = await begin(page, "Web application");
   const before = await text(page).inputValue();

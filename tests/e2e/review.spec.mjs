@@ -217,3 +217,20 @@ test("a finding is accepted by keyboard, stays so after a reload, and is reopene
   await page.getByRole("button", { name: /^Reopen/ }).click();
   await expect(accept).toBeVisible();
 });
+
+test("a reload lists the findings before the review has been repeated", async ({ page }) => {
+  await review(page, SOUND);
+  await done(table(page));
+
+  // The recalled list gives way to the new one within a second, so it is noted as it appears.
+  await page.addInitScript(() => {
+    new MutationObserver(() => {
+      const text = document.querySelector("[aria-label=Review]")?.textContent ?? "";
+      if (text.includes("These findings are from the review of")) window.recalled = text;
+    }).observe(document, { childList: true, subtree: true, characterData: true });
+  });
+  await page.reload();
+  await show(page, "Break");
+  await done(table(page));
+  expect(await page.evaluate(() => window.recalled)).toContain("Requests are charged twice");
+});

@@ -29,6 +29,7 @@ use crate::declare::{AlwaysCheck, Check, Cluster, Nodes};
 use crate::figure::{Figure, Illustrated};
 use crate::handler::{self, Event, Handled, Subject};
 use crate::ledger;
+use crate::limitations::LimitationTimes;
 use crate::statistics::Statistics;
 use crate::survivors::SurvivorWaits;
 use crate::tracing::Tracer;
@@ -62,6 +63,11 @@ pub trait ErasedPattern: Protocol {
     /// [`ErasedPattern::is_over`] for checks that read the clocks of a world.
     fn is_over_in(&self, world: &World, now: Time, index: usize) -> bool {
         self.is_over(RecordId(world.records), now, index)
+    }
+    /// For how long a known limitation has lasted in all, to within half a second.
+    #[doc(hidden)]
+    fn limitation_time(&self, _index: usize, _now: Time) -> Option<Duration> {
+        None
     }
     /// Whether a known limitation that was reached is over.
     fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool;
@@ -120,6 +126,7 @@ pub struct Instance<P: Pattern> {
     /// What the checks remember.
     audit: P::Audit,
     survivor_waits: SurvivorWaits,
+    limitation_times: LimitationTimes,
     journal: Journal,
     /// What runs instead of the handlers, in tests.
     mutant: Option<Rc<Mutant<P>>>,
@@ -139,6 +146,7 @@ where
             messages: self.messages.clone(),
             audit: self.audit.clone(),
             survivor_waits: self.survivor_waits.clone(),
+            limitation_times: self.limitation_times.clone(),
             journal: self.journal.clone(),
             mutant: self.mutant.clone(),
             illustrated: self.illustrated.clone(),
@@ -182,6 +190,7 @@ impl<P: Pattern> Instance<P> {
             journal: Journal::default(),
             audit: P::Audit::default(),
             survivor_waits: SurvivorWaits::default(),
+            limitation_times: LimitationTimes::default(),
             mutant: None,
             illustrated: None,
         }
@@ -299,6 +308,10 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
 
     fn is_over_in(&self, world: &World, now: Time, index: usize) -> bool {
         self.has_ended(&self.members.at(world, now), index)
+    }
+
+    fn limitation_time(&self, index: usize, now: Time) -> Option<Duration> {
+        self.limitation_times.of(index, now)
     }
 
     fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool {
@@ -472,6 +485,13 @@ impl<P: Pattern> Protocol for Instance<P> {
 
     fn poll(&mut self, world: &mut World, config: &Config) -> Option<Duration> {
         self.show_actions(world);
+        for index in (0..P::PROPERTIES.len()).filter(|index| P::PROPERTIES[*index].until.is_some())
+        {
+            if let Some(breach) = world.verdicts.breach(index).filter(|_| !config.is_only_judged) {
+                let is_over = self.is_over_in(world, world.now, index);
+                self.limitation_times.sample(index, breach.at, world.now, is_over);
+            }
+        }
         let Instance { pattern, members, audit, survivor_waits, .. } = self;
         let conditions = Typed { pattern, members, audit };
         checker::poll(&conditions, survivor_waits, world, config.is_only_judged)

@@ -56,6 +56,7 @@ pub mod labels;
 pub mod language;
 #[doc(hidden)]
 pub mod ledger;
+mod limitations;
 #[doc(hidden)]
 pub mod loss;
 pub mod macros;

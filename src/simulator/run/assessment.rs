@@ -1,7 +1,7 @@
 //! The result of each property at a moment of a run, with the evidence for it.
 
 use kernel::liveness;
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use kernel::verdicts::{CheckFailure, Violation, ViolationEvent};
 use kernel::world::{BEYOND, WEAK};
 
@@ -71,6 +71,9 @@ pub struct Assessment {
     pub blocked_since: Option<Time>,
     /// Whether it is outside the fault model because of the parameters, and not because of a fault.
     pub is_weak_configuration: bool,
+    /// For a known limitation that is over, for how long it has lasted, to within half a second.
+    #[doc(hidden)]
+    pub lasted: Option<Duration>,
     /// The oldest open obligation, if it is pending only because of those.
     #[doc(hidden)]
     pub obligation: Option<Obligation>,
@@ -119,6 +122,7 @@ impl From<PropertyFrame> for Assessment {
             reason,
             deadline: None,
             blocked_since: None,
+            lasted: None,
             is_weak_configuration: false,
             obligation: None,
         }

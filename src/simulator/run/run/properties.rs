@@ -47,7 +47,12 @@ impl Run {
         if let Some(breach) = verdicts.breach(index) {
             let over = protocol.is_over_in(world, self.cursor, index);
             let violation = verdicts.violation(index).map(|(violation, _)| violation);
-            return Assessment { violation, ..assess(breach.clone().into(), breach.beyond, over) };
+            let lasted = protocol.limitation_time(index, self.cursor).filter(|_| over);
+            return Assessment {
+                violation,
+                lasted,
+                ..assess(breach.clone().into(), breach.beyond, over)
+            };
         }
         let untested = |result, reason: &str| Assessment {
             result,

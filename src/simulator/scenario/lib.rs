@@ -105,6 +105,8 @@ pub mod traffic;
 mod transfer;
 pub mod upgrade;
 mod versions;
+#[doc(hidden)]
+pub mod wording;
 
 use std::fmt;
 

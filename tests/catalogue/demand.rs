@@ -141,6 +141,6 @@ promise 99% of customers succeed
 at 2s crash orders
 until 8s");
     let title = Headline::of(&*sim, &sim.assess(), None).title;
-    assert_eq!(title.sentence, "237 of 386 requests failed");
+    assert_eq!(title.sentence, "237 of 386 requests failed, and no request has succeeded for 6 s");
     assert!(title.verdict.starts_with("“Of the requests from customers, 99% succeed” violated"));
 }

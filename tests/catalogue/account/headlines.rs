@@ -9,6 +9,13 @@ fn headline(lines: &str) -> Headline {
 }
 
 #[test]
+fn a_limitation_that_is_over_has_its_duration() {
+    // The registry has w2 as dead from 6 s to 9 s.
+    let title = headline("heartbeat misses=4\nat 4s cut w2-r0\nat 8s heal\nuntil 14s").title;
+    assert!(title.sentence.starts_with("For about 3 s, worker 2 "), "{title:?}");
+}
+
+#[test]
 fn each_kind_leads_where_nothing_is_worse() {
     for (lines, kind, words) in [
         (

@@ -6,8 +6,11 @@ use kernel::ids::RecordId;
 use kernel::prose;
 use kernel::time::Time;
 use pattern::labels::Labels;
+use run::Sim;
 use run::assessment::{Assessment, PropertyResult, count, label};
 use run::frame::PropertyStatus;
+use scenario::sandbox::Declaration;
+use scenario::wording::reworded;
 
 use super::{Cause, Clause, Kind, Title, Tone};
 
@@ -28,11 +31,11 @@ pub(super) fn record(assessment: &Assessment) -> Option<RecordId> {
     }
 }
 
-pub(super) fn broken(assessment: &Assessment, now: Time, labels: &Labels) -> Option<Clause> {
+pub(super) fn broken(assessment: &Assessment, sim: &dyn Sim, labels: &Labels) -> Option<Clause> {
     // In milliseconds, as the page's clock shows it.
     let millis = assessment.broken_at()?.0 / 1_000;
     let mut at = format!("{}.{:03} s", millis / 1_000, millis % 1_000);
-    if assessment.broken_at() > Some(now) {
+    if assessment.broken_at() > Some(sim.now()) {
         at += " if the run goes on";
     }
     let result = label(assessment);
@@ -54,9 +57,16 @@ pub(super) fn broken(assessment: &Assessment, now: Time, labels: &Labels) -> Opt
             sentence: in_past_tense(message(assessment)),
             verdict: format!("{result}, at {at}"),
         },
-        _ => Title { sentence: message(assessment).into(), verdict: lead.clone() },
+        _ => Title { sentence: sentence(assessment, sim), verdict: lead.clone() },
     };
     Some(Clause { detail: reason(assessment, labels), title, ..Clause::new(kind, tone, lead) })
+}
+
+/// The pattern's own sentence for a violation, or else its message.
+fn sentence(assessment: &Assessment, sim: &dyn Sim) -> String {
+    let declaration = Declaration::in_document(sim.info().doc);
+    let message = message(assessment);
+    reworded(declaration.lines("broken"), message).unwrap_or_else(|| message.into())
 }
 
 /// The verbs of the limitations that can end, each with its past tense.

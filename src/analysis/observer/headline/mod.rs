@@ -224,7 +224,7 @@ impl Headline {
         clauses.extend(testimony.detection.and_then(detectors::mistakes));
         // A loss needs no second statement by the property that merely documents it.
         let news = broken.filter(|(_, assessment)| !data::restates(report, assessment));
-        clauses.extend(news.and_then(|(_, found)| guarantees::broken(found, sim.now(), labels)));
+        clauses.extend(news.and_then(|(_, found)| guarantees::broken(found, sim, labels)));
         clauses.extend(troubles);
         clauses.extend(requests::silence(sim, ledger, labels));
         clauses.extend(leaders::vacancy(sim, ledger));
@@ -275,6 +275,7 @@ impl Headline {
             durability,
             is_withstood,
             is_failure_a_violation,
+            lasted: broken.and_then(|(_, found)| found.lasted),
         };
         let title = Title::of(&clauses, &situation);
 

@@ -95,10 +95,13 @@ pub(super) fn silence(sim: &dyn Sim, ledger: &Ledger, labels: &Labels) -> Option
     };
     let lead =
         format!("nothing was served for {} from {}", prose::duration(length), prose::time(from));
+    let served = if is_ongoing { "has been served" } else { "was served" };
+    let title = format!("nothing {served} for {}", prose::duration(length));
+    let tone = if is_ongoing { Tone::Harm } else { Tone::Warning };
     Some(Clause {
         detail: format!(", since {} {verb} down", prose::list_at_most(&names, 3)),
         cause: if is_ongoing { Cause::Given } else { Cause::Unrelated },
-        ..Clause::new(Kind::Outage, if is_ongoing { Tone::Harm } else { Tone::Warning }, lead)
+        ..Clause::new(Kind::Outage, tone, lead).titled(title)
     })
 }
 
@@ -113,7 +116,8 @@ pub(super) fn past_stall(sim: &dyn Sim, ledger: &Ledger, labels: &Labels) -> Opt
     let (length, noun, faults) = stalls.max()?;
 
     let lead = format!("{} waited for {}", prose::plural(noun), prose::duration(length));
-    let title = format!("{} piled up for {}", prose::plural(noun), prose::duration(length));
+    let title =
+        format!("{} were delayed by at least {}", prose::plural(noun), prose::duration(length));
     let detail = format!(" while {}", labels.substitute(&faults));
     Some(Clause { detail, ..Clause::new(Kind::Backlog, Tone::Warning, lead).titled(title) })
 }

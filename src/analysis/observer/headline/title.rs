@@ -10,6 +10,7 @@
 //! ```
 
 use kernel::prose::{self, capital};
+use kernel::time::Duration;
 use pattern::labels::Labels;
 use pattern::ledger::Ledger;
 use pattern::statistics::DamageClass;
@@ -21,6 +22,9 @@ use super::{Clause, Kind, Tone, leaders, requests};
 
 /// A second harm is added only up to this many words.
 const WORDS_MAX: usize = 20;
+
+/// A request that has waited for this long has no deadline that would count it as failed soon.
+const STUCK: Duration = Duration::secs(3);
 
 /// What a reader takes in first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -45,39 +49,28 @@ pub(super) struct Situation<'a> {
     pub is_withstood: bool,
     /// Whether the gravest violation is the first failure of a request, so that its message is only an example of those.
     pub is_failure_a_violation: bool,
+    /// For how long that violation has lasted, if it is over.
+    pub lasted: Option<Duration>,
 }
 
 impl Title {
     /// The title of these clauses, the gravest first.
     pub(super) fn of(clauses: &[Clause], run: &Situation) -> Title {
         let Some((first, others)) = clauses.split_first() else { return Title::default() };
-        let second = second_harm(first, others);
         let of_promise = run.broken_promise.and_then(|name| of_promise(name, clauses, run));
-        of_promise.unwrap_or_else(|| match second {
-            // What users got comes before a known limitation.
-            Some(failures)
-                if (first.kind, first.tone) == (Kind::Guarantee, Tone::Warning)
-                    && failures.kind == Kind::Failures =>
-            {
-                let Title { sentence, verdict } = first.title.clone().finished(run);
-                let harm = capital(&failures.title.sentence);
-                let example = if run.is_failure_a_violation {
-                    String::new()
-                } else {
-                    format!(". {sentence}")
-                };
-                Title { sentence: harm + &example, verdict }
+        let special = of_promise
+            .or_else(|| of_limitation(first, others, run))
+            .or_else(|| of_stuck_clients(clauses, run));
+        special.unwrap_or_else(|| {
+            let second = second_harm(first, others);
+            let mut title = opening(first, run);
+            title.sentence.extend(ending(first, second, others, run));
+            // A message counts requests only up to its violation. Without the total, an outage would look small.
+            let failures = others.iter().find(|clause| clause.kind == Kind::Failures);
+            if let (Kind::Guarantee, None, Some(failures)) = (first.kind, second, failures) {
+                title.verdict += &format!("; {}", failures.lead);
             }
-            _ => {
-                let mut title = opening(first, run);
-                title.sentence.extend(ending(first, second, others, run));
-                // A message counts requests only up to its violation. Without the total, an outage would look small.
-                let failures = others.iter().find(|clause| clause.kind == Kind::Failures);
-                if let (Kind::Guarantee, None, Some(failures)) = (first.kind, second, failures) {
-                    title.verdict += &format!("; {}", failures.lead);
-                }
-                title.finished(run)
-            }
+            title.finished(run)
         })
     }
 
@@ -105,6 +98,39 @@ fn second_harm<'a>(first: &Clause, others: &'a [Clause]) -> Option<&'a Clause> {
     })
 }
 
+/// The failures and the outage among some clauses, as one.
+fn harm_to_users(clauses: &[Clause]) -> Option<String> {
+    let harms = [Kind::Failures, Kind::Outage].into_iter().filter_map(|kind| {
+        Some(clauses.iter().find(|clause| clause.kind == kind)?.title.sentence.as_str())
+    });
+    Some(Vec::from_iter(harms).join(", and ")).filter(|harm| !harm.is_empty())
+}
+
+/// What users got comes before a known limitation, which moves to the verdict if there is no room for it.
+fn of_limitation(first: &Clause, others: &[Clause], run: &Situation) -> Option<Title> {
+    let is_limitation = (first.kind, first.tone) == (Kind::Guarantee, Tone::Warning);
+    let harm = capital(&harm_to_users(others).filter(|_| is_limitation)?);
+    let Title { sentence, verdict } = first.title.clone().finished(run);
+    Some(if run.is_failure_a_violation {
+        Title { sentence: harm, verdict }
+    } else if words(&harm) + words(&sentence) <= WORDS_MAX {
+        Title { sentence: format!("{harm}. {sentence}"), verdict }
+    } else {
+        let example = run.labels.substitute(&first.title.sentence);
+        Title { sentence: harm, verdict: format!("{verdict}: {example}") }
+    })
+}
+
+/// Clients that are stuck make no further requests, so their few failures would belittle a lasting outage.
+fn of_stuck_clients(clauses: &[Clause], run: &Situation) -> Option<Title> {
+    let [failures, outage, ..] = clauses else { return None };
+    let is_stuck = run.ledger.waiting().any(|request| run.sim.now().since(request.since) >= STUCK)
+        && (failures.kind, outage.kind, outage.tone) == (Kind::Failures, Kind::Outage, Tone::Harm)
+        && failures.size <= Some(run.ledger.clients().count() as u64);
+    let [sentence, verdict] = [outage, failures].map(|clause| clause.title.sentence.clone());
+    is_stuck.then(|| Title { sentence, verdict }.finished(run))
+}
+
 /// The title of a design with a broken promise, where the promise's message alone would lack a size or compete with one.
 fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Title> {
     let broken = clauses.iter().find(|clause| clause.kind == Kind::Guarantee)?;
@@ -113,13 +139,13 @@ fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Titl
 
     let Some((class, damage)) = &run.damage else {
         // A promise about requests counts them only up to its violation.
-        let mut sentence = failures?.title.sentence.clone();
+        let mut sentence = harm_to_users(clauses).filter(|_| failures.is_some())?;
         // Callers that retry forever have no failure to count.
         let are_more = |clause: &&Clause| {
             clause.kind == Kind::Waiting && clause.size > failures.and_then(|clause| clause.size)
         };
         if let Some(waiting) = clauses.iter().find(are_more) {
-            sentence = format!("{}, and {sentence}", waiting.title.sentence);
+            sentence = format!("{}, and {}", waiting.title.sentence, failures?.title.sentence);
         }
         return Some(Title { sentence, verdict: format!("“{promise}” {verdict}") });
     };
@@ -145,7 +171,7 @@ fn opening(first: &Clause, run: &Situation) -> Title {
     let sentence = match first.kind {
         Kind::Recovered => match leaders::overlap(run.sim, run.ledger) {
             Some(overlap) => format!("{overlap}: {sentence}"),
-            None => format!("for a while, {sentence}"),
+            None => format!("for {}, {sentence}", roughly(run.lasted)),
         },
         // What users got comes before work that they do not wait for.
         Kind::Backlog if run.is_withstood && succeeded > 0 => {
@@ -154,6 +180,15 @@ fn opening(first: &Clause, run: &Situation) -> Title {
         _ => sentence,
     };
     Title { sentence, verdict }
+}
+
+/// A duration that is known to within half a second.
+fn roughly(length: Option<Duration>) -> String {
+    match length.map(|length| (length.0 + 500_000) / 1_000_000) {
+        None => "a while".into(),
+        Some(0) => "a moment".into(),
+        Some(seconds) => format!("about {}", prose::duration(Duration::secs(seconds))),
+    }
 }
 
 /// What follows the gravest clause, with its punctuation.

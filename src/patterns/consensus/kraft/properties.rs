@@ -43,7 +43,7 @@ properties! {
         .subject("no broker has been fenced for its silence", |_, _, cluster, id| {
             committed(cluster, id).iter().any(|it| matches!(it.record, Record::Fence(_)))
         }),
-        limitation "a broker learns that it is fenced only when it fetches that record";
+        limitation "a broker learns that it is fenced only by fetching metadata from the controllers";
 
     /// The controllers have a leader, and the broker that it has chosen leads the partition
     "partition-led" from "KIP-631, Broker State Machine": eventually(unled, awaited_leader, within)

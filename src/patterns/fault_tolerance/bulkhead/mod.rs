@@ -88,7 +88,7 @@ roles! {
     USER = Role { name: "user", prefix: "u", diagram: Outcome::DIAGRAM, ..Role::CLIENT };
 }
 
-/// What pictures call the users.
+/// What pictures call the first users. Any others keep their numbers.
 const USERS: &[&str] = &["payment user", "inventory user", "notification user"];
 
 inputs! {
@@ -207,8 +207,7 @@ impl Pattern for Bulkhead {
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
         let wanted = usize::from(node.0.checked_sub(1)?);
-        let labels = if wanted < 3 { Bulkhead::WANTED } else { USERS };
-        Some(labels[wanted % 3])
+        Bulkhead::WANTED.iter().chain(USERS).nth(wanted).copied()
     }
 }
 

@@ -298,3 +298,10 @@ at 0s input c1 demand every=800ms deadline=1s: write\nat 5s crash k0\nuntil 14s"
     let lost = list.iter().find(|sentence| sentence.ends_with("but the cache is down.")).unwrap();
     assert!(lost.starts_with("Client 1 "), "{list:?}");
 }
+
+#[test]
+fn a_late_response_is_not_told_with_the_timely_ones() {
+    let list = sentences("pattern tcc stock=50\nat 3s pause s2\nat 6s resume s2\nuntil 12s");
+    let reserved = list.iter().find(|sentence| sentence.contains("have reserved")).unwrap();
+    assert!(reserved.starts_with("Airline and hotel report"), "{list:?}");
+}

@@ -1,5 +1,7 @@
 //! The events that only the ledger knows of: what became of the users' requests, and work that piles up.
 
+use std::ops::Range;
+
 use super::{Event, Kind, Place};
 use kernel::prose;
 use kernel::time::{Duration, Time};
@@ -16,11 +18,11 @@ pub(super) fn unsaid(sim: &dyn Sim, events: &[Event]) -> Vec<Event> {
     };
     let testimony = sim.testimony();
     let ledger = ledger::of(&testimony);
+    let repaired = last_repair(events).unwrap_or(Time::NEVER);
     let harm = match ledger.failures() {
         Some(failures) => first_failure(ledger, failures, events),
-        None => long_wait(sim, ledger, fault.at),
+        None => long_wait(sim, ledger, fault.at..repaired),
     };
-    let repaired = last_repair(events).unwrap_or(Time::NEVER);
     match harm.filter(|harm| fault.at <= harm.at && harm.at < repaired) {
         Some(harm) => vec![harm],
         None if ledger.failures().is_none() => stalled_work(sim, fault),
@@ -53,7 +55,8 @@ fn first_failure(ledger: &Ledger, failures: Failures, events: &[Event]) -> Optio
 }
 
 /// The moment after a fault at which requests that have not failed are overdue: all of a class, or else a single one.
-fn long_wait(sim: &dyn Sim, ledger: &Ledger, struck: Time) -> Option<Event> {
+fn long_wait(sim: &dyn Sim, ledger: &Ledger, fault: Range<Time>) -> Option<Event> {
+    let struck = fault.start;
     let overdue_after = ledger.overdue_after();
     let hanging = ledger.waiting().min_by_key(|request| request.since).and_then(|oldest| {
         let at = oldest.since.max(struck) + overdue_after;
@@ -70,7 +73,8 @@ fn long_wait(sim: &dyn Sim, ledger: &Ledger, struck: Time) -> Option<Event> {
         let is_between_successes =
             hanging.as_ref().is_some_and(|hanging| hanging.at < gap.from || gap.to < sim.now());
         let is_outage = at < gap.to && !is_between_successes;
-        let sentence = match gap.to < sim.now() {
+        // The repair tells the end of an outage that has lasted until then.
+        let sentence = match gap.to < sim.now().min(fault.end) {
             true => format!("{noun} wait for {}, and then succeed", prose::duration(gap.length())),
             false => format!("{noun} wait, and none succeeds"),
         };
@@ -85,7 +89,7 @@ pub(super) fn unharmed(sim: &dyn Sim, events: &[Event]) -> Option<Event> {
     let told = events.iter().rfind(|event| event.kind != Kind::Repair)?.at;
     let testimony = sim.testimony();
     let ledger = ledger::of(&testimony);
-    if ledger.failures().is_some() || long_wait(sim, ledger, struck).is_some() {
+    if ledger.failures().is_some() || long_wait(sim, ledger, struck..Time::NEVER).is_some() {
         return None;
     }
 

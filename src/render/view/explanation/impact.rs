@@ -155,6 +155,9 @@ impl Impact {
         match self.effect {
             Effect::Rerouted => format!("{to} serves the calls from {from} as before"),
             Effect::Queued => format!("{to} takes no events from {from}"),
+            Effect::Delayed if self.is_delivery(design) => {
+                format!("events queue up in {from}")
+            }
             Effect::Delayed => format!("calls from {from} to {to} take longer"),
             Effect::Retried => format!("{from} retries its calls to {to}"),
             Effect::Absorbed | Effect::Failed => format!("calls from {from} to {to} fail"),
@@ -183,15 +186,17 @@ impl Impact {
                 tense("retries", "retried"),
                 tense("has", "had")
             ),
-            Effect::Queued => {
-                format!("{faults}, so the events for {to} {} in {from}", tense("wait", "waited"))
+            Effect::Queued | Effect::Delayed if self.is_delivery(design) => {
+                format!("{faults}, so events {} up in {from}", tense("queue", "queued"))
             }
             Effect::Delayed | Effect::Retried if self.has_spread => format!(
                 "{faults}; {from} {} for {to}, while its own callers {} up",
                 tense("waits", "waited"),
                 tense("give", "gave")
             ),
-            Effect::Delayed => format!("{faults}, so {calls} {} to wait", tense("have", "had")),
+            Effect::Queued | Effect::Delayed => {
+                format!("{faults}, so {calls} {} to wait", tense("have", "had"))
+            }
             Effect::Retried => {
                 format!("{faults}, so {from} {} to retry its calls to {to}", tense("has", "had"))
             }
@@ -212,6 +217,10 @@ impl Impact {
             }
             Effect::Failed => format!("{faults}, so {calls} {fail}"),
         }
+    }
+
+    fn is_delivery(&self, design: &Architecture) -> bool {
+        design.blocks[design.edges[self.edge].from].kind == BlockKind::Broker
     }
 
     fn ends<'a>(&self, design: &'a Architecture) -> [&'a str; 2] {

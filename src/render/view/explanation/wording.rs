@@ -18,6 +18,9 @@ const ITEMS_MAX: usize = 2 * EVENTS_MAX;
 /// Nodes that change alike within this time do so together. It covers the jitter of a broadcast in the default network.
 const TOGETHER: Duration = Duration::millis(30);
 
+/// Responses to one broadcast are one event only if they are sent within this time.
+const RESPONSES_SPAN: Duration = Duration::millis(150);
+
 /// At most `room` events for the first of these items, each after the record that orders it.
 pub(super) fn events(
     sim: &dyn Sim,
@@ -73,7 +76,13 @@ fn companions(past: Past, message: Message) -> Vec<Message> {
     alike.retain(|other| {
         (other.course.kind, other.course.loss) == (message.course.kind, message.course.loss)
     });
-    alike.retain(|other| other.course != message.course);
+    // A paused node responds to the same broadcast much later.
+    let sent_at = |message: Message| Some(past.get(past.sending(message)?)?.at);
+    alike.retain(|other| {
+        let times = sent_at(*other).zip(sent_at(message));
+        other.course != message.course
+            && times.is_some_and(|(a, b)| a.max(b).since(a.min(b)) <= RESPONSES_SPAN)
+    });
     alike.push(message);
     by_key(&mut alike, |other| u64::from(other.course.from.0) << 16 | u64::from(other.course.to.0));
     alike.dedup_by_key(|other| other.course);

@@ -328,7 +328,9 @@ impl Evidence<'_> {
         if let Some(obstacle) = self.obstacle.filter(|_| is_present) {
             return Some(format!("{named}, so {obstacle}"));
         }
-        let has_hurt_users = self.ledger.failures().is_some() || self.has_hanging_request();
+        let has_hurt_users = self.ledger.failures().is_some()
+            || self.has_hanging_request()
+            || self.outages().next().is_some();
         let limitation = self.limitation.filter(|_| self.is_broken() && !has_hurt_users);
         let mechanism =
             limitation.map(String::from).or_else(|| self.shared_need(faults, Need::Purpose))?;

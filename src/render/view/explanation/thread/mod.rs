@@ -76,6 +76,7 @@ struct TurningPoint {
     node: NodeId,
     clause: Clause,
     is_promotion: bool,
+    is_demotion: bool,
 }
 
 impl<'a> Thread<'a> {
@@ -168,7 +169,8 @@ impl<'a> Thread<'a> {
         let earlier = self.turning_points(self.past.onwards(begun).start..repaired, begun);
         let is_new = |point: &TurningPoint| {
             let is_repeat = earlier.iter().any(|known| known.clause.rule == point.clause.rule);
-            (point.is_promotion || !is_repeat)
+            let is_new_leader = point.is_promotion && !self.sim.info().leading.is_empty();
+            (is_new_leader || !is_repeat)
                 && !self.sentences.is_giving_up(&point.clause)
                 && self.ranked.iter().all(|(_, item)| *item != Item::Change(point.record))
         };
@@ -308,9 +310,9 @@ impl<'a> Thread<'a> {
         let has_own_giving_up = points
             .iter()
             .any(|point| self.is_client(point.node) && !self.sentences.is_giving_up(&point.clause));
-        // What precedes an election, such as the end of a lease, has made it possible.
+        // An old leader that gives up first, as at the end of a lease, is half of an election.
         let distance = |point: &TurningPoint| match main.filter(|main| main.is_promotion) {
-            Some(main) if (period.start..main.record.0).contains(&point.record.0) => MESSAGE,
+            Some(main) if point.is_demotion && point.record.0 < main.record.0 => MESSAGE,
             Some(_) => BACKGROUND,
             None => MESSAGE + CLOSE,
         };
@@ -442,10 +444,19 @@ impl<'a> Thread<'a> {
                     || !self.is_client(record.node)
                         && declared.is_some_and(|state| state.tone == Tone::Leading)
             };
-            let mut made = self.past.made_by(record.cause);
-            let is_promotion =
-                made.any(|(_, made)| matches!(made.what, EventKind::Moved { to, .. } if leads(to)));
-            points.push(TurningPoint { record: id, node: record.node, clause, is_promotion });
+            let moves = || {
+                self.past.made_by(record.cause).filter_map(|(_, made)| match made.what {
+                    EventKind::Moved { from, to } => Some((leads(from), leads(to))),
+                    _ => None,
+                })
+            };
+            points.push(TurningPoint {
+                record: id,
+                node: record.node,
+                clause,
+                is_promotion: moves().any(|(_, leads)| leads),
+                is_demotion: moves().any(|(has_led, leads)| has_led && !leads),
+            });
         }
         points
     }

@@ -23,7 +23,7 @@ use view::geometry::{Rect, point};
 use view::narration;
 use view::shape::Anchor;
 use view::stage::culprits;
-use view::text::clock;
+use view::text::{capital, clock};
 
 const SIZE: (f64, f64) = (1120.0, 630.0);
 const MARGIN: f64 = 24.0;
@@ -76,10 +76,11 @@ fn head(excerpt: &Excerpt, design: Option<&Architecture>, cause: Option<String>)
 
     let results = totals::assess(excerpt.scenario, sim);
     let Headline { title, tone, .. } = Headline::of(sim, &results, observer::observe(sim).as_ref());
-    let verdict =
-        if title.verdict.is_empty() { String::new() } else { format!(" ({})", title.verdict) };
     head.bottom += 4.0;
-    head.write(&format!("{}{verdict}.", title.sentence), Font::bold(20.0), sheet::colour_of(tone));
+    head.write(&format!("{}.", title.sentence), Font::bold(20.0), sheet::colour_of(tone));
+    if !title.verdict.is_empty() {
+        head.write(&capital(&title.verdict), small, Colour::Quiet);
+    }
 
     // A caption that still holds takes the second line, as on the page.
     let is_told = sim.now() < captions::own_run_from(excerpt.scenario);

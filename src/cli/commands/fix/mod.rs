@@ -91,7 +91,7 @@ the scenario breaks nothing as it is written, random faults are added as by `fau
 The cure comes with an edit only if that has at most three settings or one step, moves no effect
 across a step that can fail, keeps pools within their server and timeouts nested, and is possible
 in the product. The edit is a repair if the promise then holds with fresh seeds and the fault at
-other times, the finding is gone from a new review, and no worse one is added. That is evidence,
+other times, its cause is gone from a new review, and no worse one is added. That is evidence,
 not a proof.
 
 With --finding, the file changes by the repair alone, and its old text is kept as a backup.";

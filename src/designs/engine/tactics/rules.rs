@@ -52,7 +52,7 @@ impl Rule {
             }
             Rule::PoolsFit => "The pools would have more connections than their server accepts.",
             Rule::TimeoutsNest => {
-                "With it, the attempts of an inner call could outlast the timeout of the call that waits for them, so shorten the inner timeouts first."
+                "With this cure, the attempts of an inner call could outlast the timeout of the call that waits for them, so shorten the inner timeouts first."
             }
             Rule::WorkersHaveWork => "The added capacity would get no work.",
             Rule::SafeRetries => "A retry would repeat an effect.",

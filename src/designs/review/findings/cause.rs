@@ -91,6 +91,13 @@ impl Cause {
         matches!(self, Cause::Unreplicated | Cause::OneZone | Cause::LoneShard)
     }
 
+    /// Whether its block is always one that the fault has struck.
+    pub(crate) fn is_at_struck_block(self) -> bool {
+        use Cause::*;
+        self.is_lack_of_replicas()
+            || matches!(self, Failover(_) | Follower(_) | NoHeadroom(_) | BadReplica)
+    }
+
     /// Whether it may be a matter of how much work there is, and how many workers.
     pub fn depends_on_load(self) -> bool {
         use Cause::*;

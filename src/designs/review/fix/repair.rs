@@ -234,11 +234,14 @@ impl Repair {
     /// What these faults say for it. What they say against it is in the [warning](Repair::warning) and the
     /// [limits](Repair::limits).
     pub fn other_faults(&self) -> Option<String> {
-        let SideEffects { faults, was_finding, added, uncovered, other_places, .. } =
+        let SideEffects { faults, was_finding, keeps_id, added, uncovered, other_places, .. } =
             &self.side_effects;
         let review = format!("a review of {}", count(*faults, "single fault"));
         match (was_finding, &other_places[..]) {
             _ if *faults == 0 => None,
+            _ if *keeps_id => Some(format!(
+                "This repairs one cause: {review} still has the finding, with other faults."
+            )),
             (true, []) => Some(format!("With this edit, {review} no longer has the finding.")),
             (true, places) => Some(format!(
                 "This repairs one place: {review} still finds the same flaw at {}.",

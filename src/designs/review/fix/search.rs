@@ -496,6 +496,9 @@ impl Search {
                 .objection
                 .get_or_insert("a review still finds the same cause with another fault".into());
         }
+        if results.side_effects.keeps_id && !is_tested {
+            results.objection.get_or_insert("a review still has the finding".into());
+        }
         results.side_effects.other_cause = cause.filter(|_| is_tested);
         if results.are_good() { self.list() } else { self.next_size() }
     }

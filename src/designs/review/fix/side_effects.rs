@@ -2,14 +2,14 @@
 //!
 //! The repaired design gets all single faults of a review, because an edit reaches distant blocks through their timing.
 //! Those of the edited blocks come first, since they reject most bad changes. The original only gets the faults that
-//! break the repaired design, and the others once a finding looks new. Its runs serve all candidates.
+//! break the repaired design, and those that could show a finding that looks new. Its runs serve all candidates.
 //!
 //! A fault gets one seed. It gets all seeds of a review where the versions differ, and where a node of an edited block
 //! may lose data in a race. For a repair of the user's own design it always does, so that their next review holds no surprise.
 //!
 //! | the new review has | the change |
 //! |---|---|
-//! | the repaired finding | is no repair |
+//! | the repaired finding | is no repair, unless that is about data and its remaining faults have another cause |
 //! | a new finding that is about data, or worse than the repaired one | is no repair |
 //! | any other new finding | names it |
 //! | a promise that breaks under a fault that it used to survive | names that as a trade-off |
@@ -67,6 +67,8 @@ pub struct SideEffects {
     pub faults: u64,
     /// Whether the violation was a finding of the review, which is then gone.
     pub was_finding: bool,
+    /// Whether the repaired design still has that finding's id, with other faults.
+    pub keeps_id: bool,
     /// The findings that only the repaired design has: the id of each, and a fault that shows it.
     pub added: Vec<String>,
     /// Those that the original only hides, because it breaks their promise without any fault.
@@ -128,14 +130,16 @@ impl Comparison<'_> {
         let regressions = self.regressions();
         let differing = || regressions.iter().map(|regression| regression.cell);
         let counterpart = |cell| self.counterpart(cell);
-        let whole_original = if self.added().is_empty() { Vec::new() } else { all(before) };
+        let added = self.added();
+        let mut rivals = all(before);
+        rivals.retain(|fault| added.iter().any(|new| could_show(&before.plan, fault, new)));
 
         open(Repaired, first_pass, nearby)
             .or_else(|| open(Original, Usual, Vec::from_iter(self.own_fault())))
             .or_else(|| open(Original, First, broken(after).filter_map(counterpart).collect()))
             .or_else(|| open(Original, All, differing().filter_map(counterpart).collect()))
-            .or_else(|| open(Original, First, whole_original.clone()))
-            .or_else(|| open(Original, Usual, whole_original))
+            .or_else(|| open(Original, First, rivals.clone()))
+            .or_else(|| open(Original, Usual, rivals))
             .or_else(|| {
                 let differing = differing().flat_map(|cell| after.faults(cell.experiment));
                 open(Repaired, first_pass, all(after))
@@ -146,10 +150,10 @@ impl Comparison<'_> {
 
     /// Why the new review rules the change out, as a clause.
     pub fn objection(&self) -> Option<String> {
-        let Comparison { goal, before, after, .. } = self;
+        let Comparison { goal, before, .. } = self;
         let own = self.own_finding();
-        let own_id = own.as_ref().map(of_diagnosis);
-        if let Some(same) = findings(after).find(|found| Some(of_diagnosis(found)) == own_id) {
+        // Two causes can do the same damage, as a dual write and a lossy failover do. A second diagnosis tells them apart.
+        if let Some(same) = self.kept_finding().filter(|_| self.remaining_damage().is_none()) {
             return Some(format!(
                 "a review still has the finding, with {}",
                 self.describe(same.cell)
@@ -221,6 +225,7 @@ impl Comparison<'_> {
         SideEffects {
             faults: after.singles() as u64,
             was_finding: own.is_some(),
+            keeps_id: self.kept_finding().is_some(),
             added: caused.iter().map(name).chain(from_settings).collect(),
             uncovered: uncovered.iter().map(name).collect(),
             trade_offs: trade_offs.collect(),
@@ -237,6 +242,12 @@ impl Comparison<'_> {
         // Damage without any fault is gone once the runs without one hold.
         self.before.plan.counts(damage.property).then_some(())?;
         Some((self.after.example(&damage.cell)?.0, damage.property))
+    }
+
+    /// A cell of the new review with the id of the finding that is being repaired.
+    fn kept_finding(&self) -> Option<Diagnosis<'_>> {
+        let own = of_diagnosis(&self.own_finding()?);
+        findings(self.after).find(|found| of_diagnosis(found) == own)
     }
 
     /// The findings about the repaired promise that the new review has. The likeliest to be the repaired one come first.
@@ -370,6 +381,13 @@ fn is_near(plan: &Plan, fault: &Fault, edit: &Edit) -> bool {
         }
         _ => true,
     })
+}
+
+/// Whether a fault of one version could have the id of a finding in the other.
+fn could_show(plan: &Plan, fault: &Fault, found: &Diagnosis) -> bool {
+    let Some(block) = found.block.filter(|_| found.cause.is_at_struck_block()) else { return true };
+    let struck = &plan.targets[fault.target].blocks;
+    struck.iter().any(|struck| plan.block_name(*struck) == found.plan.block_name(block))
 }
 
 fn has_run(table: &Table, fault: Fault, seeds: Seeds) -> bool {

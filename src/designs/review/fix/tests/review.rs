@@ -197,6 +197,25 @@ fn fix_finding(design: &scenario::Scenario, table: &Table, cell: Cell) -> Report
 }
 
 #[test]
+fn an_outbox_repairs_a_dual_write_although_a_failover_loses_events_too() {
+    let design = design(
+        "load users open 10/s\n  do api.save
+service api replicas=2\n  on save: write db[request] 1 fact saved; publish events.saved
+store db replicas=3 lag=500ms\nbroker events\nservice mailer\n  on events.saved: fact mailed
+edge users -> api timeout=2s\nedge api -> db timeout=400ms\nedge api -> events timeout=300ms
+edge events -> mailer timeout=2s\npromise saved => mailed within 20s\npromise acknowledged writes stay in db",
+    );
+    let table = review(&design);
+    let is_meant = |index: &usize| table.plan.describe(table.faults(Some(*index))) == "db0 slow";
+    let cell = table.broken_by((0..table.size()).find(is_meant))[0];
+
+    let report = fix_finding(&design, &table, cell);
+    assert!(changes(&report).concat().contains("outbox"), "{:?}", report.unhelpful);
+    let review = report.repairs[0].other_faults().unwrap();
+    assert!(review.starts_with("This repairs one cause"), "{review}");
+}
+
+#[test]
 fn a_new_review_lacks_each_repaired_finding_and_has_no_other_than_those_announced() {
     let repeats = "load users open 5/s\n  do bank.charge\nexternal bank\n  on charge: fact charged\n\
                    edge users -> bank timeout=300ms retries=2\npromise charged at most once";

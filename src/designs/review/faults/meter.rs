@@ -296,18 +296,22 @@ impl Watch {
         impact.requests += requests;
     }
 
-    /// Adds requests that never ended. When they were sent is unknown, so they do not make the impact longer.
+    /// Adds requests that never ended. When they were sent is unknown, so they make the impact only as long as it must be.
     fn add_hanging(&mut self, requests: u64) {
         self.impact.requests += requests;
         self.impact.hanging = requests;
     }
 
     fn finish(self) -> Impact {
-        let Watch { impact, sent, .. } = self;
+        let Watch { mut impact, sent, .. } = self;
         let before = sent.iter().rfind(|(at, _)| at.0 <= impact.first).or(sent.first());
+        let sent_before = before.map_or(0, |(_, sent)| *sent);
+        if impact.hanging > 0 && impact.hanging < impact.requests {
+            let enough = sent.iter().find(|(_, sent)| *sent >= sent_before + impact.requests);
+            impact.last = enough.map_or(impact.last, |(at, _)| impact.last.max(at.0));
+        }
         let after = sent.iter().find(|(at, _)| at.0 >= impact.last).or(sent.last());
-        let sent =
-            before.zip(after).map_or(0, |((_, before), (_, after))| after.saturating_sub(*before));
+        let sent = after.map_or(0, |(_, after)| after.saturating_sub(sent_before));
         Impact { sent: sent.max(impact.requests), ..impact }
     }
 }

@@ -4,6 +4,7 @@
 //! that is off, frozen or cut off lets them time out.
 
 use kernel::prose::{duration, list_at_most};
+use kernel::time::Duration;
 use language::model::Fails;
 use language::quantity::Multiplier;
 
@@ -20,7 +21,8 @@ pub(crate) struct Injection {
 }
 
 impl Plan {
-    pub(crate) fn injection(&self, fault: &Fault) -> Injection {
+    /// `watched` is the length of the run whose harm the operator is to see.
+    pub(crate) fn injection(&self, fault: &Fault, watched: Duration) -> Injection {
         let target = &self.targets[fault.target];
         let name = match target.scope {
             Scope::Block => format!("every node of {}", target.name),
@@ -120,9 +122,10 @@ impl Plan {
         };
 
         let length = duration(fault.duration());
+        let watched = duration(Duration::secs(watched.0.div_ceil(1_000_000)));
         let undo = match fault.length {
             _ if undo.is_empty() => "Nothing further.".into(),
-            Length::ForGood => format!("Watch for at least {length}; then {undo}."),
+            Length::ForGood => format!("Watch for at least {watched}; then {undo}."),
             Length::Brief | Length::Outlasting(_) => format!("After {length}, {undo}."),
         };
         Injection { inject: inject + ".", undo }

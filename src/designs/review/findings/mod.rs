@@ -44,6 +44,7 @@ use serde::{Deserialize, Serialize};
 use crate::capacity;
 use crate::faults::{Cell, Size, Table};
 use crate::guesses::{self, Case, Question, Standing};
+use crate::why::Mechanism;
 use cause::{Cause, Diagnosis};
 pub use entry::Entry;
 pub use identity::{clearest_cell, covers};
@@ -458,7 +459,13 @@ fn group(
         let case = cases.iter().position(|case| case.covers(&diagnoses[0]));
         let standing = case.map(|index| standings[index].clone()).unwrap_or_default();
         let known = reasons.iter().find(|(cell, _)| *cell == diagnoses[0].cell);
-        Sample { diagnoses, standing, reason: known.map(|(_, reason)| reason) }
+        // The loss of a zone strikes many blocks, so its first victims may be those of another finding.
+        let is_own = |reason: &&Reason| {
+            let mechanism = reason.cause.as_ref().map(|tested| tested.mechanism);
+            diagnoses[0].cause != Cause::OneZone || mechanism == Some(Mechanism::SinglePoint)
+        };
+        let reason = known.map(|(_, reason)| reason).filter(is_own);
+        Sample { diagnoses, standing, reason }
     }));
     let is_only_asked = |sample: &mut Sample| {
         settings.is_some()

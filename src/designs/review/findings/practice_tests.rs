@@ -78,6 +78,38 @@ edge billing -> payout timeout=300ms retries=2\npromise paid at most once\n",
 }
 
 #[test]
+fn the_period_of_an_impact_has_room_for_its_hanging_requests() {
+    let (table, _) = review(
+        "cron tally every 2s\n  do books.total\nservice books replicas=2\n  on total: work 700ms
+load users open 5/s\n  do api.get\nservice api\n  on get: work 5ms
+edge tally -> books timeout=5s retries=2\npromise 99% of users succeed\npromise recovers within 20s\n",
+    );
+    let runs = (0..table.size()).filter_map(|index| table.runs(Some(index))).flatten();
+    let mut impacts = Vec::from_iter(runs.flat_map(|run| &run.impacts));
+    impacts.retain(|impact| 0 < impact.hanging && impact.hanging < impact.requests);
+    assert!(!impacts.is_empty());
+    for impact in impacts {
+        assert!(impact.requests <= (impact.last - impact.first) / 2_000_000 + 2, "{impact:?}");
+    }
+}
+
+#[test]
+fn a_store_in_one_zone_is_not_folded_into_another_victim_of_that_zone() {
+    let (_, findings) = review(
+        "region eu zones=3\nload users open 12/s\n  do front.play\nbalancer front to=api replicas=2
+service api replicas=3\n  on play: read rights\nstore rights replicas=3 mode=majority zone=eu-a
+edge users -> front timeout=4s retries=3 backoff=none check=1s
+edge front -> api timeout=2s retries=3 backoff=none check=1s\nedge api -> rights timeout=300ms retries=1
+promise users answered within 2s for 99%\n",
+    );
+    let titles = titles(&findings);
+    assert!(
+        titles.iter().any(|title| title.contains("rights") && title.contains("zone")),
+        "{titles:?}"
+    );
+}
+
+#[test]
 fn a_killed_primary_uses_up_the_retries_that_outlast_a_crash() {
     let (table, _) = review(
         "load users open 5/s\n  do api.visit\nservice api workers=100\n  on visit: write sessions[request] 1

@@ -300,6 +300,11 @@ pub fn title(finding: &Finding, diagnosis: &Diagnosis) -> String {
             };
             format!("{consequence} when {}, although {contrast}", faults(Tense::Present))
         }
+        // No sentence about the cause names the block.
+        _ if diagnosis.cause == Cause::OneZone && finding.causes.is_empty() => {
+            let block = diagnosis.block.map_or("a needed block", |block| plan.block_name(block));
+            format!("{consequence} when {}, and with it all of {block}", faults(Tense::Present))
+        }
         _ => {
             format!("{consequence} when {}", faults(Tense::Present))
         }

@@ -6,7 +6,7 @@ use scenario::Scenario;
 use serde::Serialize;
 
 use super::{Recalled, Results, as_text};
-use crate::faults::{Cell, Table};
+use crate::faults::{Cell, Scope, Table};
 use crate::findings::cause::Cause;
 use crate::findings::{Entry, Finding, Findings, Harm, words};
 use crate::fix;
@@ -107,7 +107,12 @@ impl ReportEntry {
         });
         let remedy = finding.map(|finding| {
             let search = results.repairs.iter().find(|(cell, _)| *cell == finding.cell);
-            search.map_or(Remedy::NotSearched, |(_, found)| Remedy::of(found))
+            match search.map_or(Remedy::NotSearched, |(_, found)| Remedy::of(found)) {
+                Remedy::NotFound(advice) => Remedy::NotFound(
+                    advice_without_cause(finding, results.table).map_or(advice, |own| vec![own]),
+                ),
+                other => other,
+            }
         });
 
         ReportEntry {
@@ -131,6 +136,25 @@ impl ReportEntry {
     }
 }
 
+/// The loss of a zone strikes many blocks. Unless an experiment has confirmed the cause, the search may advise on a bystander.
+fn advice_without_cause(finding: &Finding, table: &Table) -> Option<String> {
+    let fault = table.faults(finding.cell.experiment).first().filter(|_| finding.why.is_none())?;
+    let place = match table.plan.targets[fault.target].scope {
+        Scope::Zone => "zone",
+        Scope::Region => "region",
+        _ => return None,
+    };
+    Some(match finding.blocks.first().filter(|_| finding.cause == Cause::OneZone) {
+        Some(block) => format!(
+            "Spread the nodes of {} over several {place}s. This advice was not simulated.",
+            table.plan.block_name(*block)
+        ),
+        None => format!(
+            "No experiment has shown which block in the {place} does the harm. Repair the other findings first, and review again."
+        ),
+    })
+}
+
 impl Staging {
     /// `None` if the figures are placeholders, which no real system has.
     fn of(finding: &Finding, table: &Table) -> Option<Staging> {
@@ -138,7 +162,7 @@ impl Staging {
         let (fault, undo) = match table.faults(finding.cell.experiment) {
             [] => ("None. Start with empty caches.".into(), "Nothing.".into()),
             [fault] => {
-                let injection = plan.injection(fault);
+                let injection = plan.injection(fault, Duration(table.run_of(&finding.cell)?.end));
                 (injection.inject, injection.undo)
             }
             _ => return None,

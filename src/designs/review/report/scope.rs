@@ -193,10 +193,12 @@ pub(super) fn faults(table: &Table) -> Vec<FaultResult> {
         );
         let impacts =
             table.runs(cell.experiment).into_iter().flatten().flat_map(|run| &run.impacts);
-        let failed =
-            impacts.filter(|impact| impact.limit.is_none()).map(|impact| impact.requests).max();
-        if let Some(failed) = failed.filter(|failed| *failed > 0 && cell.broken == 0) {
-            result += &format!(", but {} failed", count(failed, "request"));
+        let failed = impacts.filter(|impact| impact.limit.is_none());
+        if let Some(worst) =
+            failed.max_by_key(|impact| impact.requests).filter(|_| cell.broken == 0)
+        {
+            let verb = if worst.hanging > 0 { "failed or got no response" } else { "failed" };
+            result += &format!(", but {} {verb}", count(worst.requests, "request"));
         }
         let (plan, faults) = (&table.plan, table.faults(cell.experiment));
         let (judged, unjudged): (Vec<usize>, Vec<usize>) =

@@ -47,7 +47,8 @@ pub fn along(run: &Run, path: &[Finding], request: Option<u32>) -> Vec<Finding> 
         )
     });
     for Finding { at, evidence } in path.iter().rev() {
-        let call = failing_call(run, evidence);
+        // A store that has lost its cache suffers from the misses, and not from its own lack of defences.
+        let call = failing_call(run, evidence).filter(|edge| !has_lost_cache(run, *edge));
         let blocks = match *evidence {
             Evidence::Events(Events::Backlog { edge, .. } | Events::Stranded { edge, .. })
             | Evidence::Events(Events::Redelivered { edge, .. })
@@ -150,6 +151,19 @@ fn failing_call(run: &Run, evidence: &Evidence) -> Option<Edge> {
     let is_network =
         matches!(evidence, Evidence::Calls(Calls::Silent { .. } | Calls::Network { .. }));
     (run.case.is_hit(edge.to) || is_network && run.case.is_hit(edge.from)).then_some(edge)
+}
+
+/// Whether a fault takes away all of a cache that the caller of a store uses too.
+fn has_lost_cache(run: &Run, edge: Edge) -> bool {
+    let losses = run.case.causes.iter().filter(|fault| fault.is_loss());
+    let lost: Vec<NodeId> = losses.flat_map(|fault| fault.nodes()).collect();
+    let is_lost_cache = |block: BlockId| {
+        run.system.kind(block) == Block::Cache
+            && run.system.nodes(block).all(|node| lost.contains(&node))
+    };
+    let mut edges = run.system.architecture.edges.iter();
+    run.system.store(edge.to).is_some()
+        && edges.any(|other| other.from == edge.from && is_lost_cache(other.to))
 }
 
 /// Whether the harmed requests fail if some calls do.

@@ -208,9 +208,11 @@ pub fn quick_explanation(
     Ok(Some(chain::explanation(&case, &Diagnosis::of(&case)?, None)))
 }
 
-/// The chain of an explanation. Its cause is empty unless the promise holds in a run without that cause.
+/// The chain of an explanation, for the line below a headline. Its cause is empty unless the promise holds in a run without
+/// that cause. A single point of failure is left to the steps, because it would not say what has failed.
 pub fn confirmed_chain(explanation: Explanation) -> Chain {
-    let is_confirmed = explanation.cause_tests.iter().any(|test| test.broken.is_none());
+    let is_confirmed = (explanation.cause_tests.iter())
+        .any(|test| test.broken.is_none() && test.mechanism != Mechanism::SinglePoint);
     let cause = if is_confirmed { explanation.chain.cause } else { String::new() };
     Chain { cause, ..explanation.chain }
 }

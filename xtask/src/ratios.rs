@@ -18,9 +18,9 @@ const HEAD: &str = "\
 # `cargo xtask bench` fails if a ratio is above its ceiling. `cargo xtask bench --record` writes the
 # measured ratios and keeps the ceilings.
 #
-# A ceiling is at most about a third above its ratio. Where docs/reference/performance.md has a higher
-# figure from another run of the same code, it is at most a third above that one. The ceiling of a
-# fork is wider, because so short a time is noisy: its ratio has been 0.015 and 0.021.
+# A ceiling is at most about a third above its ratio, or above a higher figure from another run of the
+# same code. The ceiling of a fork is wider, because so short a time is noisy: its ratio has been 0.015
+# and 0.021. On shared cores, a benchmark can exceed its ceiling in one run and pass in the next.
 
 ";
 

@@ -116,8 +116,7 @@ pub(super) fn past_stall(sim: &dyn Sim, ledger: &Ledger, labels: &Labels) -> Opt
     let (length, noun, faults) = stalls.max()?;
 
     let lead = format!("{} waited for {}", prose::plural(noun), prose::duration(length));
-    let title =
-        format!("{} were delayed by at least {}", prose::plural(noun), prose::duration(length));
+    let title = format!("{} made no progress for {}", prose::plural(noun), prose::duration(length));
     let detail = format!(" while {}", labels.substitute(&faults));
     Some(Clause { detail, ..Clause::new(Kind::Backlog, Tone::Warning, lead).titled(title) })
 }

@@ -376,8 +376,13 @@ impl<'a> Diagnosis<'a> {
         };
         self.block = Some(block);
 
-        let need = need::needing(&plan.model, load, &is_failed);
+        // If requests fail without a call that the design marks as optional, that is a flaw, and no expected outage.
         let is_one_part = !matches!(target.scope, Scope::Zone | Scope::Region);
+        let is_optional = |edge: &Edge| {
+            let [from, to] = [edge.from, edge.to].map(|end| plan.block_name(end.into()));
+            is_one_part && plan.model.written.edge_has(from, to, "optional")
+        };
+        let need = need::needing(&plan.model, load, &|edge| is_failed(edge) && !is_optional(edge));
         if need == 0 || fault.mode == Mode::Flushed || is_one_part && self.exceeds(need) {
             self.reliance = match need {
                 0 if need::falls_back_on(&plan.model, load, &is_failed) => Reliance::Fallback,

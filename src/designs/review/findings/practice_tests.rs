@@ -110,6 +110,16 @@ promise users answered within 2s for 99%\n",
 }
 
 #[test]
+fn an_optional_call_without_a_fallback_is_no_expected_outage() {
+    let (_, findings) = review(
+        "load users open 20/s\n  do api.get\nservice api replicas=2\n  on get: hints.ask\nexternal hints
+edge users -> api timeout=2s\nedge api -> hints timeout=200ms optional\npromise 99% of users succeed\n",
+    );
+    let titles = titles(&findings);
+    assert!(titles.iter().any(|title| title.ends_with("they do not need it")), "{titles:?}");
+}
+
+#[test]
 fn a_killed_primary_uses_up_the_retries_that_outlast_a_crash() {
     let (table, _) = review(
         "load users open 5/s\n  do api.visit\nservice api workers=100\n  on visit: write sessions[request] 1

@@ -83,6 +83,11 @@ fn has_wrong_effect(run: &Run, path: &[Finding]) -> bool {
 
 /// A cron job on the path begins a run before its last one has ended.
 fn overlap(run: &Run, path: &[Finding], request: Option<u32>) -> Option<Finding> {
+    // Without an overlap, an old leader would only need a longer pause.
+    if path.iter().any(|finding| matches!(finding.evidence, Evidence::Data(Data::OldLeader { .. })))
+    {
+        return None;
+    }
     let load_of = |request: u32| run.load_of(run.traces.of(request)?);
     let rivals = path.iter().filter_map(|finding| match finding.evidence {
         Evidence::Pools(Pools::Neighbour { occupant: Occupant::Load(load), .. }) => Some(load),

@@ -222,8 +222,9 @@ impl Comparison<'_> {
         let (caused, uncovered): (Vec<_>, Vec<_>) =
             added.iter().partition(|new| before.plan.counts(new.property));
 
+        let singles = &after.plan.faults[..after.singles()];
         SideEffects {
-            faults: after.singles() as u64,
+            faults: singles.iter().filter(|fault| self.is_in_next_review(fault)).count() as u64,
             was_finding: own.is_some(),
             keeps_id: self.kept_finding().is_some(),
             added: caused.iter().map(name).chain(from_settings).collect(),
@@ -271,10 +272,7 @@ impl Comparison<'_> {
             findings(self.before).filter(is_planned).map(|found| of_diagnosis(&found)).collect();
 
         let mut added = Vec::from_iter(findings(self.after));
-        // The actions of a finding's run are not in the user's design, so their next review has no fault like them.
-        if self.reviewed.is_none() && self.own_fault().is_some() {
-            added.retain(|found| found.faults.iter().all(|fault| fault.mode != Mode::Story));
-        }
+        added.retain(|found| found.faults.iter().all(|fault| self.is_in_next_review(fault)));
         added.retain(|found| {
             let id = of_diagnosis(found);
             let is_new = !known.iter().any(|old| covers(old, &id));
@@ -282,6 +280,11 @@ impl Comparison<'_> {
             is_new
         });
         added
+    }
+
+    /// The actions of a finding's run are not in the user's design, so their next review has no fault like them.
+    fn is_in_next_review(&self, fault: &Fault) -> bool {
+        fault.mode != Mode::Story || self.reviewed.is_some() || self.own_fault().is_none()
     }
 
     /// The fault of the original's review that the scenario has, as the run of a finding does.
@@ -309,7 +312,9 @@ impl Comparison<'_> {
     fn counterpart(&self, cell: Cell) -> Option<Fault> {
         let (plan, fault) = (&self.before.plan, self.after.faults(cell.experiment).first()?);
         let same = plan.counterpart(&self.after.plan, *fault)?;
-        plan.judges(&[same], cell.property?).then_some(same)
+        // A partition with another companion cuts other links.
+        let is_alike = plan.companion(&same) == self.after.plan.companion(fault);
+        (is_alike && plan.judges(&[same], cell.property?)).then_some(same)
     }
 
     fn regressions(&self) -> Vec<Regression> {

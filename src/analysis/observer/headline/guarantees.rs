@@ -54,7 +54,7 @@ pub(super) fn broken(assessment: &Assessment, sim: &dyn Sim, labels: &Labels) ->
     // A message is in the present tense, which would be untrue of what is over.
     let title = match kind {
         Kind::Recovered => Title {
-            sentence: in_past_tense(message(assessment)),
+            sentence: in_past_tense(&sentence(assessment, sim)),
             verdict: format!("{result}, at {at}"),
         },
         _ => Title { sentence: sentence(assessment, sim), verdict: lead.clone() },

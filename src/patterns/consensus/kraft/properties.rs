@@ -43,7 +43,8 @@ properties! {
         .subject("no broker has been fenced for its silence", |_, _, cluster, id| {
             committed(cluster, id).iter().any(|it| matches!(it.record, Record::Fence(_)))
         }),
-        limitation "a broker learns that it is fenced only by fetching metadata from the controllers";
+        limitation "a broker learns that it is fenced only by fetching metadata from the controllers",
+        until no_zombie_asked;
 
     /// The controllers have a leader, and the broker that it has chosen leads the partition
     "partition-led" from "KIP-631, Broker State Machine": eventually(unled, awaited_leader, within)
@@ -147,6 +148,17 @@ fn fenced_silent(it: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
     cluster.violation_if(fenced, |_| {
         format!("{} is fenced, and serves {}", cluster.name(id), cluster.name(consumer_id(it)))
     })
+}
+
+/// A broker is only seen serving while it handles a read, so the limitation lasts as long as the consumer keeps asking it.
+fn no_zombie_asked(rules: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let is_asked = consumer(rules, cluster)
+        .is_some_and(|consumer| consumer.broker == id && consumer.state != Reading::Searching);
+    if !is_asked || !leads_partition(cluster, id) {
+        return Ok(());
+    }
+    let fenced = Metadata::of(audit.committed.items()).broker(id).and_then(|broker| broker.fenced);
+    cluster.violation_if(fenced, |_| format!("{} is fenced, and still leads", cluster.name(id)))
 }
 
 /// The controller that leads, if the broker that it has chosen does not lead the partition or cannot reach it; or

@@ -5,10 +5,11 @@ use kernel::time::{Duration, Time};
 use pattern::declare::Cluster;
 use pattern::statistics::{
     Counted, Gauges, Level, NodeStatus, Phase, Statistics, count, count_overdue, outcomes,
+    set_failing_operation,
 };
 
 use crate::Design;
-use crate::model::{Block, CallMode, Edge, Kind, Model};
+use crate::model::{Block, CallMode, Edge, Instruction, Kind, Model, Query, Request};
 use crate::runtime::meter::{Meter, Meters};
 
 /// The metrics of the declared blocks, then of the edges between them.
@@ -18,6 +19,7 @@ pub fn collect(design: &Design, cluster: &Cluster<Design>) -> Vec<Statistics> {
         let mut part = of_block(model, block, cluster);
         let waits = long_waits(block, &|meters| &meters.own, *allowance, cluster);
         count_overdue(&mut part, &waits, *allowance);
+        set_failing_operation(&mut part, failing_operation(model, block, cluster));
         part
     });
     let edges = model.declared_edges().map(|edge| {
@@ -30,9 +32,33 @@ pub fn collect(design: &Design, cluster: &Cluster<Design>) -> Vec<Statistics> {
             let calls = outcomes(&part);
             count(&mut part, Counted::UnsuccessfulAsyncCalls, calls.failed + calls.overdue);
         }
+        if matches!(caller.kind, Kind::Broker(_)) {
+            let slowest = part.latency.max();
+            count(&mut part, Counted::SlowestDelivery, slowest.0);
+        }
         part
     });
     blocks.chain(edges).collect()
+}
+
+/// The operation at which all failed requests of a load have ended, if it calls others too.
+fn failing_operation(model: &Model, load: &Block, cluster: &Cluster<Design>) -> Option<String> {
+    let called = |instruction: &Instruction| {
+        let Instruction::Call(call) = instruction else { return None };
+        let [Request { edge, query: Query::Operation(index, _), .. }] = call.requests[..] else {
+            return None;
+        };
+        Some((model.edge(edge).to, index))
+    };
+    let program = &load.operations.first()?.program;
+    let addresses = load.ids().flat_map(|node| &cluster.disk(node).meters.0.failed_at);
+    let mut failures = addresses.map(|address| called(program.get(usize::from(*address))?));
+
+    let first = failures.next()??;
+    let has_others = program.iter().filter_map(called).any(|other| other != first);
+    let (callee, index) = (model.block(first.0), usize::from(first.1));
+    (has_others && failures.all(|other| other == Some(first)))
+        .then(|| format!("{}.{}", callee.name, callee.operations[index].name))
 }
 
 /// The waits beyond an allowance, in one meter of each running node of a block.

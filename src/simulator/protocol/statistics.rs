@@ -45,6 +45,8 @@ pub struct Statistics {
     counters: Vec<Counter>,
     /// The waits of the requests that have not ended, and are not merely in flight.
     overdue: Histogram,
+    /// For a load that calls several operations: the one at which all its failures occurred, as `shop.order`.
+    failing_operation: Option<String>,
 }
 
 /// How often something has happened since the start of a run.
@@ -74,6 +76,8 @@ pub enum Counted {
     Damage(NodeId, &'static Damage),
     /// The calls along an asynchronous edge that have failed or are overdue. No user's request shows them.
     UnsuccessfulAsyncCalls,
+    /// The microseconds that the slowest event along an edge took until it was processed.
+    SlowestDelivery,
 }
 
 /// A kind of damage to data.
@@ -100,6 +104,15 @@ pub enum DamageClass {
 /// The counters of a part.
 pub fn counters(part: &Statistics) -> &[Counter] {
     &part.counters
+}
+
+/// The operation at which all failures of a load occurred, if the load calls others too.
+pub fn failing_operation(load: &Statistics) -> Option<&str> {
+    load.failing_operation.as_deref()
+}
+
+pub fn set_failing_operation(load: &mut Statistics, operation: Option<String>) {
+    load.failing_operation = operation;
 }
 
 /// Adds to a counter of a part.

@@ -16,6 +16,44 @@ fn a_limitation_that_is_over_has_its_duration() {
 }
 
 #[test]
+fn a_fenced_broker_has_the_time_for_which_it_served() {
+    let title = headline("kraft\nat 3.5s partition b1 | c0 c1 c2\nat 7.5s heal\nuntil 15s").title;
+    assert_eq!(
+        title.sentence,
+        "For about 3 s, broker 1 kept serving the consumer after it was fenced"
+    );
+}
+
+#[test]
+fn a_design_names_the_only_operation_that_fails() {
+    let title = |fault: &str| {
+        let shop = "design\nload users open 40/s\n  do:\n    75%: shop.browse\n    25%: shop.order\nservice shop\n  \
+                    on browse: work 5ms\n  on order: pay.charge\nexternal pay\nedge shop -> pay timeout=400ms\n\
+                    edge users -> shop timeout=1s";
+        headline(&format!("{shop}\nat 2s crash {fault}\nuntil 6s")).title.sentence
+    };
+    assert!(title("pay").contains("failed, all of them at shop.order"), "{}", title("pay"));
+    assert!(!title("shop").contains(" at shop."), "{}", title("shop"));
+}
+
+#[test]
+fn a_backlog_of_a_design_has_its_slowest_event() {
+    let title = headline(
+        "design\nload users open 30/s\n  do publish jobs.added\nbroker jobs\nservice worker\n  \
+         on jobs.added: work 5ms\nat 2s pause worker\nat 6s resume worker\nuntil 12s",
+    )
+    .title;
+    let seconds = title
+        .sentence
+        .split_once("events took up to ")
+        .and_then(|(_, rest)| rest.split(' ').next());
+    assert!(
+        seconds.is_some_and(|seconds| (3.9..4.1).contains(&seconds.parse::<f64>().unwrap())),
+        "{title:?}"
+    );
+}
+
+#[test]
 fn each_kind_leads_where_nothing_is_worse() {
     for (lines, kind, words) in [
         (

@@ -1,7 +1,8 @@
 //! What the metrics of a design's blocks add to a headline: harm that the totals of its requests hide.
 
 use kernel::prose::{count, number};
-use pattern::statistics::{Counted, Statistics, counters, outcomes};
+use kernel::time::Duration;
+use pattern::statistics::{Counted, Statistics, counters, failing_operation, outcomes};
 
 use super::{Clause, Kind, Tone};
 use crate::Service;
@@ -36,6 +37,21 @@ pub(super) fn hidden_load(parts: &[Statistics], service: &Service) -> Option<Str
     let (load, failed) = mostly_failing(loads)
         .filter(|_| (service.failed + service.rejected) * 2 < service.requests)?;
     Some(format!(" ({} of {} from {})", number(failed), number(load.requests), load.name))
+}
+
+/// The one operation that accounts for all failures: `, all of them at shop.order`.
+pub(super) fn only_operation(parts: &[Statistics], service: &Service) -> Option<String> {
+    let harmed = service.failed + service.rejected + service.degraded;
+    let load = parts.iter().find(|part| part.kind == "load" && outcomes(part).failed == harmed)?;
+    let all = if harmed > 1 { ", all of them" } else { "," };
+    Some(format!("{all} at {}", failing_operation(load)?))
+}
+
+/// How long the slowest event of a design took until it was processed.
+pub(super) fn slowest_delivery(parts: &[Statistics]) -> Duration {
+    let all = parts.iter().flat_map(counters);
+    let deliveries = all.filter(|counter| counter.subject == Counted::SlowestDelivery);
+    Duration(deliveries.map(|counter| counter.total).max().unwrap_or(0))
 }
 
 /// A block that fails most of its calls, although no user gets an error: a consumer that commits first, for example.

@@ -204,9 +204,10 @@ impl Headline {
 
         let mut troubles = requests::troubles(&service, ledger, obstacle_in(&testimony), sim.now());
         if let Some(failures) = troubles.iter_mut().find(|clause| clause.kind == Kind::Failures) {
-            let hidden_load = blocks::hidden_load(&parts, &service).unwrap_or_default();
-            failures.lead += &hidden_load;
-            failures.title.sentence += &hidden_load;
+            let hidden_load = blocks::hidden_load(&parts, &service);
+            failures.lead.extend(hidden_load.clone());
+            let victims = hidden_load.or_else(|| blocks::only_operation(&parts, &service));
+            failures.title.sentence.extend(victims);
             // The faults in force end the sentence, and must not be taken for the cause of earlier failures.
             if let Some(at) = run::faults::failed_before_lasting(sim, ledger) {
                 failures.detail = match run::faults::in_force_at(sim, at) {
@@ -253,7 +254,8 @@ impl Headline {
         }
         // A queue that has bridged an outage is a success with a price, so the stall comes second.
         if clauses[0].kind > Kind::Backlog {
-            clauses.extend(requests::past_stall(sim, ledger, labels));
+            let slowest = blocks::slowest_delivery(&parts);
+            clauses.extend(requests::past_stall(sim, ledger, labels, slowest));
         }
 
         // The page makes no report for a design, whose requests are in the ledger all the same.

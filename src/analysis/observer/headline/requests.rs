@@ -105,8 +105,14 @@ pub(super) fn silence(sim: &dyn Sim, ledger: &Ledger, labels: &Labels) -> Option
     })
 }
 
-/// The longest time for which accepted work stood still under a fault, although it has moved again since.
-pub(super) fn past_stall(sim: &dyn Sim, ledger: &Ledger, labels: &Labels) -> Option<Clause> {
+/// The longest time for which accepted work stood still under a fault, although it has moved again since. Single
+/// events can have waited far longer, for a redelivery, so the title prefers the `slowest` of them if that is known.
+pub(super) fn past_stall(
+    sim: &dyn Sim,
+    ledger: &Ledger,
+    labels: &Labels,
+    slowest: Duration,
+) -> Option<Clause> {
     let stalls = ledger.backlogs().iter().filter_map(|backlog| {
         let (from, to) = backlog.longest_stall;
         let length = Some(to.since(from)).filter(|length| *length >= STALL_MIN)?;
@@ -116,7 +122,12 @@ pub(super) fn past_stall(sim: &dyn Sim, ledger: &Ledger, labels: &Labels) -> Opt
     let (length, noun, faults) = stalls.max()?;
 
     let lead = format!("{} waited for {}", prose::plural(noun), prose::duration(length));
-    let title = format!("{} made no progress for {}", prose::plural(noun), prose::duration(length));
+    let title = match slowest >= length {
+        true => format!("events took up to {} to be processed", prose::duration(slowest)),
+        false => {
+            format!("{} made no progress for {}", prose::plural(noun), prose::duration(length))
+        }
+    };
     let detail = format!(" while {}", labels.substitute(&faults));
     Some(Clause { detail, ..Clause::new(Kind::Backlog, Tone::Warning, lead).titled(title) })
 }

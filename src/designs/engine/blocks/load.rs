@@ -240,7 +240,8 @@ impl Load {
     }
 
     fn end(&mut self, handle: Handle, result: Outcome, declared: &model::Load, cx: &mut Context) {
-        let Some(Task { origin, client, since, .. }) = self.runner.tasks.remove(handle) else {
+        let Some(Task { origin, client, since, address, .. }) = self.runner.tasks.remove(handle)
+        else {
             return;
         };
         let (latency, error) = (cx.now.since(since), result.err().map(|it| it.reason));
@@ -253,6 +254,9 @@ impl Load {
         cx.kernel.measure(Metric::Latency, u32::try_from(latency.0 / 1_000).unwrap_or(u32::MAX));
         // A rejection is a response of a system that works.
         let is_served = error.is_none_or(|it| it.is_final());
+        if !is_served && !cx.meters.failed_at.contains(&address) {
+            cx.meters.failed_at.push(address);
+        }
         self.outcomes.0.end(cx.now, since, origin.request, is_served);
         self.results.record(if is_served { Counted::Success } else { Counted::Failure });
         if let Client::User(user) = client {

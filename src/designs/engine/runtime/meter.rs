@@ -6,6 +6,7 @@ use kernel::time::{Duration, Time};
 use pattern::statistics::{Gauges, Histogram, Level, Statistics};
 
 use super::failure::Reason;
+use crate::model::Address;
 
 /// All counters of a node.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +21,8 @@ pub struct Meters {
     pub lag: Gauge,
     /// The hits of a cache, and all its lookups.
     pub hits: (u64, u64),
+    /// The instructions of a load at which requests have failed, each once.
+    pub failed_at: Vec<Address>,
     /// The time of its last event.
     pub last: Time,
 }

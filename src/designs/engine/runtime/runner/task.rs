@@ -31,7 +31,7 @@ pub struct Task {
     /// The argument of its call, or the value of its event.
     pub value: i64,
     /// The instruction that it carries out or waits in.
-    pub(super) address: Address,
+    pub address: Address,
     pub(super) phase: Phase,
     pub(super) variables: Vec<i64>,
     pub(super) response: Reply,

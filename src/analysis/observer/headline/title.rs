@@ -124,11 +124,14 @@ fn of_limitation(first: &Clause, others: &[Clause], run: &Situation) -> Option<T
 /// Clients that are stuck make no further requests, so their few failures would belittle a lasting outage.
 fn of_stuck_clients(clauses: &[Clause], run: &Situation) -> Option<Title> {
     let [failures, outage, ..] = clauses else { return None };
-    let is_stuck = run.ledger.waiting().any(|request| run.sim.now().since(request.since) >= STUCK)
-        && (failures.kind, outage.kind, outage.tone) == (Kind::Failures, Kind::Outage, Tone::Harm)
-        && failures.size <= Some(run.ledger.clients().count() as u64);
-    let [sentence, verdict] = [outage, failures].map(|clause| clause.title.sentence.clone());
-    is_stuck.then(|| Title { sentence, verdict }.finished(run))
+    let is_stuck = (failures.kind, outage.kind, outage.tone)
+        == (Kind::Failures, Kind::Outage, Tone::Harm)
+        && failures.size <= Some(run.ledger.clients().count() as u64)
+        && run.ledger.waiting().any(|request| run.sim.now().since(request.since) >= STUCK);
+    is_stuck.then(|| {
+        let [sentence, verdict] = [outage, failures].map(|clause| clause.title.sentence.clone());
+        Title { sentence, verdict }.finished(run)
+    })
 }
 
 /// The title of a design with a broken promise, where the promise's message alone would lack a size or compete with one.

@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use kernel::ids::{Names, NodeId};
 use kernel::narrate::Line;
+use kernel::prose::plural;
 
 use crate::declare::Role;
 use crate::dyn_pattern::DynPattern;
@@ -80,6 +81,12 @@ impl Labels {
                 nodes.contains(&id.index()) && label.starts_with(role)
             };
             let role = self.by_role.iter().find(is_own);
+            if let Some((_, role)) = role
+                && let Some(number) = label.strip_prefix(&format!("{role} "))
+                && let Some(merged) = with_one_noun(out, role)
+            {
+                return *out = merged + number;
+            }
             let has_article = out.ends_with(" the ") || out == "The ";
             // A service such as `payments` or `orders` has a proper name: “the payments is slow” is no English.
             let is_plural = label.strip_suffix('s').is_some_and(|stem| !stem.ends_with(['s', 'u']));
@@ -159,6 +166,16 @@ impl Labels {
     }
 }
 
+/// Turns a text that ends with the list `server 0, server 1 and ` into one that ends with `servers 0, 1 and `.
+fn with_one_noun(text: &str, role: &str) -> Option<String> {
+    let (start, second) = text.strip_suffix(" and ")?.rsplit_once(&format!(", {role} "))?;
+    let (noun, first) = start.rsplit_once(' ')?;
+    let lower = noun.to_lowercase();
+    let is_whole_list = !lower.strip_suffix(role)?.ends_with(", ");
+    let are_numbers = [first, second].iter().all(|number| number.parse::<u16>().is_ok());
+    (is_whole_list && are_numbers).then(|| format!("{} {first}, {second} and ", plural(noun)))
+}
+
 /// What a pattern calls single nodes, each after the name of the node.
 pub fn called(names: &Names, pattern: &dyn DynPattern) -> Vec<(String, String)> {
     let called = |id| Some((names.of(id).into(), pattern.label(id)?.into()));
@@ -203,6 +220,16 @@ mod tests {
         let roles = services.map(|(name, prefix)| Role { name, prefix, ..Role::NODE });
         let labels = Labels::new(&roles, &names(&roles, &[1, 1]), &[]);
         assert_eq!(labels.sentence("o0 cannot reach b0"), "Orders cannot reach the bus");
+    }
+
+    #[test]
+    fn three_nodes_of_a_role_share_their_noun() {
+        let labels = Labels::new(ROLES, &names(ROLES, &[1, 4, 2, 1]), &[]);
+        assert_eq!(labels.sentence("p0, p1 and p3 vote"), "Participants 0, 1 and 3 vote");
+        assert_eq!(
+            labels.sentence("n0 asks k0, p0, p1 and p2"),
+            "n0 asks the coordinator, participant 0, participant 1 and participant 2"
+        );
     }
 
     #[test]

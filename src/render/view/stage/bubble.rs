@@ -359,7 +359,7 @@ fn columns_of(c: char) -> usize {
 /// within a word, but never within a character that consists of several code points.
 pub fn wrap(words: &str, columns: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
-    for word in words.split_whitespace() {
+    for word in &with_units(words) {
         let room = lines.last().map_or(0, |line| columns.saturating_sub(width(line) + 1));
         if room >= width(word)
             && let Some(line) = lines.last_mut()
@@ -381,6 +381,22 @@ pub fn wrap(words: &str, columns: usize) -> Vec<String> {
         lines.push(line);
     }
     lines
+}
+
+/// The words of a text. A duration such as `7 s` is one word, so that no line begins with its unit.
+fn with_units(text: &str) -> Vec<String> {
+    let mut words: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        let is_unit =
+            matches!(word.trim_end_matches(['.', ',', ';', ':', ')']), "ms" | "s" | "min");
+        match words.last_mut() {
+            Some(number) if is_unit && number.ends_with(|c: char| c.is_ascii_digit()) => {
+                *number += &format!(" {word}");
+            }
+            _ => words.push(word.into()),
+        }
+    }
+    words
 }
 
 #[cfg(test)]

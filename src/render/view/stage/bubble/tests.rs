@@ -114,3 +114,8 @@ fn what_is_drawn_as_one_sign_is_never_broken() {
     assert_eq!(lines, [firefighter, firefighter, firefighter]);
     assert_eq!(width("分散"), 4);
 }
+
+#[test]
+fn a_duration_stays_on_one_line() {
+    assert_eq!(wrap("down for 7 s, and then up", 10), ["down for", "7 s, and", "then up"]);
+}

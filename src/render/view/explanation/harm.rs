@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use super::{Event, Kind, Place};
+use kernel::host::Status;
 use kernel::prose;
 use kernel::time::{Duration, Time};
 use pattern::ledger::{self, Class, Failures, Ledger};
@@ -83,7 +84,7 @@ fn long_wait(sim: &dyn Sim, ledger: &Ledger, fault: Range<Time>) -> Option<Event
     outage.or(hanging)
 }
 
-/// The first request that is served after all that the list tells of a fault, if none has failed or is overdue.
+/// What requests do after all that the list tells of a fault, if none has failed or is overdue.
 pub(super) fn unharmed(sim: &dyn Sim, events: &[Event]) -> Option<Event> {
     let struck = events.iter().find(|event| event.kind == Kind::Fault)?.at;
     let told = events.iter().rfind(|event| event.kind != Kind::Repair)?.at;
@@ -93,7 +94,17 @@ pub(super) fn unharmed(sim: &dyn Sim, events: &[Event]) -> Option<Event> {
         return None;
     }
 
-    let (at, _) = ledger.series().slots().find(|(at, slot)| *at > told && slot.served > 0)?;
+    let Some((at, _)) = ledger.series().slots().find(|(at, slot)| *at > told && slot.served > 0)
+    else {
+        // A struck node that makes the requests itself leaves none waiting.
+        let at = told + STALL;
+        let is_silent =
+            ledger.outcomes().succeeded > 0 && ledger.is_closed_loop() && at < sim.now();
+        let sentence = "no new request has begun".into();
+        let event = Event { at, kind: Kind::Failure, sentence, place: Place::Nowhere };
+        let is_asker_struck = ledger.clients().all(|client| sim.node(client).status != Status::Up);
+        return (is_silent && is_asker_struck).then_some(event);
+    };
     let sentence = "requests still succeed".into();
     let event = Event { at, kind: Kind::Protocol, sentence, place: Place::Nowhere };
     last_repair(events).is_none_or(|repaired| at < repaired).then_some(event)

@@ -135,6 +135,11 @@ pub fn param(scenario: &Scenario, key: &str) -> Option<(ParamInfo, Value)> {
     Some((param, set.map_or(param.default, |(_, value)| *value)))
 }
 
+/// Splits the head of a line, such as `Add when data_type=rga`, into its subject and its condition, which may be empty.
+pub fn split_condition(head: &str) -> (&str, &str) {
+    head.split_once(" when ").unwrap_or((head, ""))
+}
+
 /// Whether the condition of a line holds, such as `data_type=or-set,rga` or `without quorum`. An empty one does.
 pub fn holds(condition: &str, scenario: &Scenario) -> bool {
     if let Some(safeguard) = condition.strip_prefix("without ") {

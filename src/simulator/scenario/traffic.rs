@@ -78,7 +78,7 @@ pub(crate) struct Declared<'a> {
 pub(crate) fn lines(declaration: &Declaration) -> impl Iterator<Item = Declared<'_>> {
     declaration.lines("traffic").flat_map(|line| {
         let (head, demand) = line.split_once(" every=").unwrap_or_default();
-        let (names, condition) = head.split_once(" when ").unwrap_or((head, ""));
+        let (names, condition) = sandbox::split_condition(head);
         let declared =
             move |name| Declared { name, condition, input: format!("demand every={demand}") };
         names.split_whitespace().map(declared)

@@ -128,7 +128,7 @@ fn verb(input: &str) -> &str {
 /// Reads `Write: c0 put x=#` or `Add when data_type=or-set,rga: n0 add A`; `None` if the scenario has another mode.
 fn declared_button(line: &str, scenario: &Scenario, nodes: &[NodeFrame]) -> Option<Button> {
     let (head, action) = line.split_once(": ")?;
-    let (name, condition) = head.split_once(" when ").unwrap_or((head, ""));
+    let (name, condition) = sandbox::split_condition(head);
     if !sandbox::holds(condition, scenario) {
         return None;
     }

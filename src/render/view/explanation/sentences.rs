@@ -149,7 +149,7 @@ pub(crate) fn need(scenario: &Scenario, kind: Need, node: &str) -> Option<String
     };
     Declaration::of(scenario.pattern).lines(keyword).find_map(|line| {
         let (head, clause) = line.split_once(" => ")?;
-        let (prefix, condition) = head.split_once(" when ").unwrap_or((head, ""));
+        let (prefix, condition) = sandbox::split_condition(head);
         (prefix == prefix_of(node) && sandbox::holds(condition, scenario)).then(|| clause.into())
     })
 }

@@ -123,10 +123,7 @@ impl Impact {
             Effect::Retried
         } else if is_slower && before(part).requests > 0 {
             Effect::Delayed
-        } else if design.blocks[caller].kind == BlockKind::Broker
-            && nodes().all(is_out)
-            && during(caller).successes > 0
-        {
+        } else if is_delivery(design, edge) && nodes().all(is_out) && during(caller).successes > 0 {
             Effect::Queued
         } else if has_alternative && calls.successes > 0 {
             Effect::Rerouted
@@ -155,7 +152,7 @@ impl Impact {
         match self.effect {
             Effect::Rerouted => format!("{to} serves the calls from {from} as before"),
             Effect::Queued => format!("{to} takes no events from {from}"),
-            Effect::Delayed if self.is_delivery(design) => {
+            Effect::Delayed if is_delivery(design, self.edge) => {
                 format!("events queue up in {from}")
             }
             Effect::Delayed => format!("calls from {from} to {to} take longer"),
@@ -186,7 +183,7 @@ impl Impact {
                 tense("retries", "retried"),
                 tense("has", "had")
             ),
-            Effect::Queued | Effect::Delayed if self.is_delivery(design) => {
+            Effect::Queued | Effect::Delayed if is_delivery(design, self.edge) => {
                 format!("{faults}, so events {} up in {from}", tense("queue", "queued"))
             }
             Effect::Delayed | Effect::Retried if self.has_spread => format!(
@@ -219,14 +216,14 @@ impl Impact {
         }
     }
 
-    fn is_delivery(&self, design: &Architecture) -> bool {
-        design.blocks[design.edges[self.edge].from].kind == BlockKind::Broker
-    }
-
     fn ends<'a>(&self, design: &'a Architecture) -> [&'a str; 2] {
         let edge = design.edges[self.edge];
         [edge.from, edge.to].map(|block| design.blocks[block].label.as_str())
     }
+}
+
+fn is_delivery(design: &Architecture, edge: usize) -> bool {
+    design.blocks[design.edges[edge].from].kind == BlockKind::Broker
 }
 
 fn is_taken_out(sim: &dyn Sim, fault: &Episode, node: NodeId) -> bool {

@@ -158,10 +158,14 @@ fn failing_call(run: &Run, evidence: &Evidence) -> Option<Edge> {
     (run.case.is_hit(edge.to) || is_network && run.case.is_hit(edge.from)).then_some(edge)
 }
 
+fn lost_nodes(run: &Run) -> Vec<NodeId> {
+    let losses = run.case.causes.iter().filter(|fault| fault.is_loss());
+    losses.flat_map(|fault| fault.nodes()).collect()
+}
+
 /// Whether a fault takes away all of a cache that the caller of a store uses too.
 fn has_lost_cache(run: &Run, edge: Edge) -> bool {
-    let losses = run.case.causes.iter().filter(|fault| fault.is_loss());
-    let lost: Vec<NodeId> = losses.flat_map(|fault| fault.nodes()).collect();
+    let lost = lost_nodes(run);
     let is_lost_cache = |block: BlockId| {
         run.system.kind(block) == Block::Cache
             && run.system.nodes(block).all(|node| lost.contains(&node))
@@ -179,8 +183,7 @@ fn is_needed(run: &Run, is_failed: &dyn Fn(&model::Edge) -> bool) -> bool {
 /// Why the other nodes of a block, if it has any, do not make up for those that the faults take away.
 fn of_lost_nodes(run: &Run, block: BlockId) -> Option<Flaw> {
     let (system, before) = (run.system, run.calm() - Duration(1));
-    let losses = run.case.causes.iter().filter(|fault| fault.is_loss());
-    let lost: Vec<NodeId> = losses.flat_map(|fault| fault.nodes()).collect();
+    let lost = lost_nodes(run);
     let own = system.nodes(block).filter(|node| lost.contains(node));
     let node = own.min_by_key(|node| !run.leads(*node, before))?;
 

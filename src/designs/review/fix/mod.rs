@@ -12,7 +12,8 @@
 //!    comes with edits only if these obey the table's rules, which need no promise.
 //! 3. Each size of the edit runs the known `case`s, until one keeps the promise and still does the useful work (`price`).
 //! 4. That one is confirmed with fresh seeds and the fault at other times, and gets a review (`side_effects`).
-//! 5. If the finding is gone and no worse one is added, it is a repair. Its `range` says up to which faults and loads it holds.
+//! 5. It is a repair if the finding's cause is gone and no worse finding is added. Its `range` says up to which faults and loads
+//!    it holds.
 //!
 //! For example, a service's only node crashes. The answer is to run several, and to let callers pass over a dead one. A second
 //! node with health checks still loses the calls between two checks, so the repair is the size that also retries them.

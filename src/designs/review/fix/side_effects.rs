@@ -65,7 +65,7 @@ pub enum Seeds {
 pub struct SideEffects {
     /// How many faults were tried.
     pub faults: u64,
-    /// Whether the violation was a finding of the review, which is then gone.
+    /// Whether the violation was a finding of the review.
     pub was_finding: bool,
     /// Whether the repaired design still has that finding's id, with other faults.
     pub keeps_id: bool,

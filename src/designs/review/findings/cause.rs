@@ -378,10 +378,7 @@ impl<'a> Diagnosis<'a> {
 
         // If requests fail without a call that the design marks as optional, that is a flaw, and no expected outage.
         let is_one_part = !matches!(target.scope, Scope::Zone | Scope::Region);
-        let is_optional = |edge: &Edge| {
-            let [from, to] = [edge.from, edge.to].map(|end| plan.block_name(end.into()));
-            is_one_part && plan.model.written.edge_has(from, to, "optional")
-        };
+        let is_optional = |edge: &Edge| is_one_part && edge.policy.is_optional;
         let need = need::needing(&plan.model, load, &|edge| is_failed(edge) && !is_optional(edge));
         if need == 0 || fault.mode == Mode::Flushed || is_one_part && self.exceeds(need) {
             self.reliance = match need {

@@ -36,6 +36,8 @@ pub struct Policy {
     pub limit: Option<Rate>,
     pub throttle: Option<u16>,
     pub has_fallback: bool,
+    /// Whether the design says that the caller can do without these calls. Only a fallback makes that true.
+    pub is_optional: bool,
     pub hedge: Option<Duration>,
     pub balance: Balance,
     /// The virtual nodes for consistent hashing.
@@ -180,6 +182,7 @@ impl Policy {
             limit: settings.optional("limit"),
             throttle: settings.count("throttle"),
             has_fallback: settings.flag("fallback"),
+            is_optional: settings.flag("optional"),
             hedge: settings.optional("hedge"),
             balance: settings.choice("balance", Balance::ALL),
             ring: Vec::new(),

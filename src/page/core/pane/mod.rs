@@ -257,7 +257,7 @@ impl Pane {
         selection: Selection,
         stamp: Option<Expected>,
     ) -> Option<Version> {
-        let before = self.session.succeed(session);
+        let before = self.session.replace_with(session);
         self.long_seek = LongSeek::to(self.session.goal(), self.session.edition(), stamp);
         self.selection = selection;
         self.reset_view();

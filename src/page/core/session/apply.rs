@@ -1,6 +1,16 @@
 //! Applies an edit to a version: returns the changed scenario and the branch to show.
 //!
-//! These functions are pure and use no run. [`super`] explains when an edit creates a branch.
+//! These functions are pure and use no run.
+//!
+//! **An action in the past creates a branch.** If the user acts before the latest time that they
+//! have watched, they ask “what if”. The watched branch stays, and a new branch that starts at the
+//! cursor is shown instead. Two exceptions avoid useless branches. An action at exactly the time of
+//! the last one in the same branch belongs to it, such as dragging a second node away. And a future
+//! that was watched for less than [`GRACE`] is not worth keeping: stepping back over a few events
+//! and acting is a correction. In both cases the branch itself changes. Removing an action or
+//! setting a parameter never creates a branch either.
+//!
+//! **A fault takes over a story.** Its later faults and repairs are removed, and traffic starts. Undo restores the story.
 
 use crate::command::Edit;
 use crate::session::{GRACE, Version};

@@ -1,5 +1,6 @@
 //! Edits become part of the scenario, can be undone, and never lose it.
 
+use super::cursor::PORTION;
 use super::*;
 use crate::command::Edit;
 use crate::history::History;
@@ -52,7 +53,7 @@ impl Edited {
     }
 
     fn succeed(&mut self, next: Session) {
-        let before = self.session.succeed(next);
+        let before = self.session.replace_with(next);
         self.record(before);
     }
 
@@ -491,7 +492,7 @@ fn undo_returns_to_the_first_document_at_its_time() {
     // Its end was moved by watching it, so it is not the same scenario.
     let mut next = open(2_000);
     next.edit(Edit::Title("From a file".into())).expect("a title");
-    session.succeed(next.session);
+    session.replace_with(next.session);
     assert!(session.is_untouched() && session.document_id() != work);
     session.edit(crash(1)).expect("can be done");
     assert!(!session.is_untouched());
@@ -525,7 +526,7 @@ fn a_story_that_is_begun_starts_at_its_beginning_and_keeps_its_end() {
 fn the_same_document_at_another_moment_is_no_change() {
     let mut session = open(500);
     let work = session.document_id();
-    session.succeed(open(800).session);
+    session.replace_with(open(800).session);
     assert_eq!((session.now(), session.document_id()), (Time(800_000), work));
     assert_eq!(session.can_undo_redo(), (false, false));
 }

@@ -1,5 +1,13 @@
 //! Handles pointers on the stage, zooming, and the keys for both.
 //!
+//! A drag that partitions the cluster takes this route:
+//!
+//! ```text
+//! PointerInput ──► gestures ──► Picture::point ──► hold ──► Command::Edit ──► Model::execute ──► Session::edit
+//!                  keeps scrolls  previews the      finds a click,
+//!                  and pinches    drop              a drop or a stroke
+//! ```
+//!
 //! The zoom is not part of the scenario: it cannot be undone and is not in links.
 
 use crate::command::{Command, Edit, Selection};
@@ -21,6 +29,60 @@ const STEP: f64 = 1.25;
 const PUSH: f64 = 60.0;
 
 impl Model {
+    /// Handles a pointer event on the stage; true if the page has to be rendered.
+    pub fn point_at(&mut self, raw: PointerInput) -> bool {
+        if self.browser.embedded {
+            return false;
+        }
+        let pane = self.panes.active();
+        let was_held = pane.is_held();
+        let was_scrolling = pane.gestures.is_pushing();
+        let zoom_before = pane.gestures.zoom();
+        let cut_tool = pane.picture.cut_tool;
+
+        let has_swiped = self.swiped(&raw);
+        if let Some(pointer) = self.panes.active_mut().gestures.handle(raw, cut_tool)
+            && self.act_on_stage(pointer)
+        {
+            return true;
+        }
+
+        // No gesture is complete, but one that is under way may have moved something.
+        let pane = self.panes.active();
+        has_swiped
+            || was_held
+            || pane.is_held()
+            || was_scrolling != pane.gestures.is_pushing()
+            || self.zoom_needs_render(zoom_before)
+    }
+
+    /// An animation frame of the gesture recogniser; true if the page has to be rendered.
+    pub fn tick_gestures(&mut self, stamp_ms: f64) -> bool {
+        let before = self.panes.active().gestures.zoom();
+        let pointer = self.panes.active_mut().gestures.tick(stamp_ms);
+        pointer.is_some_and(|it| self.act_on_stage(it)) || self.zoom_needs_render(before)
+    }
+
+    /// Passes a pointer event to what the stage shows; true if it has completed a gesture.
+    fn act_on_stage(&mut self, pointer: Pointer) -> bool {
+        if self.panes.active().is_design() {
+            return self.point_at_diagram(pointer);
+        }
+        let pane = self.panes.active_mut();
+        let Some(command) = pane.picture.point(pointer) else { return false };
+
+        // A click on a numbered arrow arrives as `Unselect`. It goes to that event, unless it closes something.
+        let is_free = self.menu.open.is_none() && self.present.is_none() && !pane.picture.cut_tool;
+        let arrow = pane
+            .arrows
+            .event_under(pointer)
+            .filter(|_| is_free && matches!(command, Command::Unselect));
+        self.execute(
+            arrow.map_or(command, |index| Command::Stage(StageCommand::VisitEvent(index))),
+        );
+        true
+    }
+
     /// Carries out a command for the stage; true if the page has to be rendered.
     pub fn execute_stage(&mut self, command: StageCommand) -> bool {
         let instant = self.browser.reduced_motion;
@@ -96,55 +158,6 @@ impl Model {
                 }
             }
         }
-        true
-    }
-
-    /// Handles a pointer event on the stage; true if the page has to be rendered.
-    pub fn point_at(&mut self, raw: PointerInput) -> bool {
-        if self.browser.embedded {
-            return false;
-        }
-        let before = (
-            self.panes.active().is_held(),
-            self.panes.active().gestures.is_pushing(),
-            self.panes.active().gestures.zoom(),
-        );
-        let swiped = self.swiped(&raw);
-        let drawing = self.panes.active().picture.cut_tool;
-        if let Some(pointer) = self.panes.active_mut().gestures.handle(raw, drawing)
-            && self.act_on_stage(pointer)
-        {
-            return true;
-        }
-        let busy = swiped || before.0 || self.panes.active().is_held();
-        busy || before.1 != self.panes.active().gestures.is_pushing()
-            || self.zoom_needs_render(before.2)
-    }
-
-    /// An animation frame of the gesture recogniser; true if the page has to be rendered.
-    pub fn tick_gestures(&mut self, stamp_ms: f64) -> bool {
-        let before = self.panes.active().gestures.zoom();
-        let pointer = self.panes.active_mut().gestures.tick(stamp_ms);
-        pointer.is_some_and(|it| self.act_on_stage(it)) || self.zoom_needs_render(before)
-    }
-
-    /// Passes a pointer event to what the stage shows; true if it has completed a gesture.
-    fn act_on_stage(&mut self, pointer: Pointer) -> bool {
-        if self.panes.active().is_design() {
-            return self.point_at_diagram(pointer);
-        }
-        let pane = self.panes.active_mut();
-        let Some(command) = pane.picture.point(pointer) else { return false };
-
-        // To gestures an arrow is mere ground, so it gets only the clicks that nothing else wants.
-        let is_free = self.menu.open.is_none() && self.present.is_none() && !pane.picture.cut_tool;
-        let arrow = pane
-            .arrows
-            .event_under(pointer)
-            .filter(|_| is_free && matches!(command, Command::Unselect));
-        self.execute(
-            arrow.map_or(command, |index| Command::Stage(StageCommand::VisitEvent(index))),
-        );
         true
     }
 

@@ -1,16 +1,22 @@
-//! The view state of the stage: the layout, its animation, and what the pointer drags.
+//! The view state of the stage: where its nodes are drawn. Nothing here uses a browser.
 //!
-//! Pointer events come in as points of the stage, and commands are returned. Nothing here uses a
-//! browser.
+//! Each of three layouts is derived from the one before:
+//!
+//! ```text
+//! home ──(partition, places)──► rest ──(drag, glide)──► shown
+//! ```
+//!
+//! While the user drags n0 away, only `shown` changes. The drop becomes a command (`input`), which gives the run a partition.
+//! [`Picture::follow`] then arranges `rest` again, and the nodes glide there.
+//!
+//! A role with too many nodes is drawn as one *node group*, beside a few of its nodes as *examples*.
 
 pub mod aim;
+mod input;
 #[cfg(test)]
 mod tests;
-use crate::command::{Command, Edit, Selection};
 use crate::session::Session;
-use crate::stage::hold::{Drag, Gesture, Hold};
-use crate::stage::pointer::{Pointer, Target};
-use kernel::action::{Action, Link};
+use crate::stage::hold::Hold;
 use kernel::ids::NodeId;
 use pattern::declare::Info;
 use pattern::labels::Labels;
@@ -18,11 +24,9 @@ use run::frame::Frame;
 use scenario::places::{self, Place};
 use std::rc::Rc;
 use std::sync::Arc;
-use view::geometry::{Point, clamp, polyline};
-use view::layout::places::{area, arranged};
+use view::geometry::{clamp, polyline};
+use view::layout::places::arranged;
 use view::layout::{DragTarget, Layout, at_home, node_group};
-use view::stage::gesture;
-use view::stage::gesture::DropEffect;
 
 /// The duration of the animation when nodes move to new positions.
 const GLIDE_MS: f64 = 250.0;
@@ -37,8 +41,9 @@ pub struct Picture {
     info: *const Info,
     /// The labels for which the layout has space.
     labels: Arc<Labels>,
-    /// The layout with all nodes at home, and where the user has put some instead.
+    /// The layout of a connected cluster that nobody has rearranged.
     home: Layout,
+    /// Where the user has dropped nodes.
     places: Vec<Place>,
     /// The layout without animation and drags.
     rest: Rc<Layout>,
@@ -47,7 +52,7 @@ pub struct Picture {
     glide: Option<Glide>,
     /// The selected node, which is always drawn, even if it belongs to a node group.
     selected: Option<NodeId>,
-    /// The nodes in node groups that were drawn individually in `rest`.
+    /// The nodes that `home` was asked to draw as examples.
     preferred: Vec<NodeId>,
     hold: Hold,
     /// Whether a press always begins to draw a cut.
@@ -115,35 +120,38 @@ impl Picture {
     pub fn follow(&mut self, session: &Session) {
         let (info, frame) = (session.info(), session.frame());
         let places = places::at(session.scenario(), frame);
-        let same_labels = self.labels == frame.labels;
-        let same_nodes = self.rest.nodes.len() == frame.nodes.len() && same_labels;
-        let same_info = std::ptr::eq(self.info, info);
-        let same_groups = self.rest.groups == frame.partition && self.places == places;
-        // Other members of a node group may now be drawn as examples.
-        if same_nodes && same_info && same_groups {
-            let grouped_roles = self.grouped_roles();
-            let preferred = node_group::examples(frame, &grouped_roles, self.selected);
-            if preferred == self.preferred || grouped_roles.is_empty() {
-                return;
-            }
+        let same_nodes = self.rest.nodes.len() == frame.nodes.len() && self.labels == frame.labels;
+        let same_arrangement = self.rest.groups == frame.partition && self.places == places;
+        let is_unchanged = same_nodes && same_arrangement && std::ptr::eq(self.info, info);
+        if is_unchanged && !self.wants_other_examples(frame) {
+            return;
         }
+
         self.info = info;
         self.labels = Arc::clone(&frame.labels);
         self.preferred = preferred(info, frame, self.size, self.selected);
         self.home = home(info, frame, self.size, &self.preferred);
         self.places = places;
         let rest = arranged(&self.home, &frame.partition, &self.places);
-        if same_nodes && same_info && same_groups && rest.drawn == self.rest.drawn {
+        // Other examples were wanted, but the same nodes are drawn.
+        if is_unchanged && rest.drawn == self.rest.drawn {
             return;
         }
+
         let glides = same_nodes
+            && !same_arrangement
             && rest.nodes != self.shown.nodes
-            && !same_groups
             && !self.instant
             && self.dragged().is_none();
         self.glide = glides.then(|| Glide { from: Rc::clone(&self.shown), since_ms: None });
         self.rest = Rc::new(rest);
         self.show();
+    }
+
+    /// Whether other nodes of a node group have become the interesting ones, for example by crashing.
+    fn wants_other_examples(&self, frame: &Frame) -> bool {
+        let roles = self.grouped_roles();
+        !roles.is_empty() && node_group::examples(frame, &roles, self.selected) != self.preferred
     }
 
     /// Sets the node that is always drawn, even if it belongs to a node group.
@@ -206,93 +214,9 @@ impl Picture {
         self.hold.stroke().map(polyline).or_else(|| self.aimed_stroke())
     }
 
-    /// Handles a pointer event, and returns the command of a completed gesture.
-    pub fn point(&mut self, pointer: Pointer) -> Option<Command> {
-        let was_dragging = self.dragged().is_some();
-        let gesture = self.hold.point(pointer, self.cut_tool);
-        if let Some(drag) = self.hold.drag() {
-            // Shows what a drop at the pointer would do. That stays until the pointer moves again.
-            let at = self.centre(drag);
-            let (effect, _) = gesture::put_down(&self.rest, &self.home, drag.grip, at);
-            let groups = gesture::groups_after(&self.rest, effect);
-            (self.shown, self.glide) = (Rc::new(self.rest.held(&groups, drag.grip, at)), None);
-        } else if was_dragging {
-            // Animate the dragged thing from here to its new position.
-            if matches!(gesture, Some(Gesture::Drop(_))) && !self.instant {
-                self.glide = Some(Glide { from: Rc::clone(&self.shown), since_ms: None });
-            }
-            self.show();
-        }
-        match gesture? {
-            Gesture::Click(target, at) => Some(self.click(target, at)),
-            Gesture::Drop(drag) => self.drop(drag.grip, self.centre(drag)),
-            Gesture::Stroke(points, one_way) => self.cut(&points, one_way),
-            // Only cards have handles.
-            Gesture::Wire(..) => None,
-        }
-    }
-
-    /// The centre of what is dragged, which keeps its distance from the pointer.
-    fn centre(&self, Drag { grip, from, at }: Drag) -> Point {
-        at + (area(&self.rest, grip).centre() - from)
-    }
-
-    fn click(&self, target: Target, at: Point) -> Command {
-        match target {
-            Target::Node(node) => Command::Open(Selection::Node(node), self.shown.at(node)),
-            Target::Message(id) => Command::Open(Selection::Message(id), at),
-            Target::Link(from, to) => Command::Open(Selection::Link(from, to), at),
-            Target::NodeGroup(index) => Command::Open(Selection::NodeGroup(index), at),
-            Target::Fault => Command::Heal,
-            Target::Ground | Target::Handle(_) => Command::Unselect,
-        }
-    }
-
-    /// The command for dropping something at a point.
-    fn drop(&self, grip: DragTarget, at: Point) -> Option<Command> {
-        match gesture::put_down(&self.rest, &self.home, grip, at) {
-            (effect, Some(place)) => Some(Command::Edit(Edit::Drop(action(effect), place))),
-            (effect, None) => drop_command(effect),
-        }
-    }
-
     /// Deselects the link that was selected by keyboard.
     pub fn lose_aim(&mut self) {
         self.aim = None;
-    }
-
-    /// The command that moves something to the next partition on the right or left.
-    pub fn move_sideways(&self, grip: DragTarget, right: bool) -> Option<Command> {
-        drop_command(gesture::move_sideways(&self.rest, grip, right))
-    }
-
-    /// The command that moves something to a partition, by its index from the left; `None`
-    /// reconnects it to all nodes.
-    pub fn join(&self, grip: DragTarget, island: Option<usize>) -> Option<Command> {
-        drop_command(gesture::join(&self.rest, grip, island))
-    }
-
-    /// The command that partitions a node or a node group from all others.
-    pub fn isolate(&self, grip: DragTarget) -> Option<Command> {
-        drop_command(gesture::isolate(&self.rest, grip))
-    }
-
-    /// The command for a stroke: a partition if it separates the servers completely, otherwise cuts
-    /// of single links.
-    fn cut(&self, points: &[Point], one_way: bool) -> Option<Command> {
-        let crossed = gesture::crossed(&self.rest, points);
-        if crossed.is_empty() {
-            return None;
-        }
-        let split = gesture::split(&self.rest, &crossed);
-        let action = if split.groups.is_empty() || one_way {
-            let link =
-                |(from, to): &(NodeId, NodeId)| Link { from: *from, to: *to, both: !one_way };
-            Action::Cut(gesture::all_behind(&self.rest, &crossed).iter().map(link).collect())
-        } else {
-            Action::Partition(split.groups)
-        };
-        Some(Command::Edit(Edit::Act(action)))
     }
 
     /// Updates the drawn layout from the one at rest and the drag.
@@ -305,19 +229,6 @@ impl Picture {
         {
             self.shown = Rc::new(self.shown.on_the_way(&glide.from, 0.0));
         }
-    }
-}
-
-/// The command for a drop.
-fn drop_command(drop: DropEffect) -> Option<Command> {
-    action(drop).map(|action| Command::Edit(Edit::Act(action)))
-}
-
-fn action(drop: DropEffect) -> Option<Action> {
-    match drop {
-        DropEffect::Stay => None,
-        DropEffect::Heal => Some(Action::Heal(Vec::new())),
-        DropEffect::Partition(groups) => Some(Action::Partition(groups)),
     }
 }
 

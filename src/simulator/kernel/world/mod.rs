@@ -248,12 +248,15 @@ impl World {
         let steps = self.steps;
         let until = action.unwrap_or(Time::NEVER);
         while !self.is_event_next(action) {
-            let goes_on = action.is_some() || self.queue.count() > 0 || self.alarms.has_deadline();
             // Polls alone would keep a finished run going forever.
-            match action {
-                _ if goes_on && self.alarms.is_due(until) => self.pass_alarm(env),
-                Some(at) => self.pass_action(env, at),
-                None => return ControlFlow::Break(false),
+            let has_more_than_polls =
+                action.is_some() || self.queue.count() > 0 || self.alarms.has_deadline();
+            if has_more_than_polls && self.alarms.is_due(until) {
+                self.pass_alarm(env);
+            } else if let Some(at) = action {
+                self.pass_action(env, at);
+            } else {
+                return ControlFlow::Break(false);
             }
             if self.steps != steps {
                 return ControlFlow::Break(true);
@@ -277,12 +280,16 @@ impl World {
                 }
                 self.pass_event(env);
             }
-            let alarm = self.alarms.is_due(until);
-            match action {
-                _ if (alarm || action.is_some()) && stops(self) => return false,
-                _ if alarm => self.pass_alarm(env),
-                Some(at) => self.pass_action(env, at),
-                None => return true,
+
+            let is_alarm_due = self.alarms.is_due(until);
+            if (is_alarm_due || action.is_some()) && stops(self) {
+                return false;
+            } else if is_alarm_due {
+                self.pass_alarm(env);
+            } else if let Some(at) = action {
+                self.pass_action(env, at);
+            } else {
+                return true;
             }
         }
     }

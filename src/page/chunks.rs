@@ -7,23 +7,22 @@
 //! Each chunk needs those above it in this tree, and shared code goes into the lowest common ancestor.
 //!
 //! ```text
-//! main file             plays a run and shows the stage
-//! ├─ raft               the opening scenario needs no third file
-//! └─ drag               partitions, cuts and heals while the rest is on its way
-//!    │                  (everything below needs `shared`, its only child)
-//!    shared             reads scenarios and links; what patterns share
-//!    ├─ opener          for a link or a saved scenario
-//!    ├─ each pattern    with its stories, when it is opened
-//!    ├─ design          with the combinations and incidents
-//!    │  └─ import       when another tool's file is opened
-//!    └─ rest            after the first picture: menus, the timeline, the state machine, and what Watch shows
-//!       └─ search       what workers do: searches and reviews
-//!          ├─ tools     after the rest: the other panels, the canvas, the gallery, help, the tour, the dialog of the import, the space-time diagram
-//!          │  └─ editor when the text of a design is shown
-//!          └─ share     after the tools: the dialog for sharing, and the exports
+//! main file                plays a run and shows the stage
+//! ├─ raft                  the opening scenario needs no third file
+//! └─ drag                  partitions, cuts and heals while the rest is on its way
+//!    └─ shared             reads scenarios and links; what patterns share
+//!       ├─ opener          for a link or a saved scenario
+//!       ├─ each pattern    with its stories, when it is opened
+//!       ├─ design          with the combinations and incidents
+//!       │  └─ import       when another tool's file is opened
+//!       └─ rest            after the first picture: menus, the timeline, the state machine, and what Watch shows
+//!          └─ search       what workers do: searches and reviews
+//!             ├─ tools     after the rest: the other panels, the canvas, the gallery, help, the tour, the dialog of the import, the space-time diagram
+//!             │  └─ editor when the text of a design is shown
+//!             └─ share     after the tools: the dialog for sharing, and the exports
 //! ```
 //!
-//! - **The build only has steps that save at least 5 % of the first visit**. Trunk has no hook between the linker and
+//! - **xtask splits the binary.** A step of the build has to save 5 % of the first visit. Trunk has no hook between the linker and
 //!   wasm-bindgen, so xtask stands in for wasm-bindgen and splits first (`xtask/src/split.rs`). The splitter has no
 //!   option for a tree, so one of its functions is patched when it is installed.
 //! - **Nothing competes with the first picture.** The opening scenario is a value, not a text to parse, and only its

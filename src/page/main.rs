@@ -6,6 +6,9 @@
 //! [`effects`] and most of the views belong to a chunk that
 //! is loaded later ([`chunks`]).
 //!
+//! `static/boot.js` calls [`main`], which finds what to open ([`startup`]) and mounts the root. After the first picture, the
+//! chunks `drag` and `rest` are loaded.
+//!
 //! # Design
 //!
 //! - **Playback is drawn at four rates.** Every animation frame moves the cursor and the messages, bypassing Yew. A

@@ -58,11 +58,11 @@ fn start(sources: StartupSources, open: Open) -> Start {
     }
 }
 
-/// Loads the interactive chunk while the run is visible already.
+/// Loads the chunks `drag` and `rest`, which make the page interactive, while the run is visible already.
 async fn load_interactive(inbox: Callback<Msg>) {
     gloo_timers::future::TimeoutFuture::new(FIRST_PICTURE_MS).await;
 
-    // It is a part of the interactive chunk too, which reports a failure.
+    // `drag` arrives first. Its failure is ignored here, because `rest` needs it too and reports that.
     let early = inbox.clone();
     spawn_local(async move {
         chunks::drag().await.into_iter().for_each(|update| early.emit(Msg::Drag(update)));

@@ -5,11 +5,11 @@
 //! statements ──► language::model::Model ──► blocks ──► observations ──► promises
 //! ```
 //!
-//! Take `on checkout: bank.charge; write orders` with `promise charged at most once`. The crate `language` has compiled
-//! these into a model. A request reaches a node of the service as a message, and `Design::handle` passes it to that kind of
-//! block in `blocks`, which runs the steps with what all kinds share in `runtime`: calls, timeouts, retries, pools. While
-//! the bank handles its call, it lists an *observation*, here the fact `charged` for this request. `promises` read that
-//! list and nothing else, and the node's next event clears it. If a retry yields the same fact again, the promise is broken.
+//! Take a shop with `on checkout: bank.charge`, a bank with `on charge: fact charged`, and `promise charged at most once`. The
+//! crate `language` has compiled these into a model. A request reaches a node of the shop as a message, and `Design::handle`
+//! passes it to that kind of block in `blocks`, which runs the steps with what all kinds share in `runtime`: calls, timeouts,
+//! retries, pools. While the bank handles its call, it lists an *observation*: the fact `charged` for this request. `promises`
+//! read that list and nothing else, and the node's next event clears it. If a retry yields the fact again, the promise is broken.
 //!
 //! `frontend` offers the language to scenarios. Pools, topics, locks, breakers, back-off, budgets and limiters are those of
 //! the patterns that explain them.
@@ -321,7 +321,7 @@ impl Pattern for Design {
         audit.observe(self, cluster, node);
     }
 
-    /// The promises look at nothing but observations.
+    /// An unchanged fingerprint skips the checks. They read only observations, so all events without any share one.
     fn fingerprint(&self, node: &Node, _: &Disk) -> Option<Digest> {
         node.observations.0.is_empty().then_some(Digest::EMPTY)
     }

@@ -189,8 +189,8 @@ fn target_of(event: &web_sys::Event) -> Target {
     element.map_or(Target::Ground, |it| under(&it))
 }
 
-/// The target that an element of the stage represents. The views mark their elements with the attributes below, and the
-/// first one that encloses the element wins.
+/// The target that an element of the stage represents. The views mark their elements with the attributes below, which are
+/// tried in order, each on the element and on all that enclose it.
 pub fn under(element: &Element) -> Target {
     let closest = |selector: &str| element.closest(selector).ok().flatten();
     if let Some(it) = closest(".flight") {

@@ -143,8 +143,8 @@ impl<P: Pattern> Scope<P> {
         Scope { after_crashes: true, ..self }
     }
 
-    /// A safety property about a rate is *pending*, and gets no tick, while the run misses it by too little to
-    /// tell. For a property about work, a doubt makes even the youngest work pending.
+    /// While `doubt` gives a reason, the property is *pending* and gets no tick: for example, a success rate is too close to
+    /// its target to judge. For a property about work, this applies however briefly the work has waited.
     pub const fn undecided(self, doubt: Doubt<P>) -> Scope<P> {
         Scope { undecided: Some(doubt), ..self }
     }

@@ -43,6 +43,7 @@ params! {
         /// How long a node that was answered waits for a new leader before it starts another election.
         coordinator_timeout: Duration = ms(500), "Coordinator timeout", in ms(1)..=secs(60);
     }
+    // Switches that are on by default: the field, its key, its label, and the property that breaks without it.
     safeguards {
         /// Without it, both leaders remain forever after a partition heals.
         yields = "yield", "Stepping down", breaks "gives-way";
@@ -349,7 +350,8 @@ pub struct Audit {
 }
 
 // `always` takes a check. `eventually` takes what is missing, its sentence, and how long it may be missing. `until` says when
-// a limitation is over, and `Scope` explains the clauses with a dot.
+// a limitation is over. `.subject` gives the reason why a property is not exercised, until its test is true once. `Scope`
+// explains the other clauses with a dot.
 properties! {
     const PROPERTIES: [Property<Bully>];
 

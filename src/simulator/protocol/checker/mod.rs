@@ -48,7 +48,8 @@ pub(crate) struct Occasion {
     pub(crate) trigger: Trigger,
 }
 
-/// Tells the world which properties apply, and which have unmet assumptions, so that a failure is a weak configuration.
+/// Tells the world which properties apply, and which are excused: if the parameters do not meet an assumption, breaking
+/// the property is reported as a *weak configuration*, not as a violation.
 pub(crate) fn prepare(conditions: &dyn Conditions, world: &mut World) {
     let network = world.links.usual().into();
     let mut applicable = 0;

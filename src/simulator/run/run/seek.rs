@@ -11,6 +11,9 @@
 //!
 //! When the checkpoints become too many or too large, every second one is dropped, and the spacing doubles. So memory is
 //! bounded, and a seek replays only a small share of the run.
+//!
+//! `here` is the state at the cursor. Three things move with it: *lines*, which are records as text; *scrapes*, which are
+//! samples of metrics; and the *window* of a run that keeps only nearby records, and leaves a *trail* of states instead.
 
 use std::rc::Rc;
 
@@ -24,8 +27,8 @@ use crate::checkpoint::Checkpoint;
 /// The maximum number of checkpoints. Beyond it, every second one is dropped. Each has the complete
 /// state of all nodes, which soon needs more memory than the records in between.
 const CHECKPOINTS_MAX: usize = 32;
-/// The maximum size of all checkpoints in bytes, and of all states near the cursor. So thousands of nodes
-/// have a few, and if messages pile up there may be none besides the start.
+/// The maximum size of all checkpoints in bytes, and of all states near the cursor, in a run without a window.
+/// So thousands of nodes have a few, and if messages pile up there may be none besides the start.
 pub(super) const CHECKPOINT_BYTES: u64 = 20_000_000;
 /// The initial distance between checkpoints in records. Replaying them takes a few milliseconds.
 /// Large clusters have fewer checkpoints, because copying all nodes takes longer than that.

@@ -1,6 +1,6 @@
 //! Moves cards to their pins, and finds the pin for a card that is dragged.
 //!
-//! Pins apply after the automatic layout and never feed into it, so pinning one card moves no other. A block has a pin
+//! Pins apply after the automatic layout and never feed into it, so a pin moves only the cards that it overlaps. A block has a pin
 //! for each of its regions, and a folded group has those of its first block.
 
 use language::quantity::Pin;

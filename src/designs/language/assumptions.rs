@@ -21,12 +21,7 @@ use run::syntax::unknown_name_error;
 
 use crate::text::settings::{Setting, Settings, Syntax, Value};
 
-/// The key of the aspects that are guesses.
-pub const ASSUMED: &str = "assumed";
-/// The key of the aspects that a person has settled.
-pub const CONFIRMED: &str = "confirmed";
-/// The key of the callers that a person has ruled out.
-pub const NOT_CALLED_BY: &str = "not-called-by";
+pub use crate::keys::key_name::{ASSUMED, CONFIRMED, NOT_CALLED_BY};
 
 pattern::macros::choices! {
     /// Something about a block or an edge that can be a guess.

@@ -21,8 +21,12 @@
 //! assert_eq!(design.model.deadline(PromiseId::RECOVERY), Some(kernel::time::Duration::secs(5)));
 //! ```
 //!
-//! The other modules describe designs. [`profiles`] has the settings of real products. [`origins`] says which imported file
-//! states a setting. [`assist`] serves the text editor.
+//! | for | modules |
+//! |---|---|
+//! | reading a design | [`quantity`] and [`limits`]; [`keys`] of settings, and [`profiles`] with those of real products; [`input`] to a running node |
+//! | what its text says besides | [`assumptions`], [`decisions`] about findings, the imported files that are its [`origins`], which settings are [`written`] |
+//! | changing it | [`assist`] for the text editor, [`flow`] for a request's steps, [`authoring`] for programs |
+//! | advising on it | what real [`products`] allow, and the [`caveats`] of their profiles |
 //!
 //! The page loads the parser on demand, with the chunk `design`. Code of other chunks goes through the [`Toolkit`], as
 //! [`model_of`] does.
@@ -37,6 +41,7 @@ pub mod edit;
 pub mod editor;
 pub mod flow;
 pub mod input;
+pub mod keys;
 pub mod limits;
 pub mod model;
 pub mod origins;

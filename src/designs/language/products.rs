@@ -4,6 +4,7 @@
 //! Other settings are possible if they are up to the application or the deployment.
 
 use crate::edit::{self, Edit, Effect, Rewrite, Target};
+use crate::keys::{self, key_name};
 use crate::profiles::{Control, Freedom, Subject};
 use crate::text::settings::{Setting, Value};
 use crate::text::tree::{Kind, Position, Request, Step, Tree};
@@ -26,7 +27,8 @@ pub fn obstacle(tree: &Tree, edit: &Edit) -> Option<String> {
         }
 
         let Target::Edge { to, .. } = target else { return None };
-        let retries_less = key == "retries" && value.parse().ok() <= subject.settings.count(key);
+        let retries_less = key == key_name::RETRIES
+            && value.parse().ok() <= subject.settings.optional(keys::RETRIES);
         (!control.refusal_for_writes.is_empty() && !retries_less && writes(tree, to))
             .then(|| control.refusal_for_writes.into())
     };
@@ -34,7 +36,7 @@ pub fn obstacle(tree: &Tree, edit: &Edit) -> Option<String> {
         Effect::Set(target, change) => refusal(target, &change.key, &change.value),
         // A store without isolation levels has no row locks either.
         Effect::Rewrite(_, Rewrite::Transaction { stores }) => stores.iter().find_map(|store| {
-            refusal(&Target::Block(Kind::Store, store.clone()), "isolation", "serializable")
+            refusal(&Target::Block(Kind::Store, store.clone()), key_name::ISOLATION, "serializable")
         }),
         _ => None,
     }
@@ -67,8 +69,9 @@ pub fn configuration(tree: &Tree, edits: &[Edit]) -> Vec<String> {
             continue;
         };
         let Some((profile, control)) = subject.control(&setting) else { continue };
-        let scaled = changes.clone().find(|(of, other)| *of == target && other.key == "replicas");
-        let replicas = scaled.map_or(subject.settings.count("replicas"), |(_, replicas)| {
+        let scaled =
+            changes.clone().find(|(of, other)| *of == target && other.key == key_name::REPLICAS);
+        let replicas = scaled.map_or(subject.settings.optional(keys::REPLICAS), |(_, replicas)| {
             replicas.value.parse().ok()
         });
 

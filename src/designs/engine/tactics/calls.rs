@@ -2,6 +2,7 @@
 
 use kernel::time::Duration;
 use language::edit::{Edit, Problem};
+use language::keys;
 
 use super::site::{Edits, Site, Sizes, any, guarded, when};
 use super::survey::{Handler, Link, round};
@@ -64,20 +65,22 @@ fn with_timeouts<'a>(site: &Site<'a>, policy: &dyn Fn(&Link<'a>) -> Option<Edit>
 }
 
 pub fn fallback(site: &Site) -> Sizes {
-    with_timeouts(site, &|link| link.set("fallback", "on").filter(|_| link.has("optional")))
+    with_timeouts(site, &|link| link.set(keys::FALLBACK, "on").filter(|_| link.has(keys::OPTIONAL)))
 }
 
 /// Whether a caller might do without the block, although the design does not say so.
 pub fn may_be_optional(site: &Site) -> bool {
-    site.calls().any(|link| !link.has("optional") && site.survey.may_be_optional(link))
+    site.calls().any(|link| !link.has(keys::OPTIONAL) && site.survey.may_be_optional(link))
 }
 
 /// Whether a failover ends while the callers could still wait for it.
 pub fn can_bridge_failover(site: &Site) -> bool {
     let settings = &site.to.block.settings;
     // Without a setting, a failover takes about a second.
-    let failover =
-        settings.optional("failover").or(settings.optional("leader")).unwrap_or(Duration::secs(1));
+    let failover = settings
+        .optional(keys::FAILOVER)
+        .or(settings.optional(keys::LEADER))
+        .unwrap_or(Duration::secs(1));
     site.calls().next().is_some() && site.calls().all(|link| failover < allowed(site, link))
 }
 
@@ -98,7 +101,7 @@ pub fn retries(site: &Site) -> Sizes {
     let size = |(count, budget, size): (u64, &str, Timeout)| {
         // All attempts together have to end before the callers give up.
         let timeouts = site.calls().map(|link| time_out(site, link, size));
-        let budgets = site.calls().map(|link| link.add("budget", budget));
+        let budgets = site.calls().map(|link| link.add(keys::BUDGET, budget));
         guarded(site.calls().map(|link| link.retry(count)), timeouts.chain(budgets))
     };
     when(site.has_room(), [(2, "20%", Medium), (2, "20%", Short), (3, "50%", Short)].map(size))
@@ -115,14 +118,16 @@ pub fn cache_timeout(site: &Site) -> Sizes {
             link.time_out_after(Duration::millis(millis).max(link.metrics.usual(500) * 5))
         }))
     };
-    let breakers = site.calls().map(|link| link.add("breaker", "50%/20/5s"));
+    let breakers = site.calls().map(|link| link.add(keys::BREAKER, "50%/20/5s"));
     when(site.to.is(Kind::Cache), [size(100), size(50), guarded(size(50), breakers)])
 }
 
 /// A timeout for deliveries of this many times the longest job.
 pub fn outlast_jobs(site: &Site, factor: u64) -> Edits {
     let job = site.to.metrics.failing.latency.max().max(site.to.metrics.usual(999));
-    any(site.deliveries().map(|link| link.set("timeout", round(job.max(link.timeout()) * factor))))
+    any(site
+        .deliveries()
+        .map(|link| link.set(keys::TIMEOUT, round(job.max(link.timeout()) * factor))))
 }
 
 /// Only healthy calls give the size. A timeout above the latency of a fault would fit that one fault.
@@ -135,7 +140,7 @@ pub fn longer_timeout(site: &Site) -> Sizes {
     let usual = site.to.metrics.usual(999);
     let size = |factor: u64| {
         let tight = site.calls().filter(|link| link.timeout() <= usual);
-        any(tight.map(|link| link.set("timeout", round(usual * factor))))
+        any(tight.map(|link| link.set(keys::TIMEOUT, round(usual * factor))))
     };
     // A latency that comes from queueing is not normal, and grows with the timeout.
     when(site.has_room(), [1, 2].map(size))
@@ -143,14 +148,17 @@ pub fn longer_timeout(site: &Site) -> Sizes {
 
 pub fn breaker(site: &Site) -> Sizes {
     with_timeouts(site, &|link| {
-        link.add("breaker", "50%/10/5s").filter(|_| !link.from.is(Kind::Load))
+        link.add(keys::BREAKER, "50%/10/5s").filter(|_| !link.from.is(Kind::Load))
     })
 }
 
 pub fn earlier_probe(site: &Site) -> Sizes {
     let sooner = |link: &Link, reset| {
-        let trip = link.settings.optional::<Trip>("breaker").filter(|trip| trip.reset > reset)?;
-        link.set("breaker", values::print(Syntax::Breaker, &Value::Breaker(Trip { reset, ..trip })))
+        let trip = link.settings.optional(keys::BREAKER).filter(|trip| trip.reset > reset)?;
+        link.set(
+            keys::BREAKER,
+            values::print(Syntax::Breaker, &Value::Breaker(Trip { reset, ..trip })),
+        )
     };
     [5, 2].map(|secs| any(site.calls().map(|link| sooner(link, Duration::secs(secs))))).into()
 }
@@ -158,7 +166,7 @@ pub fn earlier_probe(site: &Site) -> Sizes {
 /// Bulkheads that leave some of the caller's workers, connections and memory free, and have room for the usual calls.
 fn bulkheads<'a>(site: &Site<'a>, links: &[&Link<'a>]) -> Sizes {
     let limit = |link: &Link, quarters: u64| {
-        let usual = link.metrics.concurrency().div_ceil(link.from.count("replicas"));
+        let usual = link.metrics.concurrency().div_ceil(link.from.count(keys::REPLICAS));
         let others = site
             .survey
             .callees(link.from.name())
@@ -166,13 +174,13 @@ fn bulkheads<'a>(site: &Site<'a>, links: &[&Link<'a>]) -> Sizes {
             .filter(|other| other.to.name() != link.to.name());
         let full = others
             .filter(|other| other.metrics.is_saturated())
-            .filter_map(|other| other.settings.count("pool"));
+            .filter_map(|other| other.settings.optional(keys::POOL));
         let limits = full.map(u64::from).chain(link.from.requests_in_memory());
-        let size = limits.fold(link.from.count("workers"), u64::min) * quarters / 4;
-        link.set("bulkhead", size).filter(|_| size > usual)
+        let size = limits.fold(link.from.count(keys::WORKERS), u64::min) * quarters / 4;
+        link.set(keys::BULKHEAD, size).filter(|_| size > usual)
     };
     let size = |(quarters, size)| {
-        let unbounded = links.iter().filter(|link| !link.has("timeout"));
+        let unbounded = links.iter().filter(|link| !link.has(keys::TIMEOUT));
         guarded(
             links.iter().map(|link| limit(link, quarters)),
             unbounded.map(|link| time_out(site, link, size)),
@@ -196,21 +204,21 @@ pub fn bound_calls(site: &Site) -> Sizes {
 
 /// A budget for each layer that retries, since each can keep up an overload by itself.
 pub fn budgets(site: &Site) -> Edits {
-    any(site.path().filter(|link| link.retries() > 0).map(|link| link.add("budget", "10%")))
+    any(site.path().filter(|link| link.retries() > 0).map(|link| link.add(keys::BUDGET, "10%")))
 }
 
 /// The edit that lets this many requests wait for each worker.
 pub fn short_queue(site: &Site, each: u64) -> Option<Edit> {
-    let length = each * site.to.count("workers");
-    site.to.set("queue", length).filter(|_| length < site.to.count("queue"))
+    let length = each * site.to.count(keys::WORKERS);
+    site.to.set(keys::QUEUE, length).filter(|_| length < site.to.count(keys::QUEUE))
 }
 
 pub fn retry_budget(site: &Site) -> Sizes {
     let retrying = || site.path().filter(|link| link.metrics.retries() > 0);
     // The default back-off has jitter already.
     let jitter = retrying()
-        .filter(|link| link.has("backoff"))
-        .map(|link| link.set("backoff", "full(200ms..5s)"));
+        .filter(|link| link.has(keys::BACKOFF))
+        .map(|link| link.set(keys::BACKOFF, "full(200ms..5s)"));
     let budget = guarded(budgets(site), jitter);
     when(
         retrying().next().is_some(),
@@ -223,7 +231,7 @@ pub fn fewer_retries(site: &Site) -> Sizes {
     let size = |innermost| {
         let retrying = site.path().filter(|link| link.retries() > 0).enumerate();
         any(retrying
-            .map(|(layer, link)| link.set("retries", if layer == 0 { innermost } else { 0 })))
+            .map(|(layer, link)| link.set(keys::RETRIES, if layer == 0 { innermost } else { 0 })))
     };
     // One retry also finds another replica, so it only goes if there are no more.
     let has_more = site.path().any(|link| link.retries() > 1);
@@ -231,6 +239,7 @@ pub fn fewer_retries(site: &Site) -> Sizes {
 }
 
 pub fn deadline(site: &Site) -> Sizes {
-    let shortest = site.path().filter(|link| link.has("timeout")).min_by_key(|link| link.timeout());
-    vec![vec![shortest.and_then(|link| link.add("deadline", round(link.timeout())))]]
+    let shortest =
+        site.path().filter(|link| link.has(keys::TIMEOUT)).min_by_key(|link| link.timeout());
+    vec![vec![shortest.and_then(|link| link.add(keys::DEADLINE, round(link.timeout())))]]
 }

@@ -2,12 +2,14 @@
 
 use kernel::time::Duration;
 use language::edit::{Edit, Problem};
+use language::keys::{self};
 
 use super::calls::{bound_calls, budgets, short_queue};
 use super::site::{Edits, Site, Sizes, any, guarded, when};
 use super::survey::{Handler, Link, Part, longest, round};
 use crate::quantity::{Autoscale, Keys};
 use crate::text::settings::{Syntax, Value};
+use crate::text::tables::{Polling, Signal};
 use crate::text::tree::{Kind, Request, Source};
 use crate::text::values;
 
@@ -24,26 +26,29 @@ pub fn admission(site: &Site) -> Sizes {
     let to = site.to;
     let limit = |workers: u64, queue: u64| {
         let lower = |key, most: u64| to.set(key, to.count(key).min(most));
-        guarded([lower("workers", workers), lower("queue", queue)], budgets(site))
+        guarded([lower(keys::WORKERS, workers), lower(keys::QUEUE, queue)], budgets(site))
     };
     if site.has(Problem::Crash) {
         let fitting = to.requests_in_memory().map(|room| {
-            let workers = to.count("workers").min(room / 2).max(1);
+            let workers = to.count(keys::WORKERS).min(room / 2).max(1);
             limit(workers, room.saturating_sub(workers) * 3 / 4)
         });
         return bound_calls(site).into_iter().chain(fitting).collect();
     }
-    let needed =
-        to.metrics.concurrency().div_ceil(to.count("replicas").max(1)).max(to.count("cores"));
-    when(to.has("slowdown"), [2 * needed, needed].map(|workers| limit(workers, 4 * workers)))
+    let needed = to
+        .metrics
+        .concurrency()
+        .div_ceil(to.count(keys::REPLICAS).max(1))
+        .max(to.count(keys::CORES));
+    when(to.has(keys::SLOWDOWN), [2 * needed, needed].map(|workers| limit(workers, 4 * workers)))
 }
 
 /// Whether a cache would answer most calls: they only read, few keys repeat, and nothing changes the answers.
 pub fn is_cacheable<'a>(site: &Site<'a>) -> bool {
     let Site { survey, to, .. } = *site;
     let repeats_keys = |load: Part| {
-        let keys = load.block.settings.optional::<Keys>("keys");
-        load.has("hot")
+        let keys = load.block.settings.optional(keys::KEYS);
+        load.has(keys::HOT)
             || keys.is_some_and(|keys| matches!(keys, Keys::Zipf(_)) || keys.count() <= FEW_KEYS)
     };
     let is_uncached_query = |link: &Link<'a>| {
@@ -60,16 +65,16 @@ pub fn is_cacheable<'a>(site: &Site<'a>) -> bool {
 
 /// Whether a cache in front of the block fails with it.
 pub fn has_strict_cache(site: &Site) -> bool {
-    site.survey.caches(site.to.name()).iter().any(|cache| !cache.has("stale-on-error"))
+    site.survey.caches(site.to.name()).iter().any(|cache| !cache.has(keys::STALE_ON_ERROR))
 }
 
 pub fn single_flight(site: &Site) -> Sizes {
     let caches = site.survey.caches(site.to.name());
-    let coalesced = any(caches.iter().map(|cache| cache.set("single-flight", "on")));
+    let coalesced = any(caches.iter().map(|cache| cache.set(keys::SINGLE_FLIGHT, "on")));
     // Nobody waits for an entry that is refreshed before it expires.
     let early = caches.iter().filter(|cache| !cache.is_faulty).map(|cache| {
-        let ttl = longest(cache.block.settings.get("ttl"));
-        cache.set("early", round(Duration(ttl.0 / 5)))
+        let ttl = longest(cache.block.settings.get(keys::TTL));
+        cache.set(keys::EARLY, round(Duration(ttl.0 / 5)))
     });
     vec![
         coalesced.clone(),
@@ -79,14 +84,14 @@ pub fn single_flight(site: &Site) -> Sizes {
 }
 
 pub fn cache_size(site: &Site) -> Sizes {
-    let keys = site.loads().filter_map(|load| load.block.settings.optional::<Keys>("keys"));
+    let keys = site.loads().filter_map(|load| load.block.settings.optional(keys::KEYS));
     let keys = keys.map(|keys| i64::from(keys.count())).max().unwrap_or(0);
     let small = site
         .survey
         .caches(site.to.name())
         .into_iter()
-        .filter(|cache| cache.block.settings.get::<i64>("size") < keys);
-    vec![any(small.map(|cache| cache.set("size", keys)))]
+        .filter(|cache| cache.block.settings.get(keys::SIZE) < keys);
+    vec![any(small.map(|cache| cache.set(keys::SIZE, keys)))]
 }
 
 /// At the operation itself, or else at the pool of a caller that does nothing else there.
@@ -98,13 +103,16 @@ pub fn concurrency_limit(site: &Site) -> Sizes {
         !link.from.is(Kind::Balancer) && users.all(|handler| site.is_noisy(handler))
     };
     let at_operation = |share| {
-        any(site.handlers().filter(is_expensive).map(|handler| handler.set("concurrency", share)))
+        any(site
+            .handlers()
+            .filter(is_expensive)
+            .map(|handler| handler.set(keys::CONCURRENCY, share)))
     };
     let at_pool = |share: u64| {
-        let limit = |link: &Link| link.set("pool", (share / link.from.most_replicas()).max(1));
+        let limit = |link: &Link| link.set(keys::POOL, (share / link.from.most_replicas()).max(1));
         any(site.calls().filter(is_own).map(limit))
     };
-    let shares = [2, 4].map(|divisor| site.to.count("workers").div_ceil(divisor));
+    let shares = [2, 4].map(|divisor| site.to.count(keys::WORKERS).div_ceil(divisor));
     [shares.map(at_operation), shares.map(at_pool)].concat()
 }
 
@@ -113,7 +121,10 @@ pub fn quota(site: &Site) -> Sizes {
     let limit = |link: &Link, percent: u64| {
         let healthy = link.metrics.healthy;
         let rate = (healthy.requests * percent * 10_000).div_ceil(healthy.time.0.max(1)).max(1);
-        link.set("limit", format!("{}/s", if rate > 5 { rate.next_multiple_of(5) } else { rate }))
+        link.set(
+            keys::LIMIT,
+            format!("{}/s", if rate > 5 { rate.next_multiple_of(5) } else { rate }),
+        )
     };
     // A quota leaves room for the usual traffic, unless that is the problem.
     let percents = if noisy.is_faulty { [200, 150, 110] } else { [100, 50, 25] };
@@ -123,13 +134,14 @@ pub fn quota(site: &Site) -> Sizes {
 
 pub fn scaling_signal(site: &Site) -> Sizes {
     let waits = site.survey.callees(site.to.name()).iter().any(|link| link.metrics.is_slow());
-    let is_blind = site.to.has("autoscale") && site.to.is_set_to("signal", "cpu") && waits;
-    when(is_blind, [vec![site.to.set("signal", "workers")]])
+    let is_blind =
+        site.to.has(keys::AUTOSCALE) && site.to.is_set_to(keys::SIGNAL, Signal::Cpu) && waits;
+    when(is_blind, [vec![site.to.set(keys::SIGNAL, "workers")]])
 }
 
 fn rescale(part: Part, change: impl Fn(Autoscale) -> Autoscale) -> Option<Edit> {
-    let scale = change(part.block.settings.optional("autoscale")?);
-    part.set("autoscale", values::print(Syntax::Autoscale, &Value::Autoscale(scale)))
+    let scale = change(part.block.settings.optional(keys::AUTOSCALE)?);
+    part.set(keys::AUTOSCALE, values::print(Syntax::Autoscale, &Value::Autoscale(scale)))
 }
 
 /// Keeps at least this many replicas running, with or without an autoscaler.
@@ -139,15 +151,14 @@ pub fn resize(part: Part, replicas: u64) -> Edits {
         let least = scale.least.max(replicas.try_into().unwrap_or_default());
         Autoscale { least, most: scale.most.max(least + least.div_ceil(2)), ..scale }
     });
-    let ceiling = part.raise("max-replicas", replicas).filter(|_| part.has("max-replicas"));
-    any([bounds, part.raise("replicas", replicas), ceiling])
+    let ceiling = part.raise(keys::MAX_REPLICAS, replicas).filter(|_| part.has(keys::MAX_REPLICAS));
+    any([bounds, part.raise(keys::REPLICAS, replicas), ceiling])
 }
 
 /// A third more replicas than a block has, then twice, three and four times as many.
 fn growth(part: Part) -> [u64; 4] {
-    let least =
-        part.block.settings.optional::<Autoscale>("autoscale").map_or(1, |scale| scale.least);
-    let now = part.count("replicas").max(least.into());
+    let least = part.block.settings.optional(keys::AUTOSCALE).map_or(1, |scale| scale.least);
+    let now = part.count(keys::REPLICAS).max(least.into());
     [now + now.div_ceil(3), 2 * now, 3 * now, 4 * now]
 }
 
@@ -155,17 +166,17 @@ pub fn headroom(site: &Site) -> Sizes {
     let to = site.to;
     let size = |replicas: u64| {
         // A partition has one consumer, which takes its events in turn.
-        let logs = site.deliveries().map(|link| link.from).filter(|log| log.has("partitions"));
+        let logs = site.deliveries().map(|link| link.from).filter(|log| log.has(keys::PARTITIONS));
         let partitions = logs.map(|log| {
-            let in_step = log.count("partitions") * replicas / to.count("replicas").max(1);
-            let is_serial = log.is_set_to("poll", "serial");
-            log.raise("partitions", if is_serial { replicas } else { in_step.max(replicas) })
+            let in_step = log.count(keys::PARTITIONS) * replicas / to.count(keys::REPLICAS).max(1);
+            let is_serial = log.is_set_to(keys::POLL, Polling::Serial);
+            log.raise(keys::PARTITIONS, if is_serial { replicas } else { in_step.max(replicas) })
         });
         guarded(resize(to, replicas), partitions)
     };
     // A higher maximum costs nothing until it is needed.
     let ceiling = vec![rescale(to, |scale| Autoscale { most: 2 * scale.most, ..scale })];
-    let scales = (to.is(Kind::Service) || to.is(Kind::Balancer)) && !to.has("leader");
+    let scales = (to.is(Kind::Service) || to.is(Kind::Balancer)) && !to.has(keys::LEADER);
     when(scales, [ceiling].into_iter().chain(growth(to).map(size)))
 }
 
@@ -189,11 +200,12 @@ pub fn read_replicas(site: &Site) -> Sizes {
         matches!(request, Request::Read(_, Some(Source::Replica | Source::Any)))
             && request.block().text == to.name()
     };
-    let is_spread = to.has("reads") || site.users().flat_map(Handler::requests).any(from_replica);
+    let is_spread =
+        to.has(keys::READS) || site.users().flat_map(Handler::requests).any(from_replica);
     let [more, twice, ..] = growth(to);
     when(
         is_spread && to.is_replicated(),
-        [more, twice].map(|replicas| vec![to.raise("replicas", replicas)]),
+        [more, twice].map(|replicas| vec![to.raise(keys::REPLICAS, replicas)]),
     )
 }
 
@@ -204,23 +216,24 @@ pub fn shares_queue(site: &Site) -> bool {
 
 /// A partition has one consumer, so further consumers are idle.
 pub fn partitions(site: &Site) -> Sizes {
-    let logs = site.deliveries().map(|link| link.from).filter(|log| log.has("partitions"));
-    vec![any(logs.map(|log| log.raise("partitions", site.to.count("replicas"))))]
+    let logs = site.deliveries().map(|link| link.from).filter(|log| log.has(keys::PARTITIONS));
+    vec![any(logs.map(|log| log.raise(keys::PARTITIONS, site.to.count(keys::REPLICAS))))]
 }
 
 pub fn workers(site: &Site) -> Sizes {
-    let more = |factor: u64| vec![site.to.set("workers", factor * site.to.count("workers"))];
+    let more =
+        |factor: u64| vec![site.to.set(keys::WORKERS, factor * site.to.count(keys::WORKERS))];
     when(site.to.is(Kind::Service) && site.trouble.caller.is_none(), [2, 4].map(more))
 }
 
 pub fn larger_pool(site: &Site) -> Sizes {
-    let limit = site.to.block.settings.count("max-connections").map_or(u64::MAX, u64::from);
+    let limit = site.to.block.settings.optional(keys::MAX_CONNECTIONS).map_or(u64::MAX, u64::from);
     let larger = |link: &Link, factor: u64| {
         let pool = link.pool()?;
         let free =
             limit.saturating_sub(site.survey.connections(site.to)) / link.from.most_replicas();
         let most = pool.saturating_add(free).min(link.from.most_requests());
-        link.set("pool", (pool * factor).min(most)).filter(|_| most > pool)
+        link.set(keys::POOL, (pool * factor).min(most)).filter(|_| most > pool)
     };
     when(
         site.trouble.caller.is_some(),
@@ -231,9 +244,9 @@ pub fn larger_pool(site: &Site) -> Sizes {
 pub fn smaller_pools(site: &Site) -> Sizes {
     let nodes: u64 = site.calls().map(|link| link.from.most_replicas()).sum();
     let size = |percent: u64| {
-        let share = (site.to.count("max-connections") * percent / 100 / nodes.max(1)).max(1);
-        any(site.calls().map(|link| link.set("pool", link.pool().unwrap_or(share).min(share))))
+        let share = (site.to.count(keys::MAX_CONNECTIONS) * percent / 100 / nodes.max(1)).max(1);
+        any(site.calls().map(|link| link.set(keys::POOL, link.pool().unwrap_or(share).min(share))))
     };
     // If possible, a tenth stays free for operators and for deploys.
-    when(site.to.has("max-connections"), [90, 100].map(size))
+    when(site.to.has(keys::MAX_CONNECTIONS), [90, 100].map(size))
 }

@@ -2,12 +2,14 @@
 
 use kernel::time::Duration;
 use language::edit::{Problem, Rewrite};
+use language::keys;
 use language::products::obstacle;
 
 use super::calls::outlast_jobs;
 use super::sequence::{self, Action};
 use super::site::{Edits, Site, Sizes, any, guarded, when};
 use super::survey::{Handler, Link, Part, longest, round};
+use crate::text::tables::Mode;
 use crate::text::tree::{Act, Claim, Fact, Kind, Name};
 use crate::text::values;
 
@@ -15,8 +17,11 @@ pub fn no_overlap(site: &Site) -> Sizes {
     let job = site.to;
     // A scheduler that stops waiting takes the run for ended.
     let impatient =
-        site.survey.callees(job.name()).into_iter().map(|link| link.set("timeout", "10min"));
-    vec![vec![job.set("no-overlap", "on")], guarded([job.set("no-overlap", "on")], impatient)]
+        site.survey.callees(job.name()).into_iter().map(|link| link.set(keys::TIMEOUT, "10min"));
+    vec![
+        vec![job.set(keys::NO_OVERLAP, "on")],
+        guarded([job.set(keys::NO_OVERLAP, "on")], impatient),
+    ]
 }
 
 /// The facts of an operation, each with the store that commits it, if one does.
@@ -50,7 +55,7 @@ fn last_hops<'a>(site: &Site<'a>) -> Vec<&'a Link<'a>> {
 }
 
 pub fn idempotency(site: &Site) -> Sizes {
-    let key = |link: &Link| [link.set("idempotent", "on"), link.set("key-ttl", "")];
+    let key = |link: &Link| [link.set(keys::IDEMPOTENT, "on"), link.set(keys::KEY_TTL, "")];
     let at_effect: Edits = last_hops(site).into_iter().flat_map(key).collect();
     let behind = site.links().flat_map(|link| site.survey.keys(link));
     let everywhere =
@@ -109,7 +114,7 @@ fn are_one_database(site: &Site, stores: &[Part]) -> bool {
         store
             .block
             .settings
-            .written("like")
+            .written(keys::LIKE)
             .map(|like| values::print(like.spec.syntax, &like.value))
     };
     !matches!(site.survey.claim, Some(Claim::Follows { .. }))
@@ -154,7 +159,10 @@ pub fn lacks_compensation(site: &Site) -> bool {
 
 pub fn primary(site: &Site) -> Sizes {
     let steps = site.rewrite(&Rewrite::Primary { store: site.name() });
-    when(site.to.is_replicated(), [any(steps.into_iter().chain([site.to.set("reads", "primary")]))])
+    when(
+        site.to.is_replicated(),
+        [any(steps.into_iter().chain([site.to.set(keys::READS, "primary")]))],
+    )
 }
 
 pub fn invalidation(site: &Site) -> Sizes {
@@ -165,44 +173,49 @@ pub fn invalidation(site: &Site) -> Sizes {
     let sizes = [late.clone(), guarded(late, short_ttl(site).concat())];
     // An entry that has expired in time is only stale because it is served on errors.
     let expires = |cache: Part| {
-        let ttl = longest(cache.block.settings.get("ttl"));
+        let ttl = longest(cache.block.settings.get(keys::TTL));
         matches!(site.survey.claim, Some(Claim::Staleness(_, bound)) if ttl <= *bound)
     };
-    when(!site.caches().all(|cache| cache.has("stale-on-error") && expires(cache)), sizes)
+    when(!site.caches().all(|cache| cache.has(keys::STALE_ON_ERROR) && expires(cache)), sizes)
 }
 
 pub fn short_ttl(site: &Site) -> Sizes {
     let Some(Claim::Staleness(_, bound)) = site.survey.claim else { return Vec::new() };
     let ttl = round(Duration(bound.0 / 2));
     vec![any(site.caches().flat_map(|cache| {
-        let shorter =
-            cache.set("ttl", ttl).filter(|_| ttl.0 < longest(cache.block.settings.get("ttl")));
-        [shorter, cache.set("sliding", ""), cache.set("stale-on-error", "")]
+        let shorter = cache
+            .set(keys::TTL, ttl)
+            .filter(|_| ttl.0 < longest(cache.block.settings.get(keys::TTL)));
+        [shorter, cache.set(keys::SLIDING, ""), cache.set(keys::STALE_ON_ERROR, "")]
     }))]
 }
 
 pub fn durable(site: &Site) -> Sizes {
-    vec![vec![site.to.set("storage", "durable")]]
+    vec![vec![site.to.set(keys::STORAGE, "durable")]]
 }
 
 pub fn synchronous(site: &Site) -> Sizes {
-    let sync = site.to.set("mode", "sync");
+    let sync = site.to.set(keys::MODE, "sync");
     when(
         site.to.is_replicated(),
-        [vec![sync.clone(), site.to.set("election", "arbiter")], vec![sync]],
+        [vec![sync.clone(), site.to.set(keys::ELECTION, "arbiter")], vec![sync]],
     )
 }
 
 pub fn majority(site: &Site) -> Sizes {
     let to = site.to;
     // Of two nodes, a majority is both. Only a third lets writes go on without one.
-    let has_enough = to.count("replicas") > 2 || to.is_set_to("mode", "sync");
-    let mode = [to.set("mode", "majority"), to.set("acks", "majority")];
+    let has_enough = to.count(keys::REPLICAS) > 2 || to.is_set_to(keys::MODE, Mode::Sync);
+    let mode = [to.set(keys::MODE, "majority"), to.set(keys::ACKS, "majority")];
     when(
         has_enough,
         [guarded(
             mode,
-            [to.raise("replicas", 3), to.set("election", "majority"), to.set("sync-timeout", "")],
+            [
+                to.raise(keys::REPLICAS, 3),
+                to.set(keys::ELECTION, "majority"),
+                to.set(keys::SYNC_TIMEOUT, ""),
+            ],
         )],
     )
 }
@@ -212,12 +225,12 @@ pub fn is_lossy(site: &Site) -> bool {
     site.to.is(Kind::Cache)
         || site
             .to
-            .set("mode", "sync")
+            .set(keys::MODE, "sync")
             .is_some_and(|edit| obstacle(site.survey.tree, &edit).is_some())
 }
 
 /// A token stops only the writes that come after one of the new holder, so an update can be lost all the same.
 pub fn fencing(site: &Site) -> Sizes {
     let is_enough = matches!(site.survey.claim, Some(Claim::NoOldLeader(_)));
-    when(is_enough, [vec![site.to.set("fencing", "on")]])
+    when(is_enough, [vec![site.to.set(keys::FENCING, "on")]])
 }

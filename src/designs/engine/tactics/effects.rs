@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use language::edit::{Edit, uses};
+use language::keys;
 
 use super::survey::{Handler, Link, Part, Survey};
 use crate::text::tree::{Act, Kind, Request, Step};
@@ -12,7 +13,7 @@ impl<'a> Survey<'a> {
     /// whole call is not enough, because an attempt can fail after some of its effects.
     pub fn keys(&self, link: &Link<'a>) -> Vec<Option<Edit>> {
         let keys =
-            self.effects(link).into_iter().filter_map(|effect| effect.set("idempotent", "on"));
+            self.effects(link).into_iter().filter_map(|effect| effect.set(keys::IDEMPOTENT, "on"));
         keys.map(Some).collect()
     }
 

@@ -2,6 +2,7 @@
 
 use kernel::time::Duration;
 use language::edit::{Edit, Problem, Rewrite, Target, setting};
+use language::keys::{self, key_name};
 
 use super::sequence::{self, Action, Event};
 use super::site::{Site, Sizes, any, guarded, when};
@@ -11,17 +12,18 @@ use crate::quantity::Span;
 use crate::text::tree::{Act, Kind, Step};
 
 pub fn prefetch(site: &Site) -> Sizes {
-    let workers = site.to.count("workers");
+    let workers = site.to.count(keys::WORKERS);
     let resize = |broker: Part, handler: Handler, divisor: u64| {
-        let stated = handler.operation.settings.count("prefetch");
-        let now = stated.or(broker.block.settings.count("prefetch")).map_or(workers, u64::from);
+        let stated = handler.operation.settings.optional(keys::PREFETCH);
+        let now =
+            stated.or(broker.block.settings.optional(keys::PREFETCH)).map_or(workers, u64::from);
         let size = match site.trouble.problem {
             Problem::Backlog => now.max(workers),
-            _ if broker.has("partitions") => now.div_ceil(divisor),
+            _ if broker.has(keys::PARTITIONS) => now.div_ceil(divisor),
             // The events of a queue only wait for each other if they outnumber the workers.
             _ => now.min(workers),
         };
-        handler.set("prefetch", size).filter(|_| size != now)
+        handler.set(keys::PREFETCH, size).filter(|_| size != now)
     };
     let size = |divisor| {
         let batches = site.deliveries().flat_map(|link| {
@@ -37,14 +39,15 @@ pub fn redelivery(site: &Site) -> Sizes {
     if site.has(Problem::Backlog) && !site.to.is_faulty {
         return Vec::new();
     }
-    let sooner =
-        |link: &Link, time: Duration| match link.from.has("partitions") || link.from.has("push") {
-            true => {
-                let now: Duration = link.from.block.settings.optional("session-timeout")?;
-                link.from.set("session-timeout", Span(time)).filter(|_| time < now)
-            }
-            false => link.time_out_after(time.max(link.to.metrics.usual(999) * 3)),
-        };
+    let sooner = |link: &Link, time: Duration| match link.from.has(keys::PARTITIONS)
+        || link.from.has(keys::PUSH)
+    {
+        true => {
+            let now: Duration = link.from.block.settings.optional(keys::SESSION_TIMEOUT)?;
+            link.from.set(keys::SESSION_TIMEOUT, Span(time)).filter(|_| time < now)
+        }
+        false => link.time_out_after(time.max(link.to.metrics.usual(999) * 3)),
+    };
     // A key on the delivery itself would make the next consumer wait for the dead one.
     let mut behind = site.consumer_keys();
     behind.retain(|key| {
@@ -74,7 +77,7 @@ pub fn dead_letters(site: &Site) -> Sizes {
     let size = |most| {
         let stubborn =
             site.deliveries().filter(|link| link.retries() == 0 || link.retries() > most);
-        any(stubborn.map(|link| link.set("retries", most)))
+        any(stubborn.map(|link| link.set(keys::RETRIES, most)))
     };
     // Events that fail because of an outage are not poison.
     let is_outage = site.survey.downstream(&[site.to.name()]).iter().any(|link| link.to.is_faulty);
@@ -88,7 +91,7 @@ pub fn gives_up(site: &Site) -> bool {
 
 pub fn commit_after(site: &Site) -> Sizes {
     let late = guarded(
-        site.to.handlers().map(|handler| handler.set("commit", "after")),
+        site.to.handlers().map(|handler| handler.set(keys::COMMIT, "after")),
         site.consumer_keys(),
     );
     let in_time = redelivery(site).into_iter().map(|sooner| [late.clone(), sooner].concat());
@@ -96,8 +99,8 @@ pub fn commit_after(site: &Site) -> Sizes {
 }
 
 pub fn backpressure(site: &Site) -> Sizes {
-    let bounded = site.deliveries().filter(|link| link.from.has("max-length"));
-    vec![any(bounded.map(|link| link.from.set("overflow", "reject")))]
+    let bounded = site.deliveries().filter(|link| link.from.has(keys::MAX_LENGTH));
+    vec![any(bounded.map(|link| link.from.set(keys::OVERFLOW, "reject")))]
 }
 
 pub fn partition_by_key(site: &Site) -> Sizes {
@@ -107,8 +110,9 @@ pub fn partition_by_key(site: &Site) -> Sizes {
             .upstream(&[site.to.name()])
             .into_iter()
             .filter(|link| link.from.is(Kind::Broker));
-        let queues = brokers.filter(|link| !link.from.has("partitions"));
-        any(queues.map(|link| link.from.set("partitions", each * link.to.count("replicas"))))
+        let queues = brokers.filter(|link| !link.from.has(keys::PARTITIONS));
+        any(queues
+            .map(|link| link.from.set(keys::PARTITIONS, each * link.to.count(keys::REPLICAS))))
     };
     [4, 16].map(size).into()
 }
@@ -126,8 +130,12 @@ fn outboxes<'a>(survey: &Survey<'a>, handler: Handler<'a>) -> Sizes {
                 handler.rewrite(&Rewrite::Outbox { store: store.clone(), event: event.clone() });
             // With the default timeout, one lost message would hold up the relay for long.
             let relay = Target::Edge { from: store.clone(), to: event.block.clone() };
-            let timeout =
-                setting(relay, &survey.tree.edge_settings(store, &event.block), "timeout", "1s");
+            let timeout = setting(
+                relay,
+                &survey.tree.edge_settings(store, &event.block),
+                key_name::TIMEOUT,
+                "1s",
+            );
             let keys = survey.callees(&event.block).into_iter().flat_map(|link| survey.keys(link));
             sizes.push([moved, timeout].into_iter().chain(keys).collect());
         }

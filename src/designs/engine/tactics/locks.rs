@@ -2,6 +2,7 @@
 
 use kernel::time::Duration;
 use language::edit::Rewrite;
+use language::keys;
 
 use super::calls::{Timeout, time_out};
 use super::sequence::{Action, Event};
@@ -51,10 +52,10 @@ pub fn reads_in_transaction(site: &Site) -> bool {
 
 pub fn transaction_timeout(site: &Site) -> Sizes {
     let usual = site.calls().map(|link| link.from.metrics.usual(990)).max().unwrap_or_default();
-    let now = site.to.block.settings.optional::<Duration>("transaction-timeout");
+    let now = site.to.block.settings.optional(keys::TRANSACTION_TIMEOUT);
     let size = |millis| {
         let time = round(Duration::millis(millis).max(usual * 3));
-        vec![site.to.set("transaction-timeout", time).filter(|_| Some(time.0) < now)]
+        vec![site.to.set(keys::TRANSACTION_TIMEOUT, time).filter(|_| Some(time.0) < now)]
     };
     when(site.calls().any(|link| link.from.is_faulty), [5_000, 1_000].map(size))
 }

@@ -2,12 +2,14 @@
 
 use kernel::prose::number;
 use language::edit::{self, Cure, Edit, Effect, Size, Target, Trouble};
+use language::keys::key_name;
 use language::products::{configuration, nearest, obstacle};
 
 use super::rules;
 use super::site::{Edits, Site, Sizes};
 use super::survey::Survey;
 use super::table::{Means, remedies};
+use crate::text::settings::Value;
 
 /// The cures that fit a trouble, in the order of the table. Those that a product rules out come last.
 pub fn cures(statements: &[&str], survey: &Survey, trouble: &Trouble) -> Vec<Cure> {
@@ -108,9 +110,11 @@ fn keys_for(survey: &Survey, edit: &Edit) -> Option<Edits> {
     let (from, to, setting) = edit.of_edge()?;
     let link = survey.link(from, to).filter(|link| !link.is_delivery())?;
     let repeats = match setting.key.as_str() {
-        "retries" => setting.value.parse().is_ok_and(|retries: u64| retries > link.retries()),
-        "timeout" => link.retries() > 0,
-        "hedge" | "retry-on" => true,
+        key_name::RETRIES => {
+            setting.value.parse().is_ok_and(|retries: u64| retries > link.retries())
+        }
+        key_name::TIMEOUT => link.retries() > 0,
+        key_name::HEDGE | key_name::RETRY_ON => true,
         _ => false,
     };
     repeats.then(|| survey.keys(link))
@@ -121,10 +125,10 @@ fn resource(survey: &Survey, edit: &Edit) -> Option<String> {
     let Effect::Set(target, setting) = edit.effect()? else { return None };
     let key = setting.key.as_str();
     let (noun, each) = match key {
-        "workers" => (key, "each node of "),
-        "pool" | "max-connections" => ("connections", "each node of "),
-        "size" => ("entries", "each node of "),
-        "shards" | "partitions" => (key, ""),
+        key_name::WORKERS => (key, "each node of "),
+        key_name::POOL | key_name::MAX_CONNECTIONS => ("connections", "each node of "),
+        key_name::SIZE => ("entries", "each node of "),
+        key_name::SHARDS | key_name::PARTITIONS => (key, ""),
         _ => return None,
     };
     let (settings, place) = match target {
@@ -134,7 +138,8 @@ fn resource(survey: &Survey, edit: &Edit) -> Option<String> {
         Target::Block(_, name) => (&survey.part(name)?.block.settings, format!("for {each}{name}")),
         Target::Operation(_) => return None,
     };
-    let before = settings.optional::<i64>(key)?.unsigned_abs();
+    let Value::Number(before) = settings.value(key)? else { return None };
+    let before = before.unsigned_abs();
     let after: u64 = setting.value.parse().ok()?;
     (after > before)
         .then(|| format!("{} {noun} instead of {} {place}", number(after), number(before)))

@@ -9,6 +9,7 @@
 
 use kernel::time::Duration;
 use language::edit::{Edit, Effect, Target};
+use language::keys::{self, key_name};
 use pattern::statistics::Statistics;
 use pattern::tactics::Evidence;
 
@@ -16,6 +17,7 @@ use super::sequence::{self, keeps_effects, waits_in_transactions};
 use super::site::Site;
 use super::survey::{Link, Part, Survey};
 use crate::model;
+use crate::text::tables::{Election, Mode, Promote, RetryTo};
 use crate::text::tree::Kind;
 
 /// A reader can check this many changes at a glance. New retries bring their back-off and one idempotency key on top.
@@ -94,7 +96,8 @@ pub fn check(site: &Site, edits: &[Edit], edited: &[String]) -> Result<(), Rule>
 fn is_small(edits: &[Edit]) -> bool {
     let sets =
         |key: &str| edits.iter().filter_map(Edit::of_edge).any(|(.., setting)| setting.key == key);
-    let extras = usize::from(sets("idempotent")) + usize::from(sets("retries") && sets("backoff"));
+    let extras = usize::from(sets(key_name::IDEMPOTENT))
+        + usize::from(sets(key_name::RETRIES) && sets(key_name::BACKOFF));
     let rewrites = edits.iter().filter(|edit| edit.changes_steps()).count();
     edits.len() <= CHANGES_MAX + extras && rewrites <= 1
 }
@@ -123,7 +126,7 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
     fn in_each_operation(&self, holds: fn(&[sequence::Event], &[sequence::Event]) -> bool) -> bool {
         let mut pairs = self.before.handlers().zip(self.after.handlers());
         pairs.all(|(old, new)| {
-            old.operation.settings.flag("liveness")
+            old.operation.settings.flag(keys::LIVENESS)
                 || holds(&sequence::of(self.before, old), &sequence::of(self.after, new))
         })
     }
@@ -150,19 +153,20 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
     /// Whether each store that gains a failover also waits for its replicas.
     fn keeps_writes(&self) -> bool {
         let fails_over = |store: Part| {
-            let has_votes = store.count("replicas") > 2 || !store.is_set_to("election", "majority");
-            store.is_replicated() && has_votes && !store.is_set_to("promote", "manual")
+            let has_votes = store.count(keys::REPLICAS) > 2
+                || !store.is_set_to(keys::ELECTION, Election::Majority);
+            store.is_replicated() && has_votes && !store.is_set_to(keys::PROMOTE, Promote::Manual)
         };
         let mut stores = self.parts().filter(|(_, new)| new.is(Kind::Store));
         stores.all(|(old, new)| {
-            fails_over(old) || !fails_over(new) || !new.is_set_to("mode", "async")
+            fails_over(old) || !fails_over(new) || !new.is_set_to(keys::MODE, Mode::Async)
         })
     }
 
     fn pools_fit(&self) -> bool {
-        self.parts().filter(|(_, new)| new.has("max-connections")).all(|(old, new)| {
+        self.parts().filter(|(_, new)| new.has(keys::MAX_CONNECTIONS)).all(|(old, new)| {
             self.after.connections(new)
-                <= new.count("max-connections").max(self.before.connections(old))
+                <= new.count(keys::MAX_CONNECTIONS).max(self.before.connections(old))
         })
     }
 
@@ -175,7 +179,7 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
                 let is_shortened = self
                     .old(outer)
                     .is_some_and(|old| attempt_timeout(outer) < attempt_timeout(old));
-                !(is_edited || is_shortened && inner.settings.written("timeout").is_some())
+                !(is_edited || is_shortened && inner.settings.written(keys::TIMEOUT).is_some())
                     || all_attempts(inner) <= attempt_timeout(outer)
             })
         })
@@ -186,8 +190,8 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
             let Some(events) = self.events_at_a_time(new) else { return true };
             // A second replica takes over from a dead first one.
             let has_idle_replicas =
-                new.count("replicas") > old.count("replicas").max(events).max(2);
-            let has_idle_workers = new.count("workers") > old.count("workers").max(events);
+                new.count(keys::REPLICAS) > old.count(keys::REPLICAS).max(events).max(2);
+            let has_idle_workers = new.count(keys::WORKERS) > old.count(keys::WORKERS).max(events);
             !has_idle_replicas && !has_idle_workers
         });
         let connections_have_workers = self.links().all(|(old, new)| {
@@ -200,9 +204,9 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
     /// How many events a block can get at a time, if it consumes only logs. A partition delivers its events in turn.
     fn events_at_a_time(&self, part: Part) -> Option<u64> {
         let sources = self.after.callers(part.name());
-        let is_log = |link: &&Link| link.from.is(Kind::Broker) && link.from.has("partitions");
+        let is_log = |link: &&Link| link.from.is(Kind::Broker) && link.from.has(keys::PARTITIONS);
         let partitions =
-            |link: &&Link| link.from.count("partitions") * link.consumers().count() as u64;
+            |link: &&Link| link.from.count(keys::PARTITIONS) * link.consumers().count() as u64;
         (!sources.is_empty() && sources.iter().all(is_log))
             .then(|| sources.iter().map(partitions).sum())
     }
@@ -211,7 +215,7 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
     fn has_safe_retries(&self) -> bool {
         self.links().filter(|(_, new)| !new.is_delivery()).all(|(old, new)| {
             let repeats_more =
-                new.retries() > old.retries() || new.has("hedge") && !old.has("hedge");
+                new.retries() > old.retries() || new.has(keys::HEDGE) && !old.has(keys::HEDGE);
             !repeats_more || self.after.keys(new).is_empty()
         })
     }
@@ -224,14 +228,17 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
 /// How long a caller waits for one attempt.
 fn attempt_timeout(link: &Link) -> Duration {
     link.settings
-        .optional("deadline")
+        .optional(keys::DEADLINE)
         .map_or(link.timeout(), |deadline| link.timeout().min(deadline))
 }
 
 /// How long a call takes if each of its attempts times out, without the back-off between them.
 fn all_attempts(link: &Link) -> Duration {
-    let most =
-        if link.is_set_to("retry-to", "untried") { link.to.most_replicas() } else { u64::MAX };
+    let most = if link.is_set_to(keys::RETRY_TO, RetryTo::Untried) {
+        link.to.most_replicas()
+    } else {
+        u64::MAX
+    };
     let total = link.timeout() * (link.retries() + 1).min(most);
-    link.settings.optional("deadline").map_or(total, |deadline| total.min(deadline))
+    link.settings.optional(keys::DEADLINE).map_or(total, |deadline| total.min(deadline))
 }

@@ -2,6 +2,7 @@
 
 use kernel::prose::list;
 use language::edit::{Edit, OperationPath, Problem, Rewrite, Trouble};
+use language::keys;
 
 use super::sequence::{self, Event};
 use super::survey::{Handler, Link, Part, Survey};
@@ -130,7 +131,7 @@ impl<'a> Site<'a> {
     pub fn noisy(&self) -> Option<Part<'a>> {
         let promised = self.survey.promised();
         let is_promised = |load: &Part| promised.iter().any(|part| part.name() == load.name());
-        let surges = |load: &Part| load.is_faulty || load.has("burst") || load.has("ramp");
+        let surges = |load: &Part| load.is_faulty || load.has(keys::BURST) || load.has(keys::RAMP);
         match &self.trouble.neighbour {
             Some(name) => self.survey.part(name),
             None if self.to.block.kind.is_load() => Some(self.to),

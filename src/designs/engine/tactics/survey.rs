@@ -6,14 +6,15 @@ use kernel::dist::Latency;
 use kernel::ids::NodeId;
 use kernel::time::Duration;
 use language::edit::{self, Callee, Edit, OperationPath, Rewrite, Target, setting};
+use language::keys::{self, Key};
 use pattern::statistics::{Phase, Statistics};
 use pattern::tactics::Evidence;
 
 use crate::editor::graph;
 use crate::model::Model;
-use crate::quantity::{Autoscale, Delay, Size, Span};
+use crate::quantity::{Delay, Span};
 use crate::runtime::failure::Reason;
-use crate::text::settings::Settings;
+use crate::text::settings::{FromValue, Settings};
 use crate::text::tree::{Act, Block, Claim, Kind, Operation, Request, Tree};
 
 pub struct Survey<'a> {
@@ -149,7 +150,7 @@ impl<'a> Survey<'a> {
         let callers =
             self.callers(store.name()).into_iter().filter(|link| link.from.is(Kind::Service));
         // Without a pool, each worker has a connection of its own.
-        let of_node = |link: &Link| link.pool().unwrap_or(link.from.count("workers"));
+        let of_node = |link: &Link| link.pool().unwrap_or(link.from.count(keys::WORKERS));
         callers.map(|link| of_node(link) * link.from.most_replicas()).sum()
     }
 
@@ -236,18 +237,18 @@ impl<'a> Part<'a> {
         self.block.kind == kind
     }
 
-    pub fn has(self, key: &str) -> bool {
+    pub fn has(self, key: impl AsRef<str> + Copy) -> bool {
         self.block.settings.find(key).is_some()
     }
 
     /// The value of a count; 1 if it has none.
-    pub fn count(self, key: &str) -> u64 {
-        self.block.settings.count(key).map_or(1, u64::from)
+    pub fn count(self, key: Key<u16>) -> u64 {
+        self.block.settings.optional(key).map_or(1, u64::from)
     }
 
     /// Whether its callers can choose among several nodes.
     pub fn is_replicated(self) -> bool {
-        self.count("replicas") > 1 || self.has("autoscale")
+        self.count(keys::REPLICAS) > 1 || self.has(keys::AUTOSCALE)
     }
 
     /// Whether it refuses connections, or requests queue there and not only at a replica that a fault has hit.
@@ -268,24 +269,25 @@ impl<'a> Part<'a> {
     /// How many requests fit into the memory of a node, if that is limited.
     pub fn requests_in_memory(self) -> Option<u64> {
         let settings = &self.block.settings;
-        settings.find("memory")?;
-        Some(
-            settings.optional::<Size>("memory")?.0
-                / settings.get::<Size>("request-memory").0.max(1),
-        )
+        settings.find(keys::MEMORY)?;
+        Some(settings.optional(keys::MEMORY)?.0 / settings.get(keys::REQUEST_MEMORY).0.max(1))
     }
 
     /// How many requests a node can have in progress.
     pub fn most_requests(self) -> u64 {
-        if self.is(Kind::Service) && !self.has("async") { self.count("workers") } else { u64::MAX }
+        if self.is(Kind::Service) && !self.has(keys::ASYNC) {
+            self.count(keys::WORKERS)
+        } else {
+            u64::MAX
+        }
     }
 
     /// The most nodes that it can have running.
     pub fn most_replicas(self) -> u64 {
-        let scale = self.block.settings.optional::<Autoscale>("autoscale");
+        let scale = self.block.settings.optional(keys::AUTOSCALE);
         scale
-            .map_or(self.count("replicas"), |scale| scale.most.into())
-            .max(self.count("max-replicas"))
+            .map_or(self.count(keys::REPLICAS), |scale| scale.most.into())
+            .max(self.count(keys::MAX_REPLICAS))
     }
 
     pub fn handlers(self) -> impl Iterator<Item = Handler<'a>> {
@@ -293,25 +295,24 @@ impl<'a> Part<'a> {
     }
 
     /// The edit of a setting. An empty value restores the default.
-    pub fn set(self, key: &str, value: impl Display) -> Option<Edit> {
+    pub fn set(self, key: impl AsRef<str> + Copy, value: impl Display) -> Option<Edit> {
         let target = Target::Block(self.block.kind, self.name().into());
-        setting(target, &self.block.settings, key, &value.to_string())
+        setting(target, &self.block.settings, key.as_ref(), &value.to_string())
     }
 
     /// The edit that raises a count to this, if it is lower.
-    pub fn raise(self, key: &str, least: u64) -> Option<Edit> {
+    pub fn raise(self, key: Key<u16>, least: u64) -> Option<Edit> {
         self.set(key, least).filter(|_| self.count(key) < least)
     }
 
     /// Whether a setting has one of its choices, be it by default.
-    pub fn is_set_to(self, key: &str, choice: &str) -> bool {
-        self.block.settings.table.iter().any(|spec| spec.about.key == key)
-            && self.set(key, choice).is_none()
+    pub fn is_set_to<T: FromValue + PartialEq>(self, key: Key<T>, choice: T) -> bool {
+        self.block.settings.optional(key) == Some(choice)
     }
 }
 
 impl Link<'_> {
-    pub fn has(&self, key: &str) -> bool {
+    pub fn has(&self, key: impl AsRef<str> + Copy) -> bool {
         self.settings.find(key).is_some()
     }
 
@@ -321,41 +322,41 @@ impl Link<'_> {
     }
 
     pub fn timeout(&self) -> Duration {
-        self.settings.get("timeout")
+        self.settings.get(keys::TIMEOUT)
     }
 
     pub fn retries(&self) -> u64 {
-        self.settings.count("retries").map_or(0, u64::from)
+        self.settings.optional(keys::RETRIES).map_or(0, u64::from)
     }
 
     pub fn pool(&self) -> Option<u64> {
-        self.settings.count("pool").map(u64::from)
+        self.settings.optional(keys::POOL).map(u64::from)
     }
 
     /// Whether a setting has one of its choices, be it by default.
-    pub fn is_set_to(&self, key: &str, choice: &str) -> bool {
-        self.set(key, choice).is_none()
+    pub fn is_set_to<T: FromValue + PartialEq>(&self, key: Key<T>, choice: T) -> bool {
+        self.settings.optional(key) == Some(choice)
     }
 
     /// The edit of a setting. An empty value restores the default.
-    pub fn set(&self, key: &str, value: impl Display) -> Option<Edit> {
+    pub fn set(&self, key: impl AsRef<str> + Copy, value: impl Display) -> Option<Edit> {
         let target = Target::Edge { from: self.from.name().into(), to: self.to.name().into() };
-        setting(target, &self.settings, key, &value.to_string())
+        setting(target, &self.settings, key.as_ref(), &value.to_string())
     }
 
     /// The edit that lowers the timeout to about this time.
     pub fn time_out_after(&self, time: Duration) -> Option<Edit> {
-        self.set("timeout", round(time)).filter(|_| round(time).0 < self.timeout())
+        self.set(keys::TIMEOUT, round(time)).filter(|_| round(time).0 < self.timeout())
     }
 
     /// The edit of a setting that the design has left at its default.
-    pub fn add(&self, key: &str, value: impl Display) -> Option<Edit> {
+    pub fn add(&self, key: impl AsRef<str> + Copy, value: impl Display) -> Option<Edit> {
         self.set(key, value).filter(|_| !self.has(key))
     }
 
     /// The edit that allows at least this many retries.
     pub fn retry(&self, least: u64) -> Option<Edit> {
-        self.set("retries", self.retries().max(least))
+        self.set(keys::RETRIES, self.retries().max(least))
     }
 }
 
@@ -379,9 +380,9 @@ impl<'a> Handler<'a> {
     }
 
     /// The edit of a setting.
-    pub fn set(self, key: &str, value: impl Display) -> Option<Edit> {
+    pub fn set(self, key: impl AsRef<str> + Copy, value: impl Display) -> Option<Edit> {
         let target = Target::Operation(OperationPath::of(self.part.block, self.operation));
-        setting(target, &self.operation.settings, key, &value.to_string())
+        setting(target, &self.operation.settings, key.as_ref(), &value.to_string())
     }
 
     /// The edit of its steps, if the rewrite finds something to change.

@@ -8,10 +8,11 @@ use run::syntax::unknown_name_error;
 
 use super::forms::{self, assign, settings_of};
 use super::{Done, calls, find, first_message, graph, read, remove};
-use crate::assumptions::{ASSUMED, Answer, Aspect, Aspects, CONFIRMED, NOT_CALLED_BY};
+use crate::assumptions::{Answer, Aspect, Aspects};
+use crate::keys::{self, key_name::*};
 use crate::model::check;
 use crate::text::settings::{Settings, Syntax, Value};
-use crate::text::tree::{Act, Claim, Kind, Name, Position, Promise, Tree};
+use crate::text::tree::{Act, Claim, Kind, Position, Promise, Tree};
 use crate::text::walk::each_step;
 use crate::text::{self, print, values};
 
@@ -27,16 +28,16 @@ pub fn answer(lines: &[&str], answer: &Answer) -> Done<Vec<String>> {
 /// The keys of a form that hold the value of an aspect.
 pub fn keys(aspect: Aspect) -> &'static [&'static str] {
     match aspect {
-        Aspect::Replicas => &["replicas", "shards"],
-        Aspect::Failover => &["mode", "promote", "election", "failover", "acks"],
-        Aspect::Zones => &["zone", "region"],
-        Aspect::Times => &["read", "write", "latency"],
-        Aspect::Workers => &["workers", "max-connections", "partitions"],
-        Aspect::Defaults => &["like"],
+        Aspect::Replicas => &[REPLICAS, SHARDS],
+        Aspect::Failover => &[MODE, PROMOTE, ELECTION, FAILOVER, ACKS],
+        Aspect::Zones => &[ZONE, REGION],
+        Aspect::Times => &[READ, WRITE, LATENCY],
+        Aspect::Workers => &[WORKERS, MAX_CONNECTIONS, PARTITIONS],
+        Aspect::Defaults => &[LIKE],
         Aspect::Rate => &["open", "every", "closed", "once"],
-        Aspect::Call => &["call", "fallback"],
-        Aspect::Timeout => &["timeout"],
-        Aspect::Retries => &["retries"],
+        Aspect::Call => &["call", FALLBACK],
+        Aspect::Timeout => &[TIMEOUT],
+        Aspect::Retries => &[RETRIES],
         Aspect::Exists | Aspect::Kind | Aspect::Promise | Aspect::Share => &[],
     }
 }
@@ -92,7 +93,7 @@ pub fn load_of(promise: &Promise) -> Option<&str> {
 }
 
 fn ruled_out(settings: &Settings) -> Vec<String> {
-    let names = settings.optional::<Vec<Name>>(NOT_CALLED_BY).unwrap_or_default();
+    let names = settings.optional(keys::NOT_CALLED_BY).unwrap_or_default();
     names.into_iter().map(|name| name.text).collect()
 }
 
@@ -179,22 +180,22 @@ fn set_value(tree: &mut Tree, part: &Part, aspect: Aspect, value: &str) -> Done 
     let mut set = |key, value| forms::set(tree, part, key, value, false);
     match (aspect, value) {
         (_, Answer::YES) => Ok(()),
-        (Aspect::Timeout, "none") => set("timeout", ""),
+        (Aspect::Timeout, "none") => set(TIMEOUT, ""),
         (Aspect::Call | Aspect::Timeout | Aspect::Retries | Aspect::Workers | Aspect::Zones, _) => {
             set(keys(aspect)[0], value)
         }
         (Aspect::Replicas, _) => {
-            set("replicas", value)?;
+            set(REPLICAS, value)?;
             assume_failover(tree, block)
         }
         (Aspect::Rate, _) => set("requests", "open").and_then(|()| set("open", value)),
-        (Aspect::Failover, "manual") => set("promote", "manual"),
+        (Aspect::Failover, "manual") => set(PROMOTE, "manual"),
         (Aspect::Failover, "automatic") => {
-            set("promote", "any")?;
+            set(PROMOTE, "any")?;
             // One of two replicas is no majority.
             let settings = &mut tree.blocks[block].settings;
-            let is_pair = settings.count("replicas") == Some(2);
-            if is_pair { assign(settings, "election", "arbiter") } else { Ok(()) }
+            let is_pair = settings.optional(keys::REPLICAS) == Some(2);
+            if is_pair { assign(settings, ELECTION, "arbiter") } else { Ok(()) }
         }
         (Aspect::Failover, _) => Err("A failover is automatic or manual".into()),
         (Aspect::Promise, _) => set_latency_bound(tree, name, value),
@@ -214,7 +215,7 @@ fn assume_failover(tree: &mut Tree, block: usize) -> Done {
     let settings = &mut tree.blocks[block].settings;
     let is_known = Aspects::of(settings, CONFIRMED).has(Aspect::Failover)
         || keys(Aspect::Failover).iter().any(|key| settings.written(key).is_some());
-    if !is_store || is_known || settings.count("replicas") == Some(1) {
+    if !is_store || is_known || settings.optional(keys::REPLICAS) == Some(1) {
         return Ok(());
     }
     let assumed = Aspects::of(settings, ASSUMED).with(Aspect::Failover);

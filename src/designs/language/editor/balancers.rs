@@ -3,6 +3,7 @@
 use super::operations::{call_operation, called_operation, unused_operation};
 use super::remove::IsCut;
 use super::{Done, forms, graph, mix};
+use crate::keys::{self, key_name::*};
 use crate::text::settings::{Setting, Value};
 use crate::text::tables::{Traffic, edge_prerequisite};
 use crate::text::tree::{Block, Call, Comments, Edge, Kind, Request, Tree};
@@ -10,17 +11,8 @@ use crate::text::walk::each_step;
 
 /// The settings of an edge that concern the service itself, and so belong behind its balancer. Those that need one of
 /// them go with it.
-const OF_BACKENDS: [&str; 9] = [
-    "balance",
-    "route",
-    "check",
-    "probe",
-    "eject",
-    "panic",
-    "all-unhealthy",
-    "slow-start",
-    "idempotent",
-];
+const OF_BACKENDS: [&str; 9] =
+    [BALANCE, ROUTE, CHECK, PROBE, EJECT, PANIC, ALL_UNHEALTHY, SLOW_START, IDEMPOTENT];
 
 /// Makes a new balancer take the calls of a service.
 pub fn put_in_front(tree: &mut Tree, balancer: usize, service: usize) -> Done {
@@ -29,7 +21,7 @@ pub fn put_in_front(tree: &mut Tree, balancer: usize, service: usize) -> Done {
 
     // A second balancer goes behind the first.
     for block in &mut tree.blocks {
-        let Some(Value::Names(backends)) = block.settings.value_mut("to") else { continue };
+        let Some(Value::Names(backends)) = block.settings.value_mut(TO) else { continue };
         let replaced = backends.iter_mut().filter(|backend| backend.text == service.text);
         replaced.for_each(|backend| *backend = name.clone());
     }
@@ -66,8 +58,8 @@ pub fn connect(tree: &mut Tree, balancer: usize, backend: usize) -> Done {
     let is_served = tree.backend_for(&tree.blocks[balancer], &operation).is_some();
     if is_served && !is_new {
         let balancer = &mut tree.blocks[balancer];
-        if balancer.settings.choice("traffic", Traffic::ALL) == Traffic::First {
-            forms::assign(&mut balancer.settings, "traffic", Traffic::Shared.word())?;
+        if balancer.settings.choice(keys::TRAFFIC) == Traffic::First {
+            forms::assign(&mut balancer.settings, TRAFFIC, Traffic::Shared.word())?;
         }
         return add_backend(balancer, &backend_name.text);
     }
@@ -159,13 +151,13 @@ pub fn bypass(tree: &mut Tree, balancer: usize) {
 
 pub fn add_backend(balancer: &mut Block, backend: &str) -> Done {
     let names = balancer.backends().into_iter().map(|name| name.text).chain([backend.into()]);
-    forms::assign(&mut balancer.settings, "to", &graph::distinct(names).join(","))
+    forms::assign(&mut balancer.settings, TO, &graph::distinct(names).join(","))
 }
 
 /// Removes the backends of a block whose edges are cut. One has to stay.
 pub fn cut_backends(block: &mut Block, is_cut: &IsCut) -> Done {
     let name = &block.name.text;
-    let Some(Value::Names(backends)) = block.settings.value_mut("to") else { return Ok(()) };
+    let Some(Value::Names(backends)) = block.settings.value_mut(TO) else { return Ok(()) };
     backends.retain(|backend| !is_cut(name, &backend.text));
     if backends.is_empty() {
         return Err(format!(

@@ -14,6 +14,7 @@ use pattern::editor::{Part, SettingKind, SettingSpec};
 use run::syntax::unknown_name_error;
 
 use super::{Done, find, forms};
+use crate::keys::key_name;
 pub use crate::text::calls::{CallMode, mode};
 use crate::text::tree::{Act, Name, Request, Row, Step, Tree};
 use crate::text::walk::flatten;
@@ -41,7 +42,7 @@ pub fn set(tree: &mut Tree, from: &str, to: &str, wanted: CallMode) -> Done {
     }
 
     let edge = Part::Edge(from.into(), to.into());
-    forms::settings_of(tree, &edge)?.remove("fallback");
+    forms::settings_of(tree, &edge)?.remove(key_name::FALLBACK);
     let rewrite = |tree: &mut Tree, rule: Rule| {
         let caller = find(tree, from)?;
         let operations = tree.blocks[caller].operations.iter_mut();
@@ -58,7 +59,7 @@ pub fn set(tree: &mut Tree, from: &str, to: &str, wanted: CallMode) -> Done {
         }
         CallMode::Optional => {
             rewrite(tree, await_sends)? || rewrite(tree, remove_lookups)? || {
-                forms::assign(forms::settings_of(tree, &edge)?, "fallback", "on")?;
+                forms::assign(forms::settings_of(tree, &edge)?, key_name::FALLBACK, "on")?;
                 mode(tree, from, to) == Some(wanted)
             }
         }

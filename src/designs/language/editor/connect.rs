@@ -21,6 +21,7 @@ use super::flow::{address, reading, steps};
 use super::operations::{called_operation, first_operation, new_operation, unused_operation, work};
 use super::{Done, balancers, caches, find, flow, forms, free_name, graph, read};
 use crate::flow::{Access, NewStep, RequestId, StepOption};
+use crate::keys::key_name;
 use crate::text::tree::{Block, Kind, Name, Tree, Verb};
 
 /// Adds a block, and connects it to another one if that has a meaning. Its keyword can be followed by a name and by
@@ -167,7 +168,7 @@ fn add_call(tree: &mut Tree, from: usize, to: usize, request: Option<&RequestId>
                 return flow::options::set(tree, &write, &StepOption::Outbox(Some(called.text)));
             }
             let event = format!("{}.{}", called.text, called_operation(tree, to));
-            return forms::assign(&mut tree.blocks[from].settings, "outbox", &event);
+            return forms::assign(&mut tree.blocks[from].settings, key_name::OUTBOX, &event);
         }
         (_, kind) => {
             let ends = steps::ends(tree, from, request)?;

@@ -5,6 +5,7 @@
 use pattern::editor::{Part, Setting, SettingKind, SettingSpec};
 
 use super::{Done, assumptions, find, forms, zones};
+use crate::keys::{self, key_name};
 use crate::text::settings::Settings;
 use crate::text::tables::{Election, Mode, Promote};
 use crate::text::tree::{Kind, Tree};
@@ -63,21 +64,20 @@ pub(super) fn set(tree: &mut Tree, part: &Part, key: &str, value: &str) -> Done 
 /// Whether a store fails over by itself; `None` if it has no standby.
 fn fails_over(store: &Settings) -> Option<bool> {
     let has_standby =
-        store.count("replicas") > Some(1) && store.choice("mode", Mode::ALL) != Mode::Quorum;
-    let is_manual = store.choice("promote", Promote::ALL) == Promote::Manual;
+        store.optional(keys::REPLICAS) > Some(1) && store.choice(keys::MODE) != Mode::Quorum;
+    let is_manual = store.choice(keys::PROMOTE) == Promote::Manual;
     has_standby.then(|| !is_manual && !lacks_majority(store))
 }
 
 /// Whether the one replica that survives cannot elect itself.
 fn lacks_majority(store: &Settings) -> bool {
-    store.count("replicas") == Some(2)
-        && store.choice("election", Election::ALL) == Election::Majority
+    store.optional(keys::REPLICAS) == Some(2) && store.choice(keys::ELECTION) == Election::Majority
 }
 
 fn set_failover(store: &mut Settings, is_automatic: bool) -> Done {
     if is_automatic && lacks_majority(store) {
-        forms::assign(store, "election", "arbiter")?;
+        forms::assign(store, key_name::ELECTION, "arbiter")?;
     }
-    assumptions::settle(store, "promote")?;
-    forms::assign(store, "promote", if is_automatic { "any" } else { "manual" })
+    assumptions::settle(store, key_name::PROMOTE)?;
+    forms::assign(store, key_name::PROMOTE, if is_automatic { "any" } else { "manual" })
 }

@@ -4,34 +4,18 @@ use pattern::editor::{Form, Part, Setting, SettingKind, SettingSpec};
 use run::syntax::unknown_name_error;
 
 use super::{Done, assumptions, calls, find, graph, offers, read};
-use crate::assumptions::{ASSUMED, CONFIRMED, NOT_CALLED_BY};
+use crate::keys::{self, key_name::*};
 use crate::model::Election;
 use crate::text::settings::{self, Settings, Spec, Syntax};
-use crate::text::tables::{Mode, Route, edge_prerequisite};
+use crate::text::tables::{Mode, OF_DELIVERIES, Route, edge_prerequisite};
 use crate::text::tree::{Arrivals, Block, Comments, Edge, Kind, Name, Position, Tree};
 use crate::text::{print, values};
 
 /// The keys that come first in a form. The others follow in the order of their table.
 const MOST_USED: [&str; 15] = [
-    "traffic",
-    "timeout",
-    "retries",
-    "backoff",
-    "idempotent",
-    "breaker",
-    "budget",
-    "ttl",
-    "latency",
-    "read",
-    "write",
-    "replicas",
-    "workers",
-    "queue",
-    "autoscale",
+    TRAFFIC, TIMEOUT, RETRIES, BACKOFF, IDEMPOTENT, BREAKER, BUDGET, TTL, LATENCY, READ, WRITE,
+    REPLICAS, WORKERS, QUEUE, AUTOSCALE,
 ];
-
-/// The settings of an edge from a broker, or from the outbox of a store.
-const DELIVERY: [&str; 5] = ["timeout", "retries", "backoff", "idempotent", "key-ttl"];
 
 /// When the requests of a load arrive.
 static REQUESTS: SettingSpec = SettingSpec {
@@ -93,7 +77,7 @@ impl Place {
     fn takes(self, tree: &Tree, key: &str) -> bool {
         match self {
             _ if matches!(key, ASSUMED | CONFIRMED | NOT_CALLED_BY) => false,
-            _ if matches!(key, "region" | "zone" | "route") && tree.regions.is_empty() => false,
+            _ if matches!(key, REGION | ZONE | ROUTE) && tree.regions.is_empty() => false,
             Place::Block(index) => block_takes(&tree.blocks[index], key),
             Place::Edge(index) => {
                 let edge = &tree.edges[index];
@@ -113,62 +97,55 @@ pub(super) fn settings_of<'a>(tree: &'a mut Tree, part: &Part) -> Done<&'a mut S
 
 fn block_takes(Block { arrivals, settings, .. }: &Block, key: &str) -> bool {
     let has = |key| settings.find(key).is_some();
-    let has_primary = || settings.choice("mode", Mode::ALL) != Mode::Quorum;
+    let has_primary = || settings.choice(keys::MODE) != Mode::Quorum;
     match key {
-        "think" => matches!(arrivals, Some(Arrivals::Closed(_))),
-        "ramp" | "burst" | "daily" => matches!(arrivals, Some(Arrivals::Open(_))),
-        "no-overlap" => matches!(arrivals, Some(Arrivals::Every(_))),
-        "signal" | "period" | "scaling" | "cooldown" => has("autoscale"),
-        "scale-up" | "scale-up-min" | "scale-down" => has("autoscale") && !has("scaling"),
-        "cpu-request" => has("autoscale") && !has("signal"),
-        "unavailable" => (has("replicas") || has("autoscale")) && !has("rollout"),
-        "request-memory" => has("memory"),
-        "max-replicas" => !has("autoscale"),
-        "fails" => has("errors"),
-        "leader" | "mode" => has("replicas"),
-        "batch" => has("replicas") || has("autoscale"),
-        "lag" | "reads" | "failover" | "promote" | "election" | "replication" => {
-            has("replicas") && has_primary()
+        THINK => matches!(arrivals, Some(Arrivals::Closed(_))),
+        RAMP | BURST | DAILY => matches!(arrivals, Some(Arrivals::Open(_))),
+        NO_OVERLAP => matches!(arrivals, Some(Arrivals::Every(_))),
+        SIGNAL | PERIOD | SCALING | COOLDOWN => has(AUTOSCALE),
+        SCALE_UP | SCALE_UP_MIN | SCALE_DOWN => has(AUTOSCALE) && !has(SCALING),
+        CPU_REQUEST => has(AUTOSCALE) && !has(SIGNAL),
+        UNAVAILABLE => (has(REPLICAS) || has(AUTOSCALE)) && !has(ROLLOUT),
+        REQUEST_MEMORY => has(MEMORY),
+        MAX_REPLICAS => !has(AUTOSCALE),
+        FAILS => has(ERRORS),
+        LEADER | MODE => has(REPLICAS),
+        BATCH => has(REPLICAS) || has(AUTOSCALE),
+        LAG | READS | FAILOVER | PROMOTE | ELECTION | REPLICATION => has(REPLICAS) && has_primary(),
+        SYNC_TIMEOUT => {
+            settings.choice(keys::MODE) == Mode::Sync
+                && settings.choice(keys::ELECTION) == Election::Arbiter
         }
-        "sync-timeout" => {
-            settings.choice("mode", Mode::ALL) == Mode::Sync
-                && settings.choice("election", Election::ALL) == Election::Arbiter
+        UNIQUE | SERIALIZABLE | WRITE_CONFLICT | WRITE_LOCK | DEADLOCK_TIMEOUT => has_primary(),
+        RETAIN | REBALANCE | POLL | POLL_TIMEOUT_BY | COMMIT_INTERVAL | MEMBERSHIP => {
+            has(PARTITIONS)
         }
-        "unique" | "serializable" | "write-conflict" | "write-lock" | "deadlock-timeout" => {
-            has_primary()
-        }
-        "retain" | "rebalance" | "poll" | "poll-timeout-by" | "commit-interval" | "membership" => {
-            has("partitions")
-        }
-        "session-timeout" => has("partitions") || has("push"),
-        "push" | "redelivery" | "max-length" => !has("partitions") && !has("retain"),
-        "overflow" => has("max-length"),
-        "acks" => has("replicas"),
-        "traffic" => {
-            settings.optional::<Vec<Name>>("to").is_some_and(|backends| backends.len() > 1)
-        }
-        "pin" => false,
+        SESSION_TIMEOUT => has(PARTITIONS) || has(PUSH),
+        PUSH | REDELIVERY | MAX_LENGTH => !has(PARTITIONS) && !has(RETAIN),
+        OVERFLOW => has(MAX_LENGTH),
+        ACKS => has(REPLICAS),
+        TRAFFIC => settings.optional(keys::TO).is_some_and(|backends| backends.len() > 1),
+        PIN => false,
         _ => true,
     }
 }
 
 fn edge_takes(settings: &Settings, from: Kind, to: &Block, key: &str) -> bool {
     let has = |key| settings.find(key).is_some();
-    let has_choice = ["replicas", "autoscale", "max-replicas", "region"]
-        .iter()
-        .any(|it| to.settings.find(it).is_some());
+    let has_choice =
+        [REPLICAS, AUTOSCALE, MAX_REPLICAS, REGION].iter().any(|it| to.settings.find(it).is_some());
     match key {
-        _ if matches!(from, Kind::Broker | Kind::Store) => DELIVERY.contains(&key),
-        "balance" | "hedge" | "slow-start" | "route" => has_choice,
-        "no-failback" => settings.choice("route", Route::ALL) == Route::ActivePassive,
-        "late" | "retry-on" | "backoff-for" | "concurrent-retries" => has("retries"),
-        "retry-to" => (has("retries") || has("hedge")) && has_choice,
-        "no-discovery" | "reconnect" => has_choice,
-        "probe" | "check-worker" => {
-            has("check") && matches!(to.kind, Kind::Service | Kind::External | Kind::Balancer)
+        _ if matches!(from, Kind::Broker | Kind::Store) => OF_DELIVERIES.contains(&key),
+        BALANCE | HEDGE | SLOW_START | ROUTE => has_choice,
+        NO_FAILBACK => settings.choice(keys::ROUTE) == Route::ActivePassive,
+        LATE | RETRY_ON | BACKOFF_FOR | CONCURRENT_RETRIES => has(RETRIES),
+        RETRY_TO => (has(RETRIES) || has(HEDGE)) && has_choice,
+        NO_DISCOVERY | RECONNECT => has_choice,
+        PROBE | CHECK_WORKER => {
+            has(CHECK) && matches!(to.kind, Kind::Service | Kind::External | Kind::Balancer)
         }
-        "idempotent" => to.kind != Kind::Balancer,
-        "all-unhealthy" | "panic" => has("check") || has("eject"),
+        IDEMPOTENT => to.kind != Kind::Balancer,
+        ALL_UNHEALTHY | PANIC => has(CHECK) || has(EJECT),
         _ => edge_prerequisite(key).is_none_or(has),
     }
 }

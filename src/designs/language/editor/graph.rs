@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::keys;
 use crate::text::tree::{Act, Block, Kind, Name, Request, Row, Tree};
 
 /// Two names: the ends of an edge, or a block and its operation.
@@ -20,10 +21,7 @@ pub fn edges(tree: &Tree) -> Vec<(String, String)> {
     let mut add = |from: &Name, to: &Name| edges.push((from.text.clone(), to.text.clone()));
     for block @ Block { name, settings, operations, .. } in &tree.blocks {
         block.backends().iter().for_each(|backend| add(name, backend));
-        settings
-            .optional::<(Name, Name)>("outbox")
-            .iter()
-            .for_each(|(broker, _)| add(name, broker));
+        settings.optional(keys::OUTBOX).iter().for_each(|(broker, _)| add(name, broker));
         for operation in operations {
             operation.broker.iter().for_each(|broker| add(broker, name));
             for step in operation.all_steps() {

@@ -26,6 +26,7 @@ mod tests;
 use pattern::editor::{AnswerTimes, Change, Editor, Part};
 use run::diagnostic::Located;
 
+use crate::keys;
 use crate::model::check;
 use crate::quantity::{Multiplier, Rate};
 use crate::text::settings::Value;
@@ -81,7 +82,7 @@ fn measured(lines: &[&str]) -> Vec<(String, AnswerTimes)> {
     let blocks = read(lines).map(|tree| tree.blocks).unwrap_or_default();
     blocks
         .into_iter()
-        .filter_map(|it| Some((it.name.text, it.settings.optional("measured")?)))
+        .filter_map(|it| Some((it.name.text, it.settings.optional(keys::MEASURED)?)))
         .collect()
 }
 

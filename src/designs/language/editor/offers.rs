@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use pattern::editor::Promises;
 
 use super::graph::{self, distinct};
+use crate::keys;
 use crate::text::print;
 use crate::text::tree::{Act, Block, Kind, Operation, Request, Tree, Write};
 
@@ -81,9 +82,9 @@ fn about_stores(tree: &Tree) -> Vec<Vec<String>> {
     let is_store: BTreeSet<&str> = stores.iter().copied().collect();
     let (mut updated, mut valued, mut sums, mut views) =
         (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-    let mut copied = blocks(tree, Kind::Store, |it| it.settings.count("replicas") > Some(1));
+    let mut copied = blocks(tree, Kind::Store, |it| it.settings.optional(keys::REPLICAS) > Some(1));
     let replicated = copied.clone();
-    let mut has_leader = tree.blocks.iter().any(|it| it.settings.find("leader").is_some());
+    let mut has_leader = tree.blocks.iter().any(|it| it.settings.find(keys::LEADER).is_some());
     for operation in operations(tree) {
         let (mut read, mut changed) = (Vec::new(), Vec::new());
         for step in operation.all_steps() {

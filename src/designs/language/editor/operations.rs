@@ -4,6 +4,7 @@ use kernel::dist::Latency;
 use kernel::time::Duration;
 
 use super::{Done, graph, read};
+use crate::keys;
 use crate::quantity::Delay;
 use crate::text::settings::Settings;
 use crate::text::tables;
@@ -17,7 +18,7 @@ pub fn new_operation(broker: Option<Name>, name: &str, steps: Vec<Step>) -> Oper
 
 /// Whether an operation handles requests or events, and is not part of the life of its process.
 pub fn serves_requests(operation: &Operation) -> bool {
-    !operation.settings.flag("startup") && !operation.settings.flag("liveness")
+    !operation.settings.flag(keys::STARTUP) && !operation.settings.flag(keys::LIVENESS)
 }
 
 /// The only operation of a service that nothing calls yet.

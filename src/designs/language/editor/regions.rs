@@ -1,6 +1,7 @@
 //! Sets the distances of regions, and renames and removes them with their zones, distances and the settings that name them.
 
 use super::{Done, find, read};
+use crate::keys::key_name;
 use crate::model::zone_names;
 use crate::text::settings::Value;
 use crate::text::tree::{Name, Tree};
@@ -20,7 +21,9 @@ pub fn rename(tree: &mut Tree, index: usize, new: String) -> Done {
     let renamed = zone_names(&tree.regions[index]);
     let distances = tree.distances.iter_mut().flat_map(|it| &mut it.regions);
     distances.filter(|it| it.text == old).for_each(|it| it.text.clone_from(&new));
-    for (key, before, after) in [("region", vec![old], vec![new]), ("zone", zones, renamed)] {
+    for (key, before, after) in
+        [(key_name::REGION, vec![old], vec![new]), (key_name::ZONE, zones, renamed)]
+    {
         for name in lists(tree, key).flatten() {
             if let Some(at) = before.iter().position(|it| *it == name.text) {
                 name.text.clone_from(&after[at]);
@@ -50,7 +53,9 @@ pub fn set_distance(tree: &mut Tree, [one, other]: [&String; 2], latency: &str) 
 pub fn remove(tree: &mut Tree, index: usize) {
     let region = tree.regions.remove(index);
     tree.distances.retain(|it| it.regions.iter().all(|it| it.text != region.name.text));
-    for (key, gone) in [("zone", zone_names(&region)), ("region", vec![region.name.text])] {
+    for (key, gone) in
+        [(key_name::ZONE, zone_names(&region)), (key_name::REGION, vec![region.name.text])]
+    {
         lists(tree, key).for_each(|names| names.retain(|it| !gone.contains(&it.text)));
     }
     for block in &mut tree.blocks {

@@ -5,6 +5,7 @@ use std::mem::take;
 
 use super::operations::{delay, work};
 use super::{Done, balancers, find, graph};
+use crate::keys::{self, key_name};
 use crate::text::tree::{
     Act, Block, Condition, Expression, Kind, Name, Operation, Request, Step, Tree, Verb,
 };
@@ -64,12 +65,8 @@ fn cut(tree: &mut Tree, gone: Option<&str>, is_cut: &IsCut) -> Done {
     let unserved = cut_backends(tree, gone, is_cut)?;
     for block in &mut tree.blocks {
         let name = &block.name.text;
-        if block
-            .settings
-            .optional::<(Name, Name)>("outbox")
-            .is_some_and(|it| is_cut(name, &it.0.text))
-        {
-            block.settings.remove("outbox");
+        if block.settings.optional(keys::OUTBOX).is_some_and(|it| is_cut(name, &it.0.text)) {
+            block.settings.remove(key_name::OUTBOX);
         }
 
         let is_unsubscribed = |operation: &Operation| {

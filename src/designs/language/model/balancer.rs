@@ -6,6 +6,7 @@ use run::diagnostic::Message;
 
 use super::scope::{Scope, unknown_operation};
 use super::{Address, BlockId, Call, Condition, Expression, Instruction, Operand, Query, Request};
+use crate::keys;
 use crate::text::tables::Traffic;
 use crate::text::tree::{self, Name};
 
@@ -30,7 +31,7 @@ pub fn connect(scope: &mut Scope, id: BlockId, balancer: &tree::Block) {
     }
 
     let incoming = scope.tree.edges.iter().filter(|edge| edge.to.text == *name);
-    for setting in incoming.filter_map(|edge| edge.settings.chosen("idempotent")) {
+    for setting in incoming.filter_map(|edge| edge.settings.chosen(keys::IDEMPOTENT)) {
         let advice =
             format!("write “idempotent” on the edge from {name}, which covers these retries too");
         scope.error::<()>(
@@ -50,7 +51,7 @@ pub fn forward(scope: &mut Scope, id: BlockId, operation: &Name) -> Option<Vec<I
             scope.at(id).edges.iter().map(|edge| (*edge, scope.edges[usize::from(*edge)].to));
         edges.find(|(_, to)| scope.at(*to).name == backend.text)
     };
-    let traffic = balancer.settings.choice("traffic", Traffic::ALL);
+    let traffic = balancer.settings.choice(keys::TRAFFIC);
     let mut backends = tree.backends_for(balancer, &operation.text);
     backends.truncate(if traffic == Traffic::First { 1 } else { usize::MAX });
     if backends.is_empty() {

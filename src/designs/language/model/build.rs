@@ -7,10 +7,11 @@ use run::diagnostic::{Located, Message};
 use super::damage::Damage;
 use super::scope::Scope;
 use super::{
-    Arrivals, Balance, BlockId, Commit, Consumer, Election, Instruction, Kind, Mode, Model,
-    Operation, Query, Scaling, Signal, Subscription, balancer, claims, compile, placement, remarks,
+    Arrivals, Balance, BlockId, Consumer, Election, Instruction, Kind, Mode, Model, Operation,
+    Query, Scaling, Signal, Subscription, balancer, claims, compile, placement, remarks,
 };
-use crate::assumptions::{ASSUMED, Aspects, CONFIRMED};
+use crate::assumptions::Aspects;
+use crate::keys::{self, key_name::*};
 use crate::limits;
 use crate::origins::Origins;
 use crate::promises::DEFAULT_RECOVERY;
@@ -41,7 +42,7 @@ pub fn build(lines: &[&str], tree: &Tree, errors: &mut Vec<Located>) -> Option<M
             let program = compile::operation(&mut scope, (from, index), operation);
             scope.at_mut(from).operations[usize::from(index)].program = program;
         }
-        if let Some((broker, event)) = block.settings.optional::<(Name, Name)>("outbox") {
+        if let Some((broker, event)) = block.settings.optional(keys::OUTBOX) {
             compile::event(&mut scope, from, &broker, &event);
         }
     }
@@ -117,7 +118,7 @@ fn declare(scope: &mut Scope, block: &tree::Block) -> Option<()> {
             operation.broker.as_ref().map_or(text.clone(), |it| format!("{}.{text}", it.text));
         let is_new = operations.iter().all(|known| known.name != full);
         scope.require(is_new, *position, || format!("{name} has “on {full}” already"));
-        if let Some(setting) = operation.settings.find("startup") {
+        if let Some(setting) = operation.settings.find(keys::STARTUP) {
             let is_first = operations.iter().all(|it| !it.is_startup);
             let fits = block.kind == tree::Kind::Service && operation.broker.is_none() && is_first;
             let misplaced =
@@ -138,10 +139,10 @@ fn declare(scope: &mut Scope, block: &tree::Block) -> Option<()> {
     scope.at_mut(id).operations = operations;
     scope.at_mut(id).assumed = Aspects::of(&block.settings, ASSUMED);
     scope.at_mut(id).confirmed = Aspects::of(&block.settings, CONFIRMED);
-    scope.at_mut(id).pins = block.settings.optional("pin").unwrap_or_default();
+    scope.at_mut(id).pins = block.settings.optional(keys::PIN).unwrap_or_default();
     scope.at_mut(id).supervision = super::Supervision::of(&block.settings);
-    scope.at_mut(id).label = block.settings.optional("label");
-    scope.at_mut(id).group = block.settings.optional::<Name>("group").map(|name| name.text);
+    scope.at_mut(id).label = block.settings.optional(keys::LABEL);
+    scope.at_mut(id).group = block.settings.optional(keys::GROUP).map(|name| name.text);
     Some(())
 }
 
@@ -153,17 +154,17 @@ fn check_liveness(
     earlier: &[Operation],
 ) {
     let settings = &operation.settings;
-    if let Some(flag) = settings.find("liveness") {
+    if let Some(flag) = settings.find(keys::LIVENESS) {
         let fits = block.kind == tree::Kind::Service
             && operation.broker.is_none()
-            && !settings.flag("startup")
+            && !settings.flag(keys::STARTUP)
             && earlier.iter().all(|other| other.liveness.is_none());
         let misplaced =
             "“liveness” is for one operation of a service, without an event or “startup”";
         return scope.require(fits, flag.position, || misplaced.into());
     }
 
-    for key in ["probe-period", "probe-timeout", "probe-failures", "probe-delay"] {
+    for key in [PROBE_PERIOD, PROBE_TIMEOUT, PROBE_FAILURES, PROBE_DELAY] {
         let Some(setting) = settings.chosen(key) else { continue };
         let is_excused = scope.damage.may_lack_settings(setting.position);
         scope.require(is_excused, setting.position, || format!("“{key}” needs “liveness”"));
@@ -187,21 +188,21 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
         }
     };
     needs(
-        &["request-memory"],
-        settings.find("memory").is_some(),
+        &[REQUEST_MEMORY],
+        settings.find(keys::MEMORY).is_some(),
         "a limit, like memory=512MB",
         None,
     );
     match kind {
         Kind::Load(load) => {
-            needs(&["think"], matches!(load.arrivals, Arrivals::Closed(_)), "a closed load", None);
+            needs(&[THINK], matches!(load.arrivals, Arrivals::Closed(_)), "a closed load", None);
             let is_open = matches!(load.arrivals, Arrivals::Open(_));
-            needs(&["ramp", "burst", "daily"], is_open, "an open load", None);
+            needs(&[RAMP, BURST, DAILY], is_open, "an open load", None);
         }
         Kind::Service(service) => {
             let scaling = Scaling::of(settings);
             needs(
-                &["signal", "period", "scaling", "cooldown"],
+                &[SIGNAL, PERIOD, SCALING, COOLDOWN],
                 scaling.is_some(),
                 "autoscale=3..12 at 70%",
                 None,
@@ -209,59 +210,52 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
             let is_stabilized =
                 scaling.as_ref().is_some_and(|scaling| scaling.pace == super::Pace::Stabilized);
             needs(
-                &["scale-up", "scale-up-min", "scale-down"],
+                &[SCALE_UP, SCALE_UP_MIN, SCALE_DOWN],
                 is_stabilized,
                 "an autoscaler with scaling=stabilized",
                 None,
             );
             let watches_cpu = scaling.as_ref().is_some_and(|scaling| scaling.signal == Signal::Cpu);
-            needs(&["cpu-request"], watches_cpu, "an autoscaler with signal=cpu", None);
+            needs(&[CPU_REQUEST], watches_cpu, "an autoscaler with signal=cpu", None);
             needs(
-                &["unavailable"],
+                &[UNAVAILABLE],
                 service.lifecycle.rollout == super::Rollout::Surge,
                 "rollout=surge",
                 None,
             );
-            let is_fixed = scaling.is_none() && settings.find("max-replicas").is_none();
-            needs(&["leader"], is_fixed, "a fixed number of replicas", None);
-            let is_enough = settings.count("max-replicas") >= settings.count("replicas");
-            needs(&["max-replicas"], is_enough, "at least as many as replicas=", None);
+            let is_fixed = scaling.is_none() && settings.find(keys::MAX_REPLICAS).is_none();
+            needs(&[LEADER], is_fixed, "a fixed number of replicas", None);
+            let is_enough =
+                settings.optional(keys::MAX_REPLICAS) >= settings.optional(keys::REPLICAS);
+            needs(&[MAX_REPLICAS], is_enough, "at least as many as replicas=", None);
             match scaling.map(|it| (it.signal, it.bounds.target)) {
                 Some((Signal::Cpu | Signal::Workers, Target::Count(_))) => {
                     needs(
-                        &["autoscale"],
+                        &[AUTOSCALE],
                         false,
                         "a target like at 70%, or signal=queue or lag",
                         None,
                     );
                 }
                 Some((Signal::Queue | Signal::Lag, Target::Share(_))) => {
-                    needs(&["autoscale"], false, "a target like at 100 for a queue or lag", None);
+                    needs(&[AUTOSCALE], false, "a target like at 100 for a queue or lag", None);
                 }
                 _ => {}
             }
         }
         Kind::Store(store) => {
-            let keys = [
-                "unique",
-                "fencing",
-                "isolation",
-                "lock-timeout",
-                "failover",
-                "promote",
-                "election",
-            ];
+            let keys = [UNIQUE, FENCING, ISOLATION, LOCK_TIMEOUT, FAILOVER, PROMOTE, ELECTION];
             needs(&keys, !store.is_leaderless(), "a primary", Some("write mode=majority"));
             let has_arbiter = store.election == Election::Arbiter;
             let has_votes = store.mode == Mode::Majority;
             needs(
-                &["election"],
+                &[ELECTION],
                 !(has_arbiter && has_votes),
                 "mode=async or mode=sync for an arbiter",
                 None,
             );
             needs(
-                &["sync-timeout"],
+                &[SYNC_TIMEOUT],
                 has_arbiter && store.mode == Mode::Sync,
                 "mode=sync and election=arbiter",
                 None,
@@ -269,11 +263,11 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
         }
         Kind::Broker(broker) => {
             let is_log = broker.partitions.is_some();
-            let of_logs = ["rebalance", "poll", "poll-timeout-by", "commit-interval", "membership"];
-            needs(&["session-timeout"], broker.has_sessions(), "a log", Some("write partitions="));
+            let of_logs = [REBALANCE, POLL, POLL_TIMEOUT_BY, COMMIT_INTERVAL, MEMBERSHIP];
+            needs(&[SESSION_TIMEOUT], broker.has_sessions(), "a log", Some("write partitions="));
             needs(&of_logs, is_log, "a log", Some("write partitions="));
-            needs(&["push", "redelivery", "max-length"], !is_log, "a queue, not a log", None);
-            needs(&["overflow"], broker.max_length.is_some(), "max-length=", None);
+            needs(&[PUSH, REDELIVERY, MAX_LENGTH], !is_log, "a queue, not a log", None);
+            needs(&[OVERFLOW], broker.max_length.is_some(), "max-length=", None);
         }
         Kind::Cache(_) | Kind::Autoscaler(..) | Kind::KeyStore | Kind::Arbiter(_) => {}
     }
@@ -282,8 +276,7 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
 /// Adds an operation that consumes events to its consumer group.
 fn subscribe(scope: &mut Scope, (block, index): (BlockId, u8), it: &tree::Operation) -> Option<()> {
     let Some(broker) = &it.broker else {
-        let setting =
-            ["group", "commit", "prefetch"].iter().find_map(|key| it.settings.chosen(key))?;
+        let setting = [GROUP, COMMIT, PREFETCH].iter().find_map(|key| it.settings.chosen(key))?;
         let key = setting.spec.about.key;
         return scope.error(
             setting.position,
@@ -293,13 +286,13 @@ fn subscribe(scope: &mut Scope, (block, index): (BlockId, u8), it: &tree::Operat
     let broker = scope.block_of(&["broker"], broker)?;
     let event = scope.operation(broker, &it.name)?;
     let edge = scope.edge(broker, block);
-    let group = it.settings.optional::<Name>("group");
+    let group = it.settings.optional(keys::GROUP);
     let group = group.map_or_else(|| scope.at(block).name.clone(), |it| it.text);
-    let commit = it.settings.choice("commit", Commit::ALL);
+    let commit = it.settings.choice(keys::COMMIT);
     let Kind::Service(service) = &scope.at(block).kind else { return None };
     let workers = Some(service.workers().workers).filter(|it| *it > 0).unwrap_or(100);
     let Kind::Broker(declared) = &mut scope.at_mut(broker).kind else { return None };
-    let prefetch = it.settings.count("prefetch").or(declared.prefetch).unwrap_or(workers);
+    let prefetch = it.settings.optional(keys::PREFETCH).or(declared.prefetch).unwrap_or(workers);
     let all = &mut declared.subscriptions;
     let known = all.iter().position(|it| it.event == event && it.group == group);
     let subscription = known.unwrap_or_else(|| {
@@ -335,7 +328,7 @@ fn check_edge(scope: &mut Scope, edge: &tree::Edge) -> Option<()> {
                 .error::<()>(setting.position, format!("“{key}” needs “{other}” on the same edge"));
         }
     }
-    let probe: Name = edge.settings.optional("probe")?;
+    let probe: Name = edge.settings.optional(keys::PROBE)?;
     let to = scope.block_of(
         &["service", "external", "balancer"],
         &Name { position: probe.position, ..edge.to.clone() },
@@ -402,7 +395,7 @@ fn check_cycles(scope: &mut Scope) {
 /// Adds what a block needs once all calls are known.
 fn complete(scope: &mut Scope, id: BlockId, declared: &tree::Block) -> Option<()> {
     if let Some(latency) =
-        declared.settings.optional("latency").filter(|_| declared.kind == tree::Kind::External)
+        declared.settings.optional(keys::LATENCY).filter(|_| declared.kind == tree::Kind::External)
     {
         let implied = &mut scope.at_mut(id).operations[declared.operations.len()..];
         implied.iter_mut().for_each(|it| it.program = vec![Instruction::Work(latency)]);

@@ -8,6 +8,7 @@ use super::{
     Address, BlockId, Call, Condition, EdgeId, Expression, FactId, Instruction, Isolation, Kind,
     Operand, Query, Request, Source, Write,
 };
+use crate::keys;
 use crate::limits;
 use crate::quantity::Delay;
 use crate::text::tree::{self, Act, Name, Position, Step, Verb};
@@ -21,9 +22,9 @@ pub fn operation(
     let declared = &scope.tree.blocks[usize::from(block)];
     let mut program = Vec::new();
     if declared.kind == tree::Kind::External {
-        program.push(Instruction::Work(declared.settings.get("latency")));
+        program.push(Instruction::Work(declared.settings.get(keys::LATENCY)));
     }
-    let latency = it.settings.optional("latency").filter(|it| *it != Delay::NONE);
+    let latency = it.settings.optional(keys::LATENCY).filter(|it| *it != Delay::NONE);
     program.extend(latency.map(Instruction::Wait));
     let salt = u32::from(block) << 24 | u32::from(index) << 16;
     let (variables, entered, returns, unlocks) = Default::default();
@@ -364,8 +365,7 @@ impl Compiler<'_, '_> {
             self.needs_primary(edge, write.row.block.position, "A write that depends on the row");
         }
         let store = self.scope.edges[usize::from(edge)].to;
-        let outbox =
-            self.scope.tree.blocks[usize::from(store)].settings.optional::<(Name, Name)>("outbox");
+        let outbox = self.scope.tree.blocks[usize::from(store)].settings.optional(keys::OUTBOX);
         let outbox = outbox.map(|(block, operation)| tree::Call { block, operation, with: None });
         let mut events = Vec::new();
         for call in outbox.iter().chain(&write.publish) {

@@ -8,6 +8,7 @@ use run::diagnostic::Message;
 
 use super::scope::Scope;
 use super::{BlockId, Kind};
+use crate::keys::{self, Key};
 use crate::limits;
 use crate::text::tree::{Name, Region};
 
@@ -107,16 +108,21 @@ impl Placement {
     }
 
     /// The places that a setting of a block names.
-    fn named(&self, scope: &mut Scope, block: BlockId, key: &str) -> Vec<u8> {
+    fn named(&self, scope: &mut Scope, block: BlockId, key: Key<Vec<Name>>) -> Vec<u8> {
         let declared = scope.tree.blocks.get(usize::from(block));
-        let names = declared.and_then(|it| it.settings.optional::<Vec<Name>>(key));
-        names.iter().flatten().filter_map(|name| self.find(scope, name, key == "zone")).collect()
+        let names = declared.and_then(|it| it.settings.optional(key));
+        names
+            .iter()
+            .flatten()
+            .filter_map(|name| self.find(scope, name, key.name == keys::ZONE.name))
+            .collect()
     }
 
     /// Places the nodes of a block. Returns whether they fail with their region: users and third parties do not,
     /// unless the design says where they are.
     fn spread(&mut self, scope: &mut Scope, id: BlockId) -> bool {
-        let (named, zones) = (self.named(scope, id, "region"), self.named(scope, id, "zone"));
+        let (named, zones) =
+            (self.named(scope, id, keys::REGION), self.named(scope, id, keys::ZONE));
         if self.places.is_empty() {
             return false;
         }
@@ -221,6 +227,6 @@ fn places(scope: &mut Scope) -> Vec<Place> {
 pub fn zone_names(region: &Region) -> Vec<String> {
     let name = &region.name.text;
     let hyphen = if name.ends_with(|c: char| c.is_ascii_digit()) { "" } else { "-" };
-    let letters = ('a'..).take(region.settings.count("zones").unwrap_or(1).into());
+    let letters = ('a'..).take(region.settings.optional(keys::ZONES).unwrap_or(1).into());
     letters.map(|it| format!("{name}{hyphen}{it}")).collect()
 }

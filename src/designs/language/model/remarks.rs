@@ -6,13 +6,12 @@ use super::compile::requests;
 use super::scope::Scope;
 use super::{BlockId, EdgeId, Kind, Mode, Query};
 use crate::assumptions::{ASSUMED, CONFIRMED};
+use crate::keys;
 use crate::profiles::Subject;
+use crate::text::tables::OF_DELIVERIES;
 use crate::text::tables::Promote;
-use crate::text::tree::{Block, Name, Position, Tree};
+use crate::text::tree::{Block, Position, Tree};
 use crate::text::{print, upgrade};
-
-/// The settings of an edge from a broker that have an effect.
-const OF_DELIVERIES: [&str; 5] = ["timeout", "retries", "backoff", "idempotent", "key-ttl"];
 
 /// Adds a remark for each event that nothing publishes, each operation that nothing calls, and each setting of an edge that cannot apply.
 pub fn add(scope: &mut Scope) {
@@ -125,10 +124,10 @@ fn impossible_settings(tree: &Tree) -> Vec<Located> {
 /// A warning if a store states a failover timeout, and its product promotes no replica.
 fn manual_by_profile(store: &Block) -> Option<Located> {
     let settings = &store.settings;
-    let failover = settings.chosen("failover")?;
-    let is_manual = settings.choice("promote", Promote::ALL) == Promote::Manual;
+    let failover = settings.chosen(keys::FAILOVER)?;
+    let is_manual = settings.choice(keys::PROMOTE) == Promote::Manual;
 
-    (is_manual && settings.chosen("promote").is_none()).then(|| {
+    (is_manual && settings.chosen(keys::PROMOTE).is_none()).then(|| {
         let problem = format!(
             "{} does not fail over, because its product has promote=manual",
             store.name.text
@@ -142,8 +141,7 @@ fn first_mention(tree: &Tree, broker: &str, event: &str) -> Option<Position> {
     let operations = tree.blocks.iter().flat_map(|block| &block.operations);
     let consumed =
         operations.filter_map(|consumer| Some((consumer.broker.clone()?, consumer.name.clone())));
-    let outboxes =
-        tree.blocks.iter().filter_map(|block| block.settings.optional::<(Name, Name)>("outbox"));
+    let outboxes = tree.blocks.iter().filter_map(|block| block.settings.optional(keys::OUTBOX));
     let (source, _) = consumed
         .chain(outboxes)
         .find(|(source, name)| source.text == broker && name.text == event)?;

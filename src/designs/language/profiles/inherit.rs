@@ -3,6 +3,7 @@
 //! Of two products, the later one wins. For an edge the order is: the called block, the caller, the edge itself.
 
 use super::Scope;
+use crate::keys;
 use crate::text::settings::{Setting, Settings, Value};
 use crate::text::tables;
 use crate::text::tree::{Kind, Tree};
@@ -48,7 +49,8 @@ fn figures_of_ends(tree: &Tree, from: &str, to: &str) -> Vec<Setting> {
 
 /// The figures of the products that a statement names. They have the position of its `like`.
 fn figures(settings: &Settings, scope: Scope) -> Vec<Setting> {
-    let Some(Setting { value: Value::Products(products), position, .. }) = settings.written("like")
+    let Some(Setting { value: Value::Products(products), position, .. }) =
+        settings.written(keys::LIKE)
     else {
         return Vec::new();
     };

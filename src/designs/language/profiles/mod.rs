@@ -45,6 +45,7 @@ use pattern::telemetry::Reason;
 use run::diagnostic::Message;
 use run::syntax::nearest;
 
+use crate::keys;
 use crate::text::settings::{Setting, Settings, Value};
 use crate::text::tree::{Block, Kind};
 
@@ -187,7 +188,7 @@ impl Profile {
 
 /// The products after a statement's `like=`.
 pub(crate) fn named_by(settings: &Settings) -> &[&'static Profile] {
-    match settings.written("like").map(|like| &like.value) {
+    match settings.written(keys::LIKE).map(|like| &like.value) {
         Some(Value::Products(profiles)) => profiles,
         _ => &[],
     }

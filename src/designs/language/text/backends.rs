@@ -1,11 +1,12 @@
 //! Where load balancers send operations. The tree may still have unknown names and cycles.
 
 use super::tree::{Block, Kind, Name, Tree};
+use crate::keys;
 
 impl Block {
     /// What a balancer passes requests to. Other blocks have no backends.
     pub fn backends(&self) -> Vec<Name> {
-        self.settings.optional("to").unwrap_or_default()
+        self.settings.optional(keys::TO).unwrap_or_default()
     }
 
     /// The names of the operations that it declares for callers.

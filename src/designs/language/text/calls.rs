@@ -1,6 +1,7 @@
 //! Reads from the steps of a block how much it depends on another one.
 
 use super::tree::{Act, Kind, Name, Step, Tree};
+use crate::keys;
 
 pattern::macros::choices! {
     /// What a failed call means for its caller, the strictest first.
@@ -20,7 +21,7 @@ pub fn mode(tree: &Tree, from: &str, to: &str) -> Option<CallMode> {
     let place = Place {
         callee: to,
         is_store: tree.block(to)?.kind == Kind::Store,
-        has_fallback: tree.edge(from, to).is_some_and(|edge| edge.settings.flag("fallback")),
+        has_fallback: tree.edge(from, to).is_some_and(|edge| edge.settings.flag(keys::FALLBACK)),
         is_caught: false,
     };
 

@@ -16,6 +16,7 @@ use super::tree::{
 };
 use super::{STATEMENTS, claims, decisions, steps, tables, units};
 use crate::decisions::DecisionKind;
+use crate::keys;
 use crate::limits;
 use crate::quantity::Rate;
 
@@ -249,7 +250,7 @@ impl<'a> Reader<'a> {
         });
         let settings = self.settings(cursor, table);
         // Wrong arrivals are replaced by some that suit the settings, so that these are no further errors.
-        let stand_in = match settings.written("think") {
+        let stand_in = match settings.written(keys::THINK) {
             Some(_) => Arrivals::Closed(1),
             None => Arrivals::Open(Rate(1_000)),
         };

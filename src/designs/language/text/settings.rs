@@ -6,7 +6,9 @@ use kernel::time::Duration;
 use pattern::editor::{AnswerTimes, SettingSpec};
 use run::diagnostic::Located;
 
+use super::tables::FailureClass;
 use super::tree::{Name, Position};
+use crate::keys::Key;
 use crate::profiles::Profile;
 use crate::quantity::{Autoscale, Burst, Delay, Keys, Pin, Portion, Rate, Size, Trip};
 
@@ -129,22 +131,51 @@ pub trait FromValue: Sized {
     fn from_value(value: Value) -> Option<Self>;
 }
 
+/// A type of which all settings are written alike.
+pub trait HasSyntax {
+    const SYNTAX: Syntax;
+}
+
+/// The types after the semicolon have bounds or words that differ between settings.
 macro_rules! from_value {
-    ($($variant:ident: $type:ty,)+) => {$(
+    ($($plain:ident: $plain_type:ty),+; $($variant:ident: $type:ty),+) => {
+        $(impl HasSyntax for $plain_type {
+            const SYNTAX: Syntax = Syntax::$plain;
+        })+
+        from_value!($($plain: $plain_type,)+ $($variant: $type),+);
+    };
+    ($($variant:ident: $type:ty),+) => {$(
         impl FromValue for $type {
             fn from_value(value: Value) -> Option<$type> {
-                if let Value::$variant(it) = value { Some(it) } else { None }
+                if let Value::$variant(inner) = value { Some(inner) } else { None }
             }
         }
     )+};
 }
 
 from_value! {
-    Flag: bool, Number: i64, Span: Duration, Spans: (Duration, Duration), Delay: Delay, Share: Ppm, Rate: Rate,
-    Choice: usize, Keys: Keys, Backoff: Backoff, Breaker: Trip, Times: AnswerTimes, Event: (Name, Name), Name: Name,
-    Names: Vec<Name>, Label: String, Autoscale: Autoscale, RateOver: (Rate, Duration), Burst: Burst,
-    Choices: Vec<usize>, Pins: Vec<Pin>,
-    Size: Size, Portion: Portion,
+    Flag: bool, Span: Duration, Spans: (Duration, Duration), Delay: Delay, Share: Ppm, Rate: Rate, Keys: Keys,
+    Backoff: Backoff, Breaker: Trip, Times: AnswerTimes, Event: (Name, Name), Name: Name, Names: Vec<Name>, Label: String,
+    Autoscale: Autoscale, RateOver: (Rate, Duration), Burst: Burst, Pins: Vec<Pin>, Size: Size;
+    Number: i64, Portion: Portion
+}
+
+/// The tables bound each count to 16 bits.
+impl FromValue for u16 {
+    fn from_value(value: Value) -> Option<u16> {
+        i64::from_value(value).map(|count| count as u16)
+    }
+}
+
+impl HasSyntax for Vec<FailureClass> {
+    const SYNTAX: Syntax = Syntax::Choices(FailureClass::WORDS);
+}
+
+impl FromValue for Vec<FailureClass> {
+    fn from_value(value: Value) -> Option<Self> {
+        let Value::Choices(indexes) = value else { return None };
+        Some(indexes.into_iter().map(|index| FailureClass::ALL[index]).collect())
+    }
 }
 
 impl Settings {
@@ -154,27 +185,27 @@ impl Settings {
     }
 
     /// The setting with this key, if it was written.
-    pub fn written(&self, key: &str) -> Option<&Setting> {
-        self.given.iter().find(|it| it.spec.about.key == key)
+    pub fn written(&self, key: impl AsRef<str>) -> Option<&Setting> {
+        self.given.iter().find(|it| it.spec.about.key == key.as_ref())
     }
 
     /// The setting with this key, if a profile has it.
-    pub fn of_profile(&self, key: &str) -> Option<&Setting> {
-        self.inherited.iter().rfind(|setting| setting.spec.about.key == key)
+    pub fn of_profile(&self, key: impl AsRef<str>) -> Option<&Setting> {
+        self.inherited.iter().rfind(|setting| setting.spec.about.key == key.as_ref())
     }
 
     /// The setting with this key, if it was written or a profile has it.
-    pub fn stated(&self, key: &str) -> Option<&Setting> {
-        self.written(key).or_else(|| self.of_profile(key))
+    pub fn stated(&self, key: impl AsRef<str>) -> Option<&Setting> {
+        self.written(key.as_ref()).or_else(|| self.of_profile(key.as_ref()))
     }
 
     /// The setting with this key, if the text or a profile gives it another value than its default.
-    pub fn find(&self, key: &str) -> Option<&Setting> {
+    pub fn find(&self, key: impl AsRef<str>) -> Option<&Setting> {
         self.stated(key).filter(|setting| !setting.is_default())
     }
 
     /// The same without profiles. Only these can be mistakes: a figure of a profile may well have no effect.
-    pub fn chosen(&self, key: &str) -> Option<&Setting> {
+    pub fn chosen(&self, key: impl AsRef<str>) -> Option<&Setting> {
         self.written(key).filter(|setting| !setting.is_default())
     }
 
@@ -184,41 +215,32 @@ impl Settings {
             && self.of_profile(setting.spec.about.key).is_none_or(Setting::is_default)
     }
 
-    /// The value of a key, or its default. A key that the table lacks has neither.
-    pub fn optional<T: FromValue>(&self, key: &str) -> Option<T> {
-        // Statements share code that reads keys which some of them lack, so only a key of no table is a mistake.
-        debug_assert!(super::tables::has_key(key), "no statement has the setting “{key}”");
-        let default = || self.table.iter().find(|it| it.about.key == key)?.default_value();
-        let value = self.stated(key).map(|it| it.value.clone()).or_else(default)?;
-        if matches!(value, Value::Flag(false)) {
-            return None;
-        }
-        Some(T::from_value(value).expect("the table gives this setting another type"))
+    /// The value of a key or its default, unless that is off. Statements share code, so the table may lack the key.
+    pub fn value(&self, key: &str) -> Option<Value> {
+        let default = || self.table.iter().find(|spec| spec.about.key == key)?.default_value();
+        let value = self.stated(key).map(|setting| setting.value.clone()).or_else(default);
+        value.filter(|value| !matches!(value, Value::Flag(false)))
+    }
+
+    /// The [value](Settings::value) of a key, as its type.
+    pub fn optional<T: FromValue>(&self, key: Key<T>) -> Option<T> {
+        T::from_value(self.value(key.name)?)
     }
 
     /// The value of a key that has a default.
-    pub fn get<T: FromValue>(&self, key: &str) -> T {
+    pub fn get<T: FromValue>(&self, key: Key<T>) -> T {
         self.optional(key).expect("the table gives this setting no default")
     }
 
     /// Whether a flag is on.
-    pub fn flag(&self, key: &str) -> bool {
+    pub fn flag(&self, key: Key<bool>) -> bool {
         self.optional(key).unwrap_or(false)
     }
 
-    /// The value of a number that the table bounds to 16 bits.
-    pub fn count(&self, key: &str) -> Option<u16> {
-        self.optional::<i64>(key).map(|it| it as u16)
-    }
-
-    /// Those of these values whose words a key has.
-    pub fn choices<T: Copy>(&self, key: &str, all: &[T]) -> Vec<T> {
-        self.get::<Vec<usize>>(key).into_iter().map(|index| all[index]).collect()
-    }
-
-    /// The one of these values whose word a key has.
-    pub fn choice<T: Copy>(&self, key: &str, all: &[T]) -> T {
-        all[self.optional(key).unwrap_or(0)]
+    /// The value of a choice. Where the table lacks the key, that is the first one.
+    pub fn choice<T: FromValue>(&self, key: Key<T>) -> T {
+        let value = self.value(key.name).unwrap_or(Value::Choice(0));
+        T::from_value(value).expect("the key has no choices")
     }
 }
 

@@ -6,6 +6,7 @@ use super::tree::{
     Tree, Verb, Write,
 };
 use crate::decisions::FindingId;
+use crate::keys::key_name;
 
 impl Name {
     /// A name that has no place in a text.
@@ -287,10 +288,11 @@ impl Tree {
             }
         });
         for block in &mut self.blocks {
-            if let Some(Value::Event((broker, event))) = block.settings.value_mut("outbox") {
+            if let Some(Value::Event((broker, event))) = block.settings.value_mut(key_name::OUTBOX)
+            {
                 visit(broker, Some(event));
             }
-            if let Some(Value::Names(backends)) = block.settings.value_mut("to") {
+            if let Some(Value::Names(backends)) = block.settings.value_mut(key_name::TO) {
                 backends.iter_mut().for_each(|backend| visit(backend, None));
             }
             for Operation { broker, name, .. } in &mut block.operations {
@@ -298,7 +300,7 @@ impl Tree {
             }
         }
         for edge in &mut self.edges {
-            let probe = edge.settings.value_mut("probe");
+            let probe = edge.settings.value_mut(key_name::PROBE);
             visit(&mut edge.from, None);
             visit(
                 &mut edge.to,

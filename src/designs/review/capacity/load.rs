@@ -6,6 +6,7 @@ use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::Duration;
 use language::input::Input;
+use language::keys::key_name;
 use language::limits;
 use language::model::{self, Arrivals, Block, BlockId, Kind, Model};
 use language::promises::PromiseId;
@@ -109,7 +110,7 @@ impl Workload {
         for block in
             model.blocks.iter().filter(|block| block.is_invented() && block.keyword == "service")
         {
-            set(&mut scenario, block, "workers", language::limits::COUNT.to_string())?;
+            set(&mut scenario, block, key_name::WORKERS, language::limits::COUNT.to_string())?;
         }
         let model = language::model_of(scenario.pattern, &scenario.setup).unwrap_or(model);
 
@@ -203,11 +204,11 @@ impl Workload {
                 StreamKind::Regular => ("every", Duration(1_000_000_000 / amount).to_string()),
                 StreamKind::Closed => ("closed", (amount / ONE).to_string()),
             }];
-            settings.extend(declared.ramp.map(|_| ("ramp", String::new())));
-            settings.extend(declared.daily.map(|_| ("daily", String::new())));
+            settings.extend(declared.ramp.map(|_| (key_name::RAMP, String::new())));
+            settings.extend(declared.daily.map(|_| (key_name::DAILY, String::new())));
             settings.extend(declared.burst.map(|Burst { rate, length, every }| {
                 let rate = Rate(scale(rate.0, level.0, self.today.0).clamp(1, Rate::MAX.0));
-                ("burst", format!("{rate} for {length} every {every}"))
+                (key_name::BURST, format!("{rate} for {length} every {every}"))
             }));
 
             for (key, value) in settings {

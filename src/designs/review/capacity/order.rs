@@ -4,6 +4,7 @@ use kernel::action::{Action, Timed};
 use kernel::ids::{NodeId, Seed};
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
+use language::keys::key_name;
 use language::model::{Block, Call, Instruction, Kind, Model, Query};
 use language::quantity::Rate;
 use run::Sim;
@@ -192,14 +193,14 @@ fn prepared(workload: &Workload, order: &Order) -> Result<Scenario, String> {
     let mut scenario = workload.at(order.level)?;
     for (block, replicas) in workload.model.blocks.iter().zip(&order.replicas) {
         if *replicas > 0 {
-            set(&mut scenario, block, "replicas", replicas.to_string())?;
+            set(&mut scenario, block, key_name::REPLICAS, replicas.to_string())?;
         }
         if workload.model.can_start_warm(block) {
             scenario.setup.actions.extend(block.ids().map(|node| input(Time::ZERO, node, "warm")));
         }
         let is_hit = order.down.iter().any(|node| block.nodes.contains(node));
         if is_hit && block.supervision.restarts_killed {
-            set(&mut scenario, block, "supervised", "off".into())?;
+            set(&mut scenario, block, key_name::SUPERVISED, "off".into())?;
         }
     }
 

@@ -2,6 +2,8 @@
 //!
 //! Every setting belongs to a protection or is listed as none, so a new one cannot be added without its fault.
 
+use language::keys::key_name;
+
 use super::fault::Length::{self, Brief, ForGood, Outlasting};
 use super::fault::Mode::{self, *};
 use super::fault::Timer::*;
@@ -19,67 +21,67 @@ pub struct Protection {
 }
 
 macro_rules! protections {
-    ($($id:literal $statement:ident [$($key:literal)*] $fault:expr;)*) => {
-        &[$(Protection { id: $id, statement: stringify!($statement), keys: &[$($key),*], fault: $fault }),*]
+    ($($id:literal $statement:ident [$($key:ident)*] $fault:expr;)*) => {
+        &[$(Protection { id: $id, statement: stringify!($statement), keys: &[$(key_name::$key),*], fault: $fault }),*]
     };
 }
 
 /// All protections.
 pub const PROTECTIONS: &[Protection] = protections! {
-    "replicas" block ["replicas"] Some((Down, ForGood));
-    "zones" block ["zone" "zones"] Some((Down, ForGood));
-    "regions" block ["region"] Some((Down, ForGood));
-    "failover" block ["failover" "promote" "sync-timeout" "leader"] Some((Down, ForGood));
-    "headroom" block ["workers" "cores" "async" "shards" "partitions" "max-connections" "memory"] Some((Down, ForGood));
-    "rate-limit" block ["limit"] Some((Surging, Brief));
-    "bounded-queue" block ["queue" "queue-timeout"] Some((Surging, Brief));
-    "priority" block ["order" "priority"] Some((Surging, Brief));
-    "supervision" block ["supervised" "restart" "restart-jitter" "fast-restart"] Some((Killed, Brief));
-    "cancellation" block ["cancellable" "abort-on-close"] Some((Slow, Brief));
-    "no-overlap" load ["no-overlap"] Some((Slow, Brief));
-    "autoscale" service ["autoscale" "signal" "period" "scaling" "cooldown" "scale-up" "scale-up-min" "scale-down" "cpu-request"]
+    "replicas" block [REPLICAS] Some((Down, ForGood));
+    "zones" block [ZONE ZONES] Some((Down, ForGood));
+    "regions" block [REGION] Some((Down, ForGood));
+    "failover" block [FAILOVER PROMOTE SYNC_TIMEOUT LEADER] Some((Down, ForGood));
+    "headroom" block [WORKERS CORES ASYNC SHARDS PARTITIONS MAX_CONNECTIONS MEMORY] Some((Down, ForGood));
+    "rate-limit" block [LIMIT] Some((Surging, Brief));
+    "bounded-queue" block [QUEUE QUEUE_TIMEOUT] Some((Surging, Brief));
+    "priority" block [ORDER PRIORITY] Some((Surging, Brief));
+    "supervision" block [SUPERVISED RESTART RESTART_JITTER FAST_RESTART] Some((Killed, Brief));
+    "cancellation" block [CANCELLABLE ABORT_ON_CLOSE] Some((Slow, Brief));
+    "no-overlap" load [NO_OVERLAP] Some((Slow, Brief));
+    "autoscale" service [AUTOSCALE SIGNAL PERIOD SCALING COOLDOWN SCALE_UP SCALE_UP_MIN SCALE_DOWN CPU_REQUEST]
         Some((Growing, Outlasting(Autoscaler)));
-    "drain" service ["drain" "discovery"] Some((Deployed, Brief));
-    "readiness" service ["no-readiness"] Some((Deployed, Brief));
-    "rollout" service ["rollout" "batch" "unavailable"] Some((Deployed, Brief));
-    "liveness" operation ["liveness" "probe-period" "probe-timeout" "probe-failures" "probe-delay"] Some((Slow, Outlasting(Probe)));
-    "saga" operation ["saga"] Some((Restarted, Brief));
-    "concurrency" operation ["concurrency" "limit"] Some((Slow, Brief));
-    "commit" operation ["commit"] Some((Down, ForGood));
-    "replication" store ["mode" "replication" "lag"] Some((Split, Outlasting(Failover)));
-    "election" store ["election"] Some((Split, Outlasting(Failover)));
-    "storage" block ["storage"] Some((Restarted, Brief));
-    "fencing" store ["fencing"] Some((Paused, Outlasting(Lease)));
-    "unique" store ["unique"] Some((Failing, Brief));
-    "outbox" store ["outbox"] Some((Down, Brief));
-    "lock-timeout" store ["lock-timeout" "transaction-timeout" "deadlock-timeout"] Some((Down, ForGood));
-    "isolation" store ["isolation" "serializable" "write-conflict"] None;
-    "reads" store ["reads"] None;
-    "ttl" cache ["ttl" "early" "sliding" "size"] None;
-    "single-flight" cache ["single-flight"] Some((Flushed, Brief));
-    "stale-on-error" cache ["stale-on-error"] Some((Down, ForGood));
-    "acks" broker ["acks"] Some((Split, Outlasting(Failover)));
-    "session" broker ["session-timeout" "membership" "commit-interval"] Some((Down, ForGood));
-    "idempotent-producers" broker ["idempotent-producers"] Some((Failing, Brief));
-    "backlog" broker ["capacity" "max-length" "overflow"] Some((Down, Outlasting(Backlog)));
-    "timeout" edge ["timeout"] Some((Down, Brief));
-    "deadline" edge ["deadline"] Some((Slow, Brief));
-    "retries" edge ["retries" "backoff" "retry-on" "retry-to"] Some((Down, Outlasting(Retries)));
-    "budget" edge ["budget" "concurrent-retries" "throttle"] Some((Slow, Brief));
-    "breaker" edge ["breaker" "breaker-probes" "half-open" "slow-call" "slow-rate"] Some((Slow, Brief));
-    "bulkhead" edge ["bulkhead" "pool" "pool-timeout"] Some((Slow, Brief));
-    "quota" edge ["limit"] Some((Surging, Brief));
-    "fallback" edge ["fallback"] Some((Down, ForGood));
-    "hedge" edge ["hedge"] Some((Slow, Brief));
-    "balance" edge ["balance"] Some((Slow, Brief));
-    "route" edge ["route" "no-failback"] Some((Down, ForGood));
-    "discovery" edge ["no-discovery" "reconnect"] Some((Killed, Brief));
-    "check" edge ["check" "check-timeout" "check-from" "fall" "rise"] Some((Down, ForGood));
-    "fail-open" edge ["probe" "panic" "all-unhealthy"] Some((Down, Outlasting(Probe)));
-    "eject" edge ["eject" "eject-on" "eject-for" "eject-for-max" "eject-max" "eject-min-replicas" "eject-trial"] Some((Failing, Brief));
-    "slow-start" edge ["slow-start"] Some((Restarted, Brief));
-    "idempotent" edge ["idempotent"] Some((Failing, Brief));
-    "key-ttl" edge ["key-ttl"] Some((CutOff, Outlasting(KeyTtl)));
+    "drain" service [DRAIN DISCOVERY] Some((Deployed, Brief));
+    "readiness" service [NO_READINESS] Some((Deployed, Brief));
+    "rollout" service [ROLLOUT BATCH UNAVAILABLE] Some((Deployed, Brief));
+    "liveness" operation [LIVENESS PROBE_PERIOD PROBE_TIMEOUT PROBE_FAILURES PROBE_DELAY] Some((Slow, Outlasting(Probe)));
+    "saga" operation [SAGA] Some((Restarted, Brief));
+    "concurrency" operation [CONCURRENCY LIMIT] Some((Slow, Brief));
+    "commit" operation [COMMIT] Some((Down, ForGood));
+    "replication" store [MODE REPLICATION LAG] Some((Split, Outlasting(Failover)));
+    "election" store [ELECTION] Some((Split, Outlasting(Failover)));
+    "storage" block [STORAGE] Some((Restarted, Brief));
+    "fencing" store [FENCING] Some((Paused, Outlasting(Lease)));
+    "unique" store [UNIQUE] Some((Failing, Brief));
+    "outbox" store [OUTBOX] Some((Down, Brief));
+    "lock-timeout" store [LOCK_TIMEOUT TRANSACTION_TIMEOUT DEADLOCK_TIMEOUT] Some((Down, ForGood));
+    "isolation" store [ISOLATION SERIALIZABLE WRITE_CONFLICT] None;
+    "reads" store [READS] None;
+    "ttl" cache [TTL EARLY SLIDING SIZE] None;
+    "single-flight" cache [SINGLE_FLIGHT] Some((Flushed, Brief));
+    "stale-on-error" cache [STALE_ON_ERROR] Some((Down, ForGood));
+    "acks" broker [ACKS] Some((Split, Outlasting(Failover)));
+    "session" broker [SESSION_TIMEOUT MEMBERSHIP COMMIT_INTERVAL] Some((Down, ForGood));
+    "idempotent-producers" broker [IDEMPOTENT_PRODUCERS] Some((Failing, Brief));
+    "backlog" broker [CAPACITY MAX_LENGTH OVERFLOW] Some((Down, Outlasting(Backlog)));
+    "timeout" edge [TIMEOUT] Some((Down, Brief));
+    "deadline" edge [DEADLINE] Some((Slow, Brief));
+    "retries" edge [RETRIES BACKOFF RETRY_ON RETRY_TO] Some((Down, Outlasting(Retries)));
+    "budget" edge [BUDGET CONCURRENT_RETRIES THROTTLE] Some((Slow, Brief));
+    "breaker" edge [BREAKER BREAKER_PROBES HALF_OPEN SLOW_CALL SLOW_RATE] Some((Slow, Brief));
+    "bulkhead" edge [BULKHEAD POOL POOL_TIMEOUT] Some((Slow, Brief));
+    "quota" edge [LIMIT] Some((Surging, Brief));
+    "fallback" edge [FALLBACK] Some((Down, ForGood));
+    "hedge" edge [HEDGE] Some((Slow, Brief));
+    "balance" edge [BALANCE] Some((Slow, Brief));
+    "route" edge [ROUTE NO_FAILBACK] Some((Down, ForGood));
+    "discovery" edge [NO_DISCOVERY RECONNECT] Some((Killed, Brief));
+    "check" edge [CHECK CHECK_TIMEOUT CHECK_FROM FALL RISE] Some((Down, ForGood));
+    "fail-open" edge [PROBE PANIC ALL_UNHEALTHY] Some((Down, Outlasting(Probe)));
+    "eject" edge [EJECT EJECT_ON EJECT_FOR EJECT_FOR_MAX EJECT_MAX EJECT_MIN_REPLICAS EJECT_TRIAL] Some((Failing, Brief));
+    "slow-start" edge [SLOW_START] Some((Restarted, Brief));
+    "idempotent" edge [IDEMPOTENT] Some((Failing, Brief));
+    "key-ttl" edge [KEY_TTL] Some((CutOff, Outlasting(KeyTtl)));
     "try" step [] Some((Down, ForGood));
     "undo" step [] Some((Failing, Brief));
     "transaction" step [] Some((Failing, Brief));

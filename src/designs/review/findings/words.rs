@@ -6,6 +6,7 @@ use kernel::prose::{
     agree, count, decimal, duration, either, exact_duration, list, list_at_most, number, time,
 };
 use kernel::time::Time;
+use language::keys::key_name;
 use language::model::{Claim, Facts};
 use pattern::architecture;
 
@@ -183,8 +184,9 @@ fn places(finding: &Finding) -> Vec<String> {
 /// Where imported files state the single nodes of a finding.
 pub fn sources(plan: &Plan, finding: &Finding) -> Option<String> {
     let blocks = finding.blocks.iter().filter(|_| finding.cause == Cause::Unreplicated);
-    let origins =
-        blocks.filter_map(|block| plan.model.origins.of_block(plan.block_name(*block), "replicas"));
+    let origins = blocks.filter_map(|block| {
+        plan.model.origins.of_block(plan.block_name(*block), key_name::REPLICAS)
+    });
     let places: Vec<&str> = origins.map(|origin| origin.place.as_str()).collect();
     (!places.is_empty()).then(|| format!("See {}.", list(&places)))
 }

@@ -1,6 +1,7 @@
 //! A change that is tried: a cure in one of its sizes.
 
 use language::edit::{Cure, Edit, Size};
+use language::keys::key_name;
 
 use super::job::Checked;
 use super::price::Measurement;
@@ -50,7 +51,10 @@ impl Candidate {
 
     /// Whether it changes how often a call is retried.
     pub fn changes_retries(&self) -> bool {
-        self.edits().iter().filter_map(Edit::of_edge).any(|(.., setting)| setting.key == "retries")
+        self.edits()
+            .iter()
+            .filter_map(Edit::of_edge)
+            .any(|(.., setting)| setting.key == key_name::RETRIES)
     }
 }
 

@@ -3,6 +3,7 @@
 use kernel::prose::{self, count, duration, number};
 use kernel::time::Duration;
 use language::edit::Edit;
+use language::keys::key_name;
 use scenario::Scenario;
 
 use super::candidate::{Candidate, Results};
@@ -296,7 +297,7 @@ fn hidden_costs(edits: &[Edit], now: &Figures, before: &Figures) -> Vec<String> 
     let mut all = Vec::new();
     for (from, to, setting) in edits.iter().filter_map(Edit::of_edge) {
         let calls = now.edges.iter().find(|edge| edge.name == format!("{from} -> {to}"));
-        if let Some(calls) = calls.filter(|_| setting.key == "fallback") {
+        if let Some(calls) = calls.filter(|_| setting.key == key_name::FALLBACK) {
             let share = calls.failure_rate();
             all.push(format!("{share} of the calls {} are skipped", prose::edge(&calls.name)));
         }

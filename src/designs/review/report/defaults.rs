@@ -1,6 +1,7 @@
 //! The defaults that decide the results of a review: the figures that its author did not choose, and may not know.
 
 use kernel::prose::{self, duration, list_at_most, number};
+use language::keys::key_name;
 use language::model::{Block, Kind, Model};
 
 /// The most blocks or edges that are named for one value.
@@ -15,7 +16,7 @@ struct Deciding {
 
 const OF_BLOCKS: &[Deciding] = &[
     Deciding {
-        key: "workers",
+        key: key_name::WORKERS,
         name: "Workers per node",
         value: |block| {
             match &block.kind {
@@ -30,7 +31,7 @@ const OF_BLOCKS: &[Deciding] = &[
         },
     },
     Deciding {
-        key: "lag",
+        key: key_name::LAG,
         name: "Replication lag",
         value: |block| match &block.kind {
             Kind::Store(store) if store.has_backups() => Some(duration(store.lag)),
@@ -38,7 +39,7 @@ const OF_BLOCKS: &[Deciding] = &[
         },
     },
     Deciding {
-        key: "failover",
+        key: key_name::FAILOVER,
         name: "Failover timeout",
         value: |block| match &block.kind {
             Kind::Store(store) if store.has_backups() => Some(duration(store.failover)),
@@ -47,7 +48,7 @@ const OF_BLOCKS: &[Deciding] = &[
         },
     },
     Deciding {
-        key: "session-timeout",
+        key: key_name::SESSION_TIMEOUT,
         name: "Session timeout of consumers",
         value: |block| match &block.kind {
             Kind::Broker(broker) if broker.has_sessions() => Some(duration(broker.session_timeout)),
@@ -76,7 +77,7 @@ pub(super) fn sentences(model: &Model) -> Vec<String> {
                 let waits = edge.call.is_some() || matches!(to.kind, Kind::Broker(_));
                 let is_meant = if is_call { waits && !is_delivery } else { is_delivery };
                 let place = prose::edge(&format!("{} -> {}", from.name, to.name));
-                (is_meant && !model.written.edge_has(&from.name, &to.name, "timeout"))
+                (is_meant && !model.written.edge_has(&from.name, &to.name, key_name::TIMEOUT))
                     .then(|| (duration(edge.policy.timeout), place))
             });
             sentence(name, values.collect())

@@ -7,7 +7,8 @@ use pattern::editor::Part;
 use super::{fields, reading};
 use crate::editor::{Done, find, forms, graph, mix, read, valid_name, zones};
 use crate::flow::{Choice, Control, Field, FieldTarget, FlowEdit};
-use crate::quantity::{Autoscale, Delay, Keys, Rate};
+use crate::keys::{self, key_name};
+use crate::quantity::{Delay, Keys, Rate};
 use crate::text::print;
 use crate::text::tree::{Arrivals, Block, Kind, Name, Request, Tree};
 
@@ -41,8 +42,8 @@ pub fn controls(tree: &Tree, block: &Block) -> Vec<Control> {
             FieldTarget::HitRate(name.clone()),
         ));
     }
-    if has_setting(block, "limit") {
-        let limit = block.settings.optional::<Rate>("limit").map(|rate| rate.to_string());
+    if has_setting(block, key_name::LIMIT) {
+        let limit = block.settings.optional(keys::LIMIT).map(|rate| rate.to_string());
         let summary = limit.as_ref().map(|limit| format!("at most {limit} per replica"));
         controls.push(control(
             "Rate limit",
@@ -83,7 +84,7 @@ fn set(tree: &mut Tree, block: &str, key: &str, value: &str) -> Done {
 /// The regions that the replicas of a block take in turn.
 fn regions(tree: &Tree, block: &Block) -> Vec<String> {
     let first = || tree.regions.iter().take(1).map(|region| region.name.clone()).collect();
-    let names: Vec<Name> = block.settings.optional("region").unwrap_or_else(first);
+    let names: Vec<Name> = block.settings.optional(keys::REGION).unwrap_or_else(first);
     names.into_iter().map(|name| name.text).collect()
 }
 
@@ -94,7 +95,7 @@ pub fn join_region(tree: &mut Tree, name: &str, region: &str) -> Done {
         zones::create(tree, "1")?;
     }
     if tree.regions.iter().all(|known| known.name.text != region) {
-        let zones = tree.regions[0].settings.count("zones").unwrap_or(1);
+        let zones = tree.regions[0].settings.optional(keys::ZONES).unwrap_or(1);
         tree.regions.extend(read(&[&format!("region {region} zones={zones}")])?.regions);
     }
 
@@ -103,12 +104,11 @@ pub fn join_region(tree: &mut Tree, name: &str, region: &str) -> Done {
     if own.contains(&region) {
         return Ok(());
     }
-    own.retain(|_| has_setting(block, "replicas"));
+    own.retain(|_| has_setting(block, key_name::REPLICAS));
     own.push(region);
-    if usize::from(block.settings.count("replicas").unwrap_or(1)) < own.len() {
-        let least =
-            block.settings.optional::<Autoscale>("autoscale").map_or(0, |scale| scale.least);
-        set(tree, name, "replicas", &own.len().max(least.into()).to_string())?;
+    if usize::from(block.settings.optional(keys::REPLICAS).unwrap_or(1)) < own.len() {
+        let least = block.settings.optional(keys::AUTOSCALE).map_or(0, |scale| scale.least);
+        set(tree, name, key_name::REPLICAS, &own.len().max(least.into()).to_string())?;
     }
     set_regions(tree, name, &own)
 }
@@ -121,15 +121,15 @@ pub fn leave_region(tree: &mut Tree, name: &str, region: &str) -> Done {
 
 fn set_regions(tree: &mut Tree, name: &str, regions: &[String]) -> Done {
     // Zones override regions.
-    if tree.blocks[find(tree, name)?].settings.find("zone").is_some() {
+    if tree.blocks[find(tree, name)?].settings.find(keys::ZONE).is_some() {
         return Err(format!("{name} is limited to some zones: choose all of them first"));
     }
     match regions {
         [] => Err(format!("{name} needs at least one region")),
         [only] if tree.regions.first().is_some_and(|first| first.name.text == *only) => {
-            set(tree, name, "region", "")
+            set(tree, name, key_name::REGION, "")
         }
-        _ => set(tree, name, "region", &regions.join(",")),
+        _ => set(tree, name, key_name::REGION, &regions.join(",")),
     }
 }
 
@@ -150,11 +150,11 @@ pub fn set_hit_rate(tree: &mut Tree, name: &str, text: &str) -> Done {
     let size = (demand.keys * u64::from(wanted.0) / ONE).div_ceil(shards(cache)).max(1);
     let needed = demand.ttl_for(size * shards(cache));
     if ttl(cache) < needed {
-        set(tree, name, "ttl", &format!("{needed}s"))?;
+        set(tree, name, key_name::TTL, &format!("{needed}s"))?;
     }
-    set(tree, name, "size", &size.to_string())?;
+    set(tree, name, key_name::SIZE, &size.to_string())?;
     let warm = if can_start_warm(tree, name) { "on" } else { "" };
-    set(tree, name, "warm", warm)
+    set(tree, name, key_name::WARM, warm)
 }
 
 fn can_start_warm(tree: &Tree, cache: &str) -> bool {
@@ -168,8 +168,8 @@ fn can_start_warm(tree: &Tree, cache: &str) -> bool {
 /// The settings behind a hit rate, and what keeps a run below it.
 fn sizing(tree: &Tree, cache: &Block, rate: &str) -> String {
     let name = &cache.name.text;
-    let (size, ttl) = (cache.settings.get::<i64>("size"), cache.settings.get::<Delay>("ttl"));
-    let is_warm = cache.settings.flag("warm") && can_start_warm(tree, name);
+    let (size, ttl) = (cache.settings.get(keys::SIZE), cache.settings.get(keys::TTL));
+    let is_warm = cache.settings.flag(keys::WARM) && can_start_warm(tree, name);
     let start = if is_warm { "warm" } else { "empty" };
 
     let mut requests = tree.all_steps().flat_map(|step| step.act.requests());
@@ -180,12 +180,12 @@ fn sizing(tree: &Tree, cache: &Block, rate: &str) -> String {
 }
 
 fn shards(cache: &Block) -> u64 {
-    cache.settings.count("shards").unwrap_or(1).into()
+    cache.settings.optional(keys::SHARDS).unwrap_or(1).into()
 }
 
 /// The TTL in seconds.
 fn ttl(cache: &Block) -> u64 {
-    cache.settings.get::<Delay>("ttl").allowance().0 / Duration::secs(1).0
+    cache.settings.get(keys::TTL).allowance().0 / Duration::secs(1).0
 }
 
 /// The requests that reach a cache.
@@ -201,7 +201,7 @@ impl Demand {
         for flow in reading::flows(tree).iter().filter(|flow| flow.reaches(cache)) {
             let load = &tree.blocks[find(tree, &flow.id.load)?];
             let (Keys::Uniform(keys), None) =
-                (load.settings.get("keys"), load.settings.find("hot"))
+                (load.settings.get(keys::KEYS), load.settings.find(keys::HOT))
             else {
                 return Err(format!(
                     "The keys of {} are skewed: set the size and the TTL of {cache}, and read the hit rate on its card",
@@ -241,7 +241,7 @@ impl Demand {
 
     /// The hit rate that the size of a cache allows; `None` if its TTL decides.
     fn hit_rate(&self, cache: &Block) -> Option<Ppm> {
-        let entries = (cache.settings.get::<i64>("size") as u64 * shards(cache)).min(self.keys);
+        let entries = (cache.settings.get(keys::SIZE) as u64 * shards(cache)).min(self.keys);
         let held = Ppm((entries * ONE / self.keys) as u32);
         (ttl(cache) >= self.ttl_for(entries) && held.0 <= self.ceiling().0).then_some(held)
     }

@@ -2,6 +2,7 @@
 
 use super::address::kind;
 use crate::editor::{Done, find, free_name, graph, remove, rename};
+use crate::keys::key_name;
 use crate::text::tree::{Edge, Tree};
 
 /// Appends copies under free names. They call each other as the originals do, and any other block that the design has.
@@ -26,18 +27,18 @@ pub fn paste(tree: &mut Tree, mut source: Tree, blocks: &[String]) -> Done {
 
         let index = find(&source, &new)?;
         let settings = &mut source.blocks[index].settings;
-        settings.remove("pin");
+        settings.remove(key_name::PIN);
         // Two cards with one label could not be told apart.
         if new != *old {
-            settings.remove("label");
+            settings.remove(key_name::LABEL);
         }
         if source
             .regions
             .iter()
             .any(|region| tree.regions.iter().all(|own| own.name.text != region.name.text))
         {
-            settings.remove("region");
-            settings.remove("zone");
+            settings.remove(key_name::REGION);
+            settings.remove(key_name::ZONE);
         }
         copies.push(new);
     }

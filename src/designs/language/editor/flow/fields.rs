@@ -7,6 +7,7 @@ use super::{address, effects};
 use crate::editor::operations::{install, new_operation, work};
 use crate::editor::{Done, assumptions, find, graph, read, valid_name};
 use crate::flow::{StepField, StepId};
+use crate::keys::key_name;
 use crate::limits;
 use crate::quantity::Delay;
 use crate::text::settings::{FromValue, Syntax};
@@ -25,7 +26,7 @@ pub fn enter(tree: &mut Tree, id: &StepId, field: StepField, text: &str) -> Done
             };
             *time = value::<Delay>(Syntax::Delay, &with_unit(text, "ms"))?;
             let block = find(tree, &id.operation.block)?;
-            assumptions::settle(&mut tree.blocks[block].settings, "latency")?;
+            assumptions::settle(&mut tree.blocks[block].settings, key_name::LATENCY)?;
         }
         StepField::Operation => {
             let call = shape.request(tree).and_then(call_of).ok_or(UNFIT)?;

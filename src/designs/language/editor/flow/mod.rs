@@ -21,6 +21,7 @@ use pattern::editor::Part;
 
 use super::{Done, connect, find, finish, forms, graph, read, remove};
 use crate::flow::{Control, FieldTarget, Flow, FlowEdit, RequestId, StepOption};
+use crate::keys::key_name;
 use crate::text::tree::Tree;
 
 /// The flows of all requests, without their controls and offers.
@@ -131,7 +132,7 @@ fn enter(tree: &mut Tree, target: &FieldTarget, text: &str) -> Done {
         FieldTarget::Region(block) => blocks::join_region(tree, block, text),
         FieldTarget::RateLimit(block) => {
             let rate = fields::with_unit(text, "/s");
-            forms::set(tree, &Part::Block(block.clone()), "limit", &rate, false)
+            forms::set(tree, &Part::Block(block.clone()), key_name::LIMIT, &rate, false)
         }
     }
 }

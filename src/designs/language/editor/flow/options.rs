@@ -5,6 +5,7 @@ use super::{address, effects, steps};
 use crate::editor::operations::{call, first_operation};
 use crate::editor::{Done, find, free_name};
 use crate::flow::{Access, Fallback, NewStep, StepId, StepOption};
+use crate::keys;
 use crate::text::print;
 use crate::text::tree::{
     Act, Call, Comparison, Condition, Expression, Isolation, Kind, Name, Request, Step, Tree, Verb,
@@ -172,7 +173,7 @@ fn add_check(tree: &mut Tree, id: &StepId, is_zero: bool) -> Done {
 /// Whether the settings of its edge already hide each failure of a step.
 fn is_optional(tree: &Tree, id: &StepId, shape: Shape) -> bool {
     let hides = |request: &Request| {
-        tree.edge_settings(&id.operation.block, &request.block().text).flag("fallback")
+        tree.edge_settings(&id.operation.block, &request.block().text).flag(keys::FALLBACK)
     };
     shape.requests().iter().all(hides)
 }

@@ -6,6 +6,7 @@ use super::shape::{Shape, call_of, is_vacant, take_comments};
 use super::{address, wording};
 use crate::editor::mix;
 use crate::flow::{Flow, FlowStep, Handler, Hop, HopKind, OperationId, RequestId, StepId};
+use crate::keys;
 use crate::text::tree::{Act, Call, Kind, Name, Request, Row, Step, Tree};
 use crate::text::walk::flatten;
 
@@ -232,7 +233,7 @@ impl<'a> Path<'a> {
             }
             Request::Write(write) => {
                 write.through.iter().for_each(|cache| self.hop(from, cache, "write", kind));
-                let outbox = target.settings.optional::<(Name, Name)>("outbox");
+                let outbox = target.settings.optional(keys::OUTBOX);
                 let outbox = outbox.map(|(block, operation)| Call { block, operation, with: None });
                 for event in write.publish.iter().cloned().chain(outbox) {
                     self.request(

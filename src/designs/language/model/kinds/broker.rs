@@ -2,6 +2,7 @@
 
 use kernel::time::Duration;
 
+use crate::keys;
 use crate::model::{EdgeId, Key, Storage};
 use crate::quantity::Delay;
 use crate::text::settings::Settings;
@@ -49,32 +50,31 @@ pub struct Subscription {
 
 impl Broker {
     pub(super) fn of(settings: &Settings) -> Broker {
-        let retains = settings.flag("retain");
-        let partitions = settings.count("partitions").or(retains.then_some(1));
-        let events = |key| settings.optional::<i64>(key).map(|count| count as u32);
-        let overflow = settings.choice("overflow", Overflow::ALL);
+        let retains = settings.flag(keys::RETAIN);
+        let partitions = settings.optional(keys::PARTITIONS).or(retains.then_some(1));
+        let events = |key| settings.optional(key).map(|count| count as u32);
+        let overflow = settings.choice(keys::OVERFLOW);
         Broker {
-            latency: settings.get("latency"),
+            latency: settings.get(keys::LATENCY),
             partitions,
             retains,
-            session_timeout: settings.get("session-timeout"),
-            rebalance: settings.get("rebalance"),
-            prefetch: settings.count("prefetch"),
+            session_timeout: settings.get(keys::SESSION_TIMEOUT),
+            rebalance: settings.get(keys::REBALANCE),
+            prefetch: settings.optional(keys::PREFETCH),
             // A profile has these whether or not the design makes its log a queue, or its queue a log.
-            polling: partitions
-                .map_or(Polling::Parallel, |_| settings.choice("poll", Polling::ALL)),
-            commit_interval: partitions.and(settings.optional("commit-interval")),
-            pushes: partitions.is_none() && settings.flag("push"),
-            poll_timeout_by: settings.choice("poll-timeout-by", PollTimeoutBy::ALL),
-            membership: settings.choice("membership", Membership::ALL),
-            redelivery: settings.choice("redelivery", Redelivery::ALL),
-            has_idempotent_producers: settings.flag("idempotent-producers"),
-            capacity: events("capacity"),
-            max_length: events("max-length").map(|most| (most, overflow)),
-            replicas: settings.count("replicas").unwrap_or(1),
-            storage: settings.choice("storage", Storage::ALL),
-            acks: settings.choice("acks", Acks::ALL),
-            failover: settings.get("failover"),
+            polling: partitions.map_or(Polling::Parallel, |_| settings.choice(keys::POLL)),
+            commit_interval: partitions.and(settings.optional(keys::COMMIT_INTERVAL)),
+            pushes: partitions.is_none() && settings.flag(keys::PUSH),
+            poll_timeout_by: settings.choice(keys::POLL_TIMEOUT_BY),
+            membership: settings.choice(keys::MEMBERSHIP),
+            redelivery: settings.choice(keys::REDELIVERY),
+            has_idempotent_producers: settings.flag(keys::IDEMPOTENT_PRODUCERS),
+            capacity: events(keys::CAPACITY),
+            max_length: events(keys::MAX_LENGTH).map(|most| (most, overflow)),
+            replicas: settings.optional(keys::REPLICAS).unwrap_or(1),
+            storage: settings.choice(keys::STORAGE),
+            acks: settings.choice(keys::ACKS),
+            failover: settings.get(keys::FAILOVER),
             subscriptions: Vec::new(),
         }
     }

@@ -2,6 +2,7 @@
 
 use kernel::time::Duration;
 
+use crate::keys;
 use crate::quantity::Delay;
 use crate::text::settings::Settings;
 pub use crate::text::tables::Evict;
@@ -22,15 +23,15 @@ pub struct Cache {
 impl Cache {
     pub(super) fn of(settings: &Settings) -> Cache {
         Cache {
-            ttl: settings.get("ttl"),
-            latency: settings.get("latency"),
-            size: settings.get::<i64>("size") as usize,
-            evict: settings.choice("evict", Evict::ALL),
-            early: settings.optional("early"),
-            is_single_flight: settings.flag("single-flight"),
-            is_sliding: settings.flag("sliding"),
-            is_stale_on_error: settings.flag("stale-on-error"),
-            is_warm: settings.flag("warm"),
+            ttl: settings.get(keys::TTL),
+            latency: settings.get(keys::LATENCY),
+            size: settings.get(keys::SIZE) as usize,
+            evict: settings.choice(keys::EVICT),
+            early: settings.optional(keys::EARLY),
+            is_single_flight: settings.flag(keys::SINGLE_FLIGHT),
+            is_sliding: settings.flag(keys::SLIDING),
+            is_stale_on_error: settings.flag(keys::STALE_ON_ERROR),
+            is_warm: settings.flag(keys::WARM),
         }
     }
 }

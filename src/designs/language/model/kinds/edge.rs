@@ -5,6 +5,7 @@ use common::placement::Position;
 use kernel::action::Ppm;
 use kernel::time::Duration;
 
+use crate::keys;
 use crate::quantity::{Rate, Trip};
 use crate::text::settings::Settings;
 use crate::text::tables;
@@ -103,25 +104,26 @@ pub struct Ejection {
 impl BreakerPolicy {
     fn of(settings: &Settings) -> Option<BreakerPolicy> {
         Some(BreakerPolicy {
-            trip: settings.optional("breaker")?,
-            probes: settings.count("breaker-probes")?,
-            half_open: settings.choice("half-open", HalfOpen::ALL),
-            slow_call: settings.optional("slow-call"),
-            slow_rate: settings.get("slow-rate"),
+            trip: settings.optional(keys::BREAKER)?,
+            probes: settings.optional(keys::BREAKER_PROBES)?,
+            half_open: settings.choice(keys::HALF_OPEN),
+            slow_call: settings.optional(keys::SLOW_CALL),
+            slow_rate: settings.get(keys::SLOW_RATE),
         })
     }
 }
 
 impl HealthChecks {
     fn of(settings: &Settings, are_implied: bool) -> Option<HealthChecks> {
-        let interval = settings.optional("check").or(are_implied.then_some(Duration::secs(1)))?;
+        let interval =
+            settings.optional(keys::CHECK).or(are_implied.then_some(Duration::secs(1)))?;
         Some(HealthChecks {
             interval,
-            from: settings.choice("check-from", CheckFrom::ALL),
-            timeout: settings.optional("check-timeout").unwrap_or(interval),
-            needs_worker: settings.flag("check-worker"),
-            fall: settings.count("fall")?,
-            rise: settings.count("rise")?,
+            from: settings.choice(keys::CHECK_FROM),
+            timeout: settings.optional(keys::CHECK_TIMEOUT).unwrap_or(interval),
+            needs_worker: settings.flag(keys::CHECK_WORKER),
+            fall: settings.optional(keys::FALL)?,
+            rise: settings.optional(keys::RISE)?,
         })
     }
 }
@@ -129,14 +131,14 @@ impl HealthChecks {
 impl Ejection {
     fn of(settings: &Settings) -> Option<Ejection> {
         Some(Ejection {
-            errors: settings.count("eject")?,
-            on: settings.choices("eject-on", FailureClass::ALL),
-            length: settings.get("eject-for"),
-            longest: settings.optional("eject-for-max"),
-            max_share: settings.get("eject-max"),
-            is_max_strict: settings.flag("eject-max-strict"),
-            min_replicas: settings.count("eject-min-replicas")?,
-            needs_trial: settings.flag("eject-trial"),
+            errors: settings.optional(keys::EJECT)?,
+            on: settings.get(keys::EJECT_ON),
+            length: settings.get(keys::EJECT_FOR),
+            longest: settings.optional(keys::EJECT_FOR_MAX),
+            max_share: settings.get(keys::EJECT_MAX),
+            is_max_strict: settings.flag(keys::EJECT_MAX_STRICT),
+            min_replicas: settings.optional(keys::EJECT_MIN_REPLICAS)?,
+            needs_trial: settings.flag(keys::EJECT_TRIAL),
         })
     }
 }
@@ -148,56 +150,60 @@ impl Policy {
 
     pub(in crate::model) fn of(settings: &Settings) -> Policy {
         let eject = Ejection::of(settings);
-        let route = settings.choice("route", Route::ALL);
+        let route = settings.choice(keys::ROUTE);
         // These need to know which replicas are down, and only health checks or errors tell.
-        let needs_health = settings.find("slow-start").is_some() || route == Route::ActivePassive;
-        let has_checks = needs_health && eject.is_none() || settings.find("probe").is_some();
+        let needs_health =
+            settings.find(keys::SLOW_START).is_some() || route == Route::ActivePassive;
+        let has_checks = needs_health && eject.is_none() || settings.find(keys::PROBE).is_some();
 
         // A profile must not take the effect from a back-off or a budget that the design itself states.
-        let backoff_for = match (settings.written("backoff"), settings.written("backoff-for")) {
-            (Some(_), None) => BackoffFor::All,
-            _ => settings.choice("backoff-for", BackoffFor::ALL),
-        };
+        let backoff_for =
+            match (settings.written(keys::BACKOFF), settings.written(keys::BACKOFF_FOR)) {
+                (Some(_), None) => BackoffFor::All,
+                _ => settings.choice(keys::BACKOFF_FOR),
+            };
         let concurrent_retries =
-            match (settings.chosen("budget"), settings.written("concurrent-retries")) {
+            match (settings.chosen(keys::BUDGET), settings.written(keys::CONCURRENT_RETRIES)) {
                 (Some(_), None) => None,
-                _ => settings.count("concurrent-retries"),
+                _ => settings.optional(keys::CONCURRENT_RETRIES),
             };
 
         Policy {
             backoff_for,
             concurrent_retries,
-            timeout: settings.get("timeout"),
-            has_default_timeout: settings.find("timeout").is_none(),
-            states_retries: settings.chosen("retries").is_some(),
-            retries: settings.count("retries").unwrap_or(0),
-            backoff: settings.get("backoff"),
-            retry_on: settings.choices("retry-on", FailureClass::ALL),
-            retry_to: settings.choice("retry-to", RetryTo::ALL),
-            budget: settings.optional("budget"),
-            deadline: settings.optional("deadline"),
+            timeout: settings.get(keys::TIMEOUT),
+            has_default_timeout: settings.find(keys::TIMEOUT).is_none(),
+            states_retries: settings.chosen(keys::RETRIES).is_some(),
+            retries: settings.optional(keys::RETRIES).unwrap_or(0),
+            backoff: settings.get(keys::BACKOFF),
+            retry_on: settings.get(keys::RETRY_ON),
+            retry_to: settings.choice(keys::RETRY_TO),
+            budget: settings.optional(keys::BUDGET),
+            deadline: settings.optional(keys::DEADLINE),
             breaker: BreakerPolicy::of(settings),
-            bulkhead: settings.count("bulkhead"),
-            pool: settings.count("pool").map(|size| (size, settings.get("pool-timeout"))),
-            limit: settings.optional("limit"),
-            throttle: settings.count("throttle"),
-            has_fallback: settings.flag("fallback"),
-            is_optional: settings.flag("optional"),
-            hedge: settings.optional("hedge"),
-            balance: settings.choice("balance", Balance::ALL),
+            bulkhead: settings.optional(keys::BULKHEAD),
+            pool: settings
+                .optional(keys::POOL)
+                .map(|size| (size, settings.get(keys::POOL_TIMEOUT))),
+            limit: settings.optional(keys::LIMIT),
+            throttle: settings.optional(keys::THROTTLE),
+            has_fallback: settings.flag(keys::FALLBACK),
+            is_optional: settings.flag(keys::OPTIONAL),
+            hedge: settings.optional(keys::HEDGE),
+            balance: settings.choice(keys::BALANCE),
             ring: Vec::new(),
             route,
-            drops_late: settings.choice("late", tables::Late::ALL) == tables::Late::Drop,
-            fails_back: !settings.flag("no-failback"),
-            has_discovery: !settings.flag("no-discovery"),
-            reconnect: settings.optional("reconnect"),
+            drops_late: settings.choice(keys::LATE) == tables::Late::Drop,
+            fails_back: !settings.flag(keys::NO_FAILBACK),
+            has_discovery: !settings.flag(keys::NO_DISCOVERY),
+            reconnect: settings.optional(keys::RECONNECT),
             check: HealthChecks::of(settings, has_checks),
             probe: None,
             eject,
-            panic: settings.optional("panic"),
-            all_unhealthy: settings.choice("all-unhealthy", AllUnhealthy::ALL),
-            slow_start: settings.optional("slow-start"),
-            key_ttl: settings.flag("idempotent").then(|| settings.get("key-ttl")),
+            panic: settings.optional(keys::PANIC),
+            all_unhealthy: settings.choice(keys::ALL_UNHEALTHY),
+            slow_start: settings.optional(keys::SLOW_START),
+            key_ttl: settings.flag(keys::IDEMPOTENT).then(|| settings.get(keys::KEY_TTL)),
         }
     }
 }

@@ -3,6 +3,7 @@
 use kernel::action::Ppm;
 use kernel::time::Duration;
 
+use crate::keys;
 use crate::quantity::{Burst, Delay, Keys, Rate};
 use crate::text::tables::Priority;
 use crate::text::tree;
@@ -31,20 +32,20 @@ impl Load {
     pub(super) fn of(block: &tree::Block) -> Load {
         let settings = &block.settings;
         let arrivals = block.arrivals.unwrap_or(Arrivals::Once(Duration::ZERO));
-        let is_sheddable = settings.choice("priority", Priority::ALL) == Priority::Low;
+        let is_sheddable = settings.choice(keys::PRIORITY) == Priority::Low;
         let is_job = block.kind == tree::Kind::Cron || matches!(arrivals, Arrivals::Once(_));
         Load {
             arrivals,
-            think: settings.get("think"),
-            keys: settings.get("keys"),
-            hot: settings.get("hot"),
+            think: settings.get(keys::THINK),
+            keys: settings.get(keys::KEYS),
+            hot: settings.get(keys::HOT),
             is_sheddable,
             is_job,
             must_recover: !is_sheddable && !is_job,
-            ramp: settings.optional("ramp"),
-            daily: settings.optional("daily"),
-            burst: settings.optional("burst"),
-            no_overlap: settings.flag("no-overlap"),
+            ramp: settings.optional(keys::RAMP),
+            daily: settings.optional(keys::DAILY),
+            burst: settings.optional(keys::BURST),
+            no_overlap: settings.flag(keys::NO_OVERLAP),
         }
     }
 }

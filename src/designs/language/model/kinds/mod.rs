@@ -21,7 +21,8 @@ pub use supervision::*;
 use kernel::action::Ppm;
 
 use super::BlockId;
-use crate::quantity::{Autoscale, Rate};
+use crate::keys;
+use crate::quantity::Rate;
 use crate::text::settings::Settings;
 pub use crate::text::tables::{Fails, Order};
 use crate::text::tree;
@@ -65,20 +66,20 @@ impl Kind {
     /// The kind of a declared block, and the number of its nodes.
     pub(super) fn of(block: &tree::Block) -> (Kind, usize) {
         let settings = &block.settings;
-        let count = |key| usize::from(settings.count(key).unwrap_or(1));
+        let count = |key| usize::from(settings.optional(key).unwrap_or(1));
         match block.kind {
             tree::Kind::Load | tree::Kind::Cron => (Kind::Load(Load::of(block)), 1),
             tree::Kind::Service | tree::Kind::External | tree::Kind::Balancer => {
                 let service = Service::of(settings);
-                let most = settings.optional::<Autoscale>("autoscale").map_or(1, |it| it.most);
-                let nodes = count("max-replicas").max(service.replicas.max(most).into());
+                let most = settings.optional(keys::AUTOSCALE).map_or(1, |it| it.most);
+                let nodes = count(keys::MAX_REPLICAS).max(service.replicas.max(most).into());
                 (Kind::Service(Box::new(service)), nodes)
             }
             tree::Kind::Store => {
-                (Kind::Store(Store::of(settings)), count("replicas") * count("shards"))
+                (Kind::Store(Store::of(settings)), count(keys::REPLICAS) * count(keys::SHARDS))
             }
-            tree::Kind::Cache => (Kind::Cache(Cache::of(settings)), count("shards")),
-            tree::Kind::Broker => (Kind::Broker(Broker::of(settings)), count("replicas")),
+            tree::Kind::Cache => (Kind::Cache(Cache::of(settings)), count(keys::SHARDS)),
+            tree::Kind::Broker => (Kind::Broker(Broker::of(settings)), count(keys::REPLICAS)),
         }
     }
 }
@@ -89,9 +90,9 @@ impl Capacity {
 
     fn of(settings: &Settings) -> Capacity {
         Capacity {
-            workers: settings.count("workers").unwrap_or(0),
-            queue: settings.count("queue").unwrap_or(0),
-            order: settings.choice("order", Order::ALL),
+            workers: settings.optional(keys::WORKERS).unwrap_or(0),
+            queue: settings.optional(keys::QUEUE).unwrap_or(0),
+            order: settings.choice(keys::ORDER),
         }
     }
 }
@@ -103,9 +104,9 @@ impl Reliability {
 
     fn of(settings: &Settings) -> Reliability {
         Reliability {
-            errors: settings.get("errors"),
-            fails: settings.choice("fails", Fails::ALL),
-            limit: settings.optional("limit"),
+            errors: settings.get(keys::ERRORS),
+            fails: settings.choice(keys::FAILS),
+            limit: settings.optional(keys::LIMIT),
         }
     }
 }

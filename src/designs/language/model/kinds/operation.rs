@@ -1,9 +1,9 @@
 //! The settings of an operation, with their defaults filled in.
 
-use kernel::action::Ppm;
 use kernel::time::Duration;
 
 use super::Reliability;
+use crate::keys;
 use crate::model::{EdgeId, FactId, Instruction};
 use crate::quantity::Delay;
 use crate::text::settings::Settings;
@@ -50,19 +50,19 @@ impl Operation {
         Operation {
             name,
             program: Vec::new(),
-            is_saga: settings.flag("saga"),
-            is_startup: settings.flag("startup"),
-            liveness: settings.flag("liveness").then(|| Liveness {
-                period: settings.get("probe-period"),
-                timeout: settings.get("probe-timeout"),
-                failures: settings.count("probe-failures").unwrap_or(1),
-                delay: settings.optional("probe-delay"),
+            is_saga: settings.flag(keys::SAGA),
+            is_startup: settings.flag(keys::STARTUP),
+            liveness: settings.flag(keys::LIVENESS).then(|| Liveness {
+                period: settings.get(keys::PROBE_PERIOD),
+                timeout: settings.get(keys::PROBE_TIMEOUT),
+                failures: settings.optional(keys::PROBE_FAILURES).unwrap_or(1),
+                delay: settings.optional(keys::PROBE_DELAY),
             }),
-            reliability: match settings.optional::<Ppm>("errors") {
+            reliability: match settings.optional(keys::ERRORS) {
                 Some(_) => Reliability::of(settings),
                 None => Reliability::PERFECT,
             },
-            concurrency: settings.count("concurrency"),
+            concurrency: settings.optional(keys::CONCURRENCY),
             consumer: None,
             fact: None,
         }

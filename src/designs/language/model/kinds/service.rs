@@ -4,6 +4,7 @@ use kernel::action::Ppm;
 use kernel::time::Duration;
 
 use super::{Capacity, Reliability};
+use crate::keys;
 use crate::model::EdgeId;
 use crate::quantity::{Autoscale, Delay, Portion};
 use crate::text::settings::Settings;
@@ -72,7 +73,7 @@ pub struct Scaling {
 impl Service {
     pub(super) fn of(settings: &Settings) -> Service {
         let workers = Capacity::of(settings);
-        let (threads, cores) = match (settings.flag("async"), settings.count("cores")) {
+        let (threads, cores) = match (settings.flag(keys::ASYNC), settings.optional(keys::CORES)) {
             (true, cores) => {
                 let workers = Capacity { workers: cores.unwrap_or(workers.workers), ..workers };
                 (Capacity::UNLIMITED, workers)
@@ -81,33 +82,33 @@ impl Service {
                 (workers, Capacity { workers: cores.unwrap_or(0), ..Capacity::UNLIMITED })
             }
         };
-        let replicas = settings.count("replicas").unwrap_or(1);
-        let bounds = settings.optional::<Autoscale>("autoscale");
+        let replicas = settings.optional(keys::REPLICAS).unwrap_or(1);
+        let bounds = settings.optional(keys::AUTOSCALE);
         // An external dependency starts and stops like a service that says nothing about it.
         let defaults = Settings::none(tables::of(tree::Kind::Service));
-        let is_external = settings.optional::<Delay>("start").is_none();
+        let is_external = settings.optional(keys::START).is_none();
         let process = if is_external { &defaults } else { settings };
         Service {
             replicas: bounds.map_or(replicas, |it| replicas.clamp(it.least, it.most)),
-            is_scalable: bounds.is_some() || settings.find("max-replicas").is_some(),
+            is_scalable: bounds.is_some() || settings.find(keys::MAX_REPLICAS).is_some(),
             threads,
             cores,
-            is_cancellable: settings.flag("cancellable"),
-            aborts_on_close: settings.flag("abort-on-close"),
+            is_cancellable: settings.flag(keys::CANCELLABLE),
+            aborts_on_close: settings.flag(keys::ABORT_ON_CLOSE),
             reliability: Reliability::of(settings),
-            slowdown: process.get("slowdown"),
-            warmup: settings.optional("warmup"),
-            leader: settings.optional("leader"),
+            slowdown: process.get(keys::SLOWDOWN),
+            warmup: settings.optional(keys::WARMUP),
+            leader: settings.optional(keys::LEADER),
             lifecycle: Lifecycle {
-                start: process.get("start"),
-                drain: process.get("drain"),
-                discovery: process.get("discovery"),
-                has_readiness: !process.flag("no-readiness"),
-                rollout: process.choice("rollout", Rollout::ALL),
-                batch: process.get("batch"),
-                unavailable: process.get("unavailable"),
+                start: process.get(keys::START),
+                drain: process.get(keys::DRAIN),
+                discovery: process.get(keys::DISCOVERY),
+                has_readiness: !process.flag(keys::NO_READINESS),
+                rollout: process.choice(keys::ROLLOUT),
+                batch: process.get(keys::BATCH),
+                unavailable: process.get(keys::UNAVAILABLE),
                 is_managed: !is_external,
-                exits_silently: process.flag("silent-exit"),
+                exits_silently: process.flag(keys::SILENT_EXIT),
             },
             autoscaler: None,
             key_store: None,
@@ -128,15 +129,15 @@ impl Service {
 impl Scaling {
     pub(in crate::model) fn of(settings: &Settings) -> Option<Scaling> {
         Some(Scaling {
-            bounds: settings.optional("autoscale")?,
-            signal: settings.choice("signal", Signal::ALL),
-            period: settings.get("period"),
-            cooldown: settings.get("cooldown"),
-            pace: settings.choice("scaling", Pace::ALL),
-            up: settings.get("scale-up"),
-            up_min: settings.count("scale-up-min").unwrap_or(0),
-            down: settings.get("scale-down"),
-            cpu_request: settings.optional("cpu-request"),
+            bounds: settings.optional(keys::AUTOSCALE)?,
+            signal: settings.choice(keys::SIGNAL),
+            period: settings.get(keys::PERIOD),
+            cooldown: settings.get(keys::COOLDOWN),
+            pace: settings.choice(keys::SCALING),
+            up: settings.get(keys::SCALE_UP),
+            up_min: settings.optional(keys::SCALE_UP_MIN).unwrap_or(0),
+            down: settings.get(keys::SCALE_DOWN),
+            cpu_request: settings.optional(keys::CPU_REQUEST),
         })
     }
 }

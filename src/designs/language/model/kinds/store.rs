@@ -3,6 +3,7 @@
 use kernel::time::Duration;
 
 use super::{Capacity, Reliability};
+use crate::keys;
 use crate::model::EdgeId;
 use crate::quantity::Delay;
 use crate::text::settings::Settings;
@@ -51,45 +52,45 @@ pub struct Store {
 
 impl Store {
     pub(super) fn of(settings: &Settings) -> Store {
-        let lag: Duration = settings.get("lag");
-        let shipping = settings.choice("replication", Shipping::ALL);
-        let failover = settings.optional("failover").unwrap_or(match shipping {
+        let lag: Duration = settings.get(keys::LAG);
+        let shipping = settings.choice(keys::REPLICATION);
+        let failover = settings.optional(keys::FAILOVER).unwrap_or(match shipping {
             Shipping::Batch => lag * 5,
             Shipping::Stream => (lag * 5).max(STREAM_FAILOVER),
         });
 
-        let max_connections = settings.count("max-connections");
+        let max_connections = settings.optional(keys::MAX_CONNECTIONS);
         let mut capacity = Capacity::of(settings);
         capacity.workers = capacity.workers.min(max_connections.unwrap_or(u16::MAX));
 
         Store {
-            read: settings.get("read"),
-            write: settings.get("write"),
-            replicas: settings.count("replicas").unwrap_or(1),
-            mode: settings.choice("mode", Mode::ALL),
-            storage: settings.choice("storage", Storage::ALL),
+            read: settings.get(keys::READ),
+            write: settings.get(keys::WRITE),
+            replicas: settings.optional(keys::REPLICAS).unwrap_or(1),
+            mode: settings.choice(keys::MODE),
+            storage: settings.choice(keys::STORAGE),
             lag,
-            reads: settings.choice("reads", Source::ALL),
+            reads: settings.choice(keys::READS),
             shipping,
             failover,
-            election: settings.choice("election", Election::ALL),
+            election: settings.choice(keys::ELECTION),
             arbiter: None,
-            sync_timeout: settings.optional("sync-timeout").unwrap_or(failover),
-            promote: settings.choice("promote", Promote::ALL),
+            sync_timeout: settings.optional(keys::SYNC_TIMEOUT).unwrap_or(failover),
+            promote: settings.choice(keys::PROMOTE),
             max_connections,
-            queue_timeout: settings.optional("queue-timeout"),
+            queue_timeout: settings.optional(keys::QUEUE_TIMEOUT),
             capacity,
-            initial: settings.get("initial"),
-            isolation: settings.choice("isolation", Isolation::ALL),
-            serializable: settings.choice("serializable", Serializable::ALL),
-            write_conflict: settings.choice("write-conflict", WriteConflict::ALL),
-            write_lock: settings.choice("write-lock", WriteLock::ALL),
-            deadlock_timeout: settings.optional("deadlock-timeout"),
-            lock_timeout: settings.optional("lock-timeout"),
-            transaction_timeout: settings.get("transaction-timeout"),
+            initial: settings.get(keys::INITIAL),
+            isolation: settings.choice(keys::ISOLATION),
+            serializable: settings.choice(keys::SERIALIZABLE),
+            write_conflict: settings.choice(keys::WRITE_CONFLICT),
+            write_lock: settings.choice(keys::WRITE_LOCK),
+            deadlock_timeout: settings.optional(keys::DEADLOCK_TIMEOUT),
+            lock_timeout: settings.optional(keys::LOCK_TIMEOUT),
+            transaction_timeout: settings.get(keys::TRANSACTION_TIMEOUT),
             reliability: Reliability::of(settings),
-            is_unique: settings.flag("unique"),
-            has_fencing: settings.flag("fencing"),
+            is_unique: settings.flag(keys::UNIQUE),
+            has_fencing: settings.flag(keys::FENCING),
             projections: Vec::new(),
         }
     }

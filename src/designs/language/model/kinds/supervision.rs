@@ -2,6 +2,7 @@
 
 use kernel::time::Duration;
 
+use crate::keys;
 use crate::quantity::Size;
 use crate::text::settings::Settings;
 use crate::text::{tables, tree};
@@ -35,14 +36,14 @@ impl Memory {
 
 impl Supervision {
     pub(in crate::model) fn of(settings: &Settings) -> Supervision {
-        let memory = |limit| Memory { limit, per_request: settings.get("request-memory") };
-        let default_backoff = || Settings::none(tables::of(tree::Kind::Service)).get("restart");
+        let memory = |limit| Memory { limit, per_request: settings.get(keys::REQUEST_MEMORY) };
+        let default_backoff = || Settings::none(tables::of(tree::Kind::Service)).get(keys::RESTART);
         Supervision {
-            memory: settings.optional("memory").map(memory),
-            restarts_killed: settings.flag("supervised"),
-            backoff: settings.optional("restart").unwrap_or_else(default_backoff),
-            has_jitter: settings.flag("restart-jitter"),
-            is_fast: settings.flag("fast-restart"),
+            memory: settings.optional(keys::MEMORY).map(memory),
+            restarts_killed: settings.flag(keys::SUPERVISED),
+            backoff: settings.optional(keys::RESTART).unwrap_or_else(default_backoff),
+            has_jitter: settings.flag(keys::RESTART_JITTER),
+            is_fast: settings.flag(keys::FAST_RESTART),
         }
     }
 }

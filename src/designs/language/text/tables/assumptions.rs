@@ -1,7 +1,6 @@
 //! The settings that record guesses and answers. Their words are those of [`Aspect`](crate::assumptions::Aspect).
 
 use super::*;
-use crate::assumptions as keys;
 
 pub const OF_BLOCKS: &[Text] =
     &["exists", "kind", "replicas", "failover", "zones", "times", "workers", "defaults"];
@@ -9,13 +8,18 @@ pub const OF_LOADS: &[Text] = &["exists", "kind", "rate", "promise"];
 pub const OF_EDGES: &[Text] = &["exists", "call", "timeout", "retries", "share"];
 
 pub const fn assumed(aspects: &'static [Text]) -> Spec {
-    spec(keys::ASSUMED, "", Syntax::Choices(aspects), "Which of its aspects are guesses.")
+    with_syntax(
+        keys::ASSUMED.name,
+        "",
+        Syntax::Choices(aspects),
+        "Which of its aspects are guesses.",
+    )
 }
 
 pub const fn confirmed(aspects: &'static [Text]) -> Spec {
     let help = "Which guesses were answered. A new import keeps their values.";
-    spec(keys::CONFIRMED, "", Syntax::Choices(aspects), help)
+    with_syntax(keys::CONFIRMED.name, "", Syntax::Choices(aspects), help)
 }
 
 pub const NOT_CALLED_BY: Spec =
-    spec(keys::NOT_CALLED_BY, "", Syntax::Names, "The callers that a new import must not guess.");
+    spec(keys::NOT_CALLED_BY, "", "The callers that a new import must not guess.");

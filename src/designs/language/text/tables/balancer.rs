@@ -15,17 +15,19 @@ choices! {
 }
 
 pub(super) const BALANCER: &[Spec] = &[
-    spec("to", "", Syntax::Names, "Its backends.").or(&["backend", "backends", "upstream"]),
+    spec(keys::TO, "", "Its backends.").or(&["backend", "backends", "upstream"]),
     choice(
-        "traffic",
-        Traffic::WORDS,
+        keys::TRAFFIC,
         "If several backends have an operation: the first gets it, all share it equally, or the later ones stand by for failed calls.",
     ),
     like("balancer"),
     replicas(NODES, "The number of nodes.").slider("1", "20"),
     workers("", "How many requests a node passes on at a time, if that is limited."),
     QUEUE,
-    flag("abort-on-close", "It gives up a request when its caller does, and blames no replica."),
+    flag(
+        keys::ABORT_ON_CLOSE,
+        "It gives up a request when its caller does, and blames no replica.",
+    ),
     LIMIT,
     ERRORS,
     FAILS,

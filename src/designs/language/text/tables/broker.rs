@@ -74,53 +74,59 @@ choices! {
     }
 }
 
-const fn events(key: Text, help: Text) -> Spec {
-    spec(key, "", Syntax::Number(1, limits::KEYS as i64), help).slider("1", "100000")
+const fn events(key: Key<i64>, help: Text) -> Spec {
+    number(key, "", 1, limits::KEYS as i64, help).slider("1", "100000")
 }
 
 pub(super) const BROKER: &[Spec] = &[
     like("broker"),
-    delay("latency", "1ms", "How long it needs to store an event.").slider("0.1ms", "1s"),
-    count("partitions", "", 1, 1_000, "It is a log with this many partitions, instead of a queue.")
-        .slider("1", "64"),
-    flag("retain", "A log keeps committed events, so that a projection can be rebuilt."),
-    span(
-        "session-timeout",
+    spec(keys::LATENCY, "1ms", "How long it needs to store an event.").slider("0.1ms", "1s"),
+    count(
+        keys::PARTITIONS,
+        "",
+        1,
+        1_000,
+        "It is a log with this many partitions, instead of a queue.",
+    )
+    .slider("1", "64"),
+    flag(keys::RETAIN, "A log keeps committed events, so that a projection can be rebuilt."),
+    spec(
+        keys::SESSION_TIMEOUT,
         "10s",
         "How long a consumer of a log, or of a queue that pushes, may be silent.",
     )
     .slider("2s", "60s"),
-    span("rebalance", "1s", "How long a group gets no events after a consumer joins or leaves.")
-        .slider("10ms", "60s"),
-    count("prefetch", "", 1, limits::COUNT, "The prefetch of consumers that state none.")
+    spec(
+        keys::REBALANCE,
+        "1s",
+        "How long a group gets no events after a consumer joins or leaves.",
+    )
+    .slider("10ms", "60s"),
+    count(keys::PREFETCH, "", 1, limits::COUNT, "The prefetch of consumers that state none.")
         .slider("1", "1000")
         .or(&["max-poll-records"]),
-    choice("poll", Polling::WORDS, "How a consumer fetches from the partitions of a log."),
-    choice(
-        "poll-timeout-by",
-        PollTimeoutBy::WORDS,
-        "Who enforces the poll timeout. A dead consumer cannot.",
-    ),
-    span("commit-interval", "", "How often consumers of a log commit, if not after each batch.")
-        .slider("100ms", "60s"),
-    choice(
-        "membership",
-        Membership::WORDS,
-        "Whether a restarted consumer of a log keeps its place.",
-    ),
-    flag("push", "A queue pushes its events to each consumer in turn, up to its prefetch."),
-    choice("redelivery", Redelivery::WORDS, "When a queue delivers a failed event again."),
+    choice(keys::POLL, "How a consumer fetches from the partitions of a log."),
+    choice(keys::POLL_TIMEOUT_BY, "Who enforces the poll timeout. A dead consumer cannot."),
+    spec(
+        keys::COMMIT_INTERVAL,
+        "",
+        "How often consumers of a log commit, if not after each batch.",
+    )
+    .slider("100ms", "60s"),
+    choice(keys::MEMBERSHIP, "Whether a restarted consumer of a log keeps its place."),
+    flag(keys::PUSH, "A queue pushes its events to each consumer in turn, up to its prefetch."),
+    choice(keys::REDELIVERY, "When a queue delivers a failed event again."),
     flag(
-        "idempotent-producers",
+        keys::IDEMPOTENT_PRODUCERS,
         "The retries of one publish are stored once, but not a repeated request.",
     ),
-    events("capacity", "How many events it holds before it blocks all producers."),
-    events("max-length", "How many events of a queue can wait for a consumer."),
-    choice("overflow", Overflow::WORDS, "What a queue does at that length."),
+    events(keys::CAPACITY, "How many events it holds before it blocks all producers."),
+    events(keys::MAX_LENGTH, "How many events of a queue can wait for a consumer."),
+    choice(keys::OVERFLOW, "What a queue does at that length."),
     replicas(limits::REPLICAS, "The number of nodes, of which one leads.").slider("1", "9"),
     STORAGE,
-    choice("acks", Acks::WORDS, "Which nodes have an event before it is acknowledged."),
-    span("failover", "2s", "How long the leader may be silent before another is elected.")
+    choice(keys::ACKS, "Which nodes have an event before it is acknowledged."),
+    spec(keys::FAILOVER, "2s", "How long the leader may be silent before another is elected.")
         .slider("100ms", "60s"),
     REGIONS,
     ZONE,

@@ -14,26 +14,23 @@ choices! {
 
 pub(super) const CACHE: &[Spec] = &[
     like("cache"),
-    delay("ttl", "60s", "The time to live of an entry.").slider("100ms", "600s").or(&["lifetime"]),
-    delay("latency", "1ms", "How long a lookup takes.").slider("0.1ms", "1s"),
-    spec(
-        "size",
-        "1000",
-        Syntax::Number(1, limits::KEYS as i64),
-        "How many entries a node has room for.",
-    )
-    .slider("1", "100000"),
-    count("shards", "1", 1, NODES, "The number of nodes, among which keys are hashed.")
+    spec(keys::TTL, "60s", "The time to live of an entry.")
+        .slider("100ms", "600s")
+        .or(&["lifetime"]),
+    spec(keys::LATENCY, "1ms", "How long a lookup takes.").slider("0.1ms", "1s"),
+    number(keys::SIZE, "1000", 1, limits::KEYS as i64, "How many entries a node has room for.")
+        .slider("1", "100000"),
+    count(keys::SHARDS, "1", 1, NODES, "The number of nodes, among which keys are hashed.")
         .slider("1", "20")
         .or(&["replicas", "nodes", "instances"]),
-    choice("evict", Evict::WORDS, "Which entry a full node evicts."),
-    span("early", "", "By how much, on average, some callers refresh an entry early.")
+    choice(keys::EVICT, "Which entry a full node evicts."),
+    spec(keys::EARLY, "", "By how much, on average, some callers refresh an entry early.")
         .slider("1ms", "10s"),
-    flag("single-flight", "One caller fills a missing entry, and the others wait."),
-    flag("sliding", "Each hit resets the TTL of an entry."),
-    flag("stale-on-error", "An expired entry is used if its source fails."),
+    flag(keys::SINGLE_FLIGHT, "One caller fills a missing entry, and the others wait."),
+    flag(keys::SLIDING, "Each hit resets the TTL of an entry."),
+    flag(keys::STALE_ON_ERROR, "An expired entry is used if its source fails."),
     flag(
-        "warm",
+        keys::WARM,
         "It starts the run with the entries that its traffic would have left. A restart or a flush still empties it.",
     ),
     REGIONS,

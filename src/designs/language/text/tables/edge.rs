@@ -1,6 +1,7 @@
 //! The settings of edges.
 
 use super::*;
+use crate::keys::key_name;
 
 choices! {
     /// Which replica is called.
@@ -116,36 +117,54 @@ choices! {
     }
 }
 
+/// The settings of an edge from a broker, or from the outbox of a store.
+pub const OF_DELIVERIES: [&str; 5] = [
+    key_name::TIMEOUT,
+    key_name::RETRIES,
+    key_name::BACKOFF,
+    key_name::IDEMPOTENT,
+    key_name::KEY_TTL,
+];
+
 /// The setting without which a setting of an edge has no effect.
 pub fn edge_prerequisite(key: &str) -> Option<&'static str> {
     Some(match key {
-        "pool-timeout" => "pool",
-        "key-ttl" => "idempotent",
-        "no-failback" => "route",
-        "breaker-probes" | "half-open" | "slow-call" => "breaker",
-        "slow-rate" => "slow-call",
-        "check-timeout" | "check-from" | "check-worker" | "fall" | "rise" => "check",
-        "eject-on" | "eject-for" | "eject-for-max" | "eject-max" | "eject-min-replicas"
-        | "eject-max-strict" | "eject-trial" => "eject",
+        key_name::POOL_TIMEOUT => key_name::POOL,
+        key_name::KEY_TTL => key_name::IDEMPOTENT,
+        key_name::NO_FAILBACK => key_name::ROUTE,
+        key_name::BREAKER_PROBES | key_name::HALF_OPEN | key_name::SLOW_CALL => key_name::BREAKER,
+        key_name::SLOW_RATE => key_name::SLOW_CALL,
+        key_name::CHECK_TIMEOUT
+        | key_name::CHECK_FROM
+        | key_name::CHECK_WORKER
+        | key_name::FALL
+        | key_name::RISE => key_name::CHECK,
+        key_name::EJECT_ON
+        | key_name::EJECT_FOR
+        | key_name::EJECT_FOR_MAX
+        | key_name::EJECT_MAX
+        | key_name::EJECT_MIN_REPLICAS
+        | key_name::EJECT_MAX_STRICT
+        | key_name::EJECT_TRIAL => key_name::EJECT,
         _ => return None,
     })
 }
 
-const fn failures(key: Text, help: Text) -> Spec {
-    spec(key, "refused,reset,timeout,overload,error", Syntax::Choices(FailureClass::WORDS), help)
+const fn failures(key: Key<Vec<FailureClass>>, help: Text) -> Spec {
+    spec(key, "refused,reset,timeout,overload,error", help)
 }
 
 pub const EDGE: &[Spec] = &[
     like("edge"),
-    span(
-        "timeout",
+    spec(
+        keys::TIMEOUT,
         "30s",
         "How long an attempt may take. From a broker: the visibility or poll timeout.",
     )
     .slider("1ms", "60s")
     .or(&["visibility", "visibility-timeout", "poll-timeout"]),
     count(
-        "retries",
+        keys::RETRIES,
         "0",
         0,
         100,
@@ -153,133 +172,130 @@ pub const EDGE: &[Spec] = &[
     )
     .slider("1", "20")
     .or(&["retry"]),
-    spec("backoff", "full(50ms..1s)", Syntax::Backoff, "How long the caller waits before a retry.")
+    spec(keys::BACKOFF, "full(50ms..1s)", "How long the caller waits before a retry.")
         .or(&["back-off"]),
     choice(
-        "backoff-for",
-        BackoffFor::WORDS,
+        keys::BACKOFF_FOR,
         "Whether all retries wait, or only those at a replica that has just refused.",
     ),
-    failures("retry-on", "Which failures are retried."),
-    choice("retry-to", RetryTo::WORDS, "Which replica gets a retry."),
+    failures(keys::RETRY_ON, "Which failures are retried."),
+    choice(keys::RETRY_TO, "Which replica gets a retry."),
     choice(
-        "late",
-        Late::WORDS,
+        keys::LATE,
         "Whether a response after its timeout still ends a call that is being retried.",
     ),
-    spec("budget", "", Syntax::Share, "The retry budget, as a share of the calls.")
-        .slider("1%", "100%"),
+    spec(keys::BUDGET, "", "The retry budget, as a share of the calls.").slider("1%", "100%"),
     count(
-        "concurrent-retries",
+        keys::CONCURRENT_RETRIES,
         "",
         1,
         limits::COUNT,
         "How many calls a node may be retrying at a time. Others are not retried.",
     )
     .slider("1", "100"),
-    span(
-        "deadline",
+    spec(
+        keys::DEADLINE,
         "",
         "How long all attempts may take. It is passed on, and drops those that still wait.",
     )
     .slider("1ms", "60s"),
-    spec(
-        "breaker",
-        "",
-        Syntax::Breaker,
-        "A circuit breaker: 50%/20/5s opens at half of 20 calls, for 5 s.",
-    ),
-    count("breaker-probes", "3", 1, 1_000, "How many calls a half-open breaker lets through.")
+    spec(keys::BREAKER, "", "A circuit breaker: 50%/20/5s opens at half of 20 calls, for 5 s."),
+    count(keys::BREAKER_PROBES, "3", 1, 1_000, "How many calls a half-open breaker lets through.")
         .slider("1", "20"),
     choice(
-        "half-open",
-        HalfOpen::WORDS,
+        keys::HALF_OPEN,
         "Whether all these probes must succeed, or the breaker's rates apply to them.",
     ),
-    span("slow-call", "", "The latency above which the breaker counts an attempt as slow.")
+    spec(keys::SLOW_CALL, "", "The latency above which the breaker counts an attempt as slow.")
         .slider("10ms", "60s"),
-    spec("slow-rate", "100%", Syntax::Share, "The share of slow attempts that opens the breaker.")
+    spec(keys::SLOW_RATE, "100%", "The share of slow attempts that opens the breaker.")
         .slider("1%", "100%"),
     count(
-        "bulkhead",
+        keys::BULKHEAD,
         "",
         1,
         limits::COUNT,
         "How many calls a node may have in flight. Further calls fail immediately.",
     )
     .slider("1", "200"),
-    count("pool", "", 1, limits::COUNT, "How many connections a node has. Calls wait for one.")
+    count(keys::POOL, "", 1, limits::COUNT, "How many connections a node has. Calls wait for one.")
         .slider("1", "200")
         .or(&["connections"]),
-    span("pool-timeout", "30s", "How long a call waits for a connection.").slider("10ms", "60s"),
+    spec(keys::POOL_TIMEOUT, "30s", "How long a call waits for a connection.")
+        .slider("10ms", "60s"),
     LIMIT,
-    count("throttle", "", 1, 100, "Adaptive throttling: the calls for each one that is accepted.")
-        .slider("1", "10"),
-    flag("fallback", "A failed call is skipped, and its result is 0."),
-    flag("optional", "The caller can do without these calls, so a repair may add a fallback."),
-    span("hedge", "", "The delay before a hedged request goes to a second replica.")
+    count(
+        keys::THROTTLE,
+        "",
+        1,
+        100,
+        "Adaptive throttling: the calls for each one that is accepted.",
+    )
+    .slider("1", "10"),
+    flag(keys::FALLBACK, "A failed call is skipped, and its result is 0."),
+    flag(keys::OPTIONAL, "The caller can do without these calls, so a repair may add a fallback."),
+    spec(keys::HEDGE, "", "The delay before a hedged request goes to a second replica.")
         .slider("1ms", "10s"),
-    choice("balance", Balance::WORDS, "Which replica is called."),
-    choice("route", Route::WORDS, "Which replicas are preferred."),
-    flag("no-failback", "With active-passive, calls stay in the region that has taken over."),
+    choice(keys::BALANCE, "Which replica is called."),
+    choice(keys::ROUTE, "Which replicas are preferred."),
+    flag(keys::NO_FAILBACK, "With active-passive, calls stay in the region that has taken over."),
     flag(
-        "no-discovery",
+        keys::NO_DISCOVERY,
         "The caller keeps a replica on its list when the process stops. Only scaling changes the list.",
     ),
     spec(
-        "reconnect",
+        keys::RECONNECT,
         "",
-        Syntax::Spans,
         "Calls skip a replica that refuses connections, for a growing back-off: 1..120s.",
     ),
-    span("check", "", "The interval of health checks.")
+    spec(keys::CHECK, "", "The interval of health checks.")
         .slider("100ms", "10s")
         .or(&["health-check"]),
-    span("check-timeout", "", "How long a health check may take; by default, its interval.")
+    spec(keys::CHECK_TIMEOUT, "", "How long a health check may take; by default, its interval.")
         .slider("100ms", "10s"),
     choice(
-        "check-from",
-        CheckFrom::WORDS,
+        keys::CHECK_FROM,
         "Whether the interval counts from the start or the end of the last check.",
     ),
-    flag("check-worker", "A health check waits for a worker, even without a probe."),
-    count("fall", "1", 1, 100, "How many consecutive failed checks take a replica out.")
+    flag(keys::CHECK_WORKER, "A health check waits for a worker, even without a probe."),
+    count(keys::FALL, "1", 1, 100, "How many consecutive failed checks take a replica out.")
         .slider("1", "10")
         .or(&["unhealthy-threshold"]),
-    count("rise", "1", 1, 100, "How many consecutive good checks bring it back.")
+    count(keys::RISE, "1", 1, 100, "How many consecutive good checks bring it back.")
         .slider("1", "10")
         .or(&["healthy-threshold"]),
-    spec("probe", "", Syntax::Name, "The operation that a health check runs."),
-    count("eject", "", 1, 1_000, "How many consecutive errors eject a replica.").slider("1", "20"),
-    failures("eject-on", "Which failures count as such errors."),
-    span("eject-for", "30s", "How long it stays ejected.").slider("1s", "60s"),
-    span("eject-for-max", "", "Repeated ejections last longer and longer, up to this time.")
+    spec(keys::PROBE, "", "The operation that a health check runs."),
+    count(keys::EJECT, "", 1, 1_000, "How many consecutive errors eject a replica.")
+        .slider("1", "20"),
+    failures(keys::EJECT_ON, "Which failures count as such errors."),
+    spec(keys::EJECT_FOR, "30s", "How long it stays ejected.").slider("1s", "60s"),
+    spec(keys::EJECT_FOR_MAX, "", "Repeated ejections last longer and longer, up to this time.")
         .slider("1s", "600s"),
-    spec("eject-max", "100%", Syntax::Share, "No further replica is ejected while this share is.")
+    spec(keys::EJECT_MAX, "100%", "No further replica is ejected while this share is.")
         .slider("1%", "100%"),
-    flag("eject-max-strict", "No ejection may exceed that share, not even the first."),
-    count("eject-min-replicas", "1", 1, NODES, "Among fewer replicas than this, none is ejected.")
-        .slider("1", "10"),
-    flag("eject-trial", "An ejected replica returns only after a single trial call has succeeded."),
-    spec(
-        "panic",
-        "",
-        Syntax::Share,
-        "While less than this share of the replicas is healthy, all are called.",
+    flag(keys::EJECT_MAX_STRICT, "No ejection may exceed that share, not even the first."),
+    count(
+        keys::EJECT_MIN_REPLICAS,
+        "1",
+        1,
+        NODES,
+        "Among fewer replicas than this, none is ejected.",
     )
-    .slider("1%", "100%"),
-    choice(
-        "all-unhealthy",
-        AllUnhealthy::WORDS,
-        "Whether calls are made while all replicas are unhealthy.",
+    .slider("1", "10"),
+    flag(
+        keys::EJECT_TRIAL,
+        "An ejected replica returns only after a single trial call has succeeded.",
     ),
-    span("slow-start", "", "How long a replica gets fewer calls after it has come back.")
+    spec(keys::PANIC, "", "While less than this share of the replicas is healthy, all are called.")
+        .slider("1%", "100%"),
+    choice(keys::ALL_UNHEALTHY, "Whether calls are made while all replicas are unhealthy."),
+    spec(keys::SLOW_START, "", "How long a replica gets fewer calls after it has come back.")
         .slider("1s", "60s"),
     flag(
-        "idempotent",
+        keys::IDEMPOTENT,
         "Calls have idempotency keys, so that a repeated one gets the first response.",
     ),
-    span("key-ttl", "24h", "How long idempotency keys are kept.").slider("1s", "600s"),
+    spec(keys::KEY_TTL, "24h", "How long idempotency keys are kept.").slider("1s", "600s"),
     assumed(OF_EDGES),
     confirmed(OF_EDGES),
 ];

@@ -23,9 +23,11 @@ pub use store::*;
 use pattern::editor::{SettingKind, SettingSpec};
 use pattern::macros::choices;
 
-use super::settings::{Spec, Syntax};
-use super::tree::{Isolation, Kind, Source};
+use super::settings::{HasSyntax, Spec, Syntax};
+use super::tree::Kind;
+use crate::keys::{self, Key};
 use crate::limits;
+use crate::quantity::Portion;
 use assumptions::{NOT_CALLED_BY, OF_BLOCKS, OF_EDGES, OF_LOADS, assumed, confirmed};
 
 choices! {
@@ -65,16 +67,14 @@ pub fn of(kind: Kind) -> &'static [Spec] {
     }
 }
 
-/// Whether any kind of statement has a setting with this key.
-pub(super) fn has_key(key: &str) -> bool {
-    let of_blocks = [LOAD, SERVICE, EXTERNAL, balancer::BALANCER, STORE, CACHE, BROKER];
-    let mut specs = of_blocks.into_iter().chain([EDGE, OPERATION, REGION]).flatten();
-    specs.any(|spec| spec.about.key == key)
-}
-
 type Text = &'static str;
 
-const fn spec(key: Text, default: Text, syntax: Syntax, help: Text) -> Spec {
+/// A setting whose type determines its syntax.
+const fn spec<T: HasSyntax>(key: Key<T>, default: Text, help: Text) -> Spec {
+    with_syntax(key.name, default, T::SYNTAX, help)
+}
+
+const fn with_syntax(key: Text, default: Text, syntax: Syntax, help: Text) -> Spec {
     let kind = match syntax {
         Syntax::Flag => SettingKind::Flag,
         Syntax::Choice(words) => SettingKind::Choice(words),
@@ -95,70 +95,69 @@ impl Spec {
     }
 }
 
-const fn flag(key: Text, help: Text) -> Spec {
-    spec(key, "", Syntax::Flag, help)
+const fn flag(key: Key<bool>, help: Text) -> Spec {
+    spec(key, "", help)
 }
 
-const fn span(key: Text, default: Text, help: Text) -> Spec {
-    spec(key, default, Syntax::Span, help)
+const fn count(key: Key<u16>, default: Text, least: u16, most: u16, help: Text) -> Spec {
+    with_syntax(key.name, default, Syntax::Number(least as i64, most as i64), help)
 }
 
-const fn delay(key: Text, default: Text, help: Text) -> Spec {
-    spec(key, default, Syntax::Delay, help)
+const fn number(key: Key<i64>, default: Text, least: i64, most: i64, help: Text) -> Spec {
+    with_syntax(key.name, default, Syntax::Number(least, most), help)
 }
 
-const fn count(key: Text, default: Text, least: u16, most: u16, help: Text) -> Spec {
-    spec(key, default, Syntax::Number(least as i64, most as i64), help)
+const fn portion(key: Key<Portion>, default: Text, least: u16, help: Text) -> Spec {
+    with_syntax(key.name, default, Syntax::Portion(least), help)
 }
 
 /// The first word is the default.
-const fn choice(key: Text, words: &'static [Text], help: Text) -> Spec {
-    spec(key, words[0], Syntax::Choice(words), help)
+const fn choice<T: HasSyntax>(key: Key<T>, help: Text) -> Spec {
+    let Syntax::Choice(words) = T::SYNTAX else { panic!("the key has no choices") };
+    spec(key, words[0], help)
 }
 
 /// The products of a statement with this keyword.
 const fn like(keyword: Text) -> Spec {
-    spec("like", "", Syntax::Products(keyword), "The product whose settings are its defaults.")
+    with_syntax(
+        keys::LIKE.name,
+        "",
+        Syntax::Products(keyword),
+        "The product whose settings are its defaults.",
+    )
 }
 
 const fn replicas(most: u16, help: Text) -> Spec {
-    count("replicas", "1", 1, most, help).or(&["instances", "nodes", "pods"])
+    count(keys::REPLICAS, "1", 1, most, help).or(&["instances", "nodes", "pods"])
 }
 
 const fn workers(default: Text, help: Text) -> Spec {
-    let workers = count("workers", default, 1, limits::COUNT, help).slider("1", "200");
+    let workers = count(keys::WORKERS, default, 1, limits::COUNT, help).slider("1", "200");
     workers.or(&["threads", "pool", "connections"])
 }
 
 const NODES: u16 = limits::NODES as u16;
-const LABEL: Spec = spec("label", "", Syntax::Label, "Its label in pictures, in any script.");
-const GROUP: Spec =
-    spec("group", "", Syntax::Name, "The group that it folds into in a large diagram.");
+const LABEL: Spec = spec(keys::LABEL, "", "Its label in pictures, in any script.");
+const GROUP: Spec = spec(keys::GROUP, "", "The group that it folds into in a large diagram.");
 const PIN: Spec = spec(
-    "pin",
+    keys::PIN,
     "",
-    Syntax::Pins,
     "The centre of its card in pictures: 480,-120. In several regions: 480,0/480,200.",
 );
 const REGIONS: Spec =
-    spec("region", "", Syntax::Names, "The regions of its nodes, if not the first.")
-        .or(&["regions"]);
-const ZONE: Spec =
-    spec("zone", "", Syntax::Names, "The zones of its nodes, if not all.").or(&["zones"]);
+    spec(keys::REGION, "", "The regions of its nodes, if not the first.").or(&["regions"]);
+const ZONE: Spec = spec(keys::ZONE, "", "The zones of its nodes, if not all.").or(&["zones"]);
 const QUEUE: Spec =
-    count("queue", "1000", 0, limits::COUNT, "How many requests can wait for a worker.")
+    count(keys::QUEUE, "1000", 0, limits::COUNT, "How many requests can wait for a worker.")
         .slider("1", "10000");
-const ORDER: Spec = choice("order", Order::WORDS, "Which waiting request is next.");
+const ORDER: Spec = choice(keys::ORDER, "Which waiting request is next.");
 const ERRORS: Spec =
-    spec("errors", "0%", Syntax::Share, "The share of requests that fail.").slider("0.1%", "100%");
-const FAILS: Spec = choice(
-    "fails",
-    Fails::WORDS,
-    "Whether these errors come after the request's effect, or before it.",
-);
-const LIMIT: Spec = spec("limit", "", Syntax::Rate, "The rate limit of each node.")
+    spec(keys::ERRORS, "0%", "The share of requests that fail.").slider("0.1%", "100%");
+const FAILS: Spec =
+    choice(keys::FAILS, "Whether these errors come after the request's effect, or before it.");
+const LIMIT: Spec = spec(keys::LIMIT, "", "The rate limit of each node.")
     .slider("1/s", "1000/s")
     .or(&["rate-limit"]);
 
 pub const REGION: &[Spec] =
-    &[count("zones", "1", 1, limits::ZONES, "The number of its zones, named with a, b, c.")];
+    &[count(keys::ZONES, "1", 1, limits::ZONES, "The number of its zones, named with a, b, c.")];

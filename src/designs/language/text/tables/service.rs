@@ -39,18 +39,18 @@ choices! {
 }
 
 const CANCELLABLE: Spec =
-    flag("cancellable", "A deadline also stops the requests that are running.").or(&["cancelable"]);
+    flag(keys::CANCELLABLE, "A deadline also stops the requests that are running.")
+        .or(&["cancelable"]);
 pub(super) const MEMORY: Spec =
-    spec("memory", "", Syntax::Size, "The memory for requests. A process that needs more crashes.")
+    spec(keys::MEMORY, "", "The memory for requests. A process that needs more crashes.")
         .or(&["memory-limit"]);
 pub(super) const REQUEST_MEMORY: Spec =
-    spec("request-memory", "1MB", Syntax::Size, "The memory of each running or waiting request.");
+    spec(keys::REQUEST_MEMORY, "1MB", "The memory of each running or waiting request.");
 pub(super) const SUPERVISED: Spec =
-    flag("supervised", "A killed process restarts, as a crashed one does.");
+    flag(keys::SUPERVISED, "A killed process restarts, as a crashed one does.");
 pub(super) const RESTART: Spec = spec(
-    "restart",
+    keys::RESTART,
     "1..30s",
-    Syntax::Spans,
     "The back-off after a crash of the process, which doubles each time.",
 );
 
@@ -60,94 +60,67 @@ pub(super) const SERVICE: &[Spec] = &[
     workers("16", "How many requests a node handles at a time."),
     QUEUE,
     ORDER,
-    count("cores", "", 1, limits::COUNT, "How many steps of work a node does at a time.")
+    count(keys::CORES, "", 1, limits::COUNT, "How many steps of work a node does at a time.")
         .slider("1", "64"),
-    flag("async", "A request needs a worker only for its steps of work."),
+    flag(keys::ASYNC, "A request needs a worker only for its steps of work."),
     CANCELLABLE,
     LIMIT,
     ERRORS,
     FAILS,
+    spec(keys::SLOWDOWN, "0%", "How much each request in a node slows the node's work down.")
+        .slider("0.1%", "10%"),
+    spec(keys::WARMUP, "", "How long a node is slow after it has started.").slider("1s", "60s"),
     spec(
-        "slowdown",
-        "0%",
-        Syntax::Share,
-        "How much each request in a node slows the node's work down.",
-    )
-    .slider("0.1%", "10%"),
-    span("warmup", "", "How long a node is slow after it has started.").slider("1s", "60s"),
-    span(
-        "leader",
+        keys::LEADER,
         "",
         "One leader takes all requests. If it is silent for this long, the next node takes over.",
     )
     .slider("1s", "60s"),
-    count("max-replicas", "", 1, NODES, "How far it can be scaled by hand.").slider("1", "50"),
+    count(keys::MAX_REPLICAS, "", 1, NODES, "How far it can be scaled by hand.").slider("1", "50"),
+    spec(keys::AUTOSCALE, "", "The minimum and maximum replicas, and the target: 3..12 at 70%."),
+    choice(keys::SIGNAL, "What the autoscaler measures."),
+    spec(keys::PERIOD, "15s", "How often the autoscaler decides.").slider("1s", "60s"),
+    choice(keys::SCALING, "Whether it has a stabilization window and rate limits."),
     spec(
-        "autoscale",
-        "",
-        Syntax::Autoscale,
-        "The minimum and maximum replicas, and the target: 3..12 at 70%.",
-    ),
-    choice("signal", Signal::WORDS, "What the autoscaler measures."),
-    span("period", "15s", "How often the autoscaler decides.").slider("1s", "60s"),
-    choice("scaling", Pace::WORDS, "Whether it has a stabilization window and rate limits."),
-    span(
-        "cooldown",
+        keys::COOLDOWN,
         "5min",
         "Its stabilization window: how long it keeps replicas that it has needed.",
     )
     .slider("1s", "600s")
     .or(&["cool-down", "stabilization-window"]),
-    spec(
-        "scale-up",
-        "100%",
-        Syntax::Portion(0),
-        "How many replicas it may add in a period: 2, or 50%.",
-    ),
-    count("scale-up-min", "4", 0, NODES, "How many it may add if that share is less."),
-    spec("scale-down", "100%", Syntax::Portion(0), "How many it may remove in a period."),
-    spec(
-        "cpu-request",
+    portion(keys::SCALE_UP, "100%", 0, "How many replicas it may add in a period: 2, or 50%."),
+    count(keys::SCALE_UP_MIN, "4", 0, NODES, "How many it may add if that share is less."),
+    portion(keys::SCALE_DOWN, "100%", 0, "How many it may remove in a period."),
+    portion(
+        keys::CPU_REQUEST,
         "",
-        Syntax::Portion(1),
+        1,
         "The cores that its CPU target is a share of: 2, or 25% of one.",
     ),
-    delay("start", "5s", "How long a new process needs until it is ready.")
+    spec(keys::START, "5s", "How long a new process needs until it is ready.")
         .slider("100ms", "60s")
         .or(&["startup"]),
-    delay("drain", "10s", "How long a process keeps serving after it is told to stop.")
+    spec(keys::DRAIN, "10s", "How long a process keeps serving after it is told to stop.")
         .slider("100ms", "60s"),
-    delay("discovery", "1s", "How long until callers know that a replica is ready, or stops.")
+    spec(keys::DISCOVERY, "1s", "How long until callers know that a replica is ready, or stops.")
         .slider("100ms", "60s"),
-    flag("no-readiness", "Callers are told of a new process before it is ready."),
-    choice("rollout", Rollout::WORDS, "How a deploy replaces a replica."),
-    spec(
-        "batch",
-        "1",
-        Syntax::Portion(1),
-        "How many replicas a deploy replaces at a time: 2, or 25%.",
-    )
-    .or(&["max-surge"]),
-    spec(
-        "unavailable",
-        "0",
-        Syntax::Portion(0),
-        "How many more it replaces meanwhile, without surge.",
-    )
-    .or(&["max-unavailable"]),
+    flag(keys::NO_READINESS, "Callers are told of a new process before it is ready."),
+    choice(keys::ROLLOUT, "How a deploy replaces a replica."),
+    portion(keys::BATCH, "1", 1, "How many replicas a deploy replaces at a time: 2, or 25%.")
+        .or(&["max-surge"]),
+    portion(keys::UNAVAILABLE, "0", 0, "How many more it replaces meanwhile, without surge.")
+        .or(&["max-unavailable"]),
     MEMORY,
     REQUEST_MEMORY,
     SUPERVISED,
     RESTART,
-    flag("restart-jitter", "Each wait after a crash is random, up to that back-off."),
-    flag("fast-restart", "The back-off only begins with the second crash."),
-    flag("silent-exit", "Stores, caches and brokers do not notice a process that exits by itself."),
-    spec(
-        "measured",
-        "",
-        Syntax::Times,
-        "Its latency in production: 30ms, or 30ms/80ms with the p95.",
+    flag(keys::RESTART_JITTER, "Each wait after a crash is random, up to that back-off."),
+    flag(keys::FAST_RESTART, "The back-off only begins with the second crash."),
+    flag(
+        keys::SILENT_EXIT,
+        "Stores, caches and brokers do not notice a process that exits by itself.",
     ),
+    spec(keys::MEASURED, "", "Its latency in production: 30ms, or 30ms/80ms with the p95."),
     REGIONS,
     ZONE,
     LABEL,
@@ -159,7 +132,7 @@ pub(super) const SERVICE: &[Spec] = &[
 ];
 
 pub(super) const EXTERNAL: &[Spec] = &[
-    delay("latency", "0ms", "How long a response takes.").slider("1ms", "10s"),
+    spec(keys::LATENCY, "0ms", "How long a response takes.").slider("1ms", "10s"),
     ERRORS,
     FAILS,
     LIMIT,

@@ -93,57 +93,50 @@ choices! {
 }
 
 pub(super) const STORAGE: Spec = choice(
-    "storage",
-    Storage::WORDS,
+    keys::STORAGE,
     "Whether a node's data is lost never, with its machine, or also with its process.",
 );
 
 pub(super) const STORE: &[Spec] = &[
     like("store"),
-    delay("read", "1ms", "How long a read takes.").slider("0.1ms", "1s"),
-    delay("write", "5ms", "How long a write takes.").slider("0.1ms", "1s"),
+    spec(keys::READ, "1ms", "How long a read takes.").slider("0.1ms", "1s"),
+    spec(keys::WRITE, "5ms", "How long a write takes.").slider("0.1ms", "1s"),
     replicas(limits::REPLICAS, "The number of nodes of each shard.").slider("1", "9"),
-    count("shards", "1", 1, NODES, "The number of shards, among which keys are hashed.")
+    count(keys::SHARDS, "1", 1, NODES, "The number of shards, among which keys are hashed.")
         .slider("1", "32")
         .or(&["partitions"]),
-    choice("mode", Mode::WORDS, "When a write is acknowledged."),
+    choice(keys::MODE, "When a write is acknowledged."),
     STORAGE,
-    choice("replication", Shipping::WORDS, "Whether asynchronous writes are sent in batches, or each by itself."),
-    span("lag", "200ms", "The interval of batches and heartbeats, or the delay of a stream.")
+    choice(keys::REPLICATION, "Whether asynchronous writes are sent in batches, or each by itself."),
+    spec(keys::LAG, "200ms", "The interval of batches and heartbeats, or the delay of a stream.")
         .slider("10ms", "10s"),
-    choice("reads", Source::WORDS, "Which replica serves a read by default."),
-    span("failover", "", "The failover timeout; by default, five times the lag, and with a stream at least 1 s.")
+    choice(keys::READS, "Which replica serves a read by default."),
+    spec(keys::FAILOVER, "", "The failover timeout; by default, five times the lag, and with a stream at least 1 s.")
         .slider("100ms", "60s"),
-    choice("promote", Promote::WORDS, "Which replicas may be promoted automatically."),
-    choice("election", Election::WORDS, "Who decides that the primary has failed."),
-    span("sync-timeout", "", "With an arbiter, how long writes wait for a silent replica; by default, the failover timeout.").slider("100ms", "60s"),
-    count("max-connections", "", 1, limits::COUNT, "How many connections a node accepts. It refuses further ones.").slider("1", "1000"),
+    choice(keys::PROMOTE, "Which replicas may be promoted automatically."),
+    choice(keys::ELECTION, "Who decides that the primary has failed."),
+    spec(keys::SYNC_TIMEOUT, "", "With an arbiter, how long writes wait for a silent replica; by default, the failover timeout.").slider("100ms", "60s"),
+    count(keys::MAX_CONNECTIONS, "", 1, limits::COUNT, "How many connections a node accepts. It refuses further ones.").slider("1", "1000"),
     workers("20", "How many connections of a node work at a time."),
     QUEUE,
-    span("queue-timeout", "", "How long a request can wait for a worker.").slider("10ms", "600s"),
+    spec(keys::QUEUE_TIMEOUT, "", "How long a request can wait for a worker.").slider("10ms", "600s"),
     ORDER,
-    spec(
-        "initial",
-        "0",
-        Syntax::Number(-limits::NUMBER, limits::NUMBER),
+    number(keys::INITIAL, "0", -limits::NUMBER, limits::NUMBER,
         "The first value of each row.",
     ),
-    choice("isolation", Isolation::WORDS, "The default isolation level of transactions."),
-    choice("serializable", Serializable::WORDS, "Two-phase locking, or serializable snapshot isolation."),
-    choice("write-conflict", WriteConflict::WORDS, "Whether a snapshot transaction may write a row that has changed since."),
-    choice("write-lock", WriteLock::WORDS, "Whether a write holds its row lock until it is acknowledged."),
-    span("deadlock-timeout", "", "How long a transaction waits for a lock before it looks for a deadlock.").slider("10ms", "60s"),
-    span("lock-timeout", "", "How long a statement waits for a lock.").slider("10ms", "60s"),
-    span("transaction-timeout", "60s", "When an open transaction is rolled back.")
+    choice(keys::ISOLATION, "The default isolation level of transactions."),
+    choice(keys::SERIALIZABLE, "Two-phase locking, or serializable snapshot isolation."),
+    choice(keys::WRITE_CONFLICT, "Whether a snapshot transaction may write a row that has changed since."),
+    choice(keys::WRITE_LOCK, "Whether a write holds its row lock until it is acknowledged."),
+    spec(keys::DEADLOCK_TIMEOUT, "", "How long a transaction waits for a lock before it looks for a deadlock.").slider("10ms", "60s"),
+    spec(keys::LOCK_TIMEOUT, "", "How long a statement waits for a lock.").slider("10ms", "60s"),
+    spec(keys::TRANSACTION_TIMEOUT, "60s", "When an open transaction is rolled back.")
         .slider("100ms", "600s"),
     ERRORS,
     FAILS,
-    flag("unique", "A request can write only once."),
-    flag("fencing", "Writes with a stale fencing token are rejected."),
-    spec(
-        "outbox",
-        "",
-        Syntax::Event,
+    flag(keys::UNIQUE, "A request can write only once."),
+    flag(keys::FENCING, "Writes with a stale fencing token are rejected."),
+    spec(keys::OUTBOX, "",
         "The event that each write commits and publishes: events.placed.",
     ),
     MEMORY,

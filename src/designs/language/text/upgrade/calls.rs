@@ -1,11 +1,12 @@
 //! Where the old defaults of calls can change a run.
 
 use super::version_2::Subject;
+use crate::keys;
 use crate::text::tree::{Act, Kind, Operation, Request, Step};
 
 /// Whether an edge retries calls. Deliveries of a broker are none.
 pub fn is_retried(edge: &Subject) -> bool {
-    edge.settings.find("retries").is_some()
+    edge.settings.find(keys::RETRIES).is_some()
         && edge.caller.is_some_and(|caller| caller.kind != Kind::Broker)
 }
 
@@ -13,7 +14,7 @@ pub fn is_retried(edge: &Subject) -> bool {
 pub fn is_repeated_without_retries(edge: &Subject) -> bool {
     let Some(caller) = edge.caller.filter(|_| !is_retried(edge)) else { return false };
     let repeats = |operation: &Operation| {
-        operation.settings.flag("saga") || may_commit_in_two_phases(operation, edge)
+        operation.settings.flag(keys::SAGA) || may_commit_in_two_phases(operation, edge)
     };
     caller.kind == Kind::Store || caller.operations.iter().any(repeats)
 }
@@ -29,7 +30,7 @@ fn may_commit_in_two_phases(operation: &Operation, edge: &Subject) -> bool {
     let stores = blocks.filter(|block| block.kind == Kind::Store);
     let (own, others): (Vec<_>, Vec<_>) =
         stores.partition(|store| store.name.text == edge.block.name.text);
-    match edge.block.settings.find("shards") {
+    match edge.block.settings.find(keys::SHARDS) {
         _ if own.is_empty() => false,
         Some(_) => has_transaction || locks,
         None => has_transaction && !others.is_empty(),
@@ -48,7 +49,7 @@ pub fn gets_deadlines(subject: &Subject) -> bool {
             }
             if tree
                 .edge(caller, callee)
-                .is_some_and(|edge| edge.settings.find("deadline").is_some())
+                .is_some_and(|edge| edge.settings.find(keys::DEADLINE).is_some())
             {
                 return true;
             }

@@ -2,6 +2,7 @@
 
 use super::stores;
 use super::version_2::Subject;
+use crate::keys;
 
 /// A setting whose default was another in version 2.
 pub struct ChangedDefault {
@@ -97,7 +98,7 @@ pub const CHANGED_DEFAULTS: &[ChangedDefault] = &[
         keyword: "broker",
         old: "poll=per-partition",
         matters: |broker| {
-            broker.settings.find("partitions").is_some() || broker.settings.flag("retain")
+            broker.settings.find(keys::PARTITIONS).is_some() || broker.settings.flag(keys::RETAIN)
         },
         flatters: None,
     },

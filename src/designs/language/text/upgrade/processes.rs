@@ -1,10 +1,11 @@
 //! Decides whether the old defaults of a service's life cycle can matter to a run.
 
 use super::version_2::Subject;
+use crate::keys;
 use crate::text::tree::{Act, Operation, Request, Step};
 
 pub fn is_autoscaled(service: &Subject) -> bool {
-    service.settings.find("autoscale").is_some()
+    service.settings.find(keys::AUTOSCALE).is_some()
 }
 
 /// Whether a process may exit while it holds something at a broker, a store or a cache.
@@ -15,12 +16,15 @@ pub fn may_exit_holding(service: &Subject) -> bool {
     let may_exit = is_autoscaled(service)
         || service.gets_command("deploy")
         || service.gets_command("scale")
-        || operations().any(|operation| operation.settings.flag("startup"))
+        || operations().any(|operation| operation.settings.flag(keys::STARTUP))
         || steps().any(|step| matches!(step.act, Act::Crash));
 
     let has_flights = |(from, to): &(String, String)| {
         *from == service.block.name.text
-            && service.tree.block(to).is_some_and(|callee| callee.settings.flag("single-flight"))
+            && service
+                .tree
+                .block(to)
+                .is_some_and(|callee| callee.settings.flag(keys::SINGLE_FLIGHT))
     };
     let may_hold = operations().any(|operation| operation.broker.is_some())
         || steps().any(begins_transaction)

@@ -1,6 +1,7 @@
 //! Which stores of an old text depend on a changed default.
 
 use super::version_2::Subject;
+use crate::keys;
 use crate::quantity::Keys;
 use crate::text::tables::{Mode, Promote};
 use crate::text::tree::{Act, Request, Step, Write};
@@ -10,12 +11,12 @@ const FEW_KEYS: u32 = 10;
 
 /// How it replicates, if it does.
 fn mode(store: &Subject) -> Option<Mode> {
-    (store.settings.count("replicas") > Some(1)).then(|| store.settings.choice("mode", Mode::ALL))
+    (store.settings.optional(keys::REPLICAS) > Some(1)).then(|| store.settings.choice(keys::MODE))
 }
 
 pub fn fails_over(store: &Subject) -> bool {
     mode(store).is_some_and(|mode| mode != Mode::Quorum)
-        && store.settings.choice("promote", Promote::ALL) != Promote::Manual
+        && store.settings.choice(keys::PROMOTE) != Promote::Manual
 }
 
 pub fn votes(store: &Subject) -> bool {
@@ -35,8 +36,8 @@ pub fn locks_longer(store: &Subject) -> bool {
 pub fn has_hot_row(store: &Subject) -> bool {
     let mut loads = store.tree.blocks.iter().filter(|block| block.kind.is_load());
     let has_hot_key = loads.any(|load| {
-        load.settings.find("hot").is_some()
-            || !matches!(load.settings.get("keys"), Keys::Uniform(count) if count > FEW_KEYS)
+        load.settings.find(keys::HOT).is_some()
+            || !matches!(load.settings.get(keys::KEYS), Keys::Uniform(count) if count > FEW_KEYS)
     });
     let is_hot =
         |write: &Write| write.row.key.as_ref().map_or(has_hot_key, |key| key.variables.is_empty());

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::respell::respell;
+use crate::keys::{self, key_name};
 use crate::text::lines::comment_start;
 use crate::text::tables::Mode;
 use crate::text::tree::{Claim, Kind, Request};
@@ -40,14 +41,22 @@ pub fn from_version_1(lines: &[&str]) -> Vec<String> {
     let locked: BTreeSet<&str> = locks.map(|it| it.block().text.as_str()).collect();
     for block in tree.blocks.iter().filter(|it| !wrong.contains(&it.name.position.line)) {
         let (settings, is_store) = (&block.settings, block.kind == Kind::Store);
-        let has_primary = settings.choice("mode", Mode::ALL) != Mode::Quorum;
+        let has_primary = settings.choice(keys::MODE) != Mode::Quorum;
         // A full cache evicted the entry that would expire first.
-        let can_fill = block.kind == Kind::Cache && settings.written("size").is_some();
+        let can_fill = block.kind == Kind::Cache && settings.written(keys::SIZE).is_some();
         for (applies, key, value) in [
-            (can_fill && !settings.flag("sliding"), "evict", "fifo"),
-            (block.kind == Kind::Load, "keys", "1"),
-            (is_store && has_primary && settings.count("replicas") > Some(1), "reads", "any"),
-            (is_store && locked.contains(block.name.text.as_str()), "transaction-timeout", "5s"),
+            (can_fill && !settings.flag(keys::SLIDING), key_name::EVICT, "fifo"),
+            (block.kind == Kind::Load, key_name::KEYS, "1"),
+            (
+                is_store && has_primary && settings.optional(keys::REPLICAS) > Some(1),
+                key_name::READS,
+                "any",
+            ),
+            (
+                is_store && locked.contains(block.name.text.as_str()),
+                key_name::TRANSACTION_TIMEOUT,
+                "5s",
+            ),
         ] {
             if applies && settings.stated(key).is_none() {
                 code[block.name.position.line] += &format!(" {key}={value}");

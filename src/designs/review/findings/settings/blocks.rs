@@ -4,6 +4,7 @@ use kernel::dist::Latency;
 use kernel::prose::{count, duration, list, number};
 use kernel::time::Duration;
 use language::assumptions::Aspect;
+use language::keys::key_name;
 use language::model::{Kind, Rollout, Service, Source, Storage};
 use language::quantity::Delay;
 
@@ -111,10 +112,10 @@ fn volatile_data(read: &mut Evidence) -> Option<String> {
         _ => return None,
     };
     // Who picks a product that keeps its data in memory knows that. The files of an import may not show the choice.
-    if !read.states(block, "storage") && !read.model.has_assumptions() {
+    if !read.states(block, key_name::STORAGE) && !read.model.has_assumptions() {
         return None;
     }
-    read.cite(block, &["storage"]);
+    read.cite(block, &[key_name::STORAGE]);
     read.guesses
         .extend(block.assumed.has(Aspect::Kind).then(|| format!("{name} is a {}", block.keyword)));
     let each = if block.node_count() > 1 { "Each node of " } else { "" };
@@ -126,11 +127,11 @@ fn excess_connections(read: &mut Evidence) -> Option<String> {
     let (key, limit, nodes) = match &block.kind {
         Kind::Store(store) => {
             let standbys = if store.reads == Source::Primary { 0 } else { store.replicas - 1 };
-            ("max-connections", store.max_connections?, 1 + standbys)
+            (key_name::MAX_CONNECTIONS, store.max_connections?, 1 + standbys)
         }
         // A pooler, which lets no further client wait.
         Kind::Service(pooler) if pooler.threads.queue == 0 && pooler.threads.workers > 0 => {
-            ("workers", pooler.threads.workers, pooler.replicas)
+            (key_name::WORKERS, pooler.threads.workers, pooler.replicas)
         }
         _ => return None,
     };
@@ -159,11 +160,11 @@ fn excess_connections(read: &mut Evidence) -> Option<String> {
             number(pool),
             caller.name
         ));
-        read.cite_edge(edge, &["pool"]);
-        read.cite(caller, &[if is_scaled { "autoscale" } else { "replicas" }]);
+        read.cite_edge(edge, &[key_name::POOL]);
+        read.cite(caller, &[if is_scaled { key_name::AUTOSCALE } else { key_name::REPLICAS }]);
 
         let surges = service.lifecycle.rollout == Rollout::Surge
-            && (read.states(caller, "rollout") || read.states(caller, "batch"));
+            && (read.states(caller, key_name::ROLLOUT) || read.states(caller, key_name::BATCH));
         let surge = u64::from(service.lifecycle.batch.ceil_of(most)) * u64::from(pool);
         if surges && surge > largest_surge.0 {
             largest_surge = (surge, caller);
@@ -173,7 +174,7 @@ fn excess_connections(read: &mut Evidence) -> Option<String> {
         let (surge, caller) = largest_surge;
         total += surge;
         terms.push(format!("{} more while a deploy of {} surges", number(surge), caller.name));
-        read.cite(caller, &["rollout"]);
+        read.cite(caller, &[key_name::ROLLOUT]);
     }
     read.cite(block, &[key]);
     (total > limit).then(|| {
@@ -193,16 +194,16 @@ fn deploy_outage(read: &mut Evidence) -> Option<String> {
     let stopped = match replicas {
         _ if replaced + lifecycle.unavailable.floor_of(*replicas) < *replicas => return None,
         // Without a stated strategy, this only repeats that it has one replica.
-        1 => read.states(read.block, "rollout").then(|| "the only replica".to_string())?,
+        1 => read.states(read.block, key_name::ROLLOUT).then(|| "the only replica".to_string())?,
         _ => format!("all {}", count(*replicas, "replica")),
     };
-    read.cite(read.block, &["rollout"]);
+    read.cite(read.block, &[key_name::ROLLOUT]);
     Some(format!("A deploy stops {stopped} of {} before a new one is ready.", read.block.name))
 }
 
 fn no_readiness(read: &mut Evidence) -> Option<String> {
     let service = server(read)?;
-    read.cite(read.block, &["no-readiness"]);
+    read.cite(read.block, &[key_name::NO_READINESS]);
     (!service.lifecycle.has_readiness && read.block.node_count() > 1).then(|| {
         "Without a readiness probe, a replica gets requests while it starts: in each deploy, restart and scale-up.".into()
     })
@@ -211,7 +212,7 @@ fn no_readiness(read: &mut Evidence) -> Option<String> {
 fn no_drain(read: &mut Evidence) -> Option<String> {
     let lifecycle = &server(read)?.lifecycle;
     let drain = shortest(lifecycle.drain)?;
-    read.cite(read.block, &["drain"]);
+    read.cite(read.block, &[key_name::DRAIN]);
     (drain <= shortest(lifecycle.discovery)?).then(|| {
         format!("{} serves for {} after it is told to stop, and requests that are still open then fail.", read.block.name, duration(drain))
     })
@@ -240,12 +241,12 @@ fn harsh_liveness(read: &mut Evidence) -> Option<String> {
             duration(stall)
         ));
     }
-    read.cite(block, &["liveness"]);
+    read.cite(block, &[key_name::LIVENESS]);
     if let Some((delay, start)) =
         probe.delay.and_then(shortest).zip(shortest(service.lifecycle.start))
         && delay + further_probes < start
     {
-        read.cite(block, &["start"]);
+        read.cite(block, &[key_name::START]);
         read.guesses
             .extend(sentences.is_empty().then(|| format!("{name} needs all that time to start")));
         sentences.push(format!(
@@ -263,15 +264,15 @@ fn few_workers(read: &mut Evidence) -> Option<String> {
         read.edges(&block.edges).filter_map(|edge| Some((edge, read.timeouts(edge)?.total)));
     let slowest = timed.max_by_key(|(_, wait)| *wait).filter(|(_, wait)| *wait >= LONG_CALL);
     let few = if slowest.is_some() { 4 * FEW_WORKERS } else { FEW_WORKERS };
-    if !read.knows_workers("workers") || !(1..=few).contains(&workers) {
+    if !read.knows_workers(key_name::WORKERS) || !(1..=few).contains(&workers) {
         return None;
     }
 
-    read.cite(block, &["workers"]);
+    read.cite(block, &[key_name::WORKERS]);
     let mut sentence =
         format!("A replica of {} handles only {} at a time", block.name, count(workers, "request"));
     if let Some((edge, wait)) = slowest {
-        read.cite_edge(edge, &["timeout"]);
+        read.cite_edge(edge, &[key_name::TIMEOUT]);
         sentence += &format!(
             ", and a call of {} can hold a worker for {}",
             read.name(edge.to),
@@ -285,8 +286,8 @@ fn few_workers(read: &mut Evidence) -> Option<String> {
 
 fn one_zone(read: &mut Evidence) -> Option<String> {
     let (block, placement) = (read.block, &read.model.placement);
-    let zone = placement.name(block.node(0)).filter(|_| read.states(block, "zone"))?;
-    read.cite(block, &["zone"]);
+    let zone = placement.name(block.node(0)).filter(|_| read.states(block, key_name::ZONE))?;
+    read.cite(block, &[key_name::ZONE]);
     (block.node_count() > 1 && block.ids().all(|node| placement.name(node) == Some(zone)))
         .then(|| format!("{} can run only in {zone}, and fails with that zone.", block.name))
 }
@@ -294,13 +295,13 @@ fn one_zone(read: &mut Evidence) -> Option<String> {
 fn idle_consumers(read: &mut Evidence) -> Option<String> {
     let (block, model) = (read.block, read.model);
     let Kind::Broker(broker) = &block.kind else { return None };
-    let partitions = broker.partitions.filter(|_| read.knows_workers("partitions"))?;
+    let partitions = broker.partitions.filter(|_| read.knows_workers(key_name::PARTITIONS))?;
     let edges = block.edges.iter().map(|edge| model.edge(*edge));
     let edge = edges.max_by_key(|edge| model.block(edge.to).node_count())?;
     let consumer = model.block(edge.to);
 
-    read.cite(block, &["partitions"]);
-    read.cite(consumer, &["replicas", "autoscale"]);
+    read.cite(block, &[key_name::PARTITIONS]);
+    read.cite(consumer, &[key_name::REPLICAS, key_name::AUTOSCALE]);
     read.guesses.extend(
         edge.assumed
             .has(Aspect::Exists)

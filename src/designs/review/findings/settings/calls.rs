@@ -6,6 +6,7 @@ use kernel::action::Ppm;
 use kernel::prose::{count, duration, durations, number};
 use kernel::time::Duration;
 use language::assumptions::Aspect;
+use language::keys::key_name;
 use language::model::{
     BlockId, CallMode, Edge, FailureClass, Instruction, Kind, Model, Operation, Query, RetryTo,
 };
@@ -109,8 +110,8 @@ impl Evidence<'_> {
         // Retries without conditions come from a variable of the application.
         !edge.assumed.has(aspect)
             || aspect == Aspect::Retries
-                && self.edge_states(edge, "retries")
-                && !self.edge_states(edge, "retry-on")
+                && self.edge_states(edge, key_name::RETRIES)
+                && !self.edge_states(edge, key_name::RETRY_ON)
     }
 
     fn attempts(&self, edge: &Edge) -> u64 {
@@ -197,7 +198,7 @@ fn multiplied_retries(read: &mut Evidence) -> Option<String> {
     for edge in chain {
         let name = read.edge_name(edge);
         layers.push(format!("{} on {name}", count(read.factor(edge), "attempt")));
-        read.cite_edge(edge, &["retries", "retry-on"]);
+        read.cite_edge(edge, &[key_name::RETRIES, key_name::RETRY_ON]);
         if edge.to != read.id && !retries_responses(edge) {
             read.guesses.push(format!("{name} fails in a way that it retries"));
         }
@@ -239,8 +240,8 @@ fn inverted_timeouts(read: &mut Evidence) -> Option<String> {
     }
     let (outer, inner, times) =
         inversions.into_iter().max_by_key(|(.., [short, long])| long.0 - short.0)?;
-    read.cite_edge(outer, &["timeout", "deadline"]);
-    read.cite_edge(inner, &["timeout", "deadline"]);
+    read.cite_edge(outer, &[key_name::TIMEOUT, key_name::DEADLINE]);
+    read.cite_edge(inner, &[key_name::TIMEOUT, key_name::DEADLINE]);
     let [short, long] = durations(times);
     Some(format!(
         "{} times out after {short}, but {} behind it may take {long}.",
@@ -252,7 +253,7 @@ fn inverted_timeouts(read: &mut Evidence) -> Option<String> {
 fn no_time_to_retry(read: &mut Evidence) -> Option<String> {
     let mut retried = read.edges(&read.block.callers).filter(|edge| {
         read.attempts(edge) > 1
-            && read.edge_states(edge, "timeout")
+            && read.edge_states(edge, key_name::TIMEOUT)
             && read.knows(edge, Aspect::Timeout)
     });
     let (edge, deadline) = retried.find_map(|edge| {
@@ -261,7 +262,7 @@ fn no_time_to_retry(read: &mut Evidence) -> Option<String> {
         let retries_timeouts = edge.policy.retry_on.contains(&FailureClass::Timeout);
         (deadline < attempt || deadline == attempt && retries_timeouts).then_some((edge, deadline))
     })?;
-    read.cite_edge(edge, &["timeout", "deadline"]);
+    read.cite_edge(edge, &[key_name::TIMEOUT, key_name::DEADLINE]);
     Some(format!(
         "The first attempt of {} may take all {} of the call.",
         read.edge_name(edge),
@@ -277,7 +278,8 @@ fn narrow_pool(read: &mut Evidence) -> Option<String> {
             edge.policy.pool.map(|(size, _)| size).into_iter().chain(edge.policy.bulkhead).min()?;
         let is_narrow = match service.threads.workers {
             workers @ 1..
-                if !caller.assumed.has(Aspect::Workers) || read.states(caller, "workers") =>
+                if !caller.assumed.has(Aspect::Workers)
+                    || read.states(caller, key_name::WORKERS) =>
             {
                 size <= SMALL_POOL && 4 * size <= workers
             }
@@ -285,8 +287,8 @@ fn narrow_pool(read: &mut Evidence) -> Option<String> {
         };
         is_narrow.then_some((edge, size))
     })?;
-    read.cite_edge(edge, &["pool", "bulkhead"]);
-    read.cite(read.model.block(edge.from), &["workers"]);
+    read.cite_edge(edge, &[key_name::POOL, key_name::BULKHEAD]);
+    read.cite(read.model.block(edge.from), &[key_name::WORKERS]);
     Some(format!(
         "A replica of {} can have only {} of {} in progress; further ones wait or are rejected.",
         read.name(edge.from),
@@ -313,11 +315,12 @@ fn slow_detection(read: &mut Evidence) -> Option<String> {
 
 fn ejects_all(read: &mut Evidence) -> Option<String> {
     let (edge, ejection) = read.edges(&read.block.callers).find_map(|edge| {
-        let ejection = edge.policy.eject.as_ref().filter(|_| read.edge_states(edge, "eject"))?;
+        let ejection =
+            edge.policy.eject.as_ref().filter(|_| read.edge_states(edge, key_name::EJECT))?;
         (ejection.errors == 1 && ejection.max_share == Ppm::ONE && edge.policy.panic.is_none())
             .then_some((edge, ejection))
     })?;
-    read.cite_edge(edge, &["eject"]);
+    read.cite_edge(edge, &[key_name::EJECT]);
     Some(format!(
         "One error ejects a replica of {} for {}, even the last one.",
         read.block.name,

@@ -12,6 +12,7 @@ mod tests;
 use kernel::prose::{self, list_at_most};
 use language::assumptions::Aspect;
 use language::decisions::FindingId;
+use language::keys::key_name;
 use language::model::{Block, BlockId, Edge, Kind, Model};
 use language::origins::Origin;
 
@@ -80,7 +81,7 @@ impl<'a> Evidence<'a> {
 
     fn cite(&mut self, block: &Block, keys: &[&str]) {
         for key in keys {
-            let is_answered = *key == "workers" && !block.assumed.has(Aspect::Workers);
+            let is_answered = *key == key_name::WORKERS && !block.assumed.has(Aspect::Workers);
             self.note(self.model.origins.of_block(&block.name, key), &block.name, is_answered);
         }
     }

@@ -1,6 +1,7 @@
 //! Gives a design an ideal form of the defence that it lacks. The faults stay.
 
 use kernel::time::Duration;
+use language::keys::{self, key_name};
 use language::model::{Election, Mode};
 
 use super::*;
@@ -22,27 +23,27 @@ pub fn of_flaw(flaw: Flaw, case: &Case) -> Option<Removal> {
     let settings = match flaw {
         Flaw::SingleNode(block) | Flaw::OneZone(block) | Flaw::OneRegion(block) => {
             let (owner, regions) = (Owner::Block(block), &system.architecture.regions);
-            let mut settings = vec![owner.with("zone", "")];
+            let mut settings = vec![owner.with(keys::ZONE, "")];
             if system.model.blocks[block].replicas() == 1 {
-                settings.push(owner.with("replicas", 3));
+                settings.push(owner.with(keys::REPLICAS, 3));
             } else if system.service(block).is_some_and(|service| service.replicas == 1) {
-                settings.push(owner.with("replicas", 2));
+                settings.push(owner.with(keys::REPLICAS, 2));
             }
             if flaw == Flaw::OneRegion(block) {
                 let names = Vec::from_iter(regions.iter().map(|region| region.whole.name.as_str()));
-                settings.push(owner.with("region", names.join(",")));
+                settings.push(owner.with(keys::REGION, names.join(",")));
             }
             [settings, promotion(block, system), takeover(block, case)].concat()
         }
         Flaw::Colocated { block, node, is_zone, .. } => {
-            let key = if is_zone { "zone" } else { "region" };
+            let key = if is_zone { key_name::ZONE } else { key_name::REGION };
             return Owner::Block(block)
                 .set(key, system.model.placement.alternatives(node, is_zone).join(","));
         }
         Flaw::NoFailover(block) => {
             let replicas = system.model.blocks[block].replicas();
             let votes = system.store(block).is_none_or(|store| store.mode == Mode::Majority);
-            let more = votes.then(|| Owner::Block(block).with("replicas", (replicas + 1) | 1));
+            let more = votes.then(|| Owner::Block(block).with(keys::REPLICAS, (replicas + 1) | 1));
             [Vec::from_iter(more), promotion(block, system), takeover(block, case)].concat()
         }
         Flaw::SlowFailover(block) => takeover(block, case),
@@ -61,13 +62,13 @@ pub fn of_flaw(flaw: Flaw, case: &Case) -> Option<Removal> {
             return Owner::Edge(edge).set(key, limit * 4);
         }
         Flaw::NoQuota(_, load) => return Some(Removal::Load(load)),
-        Flaw::NoRetry(edge) => return Owner::Edge(edge).set("retries", 3),
+        Flaw::NoRetry(edge) => return Owner::Edge(edge).set(keys::RETRIES, 3),
         Flaw::HardDependency(edge) => {
-            vec![Owner::Edge(edge).with("fallback", "on"), short_timeout(edge, case)]
+            vec![Owner::Edge(edge).with(keys::FALLBACK, "on"), short_timeout(edge, case)]
         }
-        Flaw::VolatileStorage(block) => return Owner::Block(block).set("storage", "durable"),
-        Flaw::SlowStart(block) => return Owner::Block(block).set("start", "1s"),
-        Flaw::Overlap(job) => return Owner::Block(job).set("no-overlap", "on"),
+        Flaw::VolatileStorage(block) => return Owner::Block(block).set(keys::STORAGE, "durable"),
+        Flaw::SlowStart(block) => return Owner::Block(block).set(keys::START, "1s"),
+        Flaw::Overlap(job) => return Owner::Block(job).set(keys::NO_OVERLAP, "on"),
         Flaw::EarlyMarker(edge) => {
             return alter(edge.from, Alteration::NoMarker(name(edge.to, system).into()), premise);
         }
@@ -76,7 +77,7 @@ pub fn of_flaw(flaw: Flaw, case: &Case) -> Option<Removal> {
 }
 
 fn short_timeout(edge: Edge, case: &Case) -> Setting {
-    Owner::Edge(edge).with("timeout", case.short_timeout(edge))
+    Owner::Edge(edge).with(keys::TIMEOUT, case.short_timeout(edge))
 }
 
 /// Lets any replica of a store take over, if possible without a majority.
@@ -86,8 +87,8 @@ fn promotion(block: BlockId, system: &System) -> Vec<Setting> {
     };
     let owner = Owner::Block(block);
     let is_free = store.election == Election::Majority && store.mode != Mode::Majority;
-    let election = is_free.then(|| owner.with("election", "unilateral"));
-    election.into_iter().chain([owner.with("promote", "any")]).collect()
+    let election = is_free.then(|| owner.with(keys::ELECTION, "unilateral"));
+    election.into_iter().chain([owner.with(keys::PROMOTE, "any")]).collect()
 }
 
 /// Lets another replica of a block take over immediately, and sends its calls and events there.
@@ -95,12 +96,12 @@ fn takeover(block: BlockId, case: &Case) -> Vec<Setting> {
     let (system, owner) = (&case.system, Owner::Block(block));
     let mut settings = match system.service(block) {
         Some(service) => {
-            Vec::from_iter(service.leader.map(|_| owner.with("leader", QUICK_FAILOVER)))
+            Vec::from_iter(service.leader.map(|_| owner.with(keys::LEADER, QUICK_FAILOVER)))
         }
         None if system.store(block).is_some_and(|store| store.mode == Mode::Quorum) => Vec::new(),
-        None => vec![owner.with("failover", QUICK_FAILOVER)],
+        None => vec![owner.with(keys::FAILOVER, QUICK_FAILOVER)],
     };
-    settings.extend(system.store(block).map(|_| owner.with("lag", QUICK_CHECK)));
+    settings.extend(system.store(block).map(|_| owner.with(keys::LAG, QUICK_CHECK)));
 
     for edge in &system.architecture.edges {
         let edge = Edge { from: edge.from, to: edge.to };
@@ -108,7 +109,7 @@ fn takeover(block: BlockId, case: &Case) -> Vec<Setting> {
             settings.extend(quick_redelivery(edge, case));
         } else if edge.to == block {
             settings.extend(quick_retries(edge, RETRIES, case));
-            settings.extend(system.service(block).map(|_| Owner::Edge(edge).with("eject", 1)));
+            settings.extend(system.service(block).map(|_| Owner::Edge(edge).with(keys::EJECT, 1)));
         }
     }
     settings
@@ -119,10 +120,10 @@ pub fn quick_retries(edge: Edge, retries: u16, case: &Case) -> Vec<Setting> {
     let owner = Owner::Edge(edge);
     vec![
         short_timeout(edge, case),
-        owner.with("retries", retries),
-        owner.with("backoff", "exponential(10ms..500ms)"),
-        owner.with("retry-on", "refused,reset,timeout,overload,error"),
-        owner.with("retry-to", "other"),
+        owner.with(keys::RETRIES, retries),
+        owner.with(keys::BACKOFF, "exponential(10ms..500ms)"),
+        owner.with(keys::RETRY_ON, "refused,reset,timeout,overload,error"),
+        owner.with(keys::RETRY_TO, "other"),
     ]
 }
 
@@ -131,9 +132,9 @@ pub fn quick_redelivery(edge: Edge, case: &Case) -> Vec<Setting> {
     let broker = Owner::Block(edge.from);
     if case.system.broker(edge.from).is_some_and(|broker| broker.has_sessions()) {
         let rebalance =
-            case.system.partitions(edge.from).map(|_| broker.with("rebalance", QUICK_CHECK));
-        rebalance.into_iter().chain([broker.with("session-timeout", SHORT_SESSION)]).collect()
+            case.system.partitions(edge.from).map(|_| broker.with(keys::REBALANCE, QUICK_CHECK));
+        rebalance.into_iter().chain([broker.with(keys::SESSION_TIMEOUT, SHORT_SESSION)]).collect()
     } else {
-        vec![Owner::Edge(edge).with("timeout", case.short_timeout(edge).max(QUICK_REDELIVERY))]
+        vec![Owner::Edge(edge).with(keys::TIMEOUT, case.short_timeout(edge).max(QUICK_REDELIVERY))]
     }
 }

@@ -1,6 +1,7 @@
 //! Takes away what the evidence about calls, pools, locks, demand and processes shows.
 
 use language::input::Input;
+use language::keys::{self, key_name};
 use language::limits;
 use language::model::{AllUnhealthy, Balance, Rollout};
 use pattern::telemetry::{Operation, Reason};
@@ -25,10 +26,10 @@ pub fn of_calls(calls: &Calls, case: &Case) -> Options {
             vec![no_rejection(system.block_of(node), operation, reason, system)]
         }
         Calls::HeldBack { edge, reason } => vec![Owner::Edge(edge).unset([
-            ("breaker", reason == Reason::CircuitOpen),
-            ("bulkhead", reason == Reason::BulkheadFull),
-            ("throttle", reason == Reason::Throttled),
-            ("limit", reason == Reason::RateLimited),
+            (key_name::BREAKER, reason == Reason::CircuitOpen),
+            (key_name::BULKHEAD, reason == Reason::BulkheadFull),
+            (key_name::THROTTLE, reason == Reason::Throttled),
+            (key_name::LIMIT, reason == Reason::RateLimited),
         ])],
         Calls::Routed { edge, state, .. } => vec![quick_ejection(edge, state), bypass(edge, case)],
         Calls::Network { edge, crosses_regions: true, .. } => vec![same_region(edge, system)],
@@ -36,16 +37,16 @@ pub fn of_calls(calls: &Calls, case: &Case) -> Options {
             let block = system.block_of(node);
             vec![match why {
                 Slowness::Declared => no_work(block, case),
-                Slowness::WarmUp(_) => Owner::Block(block).set("warmup", ""),
-                Slowness::Crowded(_) => Owner::Block(block).set("slowdown", "0%"),
+                Slowness::WarmUp(_) => Owner::Block(block).set(keys::WARMUP, ""),
+                Slowness::Crowded(_) => Owner::Block(block).set(keys::SLOWDOWN, "0%"),
             }]
         }
         Calls::Replication { node, .. } => {
             let block = system.block_of(node);
             vec![match system.store(block).map(|store| store.arbiter) {
-                Some(None) => Owner::Block(block).set("mode", "async"),
-                Some(Some(_)) => Owner::Block(block).set("sync-timeout", QUICK_FAILOVER),
-                None => Owner::Block(block).set("acks", "leader"),
+                Some(None) => Owner::Block(block).set(keys::MODE, "async"),
+                Some(Some(_)) => Owner::Block(block).set(keys::SYNC_TIMEOUT, QUICK_FAILOVER),
+                None => Owner::Block(block).set(keys::ACKS, "leader"),
             }]
         }
         Calls::TimedOut { .. }
@@ -69,7 +70,7 @@ fn no_errors(block: BlockId, system: &System) -> Option<Removal> {
 
     let owners = failing.map(|operation| Owner::Operation(block, operation.name.clone()));
     let owners = owners.chain((declared.errors.0 > 0).then_some(Owner::Block(block)));
-    supposing(Premise::NoErrors(block), owners.map(|owner| owner.with("errors", "0%")))
+    supposing(Premise::NoErrors(block), owners.map(|owner| owner.with(keys::ERRORS, "0%")))
 }
 
 /// Takes away the limit or the step by which a block turns requests away.
@@ -84,16 +85,16 @@ fn no_rejection(
         Reason::Rejected => no_reject(block),
         Reason::TooManyConnections => Owner::Block(block).suppose(
             Premise::AmpleConnections(block),
-            "max-connections",
+            key_name::MAX_CONNECTIONS,
             limits::COUNT,
         ),
         Reason::RateLimited => {
             let declared = system.declared(block, operation)?;
             let own = [
-                ("limit", declared.reliability.limit.is_some()),
-                ("concurrency", declared.concurrency.is_some()),
+                (key_name::LIMIT, declared.reliability.limit.is_some()),
+                (key_name::CONCURRENCY, declared.concurrency.is_some()),
             ];
-            let of_block = [("limit", system.service(block)?.reliability.limit.is_some())];
+            let of_block = [(key_name::LIMIT, system.service(block)?.reliability.limit.is_some())];
             Owner::Operation(block, declared.name.clone())
                 .unset(own)
                 .or(Owner::Block(block).unset(of_block))
@@ -103,7 +104,7 @@ fn no_rejection(
 }
 
 fn bypass(edge: Edge, case: &Case) -> Option<Removal> {
-    let ejection = Owner::Edge(edge).with("eject", 1);
+    let ejection = Owner::Edge(edge).with(keys::EJECT, 1);
     supposing(Premise::Bypass(edge), quick_retries(edge, 3, case).into_iter().chain([ejection]))
 }
 
@@ -112,8 +113,8 @@ fn surge(block: BlockId, case: &Case) -> Option<Removal> {
     let (owner, service) = (Owner::Block(block), case.system.service(block)?);
     case.causes.iter().find(|fault| fault.input == Some(Input::Deploy))?;
     match service.lifecycle.rollout {
-        Rollout::Surge => owner.set("unavailable", 0),
-        _ => owner.set("rollout", "surge"),
+        Rollout::Surge => owner.set(keys::UNAVAILABLE, 0),
+        _ => owner.set(keys::ROLLOUT, "surge"),
     }
 }
 
@@ -132,9 +133,9 @@ fn quick_ejection(edge: Edge, state: Impairment) -> Option<Removal> {
     let (owner, premise) = (Owner::Edge(edge), Premise::QuickEjection(edge));
     match state {
         Impairment::Slow => None,
-        Impairment::Failing | Impairment::Dead => owner.suppose(premise, "eject", 1),
+        Impairment::Failing | Impairment::Dead => owner.suppose(premise, keys::EJECT, 1),
         Impairment::Down | Impairment::Paused | Impairment::Unreached => {
-            supposing(premise, [owner.with("check", QUICK_CHECK), owner.with("fall", 1)])
+            supposing(premise, [owner.with(keys::CHECK, QUICK_CHECK), owner.with(keys::FALL, 1)])
         }
     }
 }
@@ -145,7 +146,7 @@ fn same_region(edge: Edge, system: &System) -> Option<Removal> {
     let mut regions = system.nodes(edge.from).map(|node| architecture.region_of(node).unwrap_or(0));
     let region = regions.next().filter(|first| regions.all(|other| other == *first))?;
     let region = &architecture.regions.get(region)?.whole.name;
-    Owner::Block(edge.to).suppose(Premise::SameRegion(edge), "region", region)
+    Owner::Block(edge.to).suppose(Premise::SameRegion(edge), keys::REGION, region)
 }
 
 pub fn of_pools(pools: &Pools, case: &Case) -> Options {
@@ -175,13 +176,15 @@ fn enlarge(members: Members, system: &System) -> Option<Removal> {
         (system.pool_size(block, members.pool) * AMPLE.0).clamp(AMPLE.1, limits::COUNT.into());
     match members.pool {
         Pool::Connections(role) => {
-            Owner::Edge(Edge { from: block, to: role.into() }).suppose(premise, "pool", size)
+            Owner::Edge(Edge { from: block, to: role.into() }).suppose(premise, keys::POOL, size)
         }
-        Pool::Cores => Owner::Block(block).suppose(premise, "cores", size),
+        Pool::Cores => Owner::Block(block).suppose(premise, keys::CORES, size),
         Pool::Workers => {
             let is_capped =
                 system.store(block).is_some_and(|store| store.max_connections.is_some());
-            let keys = ["workers"].into_iter().chain(is_capped.then_some("max-connections"));
+            let keys = [key_name::WORKERS]
+                .into_iter()
+                .chain(is_capped.then_some(key_name::MAX_CONNECTIONS));
             supposing(premise, keys.map(|key| Owner::Block(block).with(key, size)))
         }
     }
@@ -226,8 +229,10 @@ pub fn of_demand(demand: &Demand, all: &[Finding], case: &Case) -> Options {
             let (source, is_emptied) = (misses.edge.to, case.is_hit(misses.cache));
             let absorbed = |loaded| {
                 headroom(loaded, all, system).or_else(|| {
-                    Owner::Block(loaded)
-                        .unset([("limit", system.service(loaded)?.reliability.limit.is_some())])
+                    Owner::Block(loaded).unset([(
+                        key_name::LIMIT,
+                        system.service(loaded)?.reliability.limit.is_some(),
+                    )])
                 })
             };
             vec![
@@ -239,14 +244,14 @@ pub fn of_demand(demand: &Demand, all: &[Finding], case: &Case) -> Options {
                 no_work(source, case).filter(|_| !case.is_hit(source)),
             ]
         }
-        Demand::Stampede { cache, .. } => vec![Owner::Block(cache).set("single-flight", "on")],
+        Demand::Stampede { cache, .. } => vec![Owner::Block(cache).set(keys::SINGLE_FLIGHT, "on")],
         Demand::Conflicts { edge, .. } => vec![no_locks(edge.from)],
         Demand::Surge { edge, .. } => {
             let steady = system.load(edge.from).and_then(|load| {
                 Owner::Block(edge.from).unset([
-                    ("ramp", load.ramp.is_some()),
-                    ("burst", load.burst.is_some()),
-                    ("daily", load.daily.is_some()),
+                    (key_name::RAMP, load.ramp.is_some()),
+                    (key_name::BURST, load.burst.is_some()),
+                    (key_name::DAILY, load.daily.is_some()),
                 ])
             });
             vec![steady]
@@ -262,7 +267,7 @@ pub fn of_demand(demand: &Demand, all: &[Finding], case: &Case) -> Options {
                         .is_some_and(|policy| policy.balance != Balance::RoundRobin)
             };
             let edges = call_edges(system).filter(is_uneven);
-            vec![settings(edges.map(|edge| Owner::Edge(edge).with("balance", "round-robin")))]
+            vec![settings(edges.map(|edge| Owner::Edge(edge).with(keys::BALANCE, "round-robin")))]
         }
     }
 }
@@ -273,12 +278,15 @@ pub fn of_processes(processes: &Processes, all: &[Finding], case: &Case) -> Opti
         Processes::StaleEndpoint { edge, is_early: true, .. } => {
             let is_unchecked =
                 system.service(edge.to).is_some_and(|service| !service.lifecycle.has_readiness);
-            vec![Owner::Block(edge.to).unset([("no-readiness", is_unchecked)]), bypass(edge, case)]
+            vec![
+                Owner::Block(edge.to).unset([(key_name::NO_READINESS, is_unchecked)]),
+                bypass(edge, case),
+            ]
         }
         Processes::StaleEndpoint { node, .. } | Processes::CutShort { node } => {
             let block = system.block_of(node);
             vec![
-                Owner::Block(block).suppose(Premise::LongDrain(block), "drain", "1min"),
+                Owner::Block(block).suppose(Premise::LongDrain(block), keys::DRAIN, "1min"),
                 surge(block, case),
             ]
         }
@@ -292,8 +300,8 @@ pub fn of_processes(processes: &Processes, all: &[Finding], case: &Case) -> Opti
         Processes::Sent { load, .. } => vec![Some(Removal::Load(load))],
         Processes::OutOfMemory { node } => {
             let block = system.block_of(node);
-            let settings =
-                ["memory", "request-memory"].map(|key| Owner::Block(block).with(key, ""));
+            let settings = [key_name::MEMORY, key_name::REQUEST_MEMORY]
+                .map(|key| Owner::Block(block).with(key, ""));
             vec![supposing(Premise::AmpleMemory(block), settings)]
         }
         Processes::Liveness { node, .. } => {
@@ -301,7 +309,7 @@ pub fn of_processes(processes: &Processes, all: &[Finding], case: &Case) -> Opti
             vec![declared.liveness().and_then(|(index, _)| {
                 let probe =
                     Owner::Operation(block, declared.operations[usize::from(index)].name.clone());
-                probe.suppose(Premise::NoProbe(block), "probe-period", FOREVER)
+                probe.suppose(Premise::NoProbe(block), keys::PROBE_PERIOD, FOREVER)
             })]
         }
         Processes::Startup { node, .. } => {
@@ -309,28 +317,28 @@ pub fn of_processes(processes: &Processes, all: &[Finding], case: &Case) -> Opti
             let operations = system.model.blocks[block].operations.iter();
             let owners = operations.filter(|operation| operation.is_startup);
             let owners = owners.map(|operation| Owner::Operation(block, operation.name.clone()));
-            vec![settings(owners.map(|owner| owner.with("startup", "")))]
+            vec![settings(owners.map(|owner| owner.with(keys::STARTUP, "")))]
         }
         Processes::Ejected { edge, .. } => {
             let owner = Owner::Edge(edge);
             let fails = system
                 .policy(edge)
                 .is_some_and(|policy| policy.all_unhealthy == AllUnhealthy::Fail);
-            let calls = fails.then(|| owner.with("all-unhealthy", "call"));
+            let calls = fails.then(|| owner.with(keys::ALL_UNHEALTHY, "call"));
             vec![supposing(
                 Premise::NoEjection(edge),
-                calls.into_iter().chain([owner.with("panic", "100%")]),
+                calls.into_iter().chain([owner.with(keys::PANIC, "100%")]),
             )]
         }
         Processes::NotScaledOut { block, serving, workers_wait, .. } => {
             let most = system.scaling(block).map_or(0, |scaling| scaling.bounds.most);
             vec![match serving < most.into() {
-                true => Owner::Block(block).set("replicas", most),
+                true => Owner::Block(block).set(keys::REPLICAS, most),
                 false => headroom(block, all, system).filter(|_| !workers_wait),
             }]
         }
         Processes::ScaledIn { block, .. } => {
-            vec![Owner::Block(block).suppose(Premise::NoScaleIn(block), "cooldown", FOREVER)]
+            vec![Owner::Block(block).suppose(Premise::NoScaleIn(block), keys::COOLDOWN, FOREVER)]
         }
     }
 }

@@ -21,6 +21,7 @@ mod load;
 mod state;
 
 use language::edit::Alteration;
+use language::keys::{self, key_name};
 use language::model::Instruction;
 use language::quantity::Keys;
 
@@ -103,18 +104,18 @@ pub enum Owner {
 }
 
 impl Owner {
-    fn with(&self, key: &'static str, value: impl ToString) -> Setting {
-        Setting { owner: self.clone(), key, value: value.to_string() }
+    fn with(&self, key: impl Into<&'static str>, value: impl ToString) -> Setting {
+        Setting { owner: self.clone(), key: key.into(), value: value.to_string() }
     }
 
-    fn set(&self, key: &'static str, value: impl ToString) -> Option<Removal> {
+    fn set(&self, key: impl Into<&'static str>, value: impl ToString) -> Option<Removal> {
         Some(Removal::Settings(vec![self.with(key, value)]))
     }
 
     fn suppose(
         &self,
         premise: Premise,
-        key: &'static str,
+        key: impl Into<&'static str>,
         value: impl ToString,
     ) -> Option<Removal> {
         Some(Removal::Supposing(premise, vec![self.with(key, value)]))
@@ -184,13 +185,16 @@ fn latency(block: BlockId, operation: Option<String>, case: &Case) -> Option<Rem
 fn no_work(block: BlockId, case: &Case) -> Option<Removal> {
     let (owner, premise) = (Owner::Block(block), Premise::NoWork(block));
     latency(block, None, case).or_else(|| match case.system.store(block) {
-        Some(_) => supposing(premise, ["read", "write"].map(|key| owner.with(key, INSTANT))),
+        Some(_) => supposing(
+            premise,
+            [key_name::READ, key_name::WRITE].map(|key| owner.with(key, INSTANT)),
+        ),
         None => alter(block, Alteration::NoWork, premise),
     })
 }
 
 fn no_timeout(edge: Edge) -> Option<Removal> {
-    Owner::Edge(edge).suppose(Premise::NoTimeout(edge), "timeout", FOREVER)
+    Owner::Edge(edge).suppose(Premise::NoTimeout(edge), keys::TIMEOUT, FOREVER)
 }
 
 fn no_locks(block: BlockId) -> Option<Removal> {
@@ -216,7 +220,7 @@ fn single_call(edge: Edge, system: &System) -> Option<Removal> {
 /// Lets a cache neither expire nor evict its entries.
 fn lasting_entries(cache: BlockId) -> Option<Removal> {
     let owner = Owner::Block(cache);
-    let settings = [owner.with("ttl", FOREVER), owner.with("size", language::limits::KEYS)];
+    let settings = [owner.with(keys::TTL, FOREVER), owner.with(keys::SIZE, language::limits::KEYS)];
     supposing(Premise::LastingEntries(cache), settings)
 }
 
@@ -224,10 +228,11 @@ fn lasting_entries(cache: BlockId) -> Option<Removal> {
 fn single_attempts(edges: impl IntoIterator<Item = Edge>, system: &System) -> Option<Removal> {
     settings(edges.into_iter().flat_map(|edge| {
         let (owner, policy) = (Owner::Edge(edge), system.policy(edge));
-        let retries = policy.filter(|policy| policy.retries > 0).map(|_| owner.with("retries", 0));
+        let retries =
+            policy.filter(|policy| policy.retries > 0).map(|_| owner.with(keys::RETRIES, 0));
         retries
             .into_iter()
-            .chain(policy.and_then(|policy| policy.hedge).map(|_| owner.with("hedge", "")))
+            .chain(policy.and_then(|policy| policy.hedge).map(|_| owner.with(keys::HEDGE, "")))
     }))
 }
 
@@ -243,8 +248,8 @@ fn even_keys(least: u32, system: &System) -> Option<Removal> {
     let loads = loads.filter_map(|block| Some((Owner::Block(block), system.load(block)?)));
     let settings = loads.flat_map(|(owner, load)| {
         let is_even = matches!(load.keys, Keys::Uniform(count) if count >= least);
-        let keys = (!is_even).then(|| owner.with("keys", load.keys.count().max(least)));
-        keys.into_iter().chain((load.hot.0 > 0).then(|| owner.with("hot", "0%")))
+        let keys = (!is_even).then(|| owner.with(keys::KEYS, load.keys.count().max(least)));
+        keys.into_iter().chain((load.hot.0 > 0).then(|| owner.with(keys::HOT, "0%")))
     });
     supposing(Premise::EvenKeys, settings)
 }

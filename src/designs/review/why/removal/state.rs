@@ -1,5 +1,6 @@
 //! Takes away what the evidence about events, effects and data shows.
 
+use language::keys::{self, key_name};
 use language::limits;
 use language::model::{Commit, Mode};
 use pattern::architecture::Kind as Block;
@@ -19,13 +20,15 @@ pub fn of_events(events: &Events, all: &[Finding], case: &Case) -> Options {
         Events::Consumers(ref consumers) if consumers.is_slower => {
             let Edge { from, to } = consumers.edge;
             let broker = Owner::Block(from);
-            let mut ample =
-                vec![Owner::Block(to).with("workers", AMPLE.1), broker.with("prefetch", AMPLE.1)];
+            let mut ample = vec![
+                Owner::Block(to).with(keys::WORKERS, AMPLE.1),
+                broker.with(keys::PREFETCH, AMPLE.1),
+            ];
             if let Some(partitions) = system.partitions(from).map(usize::from) {
                 let partitions = (partitions * AMPLE.0 * AMPLE.0).min(AMPLE.1);
                 ample.extend([
-                    broker.with("partitions", partitions),
-                    broker.with("poll", "per-partition"),
+                    broker.with(keys::PARTITIONS, partitions),
+                    broker.with(keys::POLL, "per-partition"),
                 ]);
             }
             vec![supposing(Premise::AmpleConsumers(to), ample)]
@@ -34,13 +37,16 @@ pub fn of_events(events: &Events, all: &[Finding], case: &Case) -> Options {
             let partitions = system.partitions(consumers.edge.from).map(usize::from);
             vec![match partitions.filter(|partitions| consumers.concurrent >= *partitions) {
                 Some(partitions) => {
-                    Owner::Block(consumers.edge.from).set("partitions", partitions * AMPLE.0)
+                    Owner::Block(consumers.edge.from).set(keys::PARTITIONS, partitions * AMPLE.0)
                 }
                 None => no_work(consumers.callee.unwrap_or(consumers.edge.to), case),
             }]
         }
         Events::Full { broker, rejects } => {
-            vec![Owner::Block(broker).unset([("max-length", rejects), ("capacity", !rejects)])]
+            vec![
+                Owner::Block(broker)
+                    .unset([(key_name::MAX_LENGTH, rejects), (key_name::CAPACITY, !rejects)]),
+            ]
         }
         Events::PollTimeout { edge, .. }
         | Events::Rebalanced { edge, .. }
@@ -51,7 +57,7 @@ pub fn of_events(events: &Events, all: &[Finding], case: &Case) -> Options {
             edge, times, after: Delivery { fate: Fate::Failed(_), .. }, ..
         } => {
             // Without retries, an edge from a broker redelivers forever.
-            let limited = Owner::Edge(edge).suppose(Premise::OneRedelivery(edge), "retries", 1);
+            let limited = Owner::Edge(edge).suppose(Premise::OneRedelivery(edge), keys::RETRIES, 1);
             let first = if times > 1 { vec![limited] } else { no_failure(all, case) };
             [first, no_repetition(edge, all, system)].concat()
         }
@@ -61,13 +67,16 @@ pub fn of_events(events: &Events, all: &[Finding], case: &Case) -> Options {
         }
         Events::Backlog { .. } => Vec::new(),
         Events::DeadLetter { edge, deliveries: 0, .. } => {
-            vec![Owner::Block(edge.from).unset([("max-length", true), ("overflow", true)])]
+            vec![
+                Owner::Block(edge.from)
+                    .unset([(key_name::MAX_LENGTH, true), (key_name::OVERFLOW, true)]),
+            ]
         }
-        Events::DeadLetter { edge, .. } => vec![Owner::Edge(edge).set("retries", "")],
+        Events::DeadLetter { edge, .. } => vec![Owner::Edge(edge).set(keys::RETRIES, "")],
         Events::CommittedEarly { edge, .. } => vec![commit(edge, Commit::After, system)],
         Events::Discarded { edge, .. } => vec![no_reject(edge.to)],
         Events::LostInFailover { edge, .. } => {
-            vec![Owner::Block(edge.from).set("acks", "majority")]
+            vec![Owner::Block(edge.from).set(keys::ACKS, "majority")]
         }
     }
 }
@@ -82,7 +91,7 @@ fn no_repetition(edge: Edge, all: &[Finding], system: &System) -> Options {
     };
     let inbound = call_edges(system).filter(|call| call.to == block && block != edge.to);
     vec![
-        settings(inbound.map(|call| Owner::Edge(call).with("idempotent", "on"))),
+        settings(inbound.map(|call| Owner::Edge(call).with(keys::IDEMPOTENT, "on"))),
         commit(edge, Commit::Before, system),
     ]
 }
@@ -97,7 +106,7 @@ fn commit(edge: Edge, when: Commit, system: &System) -> Option<Removal> {
         })
     });
     settings(others.map(|operation| {
-        Owner::Operation(edge.to, operation.name.clone()).with("commit", when.word())
+        Owner::Operation(edge.to, operation.name.clone()).with(keys::COMMIT, when.word())
     }))
 }
 
@@ -106,11 +115,11 @@ pub fn of_effects(effects: &Effects, all: &[Finding], case: &Case) -> Options {
     // Once an edge stops retrying, its errors reach callers that may retry in its place.
     let no_retries = |edge: Edge| match system.store(edge.from) {
         // An outbox retries whatever its edge says.
-        Some(_) => vec![Owner::Block(edge.to).set("idempotent-producers", "on")],
+        Some(_) => vec![Owner::Block(edge.to).set(keys::IDEMPOTENT_PRODUCERS, "on")],
         None => vec![
             single_attempts([edge], system),
             single_attempts(call_edges(system), system),
-            Owner::Edge(edge).set("idempotent", "on"),
+            Owner::Edge(edge).set(keys::IDEMPOTENT, "on"),
         ],
     };
 
@@ -123,16 +132,18 @@ pub fn of_effects(effects: &Effects, all: &[Finding], case: &Case) -> Options {
             Repetition::Hedge | Repetition::Retry | Repetition::Transaction => no_retries(edge),
             Repetition::Calls(..) => vec![single_call(edge, system)],
             Repetition::Saga(_) | Repetition::Duplicate => {
-                vec![Owner::Edge(edge).set("idempotent", "on")]
+                vec![Owner::Edge(edge).set(keys::IDEMPOTENT, "on")]
             }
-            Repetition::Publish => vec![Owner::Block(edge.to).set("idempotent-producers", "on")],
+            Repetition::Publish => {
+                vec![Owner::Block(edge.to).set(keys::IDEMPOTENT_PRODUCERS, "on")]
+            }
             Repetition::Steps(_) => Vec::new(),
         },
         Effects::Interrupted { node, ref operation, by: Interruption::Death, .. } => {
             let block = system.block_of(node);
             let declared = system.declared(block, operation).filter(|declared| !declared.is_saga);
             let owner = declared.map(|declared| Owner::Operation(block, declared.name.clone()));
-            vec![no_crash(block), owner.and_then(|owner| owner.set("saga", "on"))]
+            vec![no_crash(block), owner.and_then(|owner| owner.set(keys::SAGA, "on"))]
         }
         Effects::InDoubt(_)
         | Effects::Interrupted { .. }
@@ -162,7 +173,7 @@ fn no_failure(all: &[Finding], case: &Case) -> Options {
         (case.is_hit(edge.to) || case.is_hit(edge.from)) && case.system.broker(edge.from).is_none()
     });
     let persistence = hit.and_then(|edge| {
-        let key = Owner::Edge(edge).with("idempotent", "on");
+        let key = Owner::Edge(edge).with(keys::IDEMPOTENT, "on");
         supposing(
             Premise::Persistence(edge),
             quick_retries(edge, MOST_RETRIES, case).into_iter().chain([key]),
@@ -174,8 +185,8 @@ fn no_failure(all: &[Finding], case: &Case) -> Options {
 /// Keeps a replica or a cache from lagging behind.
 fn fresh(block: BlockId, system: &System) -> Option<Removal> {
     match system.kind(block) {
-        Block::Cache => Owner::Block(block).suppose(Premise::NoEntries(block), "ttl", INSTANT),
-        _ => Owner::Block(block).set("mode", "sync").filter(|_| {
+        Block::Cache => Owner::Block(block).suppose(Premise::NoEntries(block), keys::TTL, INSTANT),
+        _ => Owner::Block(block).set(keys::MODE, "sync").filter(|_| {
             system
                 .store(block)
                 .is_some_and(|store| store.has_backups() && store.mode == Mode::Async)
@@ -213,18 +224,22 @@ pub fn of_data(data: &Data, case: &Case) -> Options {
         Data::Expired { edge, .. } => {
             let caches = call_edges(system)
                 .filter(|call| call.from == edge.from && system.cache(call.to).is_some());
-            vec![settings(caches.map(|call| Owner::Block(call.to).with("stale-on-error", "")))]
+            vec![settings(caches.map(|call| Owner::Block(call.to).with(keys::STALE_ON_ERROR, "")))]
         }
         Data::Branch(ref branch) => of_branch(branch, case),
         Data::Lost { old, new, .. } => {
             let (block, replicas) = (system.block_of(old), system.peers(old).count().max(3));
             let owner = Owner::Block(block);
-            let majority = [owner.with("replicas", replicas), owner.with("mode", "majority")];
+            let majority =
+                [owner.with(keys::REPLICAS, replicas), owner.with(keys::MODE, "majority")];
             vec![fresh(block, system).filter(|_| old != new), settings(majority)]
         }
-        Data::OldLeader { store, .. } => vec![Owner::Block(store).set("fencing", "on")],
+        Data::OldLeader { store, .. } => vec![Owner::Block(store).set(keys::FENCING, "on")],
         Data::Overtakes { broker: Some(queue), .. } if system.partitions(queue).is_none() => {
-            vec![Owner::Block(queue).set("partitions", AMPLE.0), even_keys(limits::KEYS, system)]
+            vec![
+                Owner::Block(queue).set(keys::PARTITIONS, AMPLE.0),
+                even_keys(limits::KEYS, system),
+            ]
         }
         Data::Overtakes { .. } | Data::LateWrite { .. } | Data::Blind { .. } => {
             vec![even_keys(limits::KEYS, system)]

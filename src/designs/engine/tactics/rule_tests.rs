@@ -2,6 +2,7 @@
 
 use kernel::time::Duration;
 use language::edit::{self, Edit, Problem, Trouble};
+use language::keys;
 use pattern::statistics::Statistics;
 use pattern::tactics::Evidence;
 use proptest::prelude::*;
@@ -191,16 +192,15 @@ impl Sizing {
     fn of(lines: &[&str]) -> Sizing {
         let (tree, _): (Tree, _) = model::read(lines, &[]).expect("the design is valid");
         let count =
-            |block, key| tree.block(block).and_then(|block| block.settings.count(key)).expect(key);
+            |block, key| tree.block(block).and_then(|block| block.settings.optional(key)).unwrap();
         let inner = tree.edge_settings("api", "a");
         Sizing {
-            connections: inner.count("pool").expect("pool") * count("api", "replicas"),
-            limit: count("a", "max-connections"),
-            attempts: inner.get::<Duration>("timeout")
-                * (1 + inner.get::<i64>("retries").unsigned_abs()),
-            outer: tree.edge_settings("users", "api").get("timeout"),
-            consumers: count("mailer", "replicas"),
-            partitions: count("bus", "partitions"),
+            connections: inner.optional(keys::POOL).expect("pool") * count("api", keys::REPLICAS),
+            limit: count("a", keys::MAX_CONNECTIONS),
+            attempts: inner.get(keys::TIMEOUT) * (1 + u64::from(inner.get(keys::RETRIES))),
+            outer: tree.edge_settings("users", "api").get(keys::TIMEOUT),
+            consumers: count("mailer", keys::REPLICAS),
+            partitions: count("bus", keys::PARTITIONS),
         }
     }
 }

@@ -75,7 +75,7 @@ fn policy(balancer: &str, edge: &str) -> (u16, bool) {
     let settings = tree.edge_settings("lb", "api");
 
     let edge = first.model.edge(first.model.edge_between(3, 1).unwrap());
-    assert_eq!(settings.count("retries"), Some(edge.policy.retries));
+    assert_eq!(settings.optional(crate::keys::RETRIES), Some(edge.policy.retries));
     (edge.policy.retries, settings.find("check").is_some())
 }
 

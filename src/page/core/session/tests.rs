@@ -52,7 +52,7 @@ impl Edited {
         Ok(())
     }
 
-    fn succeed(&mut self, next: Session) {
+    fn replace_with(&mut self, next: Session) {
         let before = self.session.replace_with(next);
         self.record(before);
     }

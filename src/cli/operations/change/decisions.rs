@@ -64,8 +64,7 @@ impl Decisions {
         let table = self.table_with(difference);
         let cell = table.cell(difference.experiment, Some(property)).filter(|cell| cell.broken > 0);
         cell.is_some_and(|cell| {
-            Findings::harm_of_cell(&table, cell)
-                .is_none_or(|harm| harm >= cured && harm > Harm::Data)
+            Findings::harm_of_cell(&table, cell).is_none_or(|harm| !harm.outweighs(cured))
         })
     }
 

@@ -206,6 +206,11 @@ impl Basis {
 }
 
 impl Harm {
+    /// Whether a new finding of this kind is too high a price for resolving one of another. `fix` and `--base` both ask this.
+    pub fn outweighs(self, resolved: Harm) -> bool {
+        self <= Harm::Data || self < resolved
+    }
+
     /// Its name in JSON.
     pub fn name(self) -> &'static str {
         [

@@ -178,7 +178,7 @@ impl Comparison<'_> {
             Some(Harm::WithoutFault | Harm::NoRecovery) => {
                 !goal.is_aim(property) && goal.is_worse(property)
             }
-            Some(new) => own.as_ref().is_some_and(|own| new < own.cause.harm()),
+            Some(new) => own.as_ref().is_some_and(|own| new.outweighs(own.cause.harm())),
         };
         let regressions = self.regressions();
         let worse = regressions.iter().filter(is_worse).min_by_key(|worse| worse.new_harm)?;

@@ -162,7 +162,7 @@ fn without_a_repair_nothing_is_printed_and_the_status_is_1() {
 fn advice_and_questions_are_in_every_format() {
     let design = "faultline 3\npattern design\nload users open 5/s\n  do web.feed\nservice web\n  \
                   on feed: ads.pick; repeat 6: read db\nstore db read=10ms\nexternal ads\n\
-                  promise users answered within 250ms for 90%\nat 1s input ads latency 1s\nuntil 3s\n";
+                  promise users answered within 150ms for 90%\nat 1s input ads latency 1s\nuntil 3s\n";
     for format in [&[][..], &["--json"], &["--markdown"]] {
         let (_, report, _) =
             printed(&[&["fix", "-", "--seeds", "4", "--budget", "1"], format].concat(), design);

@@ -48,8 +48,12 @@ pub fn sized_timeout<'a>(site: &Site<'a>, link: &Link<'a>, size: Timeout) -> Dur
         Medium => Duration(allowed.0 / 3).min(Duration::secs(1)).max(p99 * 3),
         Short => Duration(allowed.0 / 5).min(Duration::millis(200)).max(Duration(p99.0 * 3 / 2)),
     };
-    // Only a promise that leaves no time for a second attempt justifies half of the minimum.
-    time.max(if promised(site) > TIMEOUT_MIN { TIMEOUT_MIN } else { Duration(TIMEOUT_MIN.0 / 2) })
+    // Only a promise that the minimum would miss, with the rest of a request, justifies half of it.
+    let rest = site
+        .loads()
+        .map(|load| Duration(load.metrics.usual(500).0.saturating_sub(link.metrics.usual(500).0)));
+    let is_affordable = TIMEOUT_MIN + rest.min().unwrap_or_default() < promised(site);
+    time.max(if is_affordable { TIMEOUT_MIN } else { Duration(TIMEOUT_MIN.0 / 2) })
 }
 
 pub fn time_out<'a>(site: &Site<'a>, link: &Link<'a>, size: Timeout) -> Option<Edit> {

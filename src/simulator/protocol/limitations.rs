@@ -4,8 +4,8 @@
 use kernel::time::{Duration, Time};
 use kernel::vec_map::VecMap;
 
-/// With rarer polls, a duration would be a guess.
-const INTERVAL_MAX: Duration = Duration::millis(500);
+/// With rarer polls, an end would not be known to within half a second.
+const INTERVAL_MAX: Duration = Duration::secs(1);
 
 /// By the index of the property.
 #[derive(Clone, Default)]
@@ -26,7 +26,9 @@ impl LimitationTimes {
         let interval = now.since(lasted.polled_at);
         // After a gap it stays unknown, because the last sample only gets older.
         if interval <= INTERVAL_MAX {
-            let added = if lasted.is_over { Duration::ZERO } else { interval };
+            // A change between two samples is taken to lie in their middle.
+            let halves = u64::from(!lasted.is_over) + u64::from(!is_over);
+            let added = Duration(interval.0 * halves / 2);
             *lasted = Lasted { total: lasted.total + added, polled_at: now, is_over };
         }
     }

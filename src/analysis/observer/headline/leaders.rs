@@ -21,9 +21,12 @@ fn times(sim: &dyn Sim, ledger: &Ledger) -> Option<LeaderTimes> {
 pub(super) fn vacancy(sim: &dyn Sim, ledger: &Ledger) -> Option<Clause> {
     let times = times(sim, ledger).filter(|times| times.none >= HANDOVER)?;
     let lead = format!("no leader for {}", share(times.none, times));
-    let cause =
-        if ledger.leadership().leaders().is_empty() { Cause::Wanted } else { Cause::Unrelated };
-    Some(Clause { cause, ..Clause::new(Kind::Outage, Tone::Warning, lead) })
+    let clause = Clause::new(Kind::Outage, Tone::Warning, lead.clone());
+    if !ledger.leadership().leaders().is_empty() {
+        return Some(clause);
+    }
+    // The share alone would not say that the outage lasts.
+    Some(Clause { cause: Cause::Wanted, ..clause.titled(format!("{lead}, and there is none now")) })
 }
 
 /// `exactly one leader for 9.8 s of 10 s`.

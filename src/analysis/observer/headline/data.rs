@@ -57,12 +57,19 @@ pub(super) fn harms(parts: &[Statistics], report: Option<&Report>, has_wipe: boo
     counted.chain(damaged).collect()
 }
 
-/// The most frequent damage of a design, with losses and duplicates before all else.
-pub(super) fn gravest_damage(parts: &[Statistics]) -> Option<(DamageClass, String)> {
+/// The most frequent damage that the promises of a design have counted, with losses and duplicates before all else.
+pub(super) struct GravestDamage {
+    pub class: DamageClass,
+    pub total: u64,
+    /// `27 duplicates`.
+    pub phrase: String,
+}
+
+pub(super) fn gravest_damage(parts: &[Statistics]) -> Option<GravestDamage> {
     let totals = damage(parts).into_iter();
     let (damage, total) =
         totals.max_by_key(|(damage, total)| (damage.class != DamageClass::Other, *total))?;
-    Some((damage.class, counted_damage(damage, total)))
+    Some(GravestDamage { class: damage.class, total, phrase: counted_damage(damage, total) })
 }
 
 fn counted_damage(damage: &Damage, total: u64) -> String {

@@ -17,7 +17,7 @@ use pattern::statistics::DamageClass;
 use run::Sim;
 use run::faults;
 
-use super::data::Durability;
+use super::data::{Durability, GravestDamage};
 use super::{Clause, Kind, Tone, leaders, requests};
 
 /// A second harm is added only up to this many words.
@@ -42,8 +42,7 @@ pub(super) struct Situation<'a> {
     pub labels: &'a Labels,
     /// The sentence of the gravest broken promise of a design.
     pub broken_promise: Option<&'a str>,
-    /// The greatest damage that its promises have counted: `27 duplicates`.
-    pub damage: Option<(DamageClass, String)>,
+    pub damage: Option<GravestDamage>,
     pub durability: Durability,
     /// Whether the system works under the faults in force.
     pub is_withstood: bool,
@@ -140,7 +139,7 @@ fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Titl
     let Title { sentence: message, verdict } = &broken.title;
     let failures = clauses.iter().find(|clause| clause.kind == Kind::Failures);
 
-    let Some((class, damage)) = &run.damage else {
+    let Some(GravestDamage { class, total, phrase: damage }) = &run.damage else {
         // A promise about requests counts them only up to its violation.
         let mut sentence = harm_to_users(clauses).filter(|_| failures.is_some())?;
         // Callers that retry forever have no failure to count.
@@ -159,7 +158,7 @@ fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Titl
         return Some(Title { sentence, verdict: format!("“{promise}” {verdict}") });
     }
     // “27 duplicates” does not say of what, and one example does not say how many.
-    let sentence = format!("{damage}: {message}");
+    let sentence = if *total == 1 { message.clone() } else { format!("{damage}: {message}") };
     let verdict = match failures {
         Some(failures) => format!("{verdict}; {}", failures.title.sentence),
         None => verdict.clone(),

@@ -125,7 +125,11 @@ pub(super) fn past_stall(
     let title = match slowest >= length {
         true => format!("events took up to {} to be processed", prose::duration(slowest)),
         false => {
-            format!("{} made no progress for {}", prose::plural(noun), prose::duration(length))
+            format!(
+                "a backlog of {} was stuck for {}",
+                prose::plural(noun),
+                prose::duration(length)
+            )
         }
     };
     let detail = format!(" while {}", labels.substitute(&faults));

@@ -59,6 +59,7 @@ pub fn reason(
         violation: gravest(results).map(|(severity, violation)| (severity, violation.at)),
         limitation: limitation(results),
         obstacle: obstacle_in(&testimony),
+        is_detector: testimony.detection.is_some(),
     };
 
     let state = figure.map(|figure| &*figure.sentence).filter(|sentence| !sentence.is_empty());
@@ -115,6 +116,7 @@ struct Evidence<'a> {
     limitation: Option<&'static str>,
     /// What the pattern has found to keep requests from being served now.
     obstacle: Option<&'static str>,
+    is_detector: bool,
 }
 
 impl Evidence<'_> {
@@ -331,7 +333,12 @@ impl Evidence<'_> {
         let has_hurt_users = self.ledger.failures().is_some()
             || self.has_hanging_request()
             || self.outages().next().is_some();
-        let limitation = self.limitation.filter(|_| self.is_broken() && !has_hurt_users);
+        // A limitation that is over still explains the faults that preceded it. A detector's purpose says the same more simply.
+        let is_theirs = self.is_broken()
+            || !self.is_detector && self.violation.is_some_and(|(_, at)| faults[0].from <= at);
+        let limitation = self.limitation.filter(|_| is_theirs && !has_hurt_users);
+        // What follows a semicolon is advice.
+        let limitation = limitation.and_then(|reason| reason.split("; ").next());
         let mechanism =
             limitation.map(String::from).or_else(|| self.shared_need(faults, Need::Purpose))?;
         let is_long = format!("{named} {mechanism}").split(' ').count() > WORDS_MAX;

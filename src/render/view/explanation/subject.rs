@@ -32,7 +32,7 @@ pub(super) fn latest_incident(episodes: &[Episode]) -> &[Episode] {
     &episodes[first..]
 }
 
-/// Of overlapping faults, the last one before the longest outage or time without a leader, or else the last one.
+/// Of overlapping faults, the last one before the longest outage, time without a leader or first failure, or else the last one.
 pub(super) fn main_fault<'a>(
     faults: &'a [Episode],
     ledger: &Ledger,
@@ -43,6 +43,7 @@ pub(super) fn main_fault<'a>(
         gaps.max_by_key(|gap| gap.length()).filter(|gap| gap.length() > ledger.overdue_after());
     let noticed = outage.map(|gap| gap.from + ledger.overdue_after());
     let noticed = noticed.or(ledger.leadership().vacant_from(now));
+    let noticed = noticed.or(ledger.failures().map(|failures| failures.first));
     let before = noticed.and_then(|at| faults.iter().rfind(|fault| fault.from <= at));
     let at = before.or(faults.last())?.from;
     faults.iter().find(|fault| fault.from == at)

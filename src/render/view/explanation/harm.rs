@@ -67,7 +67,7 @@ fn long_wait(sim: &dyn Sim, ledger: &Ledger, fault: Range<Time>) -> Option<Event
     });
 
     let classes = [(Class::Request, "requests"), (Class::Write, "writes"), (Class::Read, "reads")];
-    let outage = classes.into_iter().find_map(|(class, noun)| {
+    let outages = classes.into_iter().filter_map(|(class, noun)| {
         let gap = ledger.gaps(class).up_to(sim.now()).longest?;
         let at = gap.from.max(struck) + overdue_after;
         // A request that hangs keeps gaps open between the successes of other clients.
@@ -76,12 +76,15 @@ fn long_wait(sim: &dyn Sim, ledger: &Ledger, fault: Range<Time>) -> Option<Event
         let is_outage = at < gap.to && !is_between_successes;
         // The repair tells the end of an outage that has lasted until then.
         let sentence = match gap.to < sim.now().min(fault.end) {
-            true => format!("{noun} wait for {}, and then succeed", prose::duration(gap.length())),
+            true => format!("{noun} stall for {}, and then succeed", prose::duration(gap.length())),
             false => format!("{noun} wait, and none succeeds"),
         };
-        is_outage.then_some(Event { at, kind: Kind::Failure, sentence, place: Place::Nowhere })
+        let event = Event { at, kind: Kind::Failure, sentence, place: Place::Nowhere };
+        is_outage.then_some((gap.length(), event))
     });
-    outage.or(hanging)
+    // The gap of one class is always at least that of all requests, so it has to be far longer to say more.
+    let outage = outages.reduce(|first, next| if next.0 > first.0 * 2 { next } else { first });
+    outage.map(|(_, event)| event).or(hanging)
 }
 
 /// What requests do after all that the list tells of a fault, if none has failed or is overdue.
@@ -100,7 +103,7 @@ pub(super) fn unharmed(sim: &dyn Sim, events: &[Event]) -> Option<Event> {
         let at = told + STALL;
         let is_silent =
             ledger.outcomes().succeeded > 0 && ledger.is_closed_loop() && at < sim.now();
-        let sentence = "no new request has begun".into();
+        let sentence = "no new request begins".into();
         let event = Event { at, kind: Kind::Failure, sentence, place: Place::Nowhere };
         let is_asker_struck = ledger.clients().all(|client| sim.node(client).status != Status::Up);
         return (is_silent && is_asker_struck).then_some(event);

@@ -41,10 +41,11 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
     // The first calls that fail need not be those that hurt most, if there is a second fault.
     let worst = Impact::worst(design, sim, &episodes, sim.now()).and_then(|impact| {
         let place = Place::Block(design.edges[impact.edge].from, Some(impact.edge));
-        let at = impact.faults.last()?.from;
-        let is_news = match &failing {
-            Some(first) => impact.fails_requests() && first.at < at && first.place != place,
-            None => true,
+        let struck = impact.faults.last()?.from;
+        let (is_news, at) = match &failing {
+            Some(first) if first.place == place => (impact.is_absorbed(), first.at),
+            Some(first) => (impact.fails_requests() && first.at < struck, struck),
+            None => (true, struck),
         };
         is_news.then(|| Event { at, kind: Kind::Protocol, sentence: impact.event(design), place })
     });

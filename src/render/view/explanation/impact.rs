@@ -146,6 +146,10 @@ impl Impact {
             || self.has_spread && matches!(self.effect, Effect::Delayed | Effect::Retried)
     }
 
+    pub(super) fn is_absorbed(&self) -> bool {
+        self.effect == Effect::Absorbed
+    }
+
     /// What the calls do, for the numbered list.
     pub(super) fn event(&self, design: &Architecture) -> String {
         let [from, to] = self.ends(design);
@@ -157,7 +161,8 @@ impl Impact {
             }
             Effect::Delayed => format!("calls from {from} to {to} take longer"),
             Effect::Retried => format!("{from} retries its calls to {to}"),
-            Effect::Absorbed | Effect::Failed => format!("calls from {from} to {to} fail"),
+            Effect::Absorbed => format!("{from} carries on without {to}"),
+            Effect::Failed => format!("calls from {from} to {to} fail"),
         }
     }
 

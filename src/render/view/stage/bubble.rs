@@ -3,6 +3,8 @@
 //! A bubble covers no node if there is space elsewhere, its line crosses no other node, and bubbles
 //! never overlap.
 
+use std::borrow::Cow;
+
 use crate::geometry::{Point, Rect, clamp, crossing, nearest_on, point};
 use crate::layout::Layout;
 use crate::layout::formation::{TIMER_GAP, card};
@@ -384,14 +386,14 @@ pub fn wrap(words: &str, columns: usize) -> Vec<String> {
 }
 
 /// The words of a text. A duration such as `7 s` is one word, so that no line begins with its unit.
-fn with_units(text: &str) -> Vec<String> {
-    let mut words: Vec<String> = Vec::new();
+fn with_units(text: &str) -> Vec<Cow<'_, str>> {
+    let mut words: Vec<Cow<str>> = Vec::new();
     for word in text.split_whitespace() {
         let is_unit =
             matches!(word.trim_end_matches(['.', ',', ';', ':', ')']), "ms" | "s" | "min");
         match words.last_mut() {
             Some(number) if is_unit && number.ends_with(|c: char| c.is_ascii_digit()) => {
-                *number += &format!(" {word}");
+                *number = format!("{number} {word}").into();
             }
             _ => words.push(word.into()),
         }

@@ -206,8 +206,8 @@ impl Writer<'_> {
             }
             false => clause!("the visibility timeout is {}", self.patience(edge)),
         });
-        say!("the event of request {request} is with {name}, which has gone").note(wait).cause(
-            clause!("{queue} has not yet redelivered an event that {name} held when it went down"),
+        say!("the event of request {request} went to {name}, which is gone").note(wait).cause(
+            clause!("{queue} has not yet redelivered an event that {name} never acknowledged"),
         )
     }
 }

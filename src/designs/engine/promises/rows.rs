@@ -65,6 +65,10 @@ impl Writes {
 
 impl Checks for Writes {
     fn observe(&mut self, news: &Observation, at: &mut Occasion) -> Verdict {
+        // An old leader whose write is rejected has put the promise to the test, although it commits nothing.
+        if let (Observation::Fenced, Rule::NoOldLeader) = (news, self.rule.0) {
+            *at.is_exercised |= at.block_id() == self.store;
+        }
         let Observation::Committed { commit, .. } = news else { return Ok(()) };
         let request = commit.request;
         match self.rule.0 {

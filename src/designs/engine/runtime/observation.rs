@@ -41,6 +41,8 @@ pub enum Observation {
         last: Version,
         sum: i64,
     },
+    /// A store has rejected a write with a stale fencing token.
+    Fenced,
     /// A shard was emptied, to be rebuilt.
     Truncated,
     Published {

@@ -225,6 +225,22 @@ fn no_fault_loses_what_a_majority_or_all_have_acknowledged() {
 /// Replicas with a leader are paused and cut off at any time. The work goes on, and old leaders write unless the store
 /// refuses it.
 #[test]
+fn a_rejected_write_of_an_old_leader_exercises_the_promise() {
+    // The first leader is paused during its only request, so none of its writes is ever committed.
+    let outcome = run("load job every 2s
+           do worker.run
+         service worker replicas=2 leader=1s
+           on run: work 700ms; write ledger
+         store ledger fencing
+         edge job -> worker timeout=1s retries=3
+         promise no old leader overwrites ledger
+         at 2.1s pause worker0
+         at 7s resume worker0
+         until 9s");
+    assert_eq!(outcome.promise(), Holds);
+}
+
+#[test]
 fn only_a_store_with_fencing_refuses_old_leaders() {
     let (mut rng, mut broken) = (Rng::stream(Seed(8), Purpose::Faults), [0, 0]);
     for seed in 1..=scaled(20) {

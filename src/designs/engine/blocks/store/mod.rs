@@ -495,7 +495,10 @@ impl Handler<'_, '_, '_> {
     /// A statement fails, and with it its transaction, unless it has only met a unique constraint.
     fn fail(&mut self, handle: Handle, reason: Reason) {
         let transaction = self.it.sessions.get(handle).and_then(Session::transaction);
-        self.it.fenced += u32::from(reason == Reason::Fenced);
+        if reason == Reason::Fenced {
+            self.it.fenced += 1;
+            self.cx.observe(Observation::Fenced);
+        }
         self.end(handle, Err(reason.into()));
         transaction
             .filter(|_| reason != Reason::Duplicate)

@@ -24,7 +24,7 @@ const REQUESTS_MIN: u64 = 20;
 /// The most terms in a list of faults.
 const NAMED_FAULTS: usize = 3;
 
-/// An edit with which the promise has held, and its finding is gone.
+/// An edit with which the promise has held, and its cause is gone.
 #[derive(Clone, Debug)]
 pub struct Repair {
     /// What to do, in words and without a full stop.
@@ -235,13 +235,14 @@ impl Repair {
     /// What these faults say for it. What they say against it is in the [warning](Repair::warning) and the
     /// [limits](Repair::limits).
     pub fn other_faults(&self) -> Option<String> {
-        let SideEffects { faults, was_finding, keeps_id, added, uncovered, other_places, .. } =
-            &self.side_effects;
+        let SideEffects {
+            faults, was_finding, still_listed, added, uncovered, other_places, ..
+        } = &self.side_effects;
         let review = format!("a review of {}", count(*faults, "single fault"));
         match (was_finding, &other_places[..]) {
             _ if *faults == 0 => None,
-            _ if *keeps_id => Some(format!(
-                "This repairs one cause: {review} still has the finding, with other faults."
+            _ if let Some(clause) = still_listed => Some(format!(
+                "This repairs only a part: {review} still has the finding, since {clause}."
             )),
             (true, []) => Some(format!("With this edit, {review} no longer has the finding.")),
             (true, places) => Some(format!(
@@ -299,7 +300,10 @@ fn hidden_costs(edits: &[Edit], now: &Figures, before: &Figures) -> Vec<String> 
         let calls = now.edges.iter().find(|edge| edge.name == format!("{from} -> {to}"));
         if let Some(calls) = calls.filter(|_| setting.key == key_name::FALLBACK) {
             let share = calls.failure_rate();
-            all.push(format!("{share} of the calls {} are skipped", prose::edge(&calls.name)));
+            all.push(format!(
+                "over the whole test run, {share} of the calls {} are skipped",
+                prose::edge(&calls.name)
+            ));
         }
     }
     if now.dead_letters > before.dead_letters {

@@ -69,6 +69,8 @@ pub struct SideEffects {
     pub was_finding: bool,
     /// Whether the repaired design still has that finding's id, with other faults.
     pub keeps_id: bool,
+    /// The promise and the fault with which a review still lists that finding, as a clause. It may be another promise.
+    pub still_listed: Option<String>,
     /// The findings that only the repaired design has: the id of each, and a fault that shows it.
     pub added: Vec<String>,
     /// Those that the original only hides, because it breaks their promise without any fault.
@@ -227,6 +229,7 @@ impl Comparison<'_> {
             faults: singles.iter().filter(|fault| self.is_in_next_review(fault)).count() as u64,
             was_finding: own.is_some(),
             keeps_id: self.kept_finding().is_some(),
+            still_listed: self.still_listed(),
             added: caused.iter().map(name).chain(from_settings).collect(),
             uncovered: uncovered.iter().map(name).collect(),
             trade_offs: trade_offs.collect(),
@@ -249,6 +252,14 @@ impl Comparison<'_> {
     fn kept_finding(&self) -> Option<Diagnosis<'_>> {
         let own = of_diagnosis(&self.own_finding()?);
         findings(self.after).find(|found| of_diagnosis(found) == own)
+    }
+
+    /// A finding about failed requests also lists the slow ones, so it outlives a repair of their latency alone.
+    fn still_listed(&self) -> Option<String> {
+        let own = of_diagnosis(&self.own_finding()?);
+        let found = findings(self.after).find(|found| covers(&of_diagnosis(found), &own))?;
+        let (_, promise) = self.after.plan.properties[found.property];
+        Some(format!("“{promise}” breaks with {}", self.describe(found.cell)))
     }
 
     /// The findings about the repaired promise that the new review has. The likeliest to be the repaired one come first.

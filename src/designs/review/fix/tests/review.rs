@@ -197,6 +197,27 @@ fn fix_finding(design: &scenario::Scenario, table: &Table, cell: Cell) -> Report
 }
 
 #[test]
+fn a_repair_of_latency_alone_does_not_claim_that_the_finding_is_gone() {
+    let design = design(
+        "load users open 24/s keys=zipf(150)\n  do web.page\nservice web workers=128\n  on page: read db via hot
+cache hot ttl=10min warm single-flight\nstore db workers=2 read=200ms
+edge users -> web timeout=2s\nedge web -> hot timeout=50ms\nedge web -> db timeout=1s
+promise p99 of users < 1s\npromise 99.5% of users succeed",
+    );
+    let table = review(&design);
+    let is_meant = |index: &usize| table.plan.describe(table.faults(Some(*index))) == "hot slow";
+    let cell = table.broken_by((0..table.size()).find(is_meant))[0];
+
+    let report = fix_finding(&design, &table, cell);
+    assert!(changes(&report).concat().contains("queue="), "{:?}", report.unhelpful);
+    let review = report.repairs[0].other_faults().unwrap();
+    assert!(
+        review.contains("still has the finding, since “Of the requests from users"),
+        "{review}"
+    );
+}
+
+#[test]
 fn an_outbox_repairs_a_dual_write_although_a_failover_loses_events_too() {
     let design = design(
         "load users open 10/s\n  do api.save
@@ -212,7 +233,7 @@ edge events -> mailer timeout=2s\npromise saved => mailed within 20s\npromise ac
     let report = fix_finding(&design, &table, cell);
     assert!(changes(&report).concat().contains("outbox"), "{:?}", report.unhelpful);
     let review = report.repairs[0].other_faults().unwrap();
-    assert!(review.starts_with("This repairs one cause"), "{review}");
+    assert!(review.starts_with("This repairs only a part"), "{review}");
 }
 
 #[test]

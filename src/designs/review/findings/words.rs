@@ -239,7 +239,7 @@ pub fn extent(diagnosis: &Diagnosis, worst: &Diagnosis) -> String {
     match (size, message) {
         (Some(size), _) if worst.victims() > size.requests + size.requests / 10 => {
             let faults = worst.plan.describe(worst.faults);
-            format!("{size}; at worst {}, with {faults}{remark}.", number(worst.victims()))
+            format!("{size}; {} with {faults}{remark}.", number(worst.victims()))
         }
         (Some(size), _) => format!("{size}{remark}."),
         (None, Some((_, message))) => format!("By {at}, {message}{remark}."),

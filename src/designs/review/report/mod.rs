@@ -155,7 +155,9 @@ fn priority(entries: &[ReportEntry], table: &Table) -> String {
         [] if entries.is_empty() => table.summary(),
         [] => "No finding is open.".into(),
         [only] => format!("Open: {}.", only.title),
-        [first, ..] => format!("First of {}: {}.", count(open.len(), "open finding"), first.title),
+        [first, ..] => {
+            format!("The most serious of {}: {}.", count(open.len(), "open finding"), first.title)
+        }
     }
 }
 

@@ -60,7 +60,7 @@ fn fate(table: &Table, property: usize) -> String {
     let cells = Vec::from_iter(judged.filter_map(|index| table.cell(index, Some(property))));
     let broken = cells.iter().filter(|cell| cell.broken > 0).count();
     let held = cells.iter().filter(|cell| cell.holds()).count();
-    let faults = count(cells.len(), "applicable fault");
+    let faults = format!("the {} that it was checked with", count(cells.len(), "fault"));
     match broken {
         1.. => format!("Breaks under {} of {faults}", number(broken)),
         0 if cells.is_empty() || plan.nothing_ran().is_some() => "Not tested".into(),
@@ -151,6 +151,13 @@ pub(super) fn not_tried(results: &Results, entries: &[ReportEntry]) -> Vec<Strin
         )),
     }
     sentences.extend(results.findings.unchecked.clone());
+    let plan = &table.plan;
+    let is_exempt = |property| {
+        (0..table.singles()).any(|index| !plan.judges(table.faults(Some(index)), property))
+    };
+    if (0..plan.properties.len()).filter(|property| plan.counts(*property)).any(is_exempt) {
+        sentences.push("Some promises were not checked under every fault, mostly where any design would break them. The table of all faults says which.".into());
+    }
     sentences.push(match table.possible_pairs {
         None => "Independent faults were not combined.".into(),
         Some(_) => "No more than two independent faults were combined.".into(),
@@ -173,7 +180,7 @@ pub(super) fn not_tried(results: &Results, entries: &[ReportEntry]) -> Vec<Strin
     }
     if entries.iter().filter(|entry| matches!(entry.remedy, Some(Remedy::Found { .. }))).count() > 1
     {
-        sentences.push("Each repair was tested alone, not together with the others.".into());
+        sentences.push("Each edit was tested alone, not together with the others.".into());
     }
     sentences
 }
@@ -184,13 +191,8 @@ pub(super) fn faults(table: &Table) -> Vec<FaultResult> {
         let mut result = match cell.outcome() {
             Outcome::Held => format!("No violation in {runs}"),
             Outcome::Undecided => format!("Undecided in {} of {runs}", cell.undecided),
-            _ => format!("Breaks a promise in {} of {runs}", cell.broken),
+            _ => violations(table, cell),
         };
-        result.extend(
-            table
-                .size_of(&cell)
-                .map(|size| format!("; {} affected", count(size.requests, "request"))),
-        );
         let impacts =
             table.runs(cell.experiment).into_iter().flatten().flat_map(|run| &run.impacts);
         let failed = impacts.filter(|impact| impact.limit.is_none());
@@ -206,17 +208,38 @@ pub(super) fn faults(table: &Table) -> Vec<FaultResult> {
         if !unjudged.is_empty() {
             // The shorter list is given in full, so that a reader can tell of each promise.
             let (label, listed) = match judged.is_empty() || unjudged.len() <= judged.len() {
-                true => ("not judged", unjudged),
-                false => ("judged only", judged),
+                true => ("not checked", unjudged),
+                false => ("checked only", judged),
             };
-            let names = listed.into_iter().map(|property| match PromiseId(property) {
-                PromiseId::RECOVERY => "recovery".into(),
-                _ => format!("“{}”", plan.properties[property].1),
-            });
+            let names = listed.into_iter().map(|property| promise_name(table, property));
             result += &format!("; {label}: {}", list(&Vec::from_iter(names)));
         }
         FaultResult { name: plan.describe(faults), result }
     };
     let singles = (0..table.singles()).filter_map(|index| table.cell(Some(index), None));
     singles.chain(table.breaking_pairs(None)).map(row).collect()
+}
+
+/// The promise that a fault breaks for the most requests, with that size, and the number of the others.
+fn violations(table: &Table, of_all: Cell) -> String {
+    let broken = table.broken_by(of_all.experiment);
+    let victims = |cell: &&Cell| table.size_of(cell).map(|size| size.requests);
+    let worst = broken.iter().rev().max_by_key(victims).unwrap_or(&of_all);
+
+    let promise =
+        worst.property.map_or("a promise".into(), |property| promise_name(table, property));
+    let mut result =
+        format!("Breaks {promise} in {} of {}", worst.broken, count(worst.runs, "run"));
+    result.extend(table.size_of(worst).map(|size| format!(" (in one, {size})")));
+    if broken.len() > 1 {
+        result += &format!(", and {}", count(broken.len() - 1, "other promise"));
+    }
+    result
+}
+
+fn promise_name(table: &Table, property: usize) -> String {
+    match PromiseId(property) {
+        PromiseId::RECOVERY => "recovery".into(),
+        _ => format!("“{}”", table.plan.properties[property].1),
+    }
 }

@@ -222,8 +222,6 @@ fn no_fault_loses_what_a_majority_or_all_have_acknowledged() {
     }
 }
 
-/// Replicas with a leader are paused and cut off at any time. The work goes on, and old leaders write unless the store
-/// refuses it.
 #[test]
 fn a_rejected_write_of_an_old_leader_exercises_the_promise() {
     // The first leader is paused during its only request, so none of its writes is ever committed.
@@ -240,6 +238,8 @@ fn a_rejected_write_of_an_old_leader_exercises_the_promise() {
     assert_eq!(outcome.promise(), Holds);
 }
 
+/// Replicas with a leader are paused and cut off at any time. The work goes on, and old leaders write unless the store
+/// refuses it.
 #[test]
 fn only_a_store_with_fencing_refuses_old_leaders() {
     let (mut rng, mut broken) = (Rng::stream(Seed(8), Purpose::Faults), [0, 0]);

@@ -237,7 +237,7 @@ impl<'a> Part<'a> {
         self.block.kind == kind
     }
 
-    pub fn has(self, key: impl AsRef<str> + Copy) -> bool {
+    pub fn has(self, key: impl AsRef<str>) -> bool {
         self.block.settings.find(key).is_some()
     }
 
@@ -295,7 +295,7 @@ impl<'a> Part<'a> {
     }
 
     /// The edit of a setting. An empty value restores the default.
-    pub fn set(self, key: impl AsRef<str> + Copy, value: impl Display) -> Option<Edit> {
+    pub fn set(self, key: impl AsRef<str>, value: impl Display) -> Option<Edit> {
         let target = Target::Block(self.block.kind, self.name().into());
         setting(target, &self.block.settings, key.as_ref(), &value.to_string())
     }
@@ -312,7 +312,7 @@ impl<'a> Part<'a> {
 }
 
 impl Link<'_> {
-    pub fn has(&self, key: impl AsRef<str> + Copy) -> bool {
+    pub fn has(&self, key: impl AsRef<str>) -> bool {
         self.settings.find(key).is_some()
     }
 
@@ -339,7 +339,7 @@ impl Link<'_> {
     }
 
     /// The edit of a setting. An empty value restores the default.
-    pub fn set(&self, key: impl AsRef<str> + Copy, value: impl Display) -> Option<Edit> {
+    pub fn set(&self, key: impl AsRef<str>, value: impl Display) -> Option<Edit> {
         let target = Target::Edge { from: self.from.name().into(), to: self.to.name().into() };
         setting(target, &self.settings, key.as_ref(), &value.to_string())
     }
@@ -380,7 +380,7 @@ impl<'a> Handler<'a> {
     }
 
     /// The edit of a setting.
-    pub fn set(self, key: impl AsRef<str> + Copy, value: impl Display) -> Option<Edit> {
+    pub fn set(self, key: impl AsRef<str>, value: impl Display) -> Option<Edit> {
         let target = Target::Operation(OperationPath::of(self.part.block, self.operation));
         setting(target, &self.operation.settings, key.as_ref(), &value.to_string())
     }

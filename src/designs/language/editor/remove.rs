@@ -65,7 +65,8 @@ fn cut(tree: &mut Tree, gone: Option<&str>, is_cut: &IsCut) -> Done {
     let unserved = cut_backends(tree, gone, is_cut)?;
     for block in &mut tree.blocks {
         let name = &block.name.text;
-        if block.settings.optional(keys::OUTBOX).is_some_and(|it| is_cut(name, &it.0.text)) {
+        let outbox = block.settings.optional(keys::OUTBOX);
+        if outbox.is_some_and(|(broker, _)| is_cut(name, &broker.text)) {
             block.settings.remove(key_name::OUTBOX);
         }
 

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use kernel::ids::NodeId;
 use kernel::prose;
 use kernel::time::{Duration, Time};
 use pattern::ledger::{Class, Ledger, OVERDUE_MIN, Outcomes, Waiting};
@@ -57,6 +58,9 @@ pub(crate) struct Backlog {
     growing: bool,
     /// The time since it last shrank.
     stalled_for: u64,
+    /// Of replication: the replica that lacks the most writes, and how many.
+    #[serde(skip)]
+    pub furthest_replica: Option<(NodeId, u64)>,
 }
 
 impl Service {
@@ -131,6 +135,10 @@ impl Service {
         self.succeeded + self.declined + self.degraded
     }
 
+    pub(crate) fn largest_backlog(&self) -> Option<&Backlog> {
+        self.backlogs.iter().max_by_key(|backlog| backlog.size)
+    }
+
     pub(crate) fn outage(&self) -> Option<Gap> {
         self.longest_gap.filter(|gap| gap.is_outage)
     }
@@ -152,6 +160,7 @@ impl Backlog {
             size: backlog.size,
             growing,
             stalled_for: stalled_for.0,
+            furthest_replica: backlog.furthest_replica(),
         })
     }
 }

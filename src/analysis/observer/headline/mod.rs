@@ -202,7 +202,7 @@ impl Headline {
             |episode: &Episode| matches!(sim.actions()[episode.action].action, Action::Wipe(_));
         let has_wipe = run::faults::of(sim).iter().any(is_wipe);
 
-        let mut troubles = requests::troubles(&service, ledger, obstacle_in(&testimony), sim.now());
+        let mut troubles = requests::troubles(&service, ledger, obstacle_in(&testimony), sim);
         if let Some(failures) = troubles.iter_mut().find(|clause| clause.kind == Kind::Failures) {
             let hidden_load = blocks::hidden_load(&parts, &service);
             failures.lead.extend(hidden_load.clone());
@@ -268,6 +268,7 @@ impl Headline {
         let broken_at = broken.and_then(|(_, found)| found.broken_at());
         let is_failure_a_violation =
             ledger.failures().is_some_and(|failures| Some(failures.first) == broken_at);
+        let laggard = service.largest_backlog().and_then(|backlog| backlog.furthest_replica);
         let situation = Situation {
             sim,
             ledger,
@@ -276,6 +277,7 @@ impl Headline {
             damage,
             durability,
             is_withstood,
+            is_laggard_down: laggard.is_some_and(|(id, _)| sim.node(id).status == Status::Down),
             is_failure_a_violation,
             lasted: broken.and_then(|(_, found)| found.lasted),
         };

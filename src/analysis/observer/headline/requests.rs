@@ -9,6 +9,7 @@ use run::Sim;
 use run::faults::{self, Episode, Target};
 
 use super::{Cause, Clause, Kind, Tone};
+use crate::service::Backlog;
 use crate::{Gap, Service};
 
 /// Amid failures or waits, short gaps between successes occur by chance.
@@ -27,7 +28,7 @@ pub(super) fn troubles(
     service: &Service,
     ledger: &Ledger,
     obstacle: Option<&str>,
-    now: Time,
+    sim: &dyn Sim,
 ) -> Vec<Clause> {
     let failures = failures(service);
     let shortest =
@@ -41,7 +42,7 @@ pub(super) fn troubles(
     let is_unserved = service.overdue > 0 || gap.is_some_and(|gap| gap.is_ongoing);
 
     let mut clauses = Vec::from_iter(failures);
-    clauses.extend(gap.map(|gap| outage(gap, service, now)));
+    clauses.extend(gap.map(|gap| outage(gap, service, sim.now())));
     clauses
         .extend(waiting(service).or_else(|| late_success(service, gap).filter(|_| !is_unserved)));
     if let Some(last) = clauses.last_mut().filter(|_| is_unserved) {
@@ -49,12 +50,16 @@ pub(super) fn troubles(
         last.cause = if obstacle.is_some() { Cause::Given } else { Cause::Wanted };
     }
 
-    let backlog = service.backlogs.iter().max_by_key(|backlog| backlog.size);
-    clauses.extend(backlog.map(|backlog| Clause {
-        cause: Cause::Wanted,
-        ..Clause::new(Kind::Backlog, Tone::Warning, backlog.to_string()).about(backlog.size)
-    }));
+    clauses.extend(service.largest_backlog().map(|backlog| lagging(backlog, sim)));
     clauses
+}
+
+fn lagging(backlog: &Backlog, sim: &dyn Sim) -> Clause {
+    let clause = Clause::new(Kind::Backlog, Tone::Warning, backlog.to_string()).about(backlog.size);
+    let clause = Clause { cause: Cause::Wanted, ..clause };
+    let Some((replica, writes)) = backlog.furthest_replica else { return clause };
+    let replica = sim.names().of(replica);
+    clause.titled(format!("replication to {replica} lags by {}", count(writes, "write")))
 }
 
 /// The longest time in which all servers that make the requests of a closed loop were down. The ledger has no request
@@ -124,13 +129,7 @@ pub(super) fn past_stall(
     let lead = format!("{} waited for {}", prose::plural(noun), prose::duration(length));
     let title = match slowest >= length {
         true => format!("events took up to {} to be processed", prose::duration(slowest)),
-        false => {
-            format!(
-                "a backlog of {} was stuck for {}",
-                prose::plural(noun),
-                prose::duration(length)
-            )
-        }
+        false => format!("{} were stuck for {}", prose::plural(noun), prose::duration(length)),
     };
     let detail = format!(" while {}", labels.substitute(&faults));
     Some(Clause { detail, ..Clause::new(Kind::Backlog, Tone::Warning, lead).titled(title) })

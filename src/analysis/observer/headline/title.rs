@@ -46,6 +46,8 @@ pub(super) struct Situation<'a> {
     pub durability: Durability,
     /// Whether the system works under the faults in force.
     pub is_withstood: bool,
+    /// Whether the replica that lags most is down, so that its lag only repeats the fault.
+    pub is_laggard_down: bool,
     /// Whether the gravest violation is the first failure of a request, so that its message is only an example of those.
     pub is_failure_a_violation: bool,
     /// For how long that violation has lasted, if it is over.
@@ -177,7 +179,11 @@ fn opening(first: &Clause, run: &Situation) -> Title {
         },
         // What users got comes before work that they do not wait for.
         Kind::Backlog if run.is_withstood && succeeded > 0 => {
-            format!("{} succeeded, but {sentence}", prose::count(succeeded, "request"))
+            let price = match run.is_laggard_down {
+                true => price_of_success(&[], run).unwrap_or_default(),
+                false => format!(", but {sentence}"),
+            };
+            format!("{} succeeded{price}", prose::count(succeeded, "request"))
         }
         _ => sentence,
     };

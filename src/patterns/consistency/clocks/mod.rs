@@ -16,7 +16,6 @@ mod properties;
 mod stamps;
 mod testimony;
 
-use crate::shared::lag;
 use common::client::Workload;
 use common::queue::Queue;
 use common::quorum::NodeSet;
@@ -301,7 +300,12 @@ impl Pattern for Clocks {
                 if let Some((_, reached)) = disk.outbox.as_mut().filter(|it| it.0.number == number)
                 {
                     reached.insert(from);
-                    ledger::processed(cx, lag::UPDATE, lag::lane(cx.me(), from), number.into());
+                    ledger::processed(
+                        cx,
+                        ledger::REPLICA_UPDATE,
+                        ledger::replica_lane(cx.me(), from),
+                        number.into(),
+                    );
                     if reached.len() == self.nodes {
                         cx.cancel_timer(Timer::Resend);
                     }
@@ -477,7 +481,12 @@ fn read_back(disk: &Disk, cx: &mut Cx<Clocks>) {
 fn replicate(disk: &Disk, cx: &mut Cx<Clocks>) {
     let Some((write, reached)) = &disk.outbox else { return };
     for peer in cx.peers().filter(|it| !reached.contains(*it)) {
-        ledger::accepted(cx, lag::UPDATE, lag::lane(cx.me(), peer), write.number.into());
+        ledger::accepted(
+            cx,
+            ledger::REPLICA_UPDATE,
+            ledger::replica_lane(cx.me(), peer),
+            write.number.into(),
+        );
         cx.send(peer, Message::Replicate(Stamped(write.clone())));
         cx.set_timer(Timer::Resend, RESEND);
     }

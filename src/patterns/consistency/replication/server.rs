@@ -4,7 +4,6 @@
 
 use super::log::{Config, Entry, Position, Suffix, Write};
 use super::{Edition, Message, Mode, Packet, Post, ReadFrom, Serving, Timer};
-use crate::shared::lag;
 use kernel::history::{Key, Outcome};
 use pattern::ledger;
 use pattern::prelude::*;
@@ -97,11 +96,11 @@ impl Server {
     /// Tells the ledger how many entries it has and, as the primary, how many each member should have.
     fn report_lag(&self, c: &mut Context<impl Edition>) {
         let (me, length) = (c.cx.me(), u64::from(c.disk.length()));
-        ledger::processed(c.cx, lag::UPDATE, me.0.into(), length);
+        ledger::processed(c.cx, ledger::REPLICA_UPDATE, me.0.into(), length);
         if self.state != Serving::Replica {
             for id in c.rules.servers() {
                 let expected = if c.disk.config.members.contains(&id) { length } else { 0 };
-                ledger::accepted(c.cx, lag::UPDATE, id.0.into(), expected);
+                ledger::accepted(c.cx, ledger::REPLICA_UPDATE, id.0.into(), expected);
             }
         }
     }

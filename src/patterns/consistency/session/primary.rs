@@ -4,7 +4,6 @@
 use super::log::{Entry, Lsn};
 use super::message::{Message, Progress, Written};
 use super::{Context, Disk, Metric, REPLICA, SessionGuarantees, Timer};
-use crate::shared::lag;
 use pattern::ledger;
 use pattern::prelude::*;
 
@@ -192,6 +191,11 @@ impl Primary {
 
 fn report_backlog(ctx: &mut Context) {
     for replica in ctx.cx.nodes(REPLICA) {
-        ledger::accepted(ctx.cx, lag::UPDATE, replica.0.into(), ctx.disk.log.gapless().into());
+        ledger::accepted(
+            ctx.cx,
+            ledger::REPLICA_UPDATE,
+            replica.0.into(),
+            ctx.disk.log.gapless().into(),
+        );
     }
 }

@@ -4,7 +4,6 @@
 use super::log::{Entry, Lsn, Post};
 use super::message::{Message, Progress, Written};
 use super::{Context, Disk, THE_PRIMARY, Timer};
-use crate::shared::lag;
 use pattern::ledger;
 use pattern::prelude::*;
 
@@ -191,5 +190,5 @@ pub(super) fn show_replayed(disk: &Disk, view: &mut NodeView) {
 
 fn report_backlog(ctx: &mut Context) {
     let lane = ctx.cx.me().0.into();
-    ledger::processed(ctx.cx, lag::UPDATE, lane, ctx.disk.replayed.len() as u64);
+    ledger::processed(ctx.cx, ledger::REPLICA_UPDATE, lane, ctx.disk.replayed.len() as u64);
 }

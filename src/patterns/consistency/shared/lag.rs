@@ -7,22 +7,15 @@ use super::versions::VersionVector;
 use kernel::digest::Digest;
 use kernel::order::by_key;
 use pattern::clients::{Rule, Testimony};
-use pattern::ledger::{self, Class, Outcome};
+use pattern::ledger::{self, Class, Outcome, REPLICA_UPDATE, replica_lane};
 use pattern::prelude::*;
-
-/// The backlog of replication: one for each write and each replica that lacks it.
-pub(crate) const UPDATE: &str = "pending replica update";
-
-pub(crate) fn lane(origin: NodeId, replica: NodeId) -> u32 {
-    u32::from(origin.0) << 16 | u32::from(replica.0)
-}
 
 /// Enters a write that succeeds locally. `applied` includes it.
 pub(crate) fn accept_write<P: Pattern>(cx: &mut Cx<P>, applied: &VersionVector) {
     ledger::immediate(cx, Class::Write, Outcome::Succeeded);
     let me = cx.me();
     for peer in cx.peers() {
-        ledger::accepted(cx, UPDATE, lane(me, peer), applied.get(me).into());
+        ledger::accepted(cx, REPLICA_UPDATE, replica_lane(me, peer), applied.get(me).into());
     }
 }
 
@@ -30,7 +23,7 @@ pub(crate) fn accept_write<P: Pattern>(cx: &mut Cx<P>, applied: &VersionVector) 
 pub(crate) fn report_applied<P: Pattern>(cx: &mut Cx<P>, applied: &VersionVector) {
     let me = cx.me();
     for peer in cx.peers() {
-        ledger::processed(cx, UPDATE, lane(peer, me), applied.get(peer).into());
+        ledger::processed(cx, REPLICA_UPDATE, replica_lane(peer, me), applied.get(peer).into());
     }
 }
 

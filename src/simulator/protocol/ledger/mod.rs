@@ -44,7 +44,7 @@ pub use handlers::{
 pub use leadership::{HANDOVER, LeaderTimes, Leadership};
 pub use requests::{Ledger, OVERDUE_MIN, Waiting};
 pub use series::{Series, Slot};
-pub use work::Backlog;
+pub use work::{Backlog, REPLICA_UPDATE, replica_lane};
 
 /// How much longer than all timeouts of a pattern its clients wait, before they call a request lost: see [`time_out`].
 pub const PATIENCE: Duration = Duration::secs(5);

@@ -3,6 +3,8 @@
 //! The time since a backlog was last empty is divided into at most 16 intervals, which double in length when they run
 //! out. Each keeps the smallest size in it, its floor. A burst does not raise the floors; a slow consumer does.
 
+use std::cmp::Reverse;
+
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use kernel::vec_map::VecMap;
@@ -14,6 +16,14 @@ const INTERVAL_MIN: Duration = Duration::millis(250);
 const GROWTH_PARTS: u64 = 5;
 /// It must rise by this much on top, because small queues wander.
 const GROWTH_MIN: u64 = 4;
+
+/// The backlog of replication: one for each write and each replica that lacks it. The low half of a lane is the replica.
+pub const REPLICA_UPDATE: &str = "pending replica update";
+
+/// The lane of the writes that a replica gets from one of several origins.
+pub fn replica_lane(origin: NodeId, replica: NodeId) -> u32 {
+    u32::from(origin.0) << 16 | u32::from(replica.0)
+}
 
 #[derive(Clone, Copy, Default)]
 struct Lane {
@@ -86,6 +96,16 @@ impl Backlog {
         let to_clear = Duration(age.0 / self.done.max(1)) * self.size;
         // Even the newest piece has waited since the backlog last grew.
         if self.size == 0 { Duration::ZERO } else { to_clear.max(now.since(self.grew_at)).min(age) }
+    }
+
+    /// Of the backlog of replication: the first of the replicas that lack the most writes, and how many.
+    pub fn furthest_replica(&self) -> Option<(NodeId, u64)> {
+        if self.noun != REPLICA_UPDATE {
+            return None;
+        }
+        let lanes = || self.lanes.iter().map(|(key, lane)| (NodeId(*key as u16), lane.size()));
+        let lag = |replica| lanes().filter(|(id, _)| *id == replica).map(|(_, size)| size).sum();
+        lanes().map(|(id, _)| (id, lag(id))).min_by_key(|(id, lag)| (Reverse(*lag), id.0))
     }
 
     pub(super) fn set_held(&mut self, now: Time, lane: u32, holder: NodeId, size: u64) {

@@ -22,11 +22,15 @@ pub(super) fn vacancy(sim: &dyn Sim, ledger: &Ledger) -> Option<Clause> {
     let times = times(sim, ledger).filter(|times| times.none >= HANDOVER)?;
     let lead = format!("no leader for {}", share(times.none, times));
     let clause = Clause::new(Kind::Outage, Tone::Warning, lead.clone());
-    if !ledger.leadership().leaders().is_empty() {
-        return Some(clause);
-    }
+    let Some(since) = ledger.leadership().vacant_since() else { return Some(clause) };
+
     // The share alone would not say that the outage lasts.
-    Some(Clause { cause: Cause::Wanted, ..clause.titled(format!("{lead}, and there is none now")) })
+    let current = sim.now().since(since);
+    let title = match times.none < current + HANDOVER {
+        true => format!("there has been no leader for {}", prose::duration(current)),
+        false => format!("{lead}, and there is none now"),
+    };
+    Some(Clause { cause: Cause::Wanted, ..clause.titled(title) })
 }
 
 /// `exactly one leader for 9.8 s of 10 s`.

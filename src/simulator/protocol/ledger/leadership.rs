@@ -54,9 +54,13 @@ impl Leadership {
         (length >= HANDOVER).then_some(from)
     }
 
+    /// When the last leader stopped leading, if none has followed.
+    pub fn vacant_since(&self) -> Option<Time> {
+        self.changed_at.filter(|_| self.leaders.is_empty())
+    }
+
     fn longest_vacancy(&self, now: Time) -> (Time, Duration) {
-        let current = self.changed_at.filter(|_| self.leaders.is_empty());
-        let current = current.map(|from| (from, now.since(from)));
+        let current = self.vacant_since().map(|from| (from, now.since(from)));
         current.filter(|(_, length)| *length > self.vacancy.1).unwrap_or(self.vacancy)
     }
 

@@ -118,7 +118,7 @@ fn a_pattern_without_clients_counts_what_it_exists_for() {
             "pattern etcd-election servers=1\nat 3s pause s0\nat 65s resume s0\nuntil 70s",
             "No leader for 6",
         ),
-        ("pattern heartbeat\nuntil 10s", "8 workers are running, and none is declared dead"),
+        ("pattern heartbeat\nuntil 10s", "of the 8 running workers is declared dead"),
         (
             "pattern heartbeat\nat 2s partition r0 | w0..w7\nuntil 10s",
             "8 of 8 running workers are declared dead",

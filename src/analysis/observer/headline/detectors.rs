@@ -1,6 +1,6 @@
 //! What a headline says about a failure detector, whose service is to tell running nodes from dead ones.
 
-use kernel::prose::{agree, count, number};
+use kernel::prose::{count, number};
 use pattern::clients::Detection;
 
 use super::{Cause, Clause, Kind, Tone};
@@ -14,15 +14,12 @@ pub(super) fn mistakes(detection: Detection) -> Option<Clause> {
     (misjudged > 1).then_some(Clause { cause: Cause::Wanted, ..clause })
 }
 
-/// `3 workers are running, and none is declared dead`.
+/// `none of the 3 running workers is declared dead`.
 pub(super) fn accuracy(detection: Detection) -> Option<String> {
     let Detection { noun, verdict, running, misjudged } = detection;
-    let sentence = || {
-        format!(
-            "{} {}, and none is {verdict}",
-            count(running, noun),
-            agree(running, "is running", "are running")
-        )
+    let sentence = || match running {
+        1 => format!("the only running {noun} is not {verdict}"),
+        _ => format!("none of the {} is {verdict}", count(running, &format!("running {noun}"))),
     };
     (running > 0 && misjudged == 0).then(sentence)
 }

@@ -259,6 +259,9 @@ impl Gossip {
             Some(_) => "is running",
         };
         match (self.counts, self.relayed(cluster)) {
+            ([_, _, dead @ (1..)], _) if dead as usize == others => {
+                format!("{name} {state}, and every other member has declared it dead")
+            }
             ([_, _, dead @ (1..)], _) => {
                 format!("{name} {state}, and is considered dead by {dead} of the {others} others")
             }

@@ -25,6 +25,28 @@ fn a_fenced_broker_has_the_time_for_which_it_served() {
 }
 
 #[test]
+fn replication_lag_names_the_replica() {
+    let title = headline("session\nat 5s cut p0-r0\nuntil 14s").title;
+    assert!(title.sentence.ends_with("replication to replica 0 lags by 16 writes"), "{title:?}");
+
+    let title = headline("replication\nat 5s crash n0\nuntil 15s").title;
+    assert!(!title.sentence.contains("lags"), "{title:?}");
+}
+
+#[test]
+fn the_only_time_without_a_leader_is_said_once() {
+    let title = headline("zookeeper-election\nat 4s crash s0\nat 10s crash s1\nuntil 20s").title;
+    assert_eq!(title.sentence, "There has been no leader for 9.08 s");
+}
+
+#[test]
+fn queries_that_stop_behind_a_command_say_so() {
+    let detail = |node: &str| headline(&format!("cqrs\nat 6s crash {node}\nuntil 18s")).detail;
+    assert!(detail("w0").contains("sends no queries"), "{}", detail("w0"));
+    assert!(!detail("r0").contains("sends no queries"), "{}", detail("r0"));
+}
+
+#[test]
 fn a_design_names_the_only_operation_that_fails() {
     let title = |fault: &str| {
         let shop = "design\nload users open 40/s\n  do:\n    75%: shop.browse\n    25%: shop.order\nservice shop\n  \

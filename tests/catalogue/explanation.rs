@@ -235,6 +235,33 @@ fn a_design_tells_its_fault_the_calls_that_fail_and_the_recovery() {
 }
 
 #[test]
+fn a_list_does_not_end_on_an_election_that_has_not_helped() {
+    let last = |lines: &str| sentences(lines).pop().unwrap();
+    assert_eq!(
+        last("pattern kafka\nat 4s crash b0\nat 10s crash b1\nuntil 18s"),
+        "Requests wait, and none succeeds."
+    );
+    assert_eq!(
+        last("pattern zookeeper-election\nat 4s crash s0\nat 10s crash s1\nuntil 20s"),
+        "Candidate 0 steps down."
+    );
+}
+
+#[test]
+fn a_second_outage_of_a_design_follows_the_recovery_from_the_first() {
+    let design = "pattern design\nload users open 20/s\n  do write db\nstore db replicas=3 mode=majority\n\
+                  edge users -> db timeout=300ms\nat 4s crash db0\nat 10s crash db1\nuntil 18s";
+    let scenario = Scenario::parse(&format!("faultline 5\n{design}\n"), ALL).expect("a design");
+    let (sim, _) = export::verdict::run_to(&scenario, &scenario.end()).expect("it runs");
+    let said: Vec<String> =
+        events(&scenario, &*sim).into_iter().map(|event| event.sentence).collect();
+    assert_eq!(
+        said[said.len() - 3..],
+        ["The success rate recovers.", "db1 crashes.", "The success rate falls below 90%."]
+    );
+}
+
+#[test]
 fn a_design_has_the_calls_of_its_harmed_request_as_far_as_they_have_happened() {
     let story = story("ecommerce-order", "No durable saga: paid, but never placed");
     let mut sim = story.start().expect("it starts");

@@ -1,11 +1,13 @@
 //! The list of a design. Its run discards the records, so the events come from its faults and its metrics.
 
+use std::rc::Rc;
+
 use super::harm::stalled_work;
 use super::impact::Impact;
 use super::{EVENTS_MAX, Event, Explanation, Kind, Place, faults, finished, ordered};
 use crate::architecture::scene::Step;
 use crate::narration::Narrator;
-use crate::steps::{FAILING_BELOW, StepKind, of_samples};
+use crate::steps::{FAILING_BELOW, RunStep, StepKind, of_samples};
 use crate::timeline::metrics::{loads, success_rate};
 use kernel::time::Time;
 use pattern::architecture::Architecture;
@@ -54,35 +56,40 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
     let mut outcomes = of_samples(design, sim, scenario.until);
     outcomes.retain(|step| step.at <= sim.now());
     let users = Place::Block(loads(design).first().copied().unwrap_or(0), None);
-    // Of too many events, this one says least, since the headline has the failures too.
-    let has_room =
-        events.iter().filter(|event| event.kind != Kind::Repair).count() < EVENTS_MAX - 1;
-    if let Some(fall) =
-        outcomes.iter().find(|step| step.kind == StepKind::Failure).filter(|_| has_room)
-    {
-        // The chart also counts overdue requests against the success rate, although they may yet succeed.
-        let sample = samples.iter().find(|sample| sample.to == fall.at);
-        let has_failures = |load: &usize| {
-            sample
-                .and_then(|sample| sample.parts.get(*load))
-                .is_some_and(|window| window.failures() > 0)
+    let event_of = |step: &RunStep| {
+        let (kind, sentence) = match step.kind {
+            StepKind::Repair => (Kind::Repair, "the success rate recovers".into()),
+            _ => (Kind::Failure, fall(design, samples, step.at)),
         };
-        let sentence = match loads(design).iter().any(has_failures) {
-            true => format!("the success rate falls below {FAILING_BELOW}%"),
-            false => "requests pile up without a response".into(),
-        };
-        events.push(Event { at: fall.at, kind: Kind::Failure, sentence, place: users.clone() });
-    }
-    if let Some(recovery) = outcomes.last().filter(|step| step.kind == StepKind::Repair) {
-        let sentence = "the success rate recovers".into();
-        events.push(Event { at: recovery.at, kind: Kind::Repair, sentence, place: users });
-    }
+        Event { at: step.at, kind, sentence, place: users.clone() }
+    };
+    // Without the recovery before it, a second outage would seem to be the first one.
+    let ending = match &outcomes[..] {
+        [.., recovery, relapse] if recovery.kind == StepKind::Repair => vec![recovery, relapse],
+        [.., last] if last.kind == StepKind::Repair => vec![last],
+        _ => Vec::new(),
+    };
+    // Of too many events, the first fall says least, since the headline has the failures too.
+    let taken = events.iter().filter(|event| event.kind != Kind::Repair).count();
+    let has_room = taken + ending.len().max(1) < EVENTS_MAX;
+    let first_fall = outcomes.iter().find(|step| step.kind == StepKind::Failure);
+    events.extend(first_fall.filter(|_| has_room).into_iter().chain(ending).map(event_of));
     if outcomes.is_empty()
         && let Some(fault) = events.first().filter(|event| event.kind == Kind::Fault)
     {
         events.extend(stalled_work(sim, &fault.clone()));
     }
     Explanation { events: finished(sim, ordered(sim, events)), bystanders: Vec::new() }
+}
+
+/// The chart also counts overdue requests against the success rate, although they may yet succeed.
+fn fall(design: &Architecture, samples: &[Rc<Sample>], at: Time) -> String {
+    let sample = samples.iter().find(|sample| sample.to == at);
+    let window = |load: &usize| sample?.parts.get(*load);
+    match loads(design).iter().filter_map(window).any(|window| window.failures() > 0) {
+        true => format!("the success rate falls below {FAILING_BELOW}%"),
+        false => "requests pile up without a response".into(),
+    }
 }
 
 /// The numbers of a design's list, for its diagram.

@@ -12,6 +12,9 @@ use run::Sim;
 /// Work that has stood still for this long is not only waiting for a poll.
 const STALL: Duration = Duration::secs(1);
 
+/// With their default timeouts, the patterns replace a leader within this time.
+const ELECTION_MAX: Duration = Duration::secs(3);
+
 /// The harm after the first fault of a pattern's list, unless the list has it already.
 pub(super) fn unsaid(sim: &dyn Sim, events: &[Event]) -> Vec<Event> {
     let Some(fault) = events.iter().find(|event| event.kind == Kind::Fault) else {
@@ -29,6 +32,12 @@ pub(super) fn unsaid(sim: &dyn Sim, events: &[Event]) -> Vec<Event> {
         None if ledger.failures().is_none() => stalled_work(sim, fault),
         None => Vec::new(),
     }
+}
+
+/// Whether no request has been served for longer than an election takes.
+pub(super) fn is_unserved(sim: &dyn Sim) -> bool {
+    let since = ledger::of(&sim.testimony()).gaps(Class::Request).unserved_since();
+    since.is_some_and(|since| sim.now().since(since) > ELECTION_MAX)
 }
 
 /// The end of the last fault, unless another has begun since.

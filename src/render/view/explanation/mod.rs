@@ -179,7 +179,8 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     let mut events =
         roomier.filter(|events| events.len() <= EVENTS_MAX).unwrap_or_else(|| with_room(room));
 
-    // What users got is worth more than the last detail of a request, but an election and a violation need every step.
+    // What users got is worth more than the last detail of a request, but a violation needs every step. So does an
+    // election, unless it would pass for a recovery.
     let outcomes_of = |events: &[Event]| {
         let mut outcomes = harm::unsaid(sim, events);
         if outcomes.is_empty() && gravest(results).is_none() {
@@ -189,7 +190,9 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     };
     let mut outcomes = outcomes_of(&events);
     let is_full = events.len() >= EVENTS_MAX;
-    if is_full && !outcomes.is_empty() && room > THREAD_MIN && !thread.is_self_contained() {
+    let needs_every_step =
+        thread.is_self_contained() && (thread.is_violation() || !harm::is_unserved(sim));
+    if is_full && !outcomes.is_empty() && room > THREAD_MIN && !needs_every_step {
         events = with_room(room - 1);
         outcomes = outcomes_of(&events);
     }

@@ -126,16 +126,21 @@ impl<'a> Thread<'a> {
             (None, None, None) => thread.beginning(),
         }
         if !thread.is_self_contained {
-            thread.takeover();
+            thread.takeover(ledger.leadership().vacant_since());
         }
         thread
     }
 
-    /// Adds the first new leader under the latest faults, which a thread about a request or a later fault does not pass.
-    fn takeover(&mut self) {
+    /// Adds the first new leader under the latest faults, which a thread about a request or a later fault does not pass,
+    /// and the last leader's stepping down if none has followed.
+    fn takeover(&mut self, vacant_since: Option<Time>) {
         let Some((begun, repaired)) = self.incident else { return };
         let points = self.turning_points(begun..repaired.unwrap_or(u32::MAX), begun);
-        if let Some(point) = points.iter().find(|point| point.is_promotion) {
+        let promotion = points.iter().find(|point| point.is_promotion);
+        let demotion = points.iter().find(|point| {
+            point.is_demotion && self.past.get(point.record).map(|made| made.at) == vacant_since
+        });
+        for point in promotion.into_iter().chain(demotion) {
             self.add(Item::Change(point.record), SUBJECT);
         }
     }

@@ -85,7 +85,7 @@ fn head(excerpt: &Excerpt, design: Option<&Architecture>, cause: Option<String>)
     // A caption that still holds takes the second line, as on the page.
     let is_told = sim.now() < captions::own_run_from(excerpt.scenario);
     let note = excerpt.notes().into_iter().rfind(|note| note.at <= sim.now());
-    let reason = cause.map(|cause| format!("Because {cause}")).or_else(|| {
+    let reason = cause.map(|cause| format!("This is because {cause}")).or_else(|| {
         narration::reason(excerpt.scenario, sim, &results, sim.figure().as_ref(), design)
     });
     let lines = match note {

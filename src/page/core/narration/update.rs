@@ -104,7 +104,7 @@ impl Pane {
             caption = Caption { text: invitation.into(), source: Source::Note, ..caption };
         }
         match (caption.source, self.tested_cause()) {
-            (Source::Live, Some(cause)) => caption.text = format!("Because {cause}"),
+            (Source::Live, Some(cause)) => caption.text = format!("This is because {cause}"),
             (Source::Live, None) => {
                 let live = &mut self.narration.live;
                 caption.text = live.sentence(&mut self.session, playing_ms).into();

@@ -85,7 +85,8 @@ impl Labels {
                 && let Some(number) = label.strip_prefix(&format!("{role} "))
                 && let Some(merged) = with_one_noun(out, role)
             {
-                return *out = merged + number;
+                *out = merged + number;
+                return;
             }
             let has_article = out.ends_with(" the ") || out == "The ";
             // A service such as `payments` or `orders` has a proper name: “the payments is slow” is no English.

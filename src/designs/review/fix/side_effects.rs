@@ -155,7 +155,9 @@ impl Comparison<'_> {
         let Comparison { goal, before, .. } = self;
         let own = self.own_finding();
         // Two causes can do the same damage, as a dual write and a lossy failover do. A second diagnosis tells them apart.
-        if let Some(same) = self.kept_finding().filter(|_| self.remaining_damage().is_none()) {
+        if let Some(same) =
+            self.successor(FindingId::eq).filter(|_| self.remaining_damage().is_none())
+        {
             return Some(format!(
                 "a review still has the finding, with {}",
                 self.describe(same.cell)
@@ -228,7 +230,7 @@ impl Comparison<'_> {
         SideEffects {
             faults: singles.iter().filter(|fault| self.is_in_next_review(fault)).count() as u64,
             was_finding: own.is_some(),
-            keeps_id: self.kept_finding().is_some(),
+            keeps_id: self.successor(FindingId::eq).is_some(),
             still_listed: self.still_listed(),
             added: caused.iter().map(name).chain(from_settings).collect(),
             uncovered: uncovered.iter().map(name).collect(),
@@ -248,16 +250,15 @@ impl Comparison<'_> {
         Some((self.after.example(&damage.cell)?.0, damage.property))
     }
 
-    /// A cell of the new review with the id of the finding that is being repaired.
-    fn kept_finding(&self) -> Option<Diagnosis<'_>> {
+    /// A cell of the new review whose id stands in a relation to that of the finding that is being repaired.
+    fn successor(&self, is_related: fn(&FindingId, &FindingId) -> bool) -> Option<Diagnosis<'_>> {
         let own = of_diagnosis(&self.own_finding()?);
-        findings(self.after).find(|found| of_diagnosis(found) == own)
+        findings(self.after).find(|found| is_related(&of_diagnosis(found), &own))
     }
 
     /// A finding about failed requests also lists the slow ones, so it outlives a repair of their latency alone.
     fn still_listed(&self) -> Option<String> {
-        let own = of_diagnosis(&self.own_finding()?);
-        let found = findings(self.after).find(|found| covers(&of_diagnosis(found), &own))?;
+        let found = self.successor(covers)?;
         let (_, promise) = self.after.plan.properties[found.property];
         Some(format!("“{promise}” breaks with {}", self.describe(found.cell)))
     }

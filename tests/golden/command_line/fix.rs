@@ -32,7 +32,7 @@ fn the_report_does_not_depend_on_threads() {
         report.contains("\n   Change: service api on pay: add to accounts atomically"),
         "{report}"
     );
-    assert!(report.contains("Held in 5 of 5 runs with fresh seeds."), "{report}");
+    assert!(report.contains("The promise held in 5 of 5 runs with fresh seeds."), "{report}");
     assert_eq!(report, fix(&["--all", "--threads", "3"]));
 }
 

@@ -165,7 +165,7 @@ impl Repair {
 
     /// How many runs support it.
     pub fn support(&self) -> String {
-        self.support_after("Held")
+        self.support_after("The promise held")
     }
 
     pub(super) fn support_after(&self, opening: &str) -> String {
@@ -219,7 +219,7 @@ impl Repair {
         // Expected outages break it too, so a count of the rest would be too low.
         let faults = prose::list(&remaining[..remaining.len().min(NAMED_FAULTS)]);
         let rest = if remaining.len() > NAMED_FAULTS { ", among other faults" } else { "" };
-        let breaks = format!("“{}” still breaks with {faults}{rest}", self.promise);
+        let breaks = format!("“{}” can still break with {faults}{rest}", self.promise);
         Some(match other_cause {
             None => breaks,
             Some(cause) if remaining.len() == 1 => format!("{breaks}, because {cause}"),

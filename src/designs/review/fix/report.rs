@@ -182,7 +182,8 @@ impl Report {
         let is_common = others
             .iter()
             .all(|other| other.runs == first.runs && other.undecided == first.undecided);
-        is_common.then(|| first.support_after(if others.is_empty() { "Held" } else { "Each held" }))
+        let opening = if others.is_empty() { "The promise held" } else { "Each held" };
+        is_common.then(|| first.support_after(opening))
     }
 
     /// The changes that are no repair, in one sentence.

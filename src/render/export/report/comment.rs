@@ -164,7 +164,7 @@ fn bullets(items: &[String], names: &Names) -> String {
 
 fn details(entry: &ReportEntry, names: &Names) -> String {
     let mut lines = Vec::new();
-    for Fact { label, text, code, steps, remark } in outline::facts(entry) {
+    for Fact { label, text, code, steps, remarks } in outline::facts(entry) {
         lines.push(format!("- **{label}:** {}", prose(&text, names)).trim_end().into());
         lines.extend(
             steps.iter().map(|(label, step)| format!("  - {label}: {}", prose(step, names))),
@@ -172,7 +172,7 @@ fn details(entry: &ReportEntry, names: &Names) -> String {
         if !code.is_empty() {
             lines.extend(fenced("text", &code).lines().map(|line| format!("  {line}")));
         }
-        lines.extend((!remark.is_empty()).then(|| format!("  {}", prose(&remark, names))));
+        lines.extend(remarks.iter().map(|remark| format!("  - {}", prose(remark, names))));
     }
     lines.push(format!("- **Id:** {}", escape(&entry.ids.join(" "))));
     lines.join("\n")

@@ -154,7 +154,7 @@ impl Main<'_> {
             entry.number,
             self.title(entry)
         )?;
-        for Fact { label, text, code, steps, remark } in outline::facts(entry) {
+        for Fact { label, text, code, steps, remarks } in outline::facts(entry) {
             write!(f, "<dt>{label}</dt><dd>{}", self.prose(&text))?;
             if !code.is_empty() {
                 self.part(f, &Part::Code(code))?;
@@ -162,7 +162,7 @@ impl Main<'_> {
             for (label, step) in steps {
                 write!(f, "<div><b>{label}:</b> {}</div>", self.prose(&step))?;
             }
-            if !remark.is_empty() {
+            for remark in remarks {
                 write!(f, "<small>{}</small>", self.prose(&remark))?;
             }
             writeln!(f, "</dd>")?;

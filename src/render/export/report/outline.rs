@@ -29,8 +29,8 @@ pub struct Fact {
     pub code: Vec<String>,
     /// Lines with labels of their own.
     pub steps: Vec<(&'static str, String)>,
-    /// What follows the code.
-    pub remark: String,
+    /// What follows the code, a line each.
+    pub remarks: Vec<String>,
 }
 
 /// The sections after the summary, without the empty ones.
@@ -91,7 +91,7 @@ pub fn facts(entry: &ReportEntry) -> Vec<Fact> {
         Some(Remedy::NotFound(sentences)) => fact("Repair", sentences.join(" ")),
         Some(Remedy::Found { headline, edits, remarks }) => Fact {
             code: edits.clone(),
-            remark: remarks.join(" "),
+            remarks: remarks.clone(),
             ..fact("Repair", format!("{headline}."))
         },
     };

@@ -156,7 +156,10 @@ fn priority(entries: &[ReportEntry], table: &Table) -> String {
         [] => "No finding is open.".into(),
         [only] => format!("Open: {}.", only.title),
         [first, ..] => {
-            format!("The most serious of {}: {}.", count(open.len(), "open finding"), first.title)
+            // What rests on a guess comes last, however serious it is.
+            let is_ranked_by_harm = open.iter().all(|entry| entry.basis.is_none());
+            let rank = if is_ranked_by_harm { "most serious" } else { "first" };
+            format!("The {rank} of {}: {}.", count(open.len(), "open finding"), first.title)
         }
     }
 }

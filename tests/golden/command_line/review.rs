@@ -40,7 +40,7 @@ fn the_report_is_a_list_of_findings() {
 1 finding from 31 single faults.
 
 1. my_api is a single point of failure
-   50 requests from users fail, in a period of 5 s; 110 with my_api killed.
+   50 requests from users fail, spread over about 5 s; 110 with my_api killed.
    Because my_api has only one node, and nothing stands in for it.
 ";
     assert!(text.starts_with(start), "{text}");

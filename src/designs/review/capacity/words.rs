@@ -227,7 +227,7 @@ impl Report {
         let mut sentences = Vec::new();
         if !found.fatal.is_empty() {
             sentences.push(format!(
-                "With {} down, not even {} holds.",
+                "With {} down, it cannot even sustain {}.",
                 either(&found.fatal, LISTED),
                 found.lightest
             ));

@@ -18,7 +18,7 @@ use super::run::Run;
 use super::survey::POLL;
 use super::toll::{Lapse, Toll};
 
-/// The requests of one run that break a promise. It is displayed as a clause: `212 requests from users fail, in a period of 5 s`.
+/// The requests of one run that break a promise. It is displayed as a clause: `212 requests from users fail, spread over about 5 s`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Size {
     /// Their number.
@@ -139,7 +139,7 @@ impl fmt::Display for Size {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.clause)?;
         if let Some(duration) = self.duration {
-            write!(f, ", in a period of {}", prose::duration(duration))?;
+            write!(f, ", spread over about {}", prose::duration(duration))?;
         }
         f.write_str(if self.is_ongoing { ", until the run ends" } else { "" })
     }

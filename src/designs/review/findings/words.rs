@@ -125,18 +125,16 @@ pub fn expected(table: &Table, cells: Vec<Cell>) -> Option<Folded> {
         }
     }
 
-    let whole = format!(
-        "the fault takes out all of a part that requests need ({})",
-        either(&names, LISTED_IN_FULL)
-    );
-    let primary = "a primary is slow or returns errors, which triggers no failover";
+    let whole =
+        format!("takes out all of a part that requests need ({})", either(&names, LISTED_IN_FULL));
+    let primary = "makes a primary slow or return errors, which triggers no failover";
     let reasons = match (names.is_empty(), gray) {
         (_, 0) => whole,
         (true, _) => primary.into(),
         (false, _) => format!("{whole}, or {primary}"),
     };
     let sentence = format!(
-        "{}{}, without a finding: a promise breaks while {reasons}.",
+        "{}{}, without a finding: each is a fault that {reasons}.",
         count(cells.len(), "expected outage"),
         proviso(plan)
     );
@@ -197,8 +195,13 @@ pub fn also(table: &Table, others: &[Cell]) -> Option<String> {
     by_key(&mut others, |cell| {
         table.faults(cell.experiment).iter().all(|fault| Mode::ALL.contains(&fault.mode)).into()
     });
-    (!others.is_empty())
-        .then(|| format!("Also with {}{}.", faults(table, &others), proviso(&table.plan)))
+    (!others.is_empty()).then(|| {
+        format!(
+            "Other faults with this finding: {}{}.",
+            faults(table, &others),
+            proviso(&table.plan)
+        )
+    })
 }
 
 /// A finding as a line of the weakness that it restates.

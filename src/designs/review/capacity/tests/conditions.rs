@@ -37,7 +37,7 @@ fn an_outage_that_breaks_any_load_does_not_hide_the_others() {
     assert_near(found.worst.as_ref().unwrap().1.holds, 2.0 / 0.020);
     assert!(
         report.sentences()[2]
-            .starts_with("With db0 down, not even 20/s holds. With another replica down: ")
+            .starts_with("With db0 down, it cannot even sustain 20/s. With another replica down: ")
     );
 }
 

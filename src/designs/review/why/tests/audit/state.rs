@@ -285,7 +285,8 @@ impl Auditor<'_> {
                             .of_request(doubt.request)
                             .any(|other| other.is_call() && other.start >= at)
                 );
-                require!(doubt.is_retried || !is_followed);
+                // A caller whose attempts all fail gives up too.
+                require!(doubt.is_retried || !is_followed || call.error.is_some());
             }
             Effects::Unfinished { node, request, ref operation, ref goal, after } => {
                 let mut own = log

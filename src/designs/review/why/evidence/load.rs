@@ -39,7 +39,12 @@ pub enum Calls {
     /// A request waits for a block that a fault has slowed down, through these blocks.
     WaitsFor { path: Vec<BlockId>, request: u32 },
     /// A repeated request waits for the first one with its idempotency key.
-    AwaitsOriginal { block: BlockId, request: u32 },
+    AwaitsOriginal {
+        block: BlockId,
+        request: u32,
+        /// Whether the first attempt has crashed, and left its claim of the key behind.
+        is_orphaned: bool,
+    },
     /// A lookup waits for another caller to fill the entry.
     AwaitsFill { cache: BlockId, key: u32 },
 }

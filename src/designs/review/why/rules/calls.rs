@@ -65,22 +65,37 @@ pub fn many_calls(run: &Run, span: SpanRef, call: SpanRef, pace: Pace) -> Findin
     Calls::Many { edge: run.edge_of(call), request: span.request(), calls, pace }.at(span.start)
 }
 
-/// A repeated request has done nothing yet, or claims its idempotency key, while the first one runs.
+/// A repeated request has done nothing yet, or claims its idempotency key, while the first one runs. The claim of an
+/// attempt that has crashed stays until it expires.
 pub fn awaits_original<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>> {
     let &Question::Wait(Piece { wait, span, from, to }) = question else { return None };
+    let is_claim = |call: SpanRef| call.operation.kind() == OperationKind::ClaimKey;
     let repeated = match wait {
-        Wait::Call(_) if span.operation.kind() == OperationKind::ClaimKey => span.parent()?,
+        Wait::Call(_) if is_claim(span) => span.parent()?,
         Wait::Work if span.activities.is_empty() => span,
         _ => return None,
     };
 
     let block = run.block_of(repeated);
     run.system.service(block)?;
-    let original = span.trace.refs().take(repeated.index).find(|other| {
-        other.callee().is_none() && other.operation == repeated.operation && other.is_open(from)
-    })?;
-    let finding = Calls::AwaitsOriginal { block, request: span.request() }.at(repeated.start);
-    Some(Answer::from(finding).asks([Question::delay(original, from, to)]))
+    let earlier = || {
+        let spans = span.trace.refs().take(repeated.index);
+        spans.filter(|other| other.callee().is_none() && other.operation == repeated.operation)
+    };
+    let waits_too =
+        |other: &SpanRef| other.children().any(|call| is_claim(call) && call.is_open(from));
+    let holder = earlier().find(|other| other.is_open(from) && !waits_too(other));
+    let crashed = earlier().find(|other| has_died(run, *other) && other.end <= from);
+
+    let (is_orphaned, next) = match crashed.filter(|_| is_claim(span) && holder.is_none()) {
+        Some(crashed) => (true, Question::Failure(crashed)),
+        None => {
+            let original = holder.or_else(|| earlier().find(|other| other.is_open(from)))?;
+            (false, Question::delay(original, from, to))
+        }
+    };
+    let finding = Calls::AwaitsOriginal { block, request: span.request(), is_orphaned };
+    Some(Answer::from(finding.at(repeated.start)).asks([next]))
 }
 
 /// A lookup in a cache with a single flight lasts as long as the call of another that has missed.

@@ -120,6 +120,10 @@ impl Writer<'_> {
                 say!("requests wait for {} along {}", self.block(to), names.join(" → "))
                     .note(self.timeout(Edge { from, to }))
             }
+            Calls::AwaitsOriginal { block, is_orphaned: true, .. } => say!(
+                "a retry waits at {} for the idempotency key that a crashed attempt has claimed",
+                self.block(block)
+            ),
             Calls::AwaitsOriginal { block, .. } => {
                 say!("a repeated request waits at {} for its first attempt", self.block(block))
                     .note(clause!("both have the same idempotency key"))

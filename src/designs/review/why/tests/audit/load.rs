@@ -8,6 +8,7 @@ use pattern::telemetry::{OperationKind, Reason};
 use pattern::tracing::{Activity, Change, Effect};
 
 use super::log::Entry;
+use super::state::has_died;
 use super::{Auditor, Check, require, share, tally};
 use crate::why::evidence::*;
 
@@ -197,12 +198,13 @@ impl Auditor<'_> {
                     );
                 }
             }
-            Calls::AwaitsOriginal { block, request } => {
+            Calls::AwaitsOriginal { block, request, is_orphaned } => {
                 let own = || log.served(block).filter(|entry| entry.request == Some(request));
-                require!(
-                    own().any(|entry| entry.start == at)
-                        && own().filter(|entry| entry.is_open(at)).count() > 1
-                );
+                require!(own().any(|entry| entry.start == at));
+                require!(match is_orphaned {
+                    true => own().any(|entry| entry.start < at && has_died(entry)),
+                    false => own().filter(|entry| entry.is_open(at)).count() > 1,
+                });
             }
             Calls::AwaitsFill { cache, key } => {
                 let lookups = || log.served(cache).filter(|entry| entry.key == Some(key));

@@ -21,7 +21,7 @@ fn is_processed(entry: &Entry) -> bool {
     matches!(entry.error, None | Some(Reason::Rejected | Reason::Duplicate))
 }
 
-fn has_died(entry: &Entry) -> bool {
+pub(super) fn has_died(entry: &Entry) -> bool {
     matches!(entry.error, Some(Reason::Crashed | Reason::Reset))
 }
 

@@ -129,7 +129,10 @@ fn the_loss_of_a_region_that_has_a_standby_is_not_called_expected() {
 store db like=postgres replicas=2 region=east,west\nedge users -> db timeout=200ms\npromise 95% of users succeed\n",
     );
     let sentence = findings.expected.unwrap().sentence;
-    assert!(sentence.contains("requests need (db), or makes a primary slow"), "{sentence}");
+    assert!(
+        sentence.contains("(db), or the calls to it; or that makes a primary slow"),
+        "{sentence}"
+    );
 }
 
 #[test]

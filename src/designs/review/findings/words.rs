@@ -125,13 +125,15 @@ pub fn expected(table: &Table, cells: Vec<Cell>) -> Option<Folded> {
         }
     }
 
-    let whole =
-        format!("takes out all of a part that requests need ({})", either(&names, LISTED_IN_FULL));
+    let whole = format!(
+        "strikes all of a part that requests need ({}), or the calls to it",
+        either(&names, LISTED_IN_FULL)
+    );
     let primary = "makes a primary slow or return errors, which triggers no failover";
     let reasons = match (names.is_empty(), gray) {
         (_, 0) => whole,
         (true, _) => primary.into(),
-        (false, _) => format!("{whole}, or {primary}"),
+        (false, _) => format!("{whole}; or that {primary}"),
     };
     let sentence = format!(
         "{}{}, without a finding: each is a fault that {reasons}.",

@@ -267,19 +267,22 @@ impl Report {
         let within = burst
             .allowance
             .map_or(String::new(), |allowance| format!(" within {}", exact_duration(allowance)));
-        let otherwise =
-            if burst.allowance.is_some() { "it does not" } else { "it stays overloaded" };
+        // Only the success rate has to recover within an allowance. A backlog may take longer.
+        let (subject, otherwise) = match burst.allowance {
+            Some(_) => ("the success rate", "it does not"),
+            None => ("it", "it stays overloaded"),
+        };
         match (burst.recovers, burst.stuck) {
             (Some(load), None) => {
-                format!("{cause}, it recovers{within}, even if {load} keep arriving.")
+                format!("{cause}, {subject} recovers{within}, even if {load} keep arriving.")
             }
             (Some(load), Some(stuck)) => format!(
-                "{cause}, it recovers{within} at up to {load}{}; at {stuck}, {otherwise}.",
+                "{cause}, {subject} recovers{within} at up to {load}{}; at {stuck}, {otherwise}.",
                 self.shortfall(load)
             ),
             (None, stuck) => {
                 format!(
-                    "{cause}, it does not recover{within} at {}, the lowest load tried.",
+                    "{cause}, {subject} does not recover{within} at {}, the lowest load tried.",
                     stuck.unwrap_or_default()
                 )
             }

@@ -49,7 +49,11 @@ impl Size {
         let Impact { requests, hanging, first, last, .. } = *impact;
         let s = agree(requests, "s", "");
         let fate = match impact.limit.map(Duration) {
-            Some(limit) => format!("take{s} longer than {}", prose::exact_duration(limit)),
+            Some(limit) => {
+                // A request that fails misses the limit too.
+                let are = agree(requests, "is", "are");
+                format!("{are} not served within {}", prose::exact_duration(limit))
+            }
             None if hanging == 0 => format!("fail{s}"),
             None if hanging == requests => format!("get{s} no response"),
             None => "fail or get no response".into(),

@@ -190,7 +190,9 @@ pub(super) fn faults(table: &Table) -> Vec<FaultResult> {
         let runs = count(cell.runs, "run");
         let mut result = match cell.outcome() {
             Outcome::Held => format!("No violation in {runs}"),
-            Outcome::Undecided => format!("Undecided in {} of {runs}", cell.undecided),
+            Outcome::Undecided => {
+                format!("A promise is still undecided at the end of {} of {runs}", cell.undecided)
+            }
             _ => violations(table, cell),
         };
         let impacts =
@@ -200,7 +202,8 @@ pub(super) fn faults(table: &Table) -> Vec<FaultResult> {
             failed.max_by_key(|impact| impact.requests).filter(|_| cell.broken == 0)
         {
             let verb = if worst.hanging > 0 { "failed or got no response" } else { "failed" };
-            result += &format!(", but {} {verb}", count(worst.requests, "request"));
+            let run = if cell.runs > 1 { " in the worst run" } else { "" };
+            result += &format!(", but {} {verb}{run}", count(worst.requests, "request"));
         }
         let (plan, faults) = (&table.plan, table.faults(cell.experiment));
         let (judged, unjudged): (Vec<usize>, Vec<usize>) =

@@ -191,8 +191,8 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     let mut outcomes = outcomes_of(&events);
     let is_full = events.len() >= EVENTS_MAX;
     let needs_every_step =
-        thread.is_self_contained() && (thread.is_violation() || !harm::is_unserved(sim));
-    if is_full && !outcomes.is_empty() && room > THREAD_MIN && !needs_every_step {
+        || thread.is_self_contained() && (thread.is_violation() || !harm::is_unserved(sim));
+    if is_full && !outcomes.is_empty() && room > THREAD_MIN && !needs_every_step() {
         events = with_room(room - 1);
         outcomes = outcomes_of(&events);
     }

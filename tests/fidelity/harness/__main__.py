@@ -83,6 +83,9 @@ def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     with multiprocessing.get_context("fork").Pool(args.jobs, maxtasksperchild=1) as pool:
         recorded = pool.starmap(measure, runs, chunksize=1)
+        # An idle worker can miss the signal with which the pool would end it, and wait forever.
+        pool.close()
+        pool.join()
     if not all(recorded):
         sys.exit(f"{recorded.count(False)} of {len(runs)} runs could not be recorded.")
 

@@ -103,9 +103,11 @@ impl Backlog {
         if self.noun != REPLICA_UPDATE {
             return None;
         }
-        let lanes = || self.lanes.iter().map(|(key, lane)| (NodeId(*key as u16), lane.size()));
-        let lag = |replica| lanes().filter(|(id, _)| *id == replica).map(|(_, size)| size).sum();
-        lanes().map(|(id, _)| (id, lag(id))).min_by_key(|(id, lag)| (Reverse(*lag), id.0))
+        let mut lags: VecMap<NodeId, u64> = VecMap::default();
+        for (key, lane) in self.lanes.iter() {
+            *lags.get_or_insert_with(NodeId(*key as u16), || 0) += lane.size();
+        }
+        lags.iter().copied().min_by_key(|(id, lag)| (Reverse(*lag), id.0))
     }
 
     pub(super) fn set_held(&mut self, now: Time, lane: u32, holder: NodeId, size: u64) {

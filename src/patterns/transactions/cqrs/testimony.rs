@@ -21,10 +21,12 @@ pub(super) fn give(rules: &Cqrs, evidence: &Evidence<Cqrs>, testimony: &mut Test
 /// The read models could answer, but each client makes one request at a time.
 fn are_queries_held_up(rules: &Cqrs, evidence: &Evidence<Cqrs>) -> bool {
     let cluster = evidence.cluster;
-    let mut clients = cluster.ids().filter_map(|id| match cluster.node(id) {
+    let clients = cluster.ids().filter_map(|id| match cluster.node(id) {
         Some(Node::Client(client)) => Some(client),
         _ => None,
     });
+    let mut clients = clients.peekable();
     cluster.node(rules.writer()).is_none()
+        && clients.peek().is_some()
         && clients.all(|client| client.waiting().is_some_and(|request| request.event.is_some()))
 }

@@ -218,7 +218,7 @@ impl Path {
 
     /// A rectangle with round corners.
     pub fn rounded(area: Rect, radius: f64) -> Path {
-        let radius = radius.min(area.width() / 2.0).min(area.height() / 2.0);
+        let radius = radius.min(area.width() / 2.0).min(area.height() / 2.0).max(0.0);
         let (across, down) = (area.width() - 2.0 * radius, area.height() - 2.0 * radius);
         let (start, r) = (point(area.left + radius, area.top), tenths(radius));
         let (across, down) = (tenths(across.abs()), tenths(down.abs()));

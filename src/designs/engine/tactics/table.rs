@@ -131,7 +131,7 @@ remedies! {
         "Take dead replicas of {to} out quickly with health checks"
         "The remaining replicas get more load." "A health check tells a broken replica from a busy one.";
     REDISPATCH "redispatch" "load-balancer/health-checks" Edits(redundancy::redispatch)
-        "Retry a failed or silent call at another replica of {to}"
+        "Give up early on a failing or silent replica of {to}, and retry the call at another one"
         "The retry starts only when the first attempt has failed or timed out, so that timeout must be well below the caller's." "The other replicas have room for the retries.";
     EJECTION "ejection" "load-balancer/fast-failure" Edits(redundancy::ejection)
         "Eject a replica of {to} that keeps failing or timing out"

@@ -294,6 +294,8 @@ pub struct Detection {
     /// How many of them run, and how many of those have that verdict all the same.
     pub running: usize,
     pub misjudged: usize,
+    /// The node that has crashed last, and when all that watch it had reached the verdict, if they have.
+    pub detected: Option<(NodeId, Time)>,
 }
 
 /// Says why no waiting request can succeed now, as a clause after “since”: `no majority is connected`. A pattern calls

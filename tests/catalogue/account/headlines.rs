@@ -34,6 +34,54 @@ fn replication_lag_names_the_replica() {
 }
 
 #[test]
+fn a_detector_has_its_detection_time() {
+    let title = |lines: &str| headline(lines).title.sentence;
+    // Rounds end every 500 ms, and the third without a heartbeat gives the verdict.
+    let detected = title("heartbeat\nat 4s crash w2\nuntil 10s");
+    assert!(detected.starts_with("The crash of worker 2 was detected within 1.5 s"), "{detected}");
+
+    for lines in ["swim\nat 4s crash n7\nuntil 24s", "phi-accrual\nat 14s crash n0\nuntil 24s"] {
+        assert!(title(lines).contains("was detected within"), "{}", title(lines));
+    }
+    // In the first run, only some members know so far.
+    for lines in [
+        "swim\nat 4s crash n7\nuntil 10.7s",
+        "heartbeat\nat 4s crash w2\nat 4.6s restart w2\nuntil 10s",
+    ] {
+        assert!(!title(lines).contains("detected"), "{}", title(lines));
+    }
+}
+
+#[test]
+fn a_failover_has_its_time_if_the_fault_has_struck_the_leader() {
+    let title = |lines: &str| headline(lines).title.sentence;
+    assert_eq!(
+        title("split-brain\nat 4s partition n0 n1 | n2 n3 n4\nat 10s heal\nuntil 16s"),
+        "1 of 40 requests failed, and n2 needed 348 ms to take over"
+    );
+    let without_leader = "split-brain\nat 4s partition n3 n4 | n0 n1 n2\nuntil 16s";
+    assert!(!title(without_leader).contains("take over"), "{}", title(without_leader));
+}
+
+#[test]
+fn a_few_long_waits_are_not_told_as_a_mean() {
+    let title = headline("replication\nat 5s crash n0\nuntil 15s").title;
+    assert_eq!(title.sentence, "30 requests succeeded, but the slowest took 393 ms");
+}
+
+#[test]
+fn one_client_that_is_locked_out_is_named() {
+    let title = headline("lease\nat 5s cut c0-s0\nuntil 18s").title;
+    assert_eq!(
+        title.sentence,
+        "A request of client 0 has waited for 12.7 s, while others were served"
+    );
+
+    let title = headline("lease clients=1\nat 5s cut c0-s0\nuntil 18s").title;
+    assert!(!title.sentence.contains("others"), "{title:?}");
+}
+
+#[test]
 fn the_only_time_without_a_leader_is_said_once() {
     let title = headline("zookeeper-election\nat 4s crash s0\nat 10s crash s1\nuntil 20s").title;
     assert_eq!(title.sentence, "There has been no leader for 9.08 s");

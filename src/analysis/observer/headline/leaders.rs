@@ -1,4 +1,4 @@
-//! What a headline says where nobody makes requests, and the service is a leader.
+//! What a headline says about leaders, above all where nobody makes requests, and the service is a leader.
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
@@ -7,6 +7,7 @@ use kernel::time::Duration;
 use pattern::ledger::{HANDOVER, LeaderTimes, Ledger};
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult, count};
+use run::faults::{self, Target};
 
 use super::{Cause, Clause, Kind, Tone};
 
@@ -43,6 +44,24 @@ pub(super) fn tenure(sim: &dyn Sim, ledger: &Ledger) -> Option<String> {
 pub(super) fn overlap(sim: &dyn Sim, ledger: &Ledger) -> Option<String> {
     let times = times(sim, ledger).filter(|times| times.several > Duration::ZERO)?;
     Some(format!("leaders overlapped for {}", prose::duration(times.several)))
+}
+
+/// `n2 needed 347 ms to take over`, after the latest fault that has struck the only leader.
+pub(super) fn takeover(sim: &dyn Sim, ledger: &Ledger) -> Option<String> {
+    faults::of(sim).iter().rev().find_map(|fault| {
+        let (leader, successor) = ledger.leadership().succession(fault.from)?;
+        let is_struck =
+            |node| fault.target == Target::Node(node) || fault.cut_off(sim).contains(&node);
+        let role = |node: NodeId| sim.roles()[node.index()];
+        let is_takeover = is_struck(leader)
+            && !is_struck(successor.leader)
+            && role(leader) == role(successor.leader)
+            && fault.lasts_at(successor.from);
+
+        let delay = prose::duration(successor.from.since(fault.from));
+        is_takeover
+            .then(|| format!("{} needed {delay} to take over", sim.names().of(successor.leader)))
+    })
 }
 
 fn share(part: Duration, times: LeaderTimes) -> String {

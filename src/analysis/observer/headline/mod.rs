@@ -26,6 +26,7 @@ use kernel::host::Status;
 use kernel::ids::RecordId;
 use kernel::order::by_key;
 use kernel::prose::capital;
+use kernel::time::Duration;
 use pattern::clients::obstacle_in;
 use pattern::labels::Labels;
 use pattern::ledger;
@@ -276,9 +277,11 @@ impl Headline {
             broken_promise,
             damage,
             durability,
+            longest_wait: Duration(service.longest_wait),
             is_withstood,
             is_laggard_down: laggard.is_some_and(|(id, _)| sim.node(id).status == Status::Down),
             is_failure_a_violation,
+            detection_time: testimony.detection.and_then(|it| detectors::detection_time(sim, it)),
             lasted: broken.and_then(|(_, found)| found.lasted),
         };
         let title = Title::of(&clauses, &situation);

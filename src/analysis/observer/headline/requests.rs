@@ -146,8 +146,15 @@ pub(super) fn pause(sim: &dyn Sim, ledger: &Ledger) -> Option<Duration> {
     (is_under_fault && is_unusual).then(|| gap.length())
 }
 
-/// The mean latency before the first fault and under the faults, if it has risen by a third or more.
-pub(super) fn slowdown(sim: &dyn Sim, ledger: &Ledger) -> Option<[Duration; 2]> {
+pub(super) struct Slowdown {
+    /// The mean latency before the first fault, and under the faults.
+    pub means: [Duration; 2],
+    /// Whether at least a quarter of the requests under the faults fell into slow intervals.
+    pub is_widespread: bool,
+}
+
+/// The rise of the mean latency under the faults, if it is a third or more.
+pub(super) fn slowdown(sim: &dyn Sim, ledger: &Ledger) -> Option<Slowdown> {
     let episodes = faults::of(sim);
     let first_fault = episodes.first()?.from;
     let series = ledger.series();
@@ -158,8 +165,20 @@ pub(super) fn slowdown(sim: &dyn Sim, ledger: &Ledger) -> Option<[Duration; 2]> 
     };
 
     let before = mean(&|at| at + series.width() <= first_fault)?;
-    let during = mean(&|at| episodes.iter().any(|episode| episode.lasts_at(at)))?;
-    (during.0 * 3 >= before.0 * 4 && during > before + SLOWDOWN_MIN).then_some([before, during])
+    let is_under_fault = |at: Time| episodes.iter().any(|episode| episode.lasts_at(at));
+    let during = mean(&is_under_fault)?;
+    let is_slower =
+        |latency: Duration| latency.0 * 3 >= before.0 * 4 && latency > before + SLOWDOWN_MIN;
+
+    let (mut served, mut slowed) = (0, 0);
+    for (_, slot) in series.slots().filter(|(at, slot)| is_under_fault(*at) && slot.served > 0) {
+        served += slot.served;
+        if is_slower(Duration(slot.latency.0 / u64::from(slot.served))) {
+            slowed += slot.served;
+        }
+    }
+    is_slower(during)
+        .then_some(Slowdown { means: [before, during], is_widespread: slowed * 4 >= served })
 }
 
 /// Whether a request has been served that was wanted after all faults in force had begun.

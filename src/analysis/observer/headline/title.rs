@@ -44,6 +44,8 @@ pub(super) struct Situation<'a> {
     pub broken_promise: Option<&'a str>,
     pub damage: Option<GravestDamage>,
     pub durability: Durability,
+    /// The latency of the slowest request that was served.
+    pub longest_wait: Duration,
     /// Whether the system works under the faults in force.
     pub is_withstood: bool,
     /// Whether the replica that lags most is down, so that its lag only repeats the fault.
@@ -52,6 +54,8 @@ pub(super) struct Situation<'a> {
     pub is_failure_a_violation: bool,
     /// For how long that violation has lasted, if it is over.
     pub lasted: Option<Duration>,
+    /// How long a failure detector took for the latest crash, as a clause.
+    pub detection_time: Option<String>,
 }
 
 impl Title {
@@ -163,6 +167,12 @@ fn of_promise(promise: &str, clauses: &[Clause], run: &Situation) -> Option<Titl
     let sentence = if *total == 1 { message.clone() } else { format!("{damage}: {message}") };
     let verdict = match failures {
         Some(failures) => format!("{verdict}; {}", failures.title.sentence),
+        None if *total == 1 => {
+            format!(
+                "{verdict}; once in {}",
+                prose::count(run.ledger.outcomes().requests, "request")
+            )
+        }
         None => verdict.clone(),
     };
     Some(Title { sentence, verdict }.finished(run))
@@ -185,9 +195,31 @@ fn opening(first: &Clause, run: &Situation) -> Title {
             };
             format!("{} succeeded{price}", prose::count(succeeded, "request"))
         }
+        Kind::Waiting if first.size == Some(1) => lone_wait(run).unwrap_or(sentence),
+        Kind::Well => match &run.detection_time {
+            Some(detection_time) => format!("{detection_time}, and {sentence}"),
+            None => sentence,
+        },
         _ => sentence,
     };
     Title { sentence, verdict }
+}
+
+/// `a request of client 0 has waited for 12.7 s, while others were served`, if the wait has not held those up.
+fn lone_wait(run: &Situation) -> Option<String> {
+    let Situation { sim, ledger, .. } = *run;
+    let oldest = ledger.waiting().min_by_key(|request| request.since)?;
+    let overdue_at = oldest.since + ledger.overdue_after();
+    let are_others_served =
+        ledger.series().slots().any(|(at, slot)| at > overdue_at && slot.served > 0);
+    // The client of a design is a whole load, whose name would single nothing out.
+    if sim.language().is_some() || !are_others_served {
+        return None;
+    }
+
+    let (client, wait) = (sim.names().of(oldest.client), sim.now().since(oldest.since));
+    let wait = prose::duration(wait);
+    Some(format!("a request of {client} has waited for {wait}, while others were served"))
 }
 
 /// A duration that is known to within half a second.
@@ -207,12 +239,14 @@ fn ending(
     run: &Situation,
 ) -> Option<String> {
     Some(match (first.kind, run.durability, second) {
+        (Kind::Well, ..) if run.detection_time.is_some() => return None,
         (Kind::Well, ..) => return price_of_success(others, run),
         (.., Some(next)) if first.title.verdict.is_empty() => {
             format!(", and {}", next.title.sentence)
         }
         // The message of a property has clauses of its own, which another one would blur.
         (.., Some(next)) => format!(". {}", capital(&next.title.sentence)),
+        (Kind::Failures, _, None) => format!(", and {}", leaders::takeover(run.sim, run.ledger)?),
         (Kind::Outage, Durability::NothingLost, None) => ", but no data was lost".into(),
         (Kind::Waiting, Durability::NothingLost, None) => "; no data was lost".into(),
         _ => return None,
@@ -230,9 +264,13 @@ fn price_of_success(others: &[Clause], run: &Situation) -> Option<String> {
     if let Some(pause) = requests::pause(run.sim, run.ledger) {
         return Some(format!(", but none for {} during the fault", prose::duration(pause)));
     }
-    if let Some(means) = requests::slowdown(run.sim, run.ledger) {
-        let [before, during] = means.map(prose::duration);
-        return Some(format!(", but mean latency rose from {before} to {during} during the fault"));
+    if let Some(slowdown) = requests::slowdown(run.sim, run.ledger) {
+        let [before, during] = slowdown.means.map(prose::duration);
+        // A mean would spread a few long waits, such as those of a failover, over all requests.
+        return Some(match slowdown.is_widespread {
+            true => format!(", but mean latency rose from {before} to {during} during the fault"),
+            false => format!(", but the slowest took {}", prose::duration(run.longest_wait)),
+        });
     }
     withstood(run).map(|faults| format!(", despite the {faults}"))
 }

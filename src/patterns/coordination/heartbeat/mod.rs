@@ -273,8 +273,12 @@ impl Pattern for Heartbeat {
         }
     }
 
+    fn observe(&self, audit: &mut Audit, cluster: &Cluster<Heartbeat>, id: NodeId) {
+        audit.observe(cluster, id);
+    }
+
     fn testify(&self, evidence: &Evidence<Heartbeat>, testimony: &mut Testimony) {
-        testimony.detection = properties::detection(evidence.cluster);
+        testimony.detection = properties::detection(evidence.audit, evidence.cluster);
     }
 
     fn state(&self, node: &Node) -> u8 {

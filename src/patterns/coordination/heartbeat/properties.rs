@@ -3,7 +3,7 @@
 
 use super::registry::Registry;
 use super::{Heartbeat, Mode, Node, THE_REGISTRY, Timer};
-use crate::shared::detector::{jitter, lossless};
+use crate::shared::detector::{LatestCrash, jitter, lossless};
 use kernel::ids::RecordId;
 use kernel::vec_map::VecMap;
 use pattern::clients::Detection;
@@ -22,6 +22,14 @@ pub struct Audit {
     undetected: VecMap<NodeId, (Time, RecordId)>,
     /// Whether one of these has been declared dead.
     has_detected: bool,
+    crash: LatestCrash,
+}
+
+impl Audit {
+    pub(super) fn observe(&mut self, all: &Cluster<Heartbeat>, id: NodeId) {
+        let is_buried = |worker| registry(all).is_some_and(|registry| registry.buried(worker));
+        self.crash.observe(all, id, is_buried);
+    }
 }
 
 /// The checks' own count of the rounds in which a worker was heard from or missed.
@@ -144,7 +152,7 @@ impl Tally {
     }
 }
 
-pub(super) fn detection(all: &Cluster<Heartbeat>) -> Option<Detection> {
+pub(super) fn detection(audit: &Audit, all: &Cluster<Heartbeat>) -> Option<Detection> {
     let registry = registry(all)?;
     let running = || all.ids().filter(|id| *id != THE_REGISTRY && all.node(*id).is_some());
     let misjudged = running().filter(|id| registry.buried(*id)).count();
@@ -153,6 +161,7 @@ pub(super) fn detection(all: &Cluster<Heartbeat>) -> Option<Detection> {
         verdict: "declared dead",
         running: running().count(),
         misjudged,
+        detected: audit.crash.detected(),
     })
 }
 

@@ -252,7 +252,7 @@ impl Pattern for PhiAccrual {
     }
 
     fn testify(&self, evidence: &Evidence<PhiAccrual>, testimony: &mut Testimony) {
-        testimony.detection = properties::detection(evidence.cluster);
+        testimony.detection = properties::detection(evidence.audit, evidence.cluster);
     }
 
     fn state(&self, node: &Node) -> u8 {

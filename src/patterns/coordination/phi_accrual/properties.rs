@@ -1,7 +1,7 @@
 //! The properties of the two detectors. Both find every crash, and both can suspect a running node.
 
 use super::{Distribution, Kind, Node, PhiAccrual, THE_MONITOR, Watch};
-use crate::shared::detector::jitter;
+use crate::shared::detector::{LatestCrash, jitter};
 use kernel::ids::RecordId;
 use pattern::clients::Detection;
 use pattern::prelude::*;
@@ -12,6 +12,7 @@ pub struct Audit {
     /// For each node, before the last event and after it.
     before: Vec<Seen>,
     after: Vec<Seen>,
+    crash: LatestCrash,
 }
 
 /// The last heartbeat of a node, and what the detectors think of it.
@@ -29,6 +30,10 @@ struct Seen {
 
 impl Audit {
     pub(super) fn observe(&mut self, all: &Cluster<PhiAccrual>, id: NodeId) {
+        self.crash.observe(all, id, |crashed| {
+            watched(all).any(|(node, watch)| node == crashed && watch.late && watch.unlikely)
+        });
+
         self.before.clone_from(&self.after);
         if id != THE_MONITOR {
             return;
@@ -100,11 +105,17 @@ fn watched<'a>(all: &'a Cluster<PhiAccrual>) -> impl Iterator<Item = (NodeId, &'
 }
 
 /// A node counts as suspected if either detector suspects it.
-pub(super) fn detection(all: &Cluster<PhiAccrual>) -> Option<Detection> {
+pub(super) fn detection(audit: &Audit, all: &Cluster<PhiAccrual>) -> Option<Detection> {
     all.node(THE_MONITOR)?;
     let running = || watched(all).filter(|(id, _)| all.node(*id).is_some());
     let misjudged = running().filter(|(_, watch)| watch.late || watch.unlikely).count();
-    Some(Detection { noun: "node", verdict: "suspected", running: running().count(), misjudged })
+    Some(Detection {
+        noun: "node",
+        verdict: "suspected",
+        running: running().count(),
+        misjudged,
+        detected: audit.crash.detected(),
+    })
 }
 
 fn has_heard(_: &PhiAccrual, _: &Audit, all: &Cluster<PhiAccrual>, _: NodeId) -> bool {

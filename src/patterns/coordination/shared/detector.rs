@@ -1,5 +1,5 @@
-//! The φ accrual failure detector, a number that grows while a node is silent; and what failure detectors
-//! assume of the network.
+//! The φ accrual failure detector, a number that grows while a node is silent; what failure detectors
+//! assume of the network; and how long they take.
 //!
 //! After N. Hayashibara, X. Défago, R. Yared and T. Katayama, *The φ Accrual Failure Detector* (SRDS
 //! 2004). φ is the negative decimal logarithm of the probability that a node that runs is silent for so
@@ -9,7 +9,9 @@
 
 use common::queue::Queue;
 use kernel::dist::Latency;
-use kernel::time::Duration;
+use kernel::ids::NodeId;
+use kernel::time::{Duration, Time};
+use pattern::prelude::{Cluster, Pattern};
 use pattern::scope::Network;
 
 /// φ in thousandths.
@@ -82,6 +84,42 @@ fn remainder(x: i64) -> i64 {
     let (step, within) = (x / (ONE / 2), x % (ONE / 2));
     let at = |step: i64| REMAINDERS.get(step as usize).copied().unwrap_or(0);
     at(step) + (at(step + 1) - at(step)) * within / (ONE / 2)
+}
+
+/// What has become of the latest crash. An audit keeps it, so that a headline can state the detection time.
+#[derive(Clone, Copy, Debug, Default, Hash)]
+pub(crate) enum LatestCrash {
+    #[default]
+    None,
+    Undetected(NodeId),
+    Detected(NodeId, Time),
+}
+
+impl LatestCrash {
+    /// Follows an event of a node, or its crash. `has_verdict` says whether all that watch a node take it for dead.
+    pub(crate) fn observe<P: Pattern>(
+        &mut self,
+        all: &Cluster<P>,
+        id: NodeId,
+        has_verdict: impl Fn(NodeId) -> bool,
+    ) {
+        *self = match (*self, all.node(id)) {
+            // A verdict that precedes the crash has detected nothing.
+            (_, None) if !has_verdict(id) => LatestCrash::Undetected(id),
+            (LatestCrash::Undetected(crashed), Some(_)) if crashed == id => LatestCrash::None,
+            (LatestCrash::Undetected(crashed), Some(_)) if has_verdict(crashed) => {
+                LatestCrash::Detected(crashed, all.now)
+            }
+            (unchanged, _) => unchanged,
+        };
+    }
+
+    pub(crate) fn detected(self) -> Option<(NodeId, Time)> {
+        match self {
+            LatestCrash::Detected(node, at) => Some((node, at)),
+            LatestCrash::None | LatestCrash::Undetected(_) => None,
+        }
+    }
 }
 
 /// By how much the latencies of two messages can differ.

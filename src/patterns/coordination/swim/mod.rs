@@ -289,8 +289,12 @@ impl Pattern for Swim {
         }
     }
 
+    fn observe(&self, audit: &mut Audit, cluster: &Cluster<Swim>, id: NodeId) {
+        audit.observe(cluster, id);
+    }
+
     fn testify(&self, evidence: &Evidence<Swim>, testimony: &mut Testimony) {
-        testimony.detection = properties::detection(evidence.cluster);
+        testimony.detection = properties::detection(evidence.audit, evidence.cluster);
     }
 
     fn state(&self, member: &Member) -> u8 {

@@ -2,14 +2,25 @@
 //! can still be declared dead.
 
 use super::{MemberState, Opinion, Status, Swim};
+use crate::shared::detector::LatestCrash;
 use kernel::ids::RecordId;
 use kernel::vec_map::VecMap;
 use pattern::clients::Detection;
 use pattern::prelude::*;
 
-/// What the checks remember: the suspicions of each member.
+/// What the checks remember.
 #[derive(Clone, Debug, Default, Hash)]
-pub struct Audit(Vec<VecMap<NodeId, Suspicion>>);
+pub struct Audit {
+    /// For each member.
+    suspicions: Vec<VecMap<NodeId, Suspicion>>,
+    crash: LatestCrash,
+}
+
+impl Audit {
+    pub(super) fn observe(&mut self, all: &Cluster<Swim>, id: NodeId) {
+        self.crash.observe(all, id, |crashed| misjudging(all, crashed).is_none());
+    }
+}
 
 /// Since when a member suspects another, by its own clock.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -53,8 +64,8 @@ fn declared_dead(all: &Cluster<Swim>, by: NodeId) -> Option<NodeId> {
 
 fn time_to_refute(it: &Swim, audit: &mut Audit, all: &Cluster<Swim>, id: NodeId) -> Verdict {
     let Some(member) = all.node(id) else { return Ok(()) };
-    audit.0.resize(it.members.into(), VecMap::default());
-    let (suspicions, now) = (&mut audit.0[id.index()], all.monotonic(id));
+    audit.suspicions.resize(it.members.into(), VecMap::default());
+    let (suspicions, now) = (&mut audit.suspicions[id.index()], all.monotonic(id));
     if let Some(dead) = declared_dead(all, id) {
         let suspicion = suspicions.get(&dead);
         let lasted = suspicion.map(|suspicion| now.since(suspicion.since));
@@ -109,7 +120,7 @@ fn believed_dead(all: &Cluster<Swim>) -> Vec<bool> {
     is_dead
 }
 
-pub(super) fn detection(all: &Cluster<Swim>) -> Option<Detection> {
+pub(super) fn detection(audit: &Audit, all: &Cluster<Swim>) -> Option<Detection> {
     let is_dead = believed_dead(all);
     let running = || all.ids().filter(|id| all.node(*id).is_some());
     let misjudged = running().filter(|id| is_dead[id.index()]).count();
@@ -118,6 +129,7 @@ pub(super) fn detection(all: &Cluster<Swim>) -> Option<Detection> {
         verdict: "wrongly declared dead",
         running: running().count(),
         misjudged,
+        detected: audit.crash.detected(),
     })
 }
 

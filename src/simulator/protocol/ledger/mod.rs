@@ -41,7 +41,7 @@ pub use handlers::{
     accepted, allow, backlog, close, close_for, close_operation, enqueue, immediate, internal,
     open, open_another, processed, survive_crashes, time_out,
 };
-pub use leadership::{HANDOVER, LeaderTimes, Leadership};
+pub use leadership::{HANDOVER, LeaderTimes, Leadership, Tenure};
 pub use requests::{Ledger, OVERDUE_MIN, Waiting};
 pub use series::{Series, Slot};
 pub use work::{Backlog, REPLICA_UPDATE, replica_lane};

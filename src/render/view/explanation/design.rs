@@ -11,6 +11,7 @@ use crate::steps::{FAILING_BELOW, RunStep, StepKind, of_samples};
 use crate::timeline::metrics::{loads, success_rate};
 use kernel::time::Time;
 use pattern::architecture::Architecture;
+use pattern::ledger;
 use run::Sim;
 use run::faults::{Episode, Target};
 use run::monitor::Sample;
@@ -77,7 +78,7 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
     if outcomes.is_empty()
         && let Some(fault) = events.first().filter(|event| event.kind == Kind::Fault)
     {
-        events.extend(stalled_work(sim, &fault.clone()));
+        events.extend(stalled_work(sim, ledger::of(&sim.testimony()), &fault.clone()));
     }
     Explanation { events: finished(sim, ordered(sim, events)), bystanders: Vec::new() }
 }

@@ -7,7 +7,7 @@ use kernel::action::{Action, Timed};
 use kernel::ids::NodeId;
 use kernel::prose;
 use kernel::time::{Duration, Time};
-use pattern::ledger::{self, Class};
+use pattern::ledger::{Class, Ledger};
 use run::Sim;
 use run::faults::{self, Episode, Target};
 
@@ -103,11 +103,12 @@ pub(super) fn add_recovery(
     events: &mut [Event],
     repaired: Time,
     sim: &dyn Sim,
+    ledger: &Ledger,
     turning_point: Option<Event>,
 ) {
     let is_final = |event: &&mut Event| event.kind == Kind::Repair && event.at == repaired;
     let Some(repair) = events.iter_mut().find(is_final) else { return };
-    let served = outage_end(sim, repaired).map(|at| Event {
+    let served = outage_end(ledger, repaired).map(|at| Event {
         at,
         kind: Kind::Protocol,
         sentence: "requests succeed again".into(),
@@ -119,9 +120,7 @@ pub(super) fn add_recovery(
 }
 
 /// When requests were served again, if they went unserved until a repair, and the latest one has been served.
-fn outage_end(sim: &dyn Sim, repaired: Time) -> Option<Time> {
-    let testimony = sim.testimony();
-    let ledger = ledger::of(&testimony);
+fn outage_end(ledger: &Ledger, repaired: Time) -> Option<Time> {
     let (last_at, last) =
         ledger.series().slots().filter(|(_, slot)| slot.served + slot.failed > 0).last()?;
     let outages = Class::ALL.iter().filter_map(|class| ledger.gaps(*class).longest).filter(|gap| {

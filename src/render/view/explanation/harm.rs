@@ -6,7 +6,7 @@ use super::{Event, Kind, Place};
 use kernel::host::Status;
 use kernel::prose;
 use kernel::time::{Duration, Time};
-use pattern::ledger::{self, Class, Failures, Ledger};
+use pattern::ledger::{Class, Failures, Ledger};
 use run::Sim;
 
 /// Work that has stood still for this long is not only waiting for a poll.
@@ -16,12 +16,10 @@ const STALL: Duration = Duration::secs(1);
 const ELECTION_MAX: Duration = Duration::secs(3);
 
 /// The harm after the first fault of a pattern's list, unless the list has it already.
-pub(super) fn unsaid(sim: &dyn Sim, events: &[Event]) -> Vec<Event> {
+pub(super) fn unsaid(sim: &dyn Sim, ledger: &Ledger, events: &[Event]) -> Vec<Event> {
     let Some(fault) = events.iter().find(|event| event.kind == Kind::Fault) else {
         return Vec::new();
     };
-    let testimony = sim.testimony();
-    let ledger = ledger::of(&testimony);
     let repaired = last_repair(events).unwrap_or(Time::NEVER);
     let harm = match ledger.failures() {
         Some(failures) => first_failure(ledger, failures, events),
@@ -29,14 +27,14 @@ pub(super) fn unsaid(sim: &dyn Sim, events: &[Event]) -> Vec<Event> {
     };
     match harm.filter(|harm| fault.at <= harm.at && harm.at < repaired) {
         Some(harm) => vec![harm],
-        None if ledger.failures().is_none() => stalled_work(sim, fault),
+        None if ledger.failures().is_none() => stalled_work(sim, ledger, fault),
         None => Vec::new(),
     }
 }
 
 /// Whether no request has been served for longer than an election takes.
-pub(super) fn is_unserved(sim: &dyn Sim) -> bool {
-    let since = ledger::of(&sim.testimony()).gaps(Class::Request).unserved_since();
+pub(super) fn is_unserved(sim: &dyn Sim, ledger: &Ledger) -> bool {
+    let since = ledger.gaps(Class::Request).unserved_since();
     since.is_some_and(|since| sim.now().since(since) > ELECTION_MAX)
 }
 
@@ -97,11 +95,9 @@ fn long_wait(sim: &dyn Sim, ledger: &Ledger, fault: Range<Time>) -> Option<Event
 }
 
 /// What requests do after all that the list tells of a fault, if none has failed or is overdue.
-pub(super) fn unharmed(sim: &dyn Sim, events: &[Event]) -> Option<Event> {
+pub(super) fn unharmed(sim: &dyn Sim, ledger: &Ledger, events: &[Event]) -> Option<Event> {
     let struck = events.iter().find(|event| event.kind == Kind::Fault)?.at;
     let told = events.iter().rfind(|event| event.kind != Kind::Repair)?.at;
-    let testimony = sim.testimony();
-    let ledger = ledger::of(&testimony);
     if ledger.failures().is_some() || long_wait(sim, ledger, struck..Time::NEVER).is_some() {
         return None;
     }
@@ -123,9 +119,8 @@ pub(super) fn unharmed(sim: &dyn Sim, events: &[Event]) -> Option<Event> {
 }
 
 /// The work that has piled up since a fault, which users do not notice, and when it moved again.
-pub(super) fn stalled_work(sim: &dyn Sim, fault: &Event) -> Vec<Event> {
-    let testimony = sim.testimony();
-    let stalls = ledger::of(&testimony).backlogs().iter().flat_map(|backlog| {
+pub(super) fn stalled_work(sim: &dyn Sim, ledger: &Ledger, fault: &Event) -> Vec<Event> {
+    let stalls = ledger.backlogs().iter().flat_map(|backlog| {
         let (from, to) = backlog.longest_stall;
         let ongoing = (backlog.size > 0).then_some((backlog.progressed_at, None));
         let both = ongoing.into_iter().chain([(from, Some(to))]);

@@ -36,6 +36,7 @@ use kernel::record::Loss;
 use kernel::time::Time;
 use past::Past;
 use pattern::declare::Tone;
+use pattern::ledger;
 use run::Sim;
 use run::assessment::Assessment;
 use scenario::Scenario;
@@ -156,7 +157,9 @@ pub fn explain(
 pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cache) -> Explanation {
     let sentences = cache.sentences.get_or_insert_with(|| Sentences::of(sim.info()));
     let episodes = run::faults::of(sim);
-    let thread = Thread::follow(sim, sentences, results, &episodes);
+    let testimony = sim.testimony();
+    let ledger = ledger::of(&testimony);
+    let thread = Thread::follow(sim, ledger, sentences, results, &episodes);
 
     let faults = faults::events(sim, &Narrator::without_groups(sim.names()), &episodes);
     let (past, items) = (Past::of(sim), thread.ranked());
@@ -182,16 +185,16 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     // What users got is worth more than the last detail of a request, but a violation needs every step. So does an
     // election, unless it would pass for a recovery.
     let outcomes_of = |events: &[Event]| {
-        let mut outcomes = harm::unsaid(sim, events);
+        let mut outcomes = harm::unsaid(sim, ledger, events);
         if outcomes.is_empty() && gravest(results).is_none() {
-            outcomes.extend(harm::unharmed(sim, events));
+            outcomes.extend(harm::unharmed(sim, ledger, events));
         }
         outcomes
     };
     let mut outcomes = outcomes_of(&events);
     let is_full = events.len() >= EVENTS_MAX;
     let needs_every_step =
-        || thread.is_self_contained() && (thread.is_violation() || !harm::is_unserved(sim));
+        || thread.is_self_contained() && (thread.is_violation() || !harm::is_unserved(sim, ledger));
     if is_full && !outcomes.is_empty() && room > THREAD_MIN && !needs_every_step() {
         events = with_room(room - 1);
         outcomes = outcomes_of(&events);
@@ -199,7 +202,7 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
     events.extend(outcomes.into_iter().take(EVENTS_MAX.saturating_sub(events.len())));
     let mut events = ordered(sim, events);
     if let Some(repair) = faults.last().filter(|event| event.kind == Kind::Repair) {
-        faults::add_recovery(&mut events, repair.at, sim, thread.recovery());
+        faults::add_recovery(&mut events, repair.at, sim, ledger, thread.recovery());
     }
     let events = finished(sim, events);
     Explanation { bystanders: bystanders(sim, &events, results), events }

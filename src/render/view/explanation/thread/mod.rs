@@ -22,7 +22,7 @@ use kernel::record::{EventKind, Record};
 use kernel::time::{Duration, Time};
 use kernel::verdicts::ViolationEvent;
 use pattern::declare::{Outline, Tone};
-use pattern::ledger::{self, InputRequests};
+use pattern::ledger::{InputRequests, Ledger};
 use run::Sim;
 use run::assessment::Assessment;
 use run::faults::{self, Episode, Target};
@@ -82,13 +82,12 @@ struct TurningPoint {
 impl<'a> Thread<'a> {
     pub fn follow(
         sim: &'a dyn Sim,
+        ledger: &Ledger,
         sentences: &'a Sentences,
         results: &[Assessment],
         episodes: &[Episode],
     ) -> Thread<'a> {
         let past = Past::of(sim);
-        let testimony = sim.testimony();
-        let ledger = ledger::of(&testimony);
         let faults = latest_incident(episodes);
         let repaired =
             faults.iter().try_fold(Time::ZERO, |last, fault| Some(last.max(fault.until?)));

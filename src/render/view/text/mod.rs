@@ -70,12 +70,15 @@ pub fn words(name: &str) -> String {
     words
 }
 
-/// A clause as a sentence. It gets a capital, unless it begins with a node or a value, such as `n0` or `x=1`.
+/// A clause as a sentence. It gets a capital, unless it begins with a node, a block or a value, such as `n0` or `x=1`.
 pub fn sentence(clause: &str, names: &Names) -> String {
     let first_word = clause.split([' ', ',', ':', '’', '\'']).next().unwrap_or_default();
     let is_word = first_word.chars().all(|c| c.is_alphabetic() || c == '-')
         && (first_word.len() > 1 || first_word == "a");
-    if is_word && names.find(first_word).is_none() { capital(clause) } else { clause.into() }
+    // The name of a block begins those of its nodes.
+    let is_name =
+        names.find(first_word).or_else(|| names.find(&format!("{first_word}0"))).is_some();
+    if is_word && !is_name { capital(clause) } else { clause.into() }
 }
 
 /// Why a message was lost, or will be.

@@ -9,7 +9,7 @@ use pattern::statistics::{
 };
 
 use crate::Design;
-use crate::model::{Block, CallMode, Edge, Instruction, Kind, Model, Query, Request};
+use crate::model::{Block, CallMode, Edge, Instruction, Kind, Mode, Model, Query, Request};
 use crate::runtime::meter::{Meter, Meters};
 
 /// The metrics of the declared blocks, then of the edges between them.
@@ -109,7 +109,20 @@ fn of_block(model: &Model, block: &Block, cluster: &Cluster<Design>) -> Statisti
     if has_workers {
         count_work(model, block, cluster, &mut it);
     }
+    if matches!(&block.kind, Kind::Store(store) if store.mode == Mode::Majority) {
+        count_lost_majorities(block, &mut it);
+    }
     it
+}
+
+fn count_lost_majorities(store: &Block, part: &mut Statistics) {
+    let is_running = |replica: &&NodeStatus| replica.phase != Phase::Stopped;
+    let shards = part.nodes.chunks(store.replicas().into());
+    let lost =
+        shards.filter(|shard| shard.iter().filter(is_running).count() * 2 <= shard.len()).count();
+    if lost > 0 {
+        count(part, Counted::ShardsWithoutMajority, lost as u64);
+    }
 }
 
 fn of_edge(model: &Model, edge: &Edge, cluster: &Cluster<Design>) -> Statistics {

@@ -78,6 +78,8 @@ pub enum Counted {
     UnsuccessfulAsyncCalls,
     /// The microseconds that the slowest event along an edge took until it was processed.
     SlowestDelivery,
+    /// The shards of a store that need a majority of their replicas, and have none running now.
+    ShardsWithoutMajority,
 }
 
 /// A kind of damage to data.

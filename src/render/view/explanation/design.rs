@@ -46,6 +46,7 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
         let place = Place::Block(design.edges[impact.edge].from, Some(impact.edge));
         let struck = impact.faults.last()?.from;
         let (is_news, at) = match &failing {
+            _ if impact.fails_for_lack_of_majority() => (true, struck),
             Some(first) if first.place == place => (impact.is_absorbed(), first.at),
             Some(first) => (impact.fails_requests() && first.at < struck, struck),
             None => (true, struck),

@@ -53,6 +53,8 @@ pub(crate) struct Impact {
     has_spread: bool,
     /// Whether calls were retried, and the callee has repeated an effect.
     has_duplicates: bool,
+    /// Whether the callee is a store that was left without a majority of its replicas.
+    has_lost_majority: bool,
 }
 
 impl Impact {
@@ -137,7 +139,22 @@ impl Impact {
         let is_duplicate = |counter: &Counter| matches!(counter.subject, Counted::Damage(_, damage) if damage.class == DamageClass::Duplicated);
         let has_duplicates = has_risen(part, Window::retries)
             && counters(&sim.statistics()[callee]).iter().any(is_duplicate);
-        Some(Impact { faults, edge, effect, calls, has_alternative, has_spread, has_duplicates })
+        let samples =
+            sim.samples().iter().filter(|sample| span.start < sample.to && sample.to <= span.end);
+        let has_lost_majority = has_alternative
+            && samples
+                .flat_map(|sample| monitor::counters(sample, callee))
+                .any(|counter| counter.subject == Counted::ShardsWithoutMajority);
+        Some(Impact {
+            faults,
+            edge,
+            effect,
+            calls,
+            has_alternative,
+            has_spread,
+            has_duplicates,
+            has_lost_majority,
+        })
     }
 
     /// Whether the caller's own requests fail, whatever becomes of its calls.
@@ -148,6 +165,10 @@ impl Impact {
 
     pub(super) fn is_absorbed(&self) -> bool {
         self.effect == Effect::Absorbed
+    }
+
+    pub(super) fn fails_for_lack_of_majority(&self) -> bool {
+        self.effect == Effect::Failed && self.has_lost_majority
     }
 
     /// What the calls do, for the numbered list.
@@ -162,6 +183,7 @@ impl Impact {
             Effect::Delayed => format!("calls from {from} to {to} take longer"),
             Effect::Retried => format!("{from} retries its calls to {to}"),
             Effect::Absorbed => format!("{from} carries on without {to}"),
+            Effect::Failed if self.has_lost_majority => format!("{to} loses its majority"),
             Effect::Failed => format!("calls from {from} to {to} fail"),
         }
     }
@@ -207,6 +229,9 @@ impl Impact {
                     "{faults}; {calls} {fail}, but {from} {}",
                     tense("carries on", "carried on")
                 )
+            }
+            Effect::Failed if self.has_lost_majority => {
+                format!("{faults}, so {to} {} no majority, and {calls} {fail}", tense("has", "had"))
             }
             Effect::Failed if self.calls.retries() > 0 => {
                 format!("{faults}, so {calls} {fail}, even with retries")

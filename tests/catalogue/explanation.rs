@@ -306,6 +306,37 @@ fn the_reason_is_that_of_the_mode_that_runs() {
 }
 
 #[test]
+fn two_faults_that_harm_nobody_each_have_their_reason() {
+    let (scenario, sim) = started("pattern kraft\nat 4s crash b0\nat 9s crash c0\nuntil 16s");
+    let reason = view::narration::reason(&scenario, &*sim, &sim.assess(), None, None).unwrap();
+    assert!(reason.contains("only the broker") && reason.contains("only metadata"), "{reason}");
+}
+
+#[test]
+fn a_store_without_a_majority_says_so() {
+    let account = |store: &str| {
+        let text = format!(
+            "faultline 5\npattern design\nload users open 20/s\n  do api.book\nservice api\n  \
+             on book: write ledger[request] 1\nstore ledger mode=majority {store}\n\
+             edge api -> ledger timeout=300ms\nat 2s crash ledger0\nat 5s crash ledger1\nuntil 9s\n"
+        );
+        let scenario = Scenario::parse(&text, ALL).unwrap();
+        let (sim, _) = export::verdict::run_to(&scenario, &scenario.end()).unwrap();
+        let design = scenario.architecture();
+        let reason =
+            view::narration::reason(&scenario, &*sim, &sim.assess(), None, design.as_ref());
+        let list = events(&scenario, &*sim).into_iter().map(|event| event.sentence);
+        Vec::from_iter(list.chain(reason)).join(" ")
+    };
+    let said = account("replicas=3");
+    assert!(
+        said.contains("ledger loses its majority") && said.contains("ledger has no majority"),
+        "{said}"
+    );
+    assert!(!account("replicas=5").contains("majority"), "{}", account("replicas=5"));
+}
+
+#[test]
 fn a_late_recovery_is_told_with_its_delay() {
     let list = sentences(
         "pattern etcd-election\nat 4s crash s0\nat 7s crash s1\nat 14s restart s0 s1\nuntil 25s",

@@ -4,12 +4,13 @@ use review::why::{self, Chain};
 use run::Sim;
 use scenario::Scenario;
 use view::explanation::{Cache, EVENTS_MAX, Event, Explanation, Kind, Place, explain};
+use view::narration::tested_reason;
 
 /// How a run has come about.
 pub struct Account {
     pub list: Explanation,
-    /// What an experiment has shown to break a design's promise, as a clause that can follow “because”.
-    pub cause: Option<String>,
+    /// What an experiment has shown to break a design's promise, as a sentence without a full stop.
+    pub reason: Option<String>,
 }
 
 /// The account at the cursor.
@@ -25,7 +26,7 @@ pub fn of_run(scenario: &Scenario, sim: &dyn Sim) -> Account {
     let mut plain = explain(scenario, sim, &results, &mut Cache::default());
     // A run that is too large to be diagnosed still has the list from its metrics.
     let Some(chain) = is_broken_design.then(chain).flatten() else {
-        return Account { list: plain, cause: None };
+        return Account { list: plain, reason: None };
     };
 
     // A chain ends with the violation, so a later recovery comes from the metrics.
@@ -34,7 +35,9 @@ pub fn of_run(scenario: &Scenario, sim: &dyn Sim) -> Account {
     let recovery =
         plain.events.pop().filter(|event| event.kind == Kind::Repair && Some(event.at) > ended);
     listed.events.extend(recovery.filter(|_| chain.steps.len() < EVENTS_MAX));
-    Account { list: listed, cause: Some(chain.cause).filter(|cause| !cause.is_empty()) }
+    let steps: Vec<_> = chain.steps.iter().map(|step| step.at).collect();
+    let reason = (!chain.cause.is_empty()).then(|| tested_reason(sim, &chain.cause, &steps));
+    Account { list: listed, reason }
 }
 
 pub fn of_chain(chain: &Chain) -> Explanation {

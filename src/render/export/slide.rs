@@ -40,9 +40,9 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         None => excerpt.illustrate()?,
     }
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let Account { list: explanation, cause } = super::list::of_run(excerpt.scenario, sim);
+    let Account { list: explanation, reason } = super::list::of_run(excerpt.scenario, sim);
 
-    let head = head(excerpt, design.as_ref(), cause);
+    let head = head(excerpt, design.as_ref(), reason);
     let area =
         Rect { left: 0.0, top: head.bottom + 14.0, right: SIZE.0, bottom: SIZE.1 - LIST - 12.0 };
     let stage = match &design {
@@ -63,7 +63,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// The pattern and the time, the headline, the line that says why, and the latest note of a user.
-fn head(excerpt: &Excerpt, design: Option<&Architecture>, cause: Option<String>) -> Column {
+fn head(excerpt: &Excerpt, design: Option<&Architecture>, tested: Option<String>) -> Column {
     let (sim, small) = (&*excerpt.sim, Font::plain(13.0));
     let mut head = Column { left: MARGIN, right: SIZE.0 - MARGIN, ..Column::below(10.0) };
     head.write(
@@ -85,7 +85,7 @@ fn head(excerpt: &Excerpt, design: Option<&Architecture>, cause: Option<String>)
     // A caption that still holds takes the second line, as on the page.
     let is_told = sim.now() < captions::own_run_from(excerpt.scenario);
     let note = excerpt.notes().into_iter().rfind(|note| note.at <= sim.now());
-    let reason = cause.map(|cause| format!("This is because {cause}")).or_else(|| {
+    let reason = tested.or_else(|| {
         narration::reason(excerpt.scenario, sim, &results, sim.figure().as_ref(), design)
     });
     let lines = match note {

@@ -10,6 +10,7 @@ use crate::narration::{Caption, Narration, Progress, Source};
 use crate::pane::Pane;
 use crate::shared::ByAddress;
 use kernel::time::Time;
+use view::narration::tested_reason;
 use view::timeline::MomentKind;
 
 impl Model {
@@ -103,8 +104,8 @@ impl Pane {
         if let Some(invitation) = self.invitation().filter(|_| can_drag) {
             caption = Caption { text: invitation.into(), source: Source::Note, ..caption };
         }
-        match (caption.source, self.tested_cause()) {
-            (Source::Live, Some(cause)) => caption.text = format!("This is because {cause}"),
+        match (caption.source, self.tested_reason()) {
+            (Source::Live, Some(reason)) => caption.text = reason,
             (Source::Live, None) => {
                 let live = &mut self.narration.live;
                 caption.text = live.sentence(&mut self.session, playing_ms).into();
@@ -123,10 +124,11 @@ impl Pane {
 
     /// What a review's experiments have shown to break a promise, once that is broken at the cursor. It says more than the
     /// metrics of this run alone.
-    fn tested_cause(&self) -> Option<&str> {
+    fn tested_reason(&mut self) -> Option<String> {
         let chain = self.chain.as_ref().filter(|chain| !chain.cause.is_empty())?;
         let result = self.session.assessments().get(chain.property)?.result;
-        result.is_broken().then_some(&chain.cause)
+        let steps: Vec<Time> = chain.steps.iter().map(|step| step.at).collect();
+        result.is_broken().then(|| tested_reason(self.session.sim(), &chain.cause, &steps))
     }
 
     /// The caption without a live sentence; `None` if no story is told at the cursor.

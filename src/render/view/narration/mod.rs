@@ -14,7 +14,7 @@ use kernel::time::{Duration, Time};
 use language::input::{Fault, Input};
 use language::input_of;
 use pattern::language::Group;
-pub use reason::reason;
+pub use reason::{reason, tested_reason};
 use run::Sim;
 use run::entry::Entry;
 use run::faults;

@@ -20,7 +20,7 @@ use kernel::ids::NodeId;
 use kernel::prose;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
-use pattern::clients::obstacle_in;
+use pattern::clients::{Detection, obstacle_in};
 use pattern::declare::Outline;
 use pattern::figure::Figure;
 use pattern::figure::cause::cause_of;
@@ -59,7 +59,7 @@ pub fn reason(
         violation: gravest(results).map(|(severity, violation)| (severity, violation.at)),
         limitation: limitation(results),
         obstacle: obstacle_in(&testimony),
-        is_detector: testimony.detection.is_some(),
+        detection: testimony.detection,
     };
 
     let state = figure.map(|figure| &*figure.sentence).filter(|sentence| !sentence.is_empty());
@@ -73,6 +73,24 @@ pub fn reason(
             .or_else(|| run.present_faults(design)),
     };
     Some(text::sentence(&clause?, sim.names()))
+}
+
+/// The sentence for a cause that experiments have confirmed, after the one fault that it needs. `steps` are the times of the
+/// chain of causes, which begins with the needed faults.
+pub fn tested_reason(sim: &dyn Sim, cause: &str, steps: &[Time]) -> String {
+    let mut needed = faults::of(sim);
+    needed
+        .retain(|fault| steps.split_last().is_some_and(|(_, before)| before.contains(&fault.from)));
+    let is_one_action = needed.iter().all(|fault| fault.action == needed[0].action);
+    let with_fault =
+        named(sim, &needed).filter(|_| is_one_action).map(|fault| format!("{fault}; {cause}"));
+    with_fault
+        .filter(|sentence| is_short(sentence))
+        .unwrap_or_else(|| format!("This is because {cause}"))
+}
+
+fn is_short(sentence: &str) -> bool {
+    sentence.split(' ').count() <= WORDS_MAX
 }
 
 /// Why the pattern does not guarantee the property whose violation is the gravest, if it does not.
@@ -116,7 +134,7 @@ struct Evidence<'a> {
     limitation: Option<&'static str>,
     /// What the pattern has found to keep requests from being served now.
     obstacle: Option<&'static str>,
-    is_detector: bool,
+    detection: Option<Detection>,
 }
 
 impl Evidence<'_> {
@@ -300,6 +318,14 @@ impl Evidence<'_> {
         needs.all(|other| other.as_ref() == Some(&first)).then_some(first)
     }
 
+    /// Why the pattern can do without the nodes of two faults that strike different roles, if that is short enough.
+    fn both_redundancies(&self, faults: &[Episode]) -> Option<String> {
+        let [first, second] = faults else { return None };
+        let [first, second] = [first, second].map(|fault| self.need_of(fault, Need::Redundancy));
+        let both = format!("{}, and {}", first?, second?);
+        is_short(&format!("{} {both}", named(self.sim, faults)?)).then_some(both)
+    }
+
     /// Why nobody has suffered, if the system has worked under these faults.
     fn tolerance(&self, faults: &[Episode]) -> Option<String> {
         let mut slots = self.ledger.series().slots();
@@ -316,6 +342,7 @@ impl Evidence<'_> {
             return Some("not so slow that requests fail".into());
         }
         self.shared_need(faults, Need::Redundancy)
+            .or_else(|| self.both_redundancies(faults))
             .or_else(|| are_all(Kind::Loss).then(|| "not so many that requests fail".into()))
     }
 
@@ -335,13 +362,14 @@ impl Evidence<'_> {
             || self.outages().next().is_some();
         // A limitation that is over still explains the faults that preceded it. A detector's purpose says the same more simply.
         let is_theirs = self.is_broken()
-            || !self.is_detector && self.violation.is_some_and(|(_, at)| faults[0].from <= at);
+            || self.detection.is_none()
+                && self.violation.is_some_and(|(_, at)| faults[0].from <= at);
         let limitation = self.limitation.filter(|_| is_theirs && !has_hurt_users);
         // What follows a semicolon is advice.
         let limitation = limitation.and_then(|reason| reason.split("; ").next());
         let mechanism =
             limitation.map(String::from).or_else(|| self.shared_need(faults, Need::Purpose))?;
-        let is_long = format!("{named} {mechanism}").split(' ').count() > WORDS_MAX;
+        let is_long = !is_short(&format!("{named} {mechanism}"));
         let named = overlap(faults).filter(|_| is_long).unwrap_or(named);
         Some(format!("{named}; {mechanism}{}", self.accomplices(faults).unwrap_or_default()))
     }
@@ -367,7 +395,8 @@ impl Evidence<'_> {
         let faults = self.blamed(self.lasting().copied().collect());
         // A leader that does not know that it was replaced is what a partition has to show.
         let has_stale_leader = self.ledger.leadership().leaders().len() > 1;
-        let is_decided = self.has_suffered() || self.tolerance(&faults).is_some();
+        let is_detected = self.detection.is_some_and(|detection| detection.detected.is_some());
+        let is_decided = is_detected || self.has_suffered() || self.tolerance(&faults).is_some();
         if has_figure && (self.is_broken() || has_stale_leader || !is_decided) {
             return None;
         }
@@ -396,7 +425,7 @@ impl Evidence<'_> {
             None if self.ledger.failures().is_some() && !self.is_violated() && !is_partition => {
                 format!("this is happening while {faults}")
             }
-            None if both.split(' ').count() <= WORDS_MAX => both,
+            None if is_short(&both) => both,
             None => sentence.into(),
         }
     }

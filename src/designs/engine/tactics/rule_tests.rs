@@ -236,7 +236,9 @@ proptest! {
             let new = Sizing::of(&Vec::from_iter(edited.iter().map(String::as_str)));
             let change = Vec::from_iter(edits.iter().map(Edit::printed));
 
-            prop_assert!(edits.len() <= 4, "{change:?}");
+            let sets = |key: &str| change.iter().any(|edit| edit.key == key);
+            let extras = usize::from(sets("idempotent")) + usize::from(sets("retries") && sets("backoff"));
+            prop_assert!(edits.len() <= 3 + extras, "{change:?}");
             prop_assert!(new.connections <= old.connections.max(new.limit), "{change:?}");
             prop_assert!(new.attempts <= old.attempts.max(new.outer), "{change:?}");
             let is_consumer = design.contains("on bus.placed");

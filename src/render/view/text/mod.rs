@@ -75,10 +75,13 @@ pub fn sentence(clause: &str, names: &Names) -> String {
     let first_word = clause.split([' ', ',', ':', '’', '\'']).next().unwrap_or_default();
     let is_word = first_word.chars().all(|c| c.is_alphabetic() || c == '-')
         && (first_word.len() > 1 || first_word == "a");
-    // The name of a block begins those of its nodes.
-    let is_name =
-        names.find(first_word).or_else(|| names.find(&format!("{first_word}0"))).is_some();
-    if is_word && !is_name { capital(clause) } else { clause.into() }
+    // The name of a block begins those of its nodes, but so does the article with a node `a0`.
+    let is_block = first_word != "a" && names.find(&format!("{first_word}0")).is_some();
+    if is_word && !is_block && names.find(first_word).is_none() {
+        capital(clause)
+    } else {
+        clause.into()
+    }
 }
 
 /// Why a message was lost, or will be.

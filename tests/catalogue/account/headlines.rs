@@ -74,11 +74,11 @@ fn one_client_that_is_locked_out_is_named() {
     let title = headline("lease\nat 5s cut c0-s0\nuntil 18s").title;
     assert_eq!(
         title.sentence,
-        "A request of client 0 has waited for 12.7 s, while others were served"
+        "Client 0's request has waited for 12.7 s, while other requests were served"
     );
 
     let title = headline("lease clients=1\nat 5s cut c0-s0\nuntil 18s").title;
-    assert!(!title.sentence.contains("others"), "{title:?}");
+    assert!(!title.sentence.contains("other"), "{title:?}");
 }
 
 #[test]

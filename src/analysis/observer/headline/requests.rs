@@ -129,7 +129,7 @@ pub(super) fn past_stall(
     let lead = format!("{} waited for {}", prose::plural(noun), prose::duration(length));
     let title = match slowest >= length {
         true => format!("events took up to {} to be processed", prose::duration(slowest)),
-        false => format!("{} were stuck for {}", prose::plural(noun), prose::duration(length)),
+        false => format!("{} piled up for {}", prose::plural(noun), prose::duration(length)),
     };
     let detail = format!(" while {}", labels.substitute(&faults));
     Some(Clause { detail, ..Clause::new(Kind::Backlog, Tone::Warning, lead).titled(title) })

@@ -196,8 +196,9 @@ fn opening(first: &Clause, run: &Situation) -> Title {
             format!("{} succeeded{price}", prose::count(succeeded, "request"))
         }
         Kind::Waiting if first.size == Some(1) => lone_wait(run).unwrap_or(sentence),
+        // A wrong verdict at any time would have broken a property.
         Kind::Well => match &run.detection_time {
-            Some(detection_time) => format!("{detection_time}, and {sentence}"),
+            Some(detection_time) => format!("{detection_time}, with no false positives"),
             None => sentence,
         },
         _ => sentence,
@@ -205,7 +206,7 @@ fn opening(first: &Clause, run: &Situation) -> Title {
     Title { sentence, verdict }
 }
 
-/// `a request of client 0 has waited for 12.7 s, while others were served`, if the wait has not held those up.
+/// `client 0's request has waited for 12.7 s, while other requests were served`, if any were.
 fn lone_wait(run: &Situation) -> Option<String> {
     let Situation { sim, ledger, .. } = *run;
     let oldest = ledger.waiting().min_by_key(|request| request.since)?;
@@ -219,7 +220,7 @@ fn lone_wait(run: &Situation) -> Option<String> {
 
     let (client, wait) = (sim.names().of(oldest.client), sim.now().since(oldest.since));
     let wait = prose::duration(wait);
-    Some(format!("a request of {client} has waited for {wait}, while others were served"))
+    Some(format!("{client}'s request has waited for {wait}, while other requests were served"))
 }
 
 /// A duration that is known to within half a second.
@@ -242,7 +243,8 @@ fn ending(
         (Kind::Well, ..) if run.detection_time.is_some() => return None,
         (Kind::Well, ..) => return price_of_success(others, run),
         (.., Some(next)) if first.title.verdict.is_empty() => {
-            format!(", and {}", next.title.sentence)
+            let has_conjunction = first.title.sentence.contains(" and ");
+            format!("{} {}", if has_conjunction { ";" } else { ", and" }, next.title.sentence)
         }
         // The message of a property has clauses of its own, which another one would blur.
         (.., Some(next)) => format!(". {}", capital(&next.title.sentence)),
@@ -282,7 +284,11 @@ fn in_sentence_case(sentence: String, sim: &dyn Sim) -> String {
     let is_name = names.any(|name| {
         name.strip_prefix(first_word).is_some_and(|rest| rest.bytes().all(|c| c.is_ascii_digit()))
     });
-    if is_name || first_word.contains('=') { sentence } else { capital(&sentence) }
+    if is_name && first_word != "a" || first_word.contains('=') {
+        sentence
+    } else {
+        capital(&sentence)
+    }
 }
 
 /// One word for the faults in force, or else for those that are over.

@@ -257,7 +257,11 @@ fn a_second_outage_of_a_design_follows_the_recovery_from_the_first() {
         events(&scenario, &*sim).into_iter().map(|event| event.sentence).collect();
     assert_eq!(
         said[said.len() - 3..],
-        ["The success rate recovers.", "db1 crashes.", "The success rate falls below 90%."]
+        [
+            "The success rate recovers, and 4.6 s later db1 crashes.",
+            "db loses its majority.",
+            "The success rate falls below 90%."
+        ]
     );
 }
 

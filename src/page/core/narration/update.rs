@@ -104,13 +104,12 @@ impl Pane {
         if let Some(invitation) = self.invitation().filter(|_| can_drag) {
             caption = Caption { text: invitation.into(), source: Source::Note, ..caption };
         }
-        match (caption.source, self.tested_reason()) {
-            (Source::Live, Some(reason)) => caption.text = reason,
-            (Source::Live, None) => {
-                let live = &mut self.narration.live;
-                caption.text = live.sentence(&mut self.session, playing_ms).into();
-            }
-            _ => self.narration.live = Live::default(),
+        if caption.source == Source::Live {
+            caption.text = self.tested_reason().unwrap_or_else(|| {
+                self.narration.live.sentence(&mut self.session, playing_ms).into()
+            });
+        } else {
+            self.narration.live = Live::default();
         }
         caption.text = self.session.frame().labels.sentence(caption.text.trim_end_matches('.'));
         if caption.source == Source::Live && !self.sandbox.response.is_empty() {

@@ -80,7 +80,7 @@ impl Title {
     }
 
     fn finished(self, run: &Situation) -> Title {
-        let sentence = in_sentence_case(self.sentence, run.sim);
+        let sentence = prose::sentence_case(&self.sentence, run.sim.names());
         Title {
             sentence: run.labels.sentence(&sentence),
             verdict: run.labels.substitute(&self.verdict),
@@ -196,7 +196,7 @@ fn opening(first: &Clause, run: &Situation) -> Title {
             format!("{} succeeded{price}", prose::count(succeeded, "request"))
         }
         Kind::Waiting if first.size == Some(1) => lone_wait(run).unwrap_or(sentence),
-        // A wrong verdict at any time would have broken a property.
+        // An earlier false positive would have broken a property, and a current one leaves no detection time.
         Kind::Well => match &run.detection_time {
             Some(detection_time) => format!("{detection_time}, with no false positives"),
             None => sentence,
@@ -275,20 +275,6 @@ fn price_of_success(others: &[Clause], run: &Situation) -> Option<String> {
         });
     }
     withstood(run).map(|faults| format!(", despite the {faults}"))
-}
-
-/// Names and values keep their case. A block's name begins those of its nodes.
-fn in_sentence_case(sentence: String, sim: &dyn Sim) -> String {
-    let first_word = sentence.split([' ', '’', '\'', ',', '.', '[']).next().unwrap_or_default();
-    let mut names = sim.names().ids().map(|id| sim.names().of(id));
-    let is_name = names.any(|name| {
-        name.strip_prefix(first_word).is_some_and(|rest| rest.bytes().all(|c| c.is_ascii_digit()))
-    });
-    if is_name && first_word != "a" || first_word.contains('=') {
-        sentence
-    } else {
-        capital(&sentence)
-    }
 }
 
 /// One word for the faults in force, or else for those that are over.

@@ -29,9 +29,9 @@ mod wording;
 use crate::cluster::state;
 use crate::drawing::Colour;
 use crate::narration::Narrator;
-use crate::text;
 use kernel::ids::{MessageId, NodeId, RecordId};
 use kernel::order::by_key;
+use kernel::prose;
 use kernel::record::Loss;
 use kernel::time::Time;
 use past::Past;
@@ -220,7 +220,8 @@ fn finished(sim: &dyn Sim, mut events: Vec<Event>) -> Vec<Event> {
         events.remove(events.iter().position(Event::is_injected).unwrap_or(0));
     }
     for event in &mut events {
-        event.sentence = sim.labels().sentence(&text::sentence(&event.sentence, sim.names())) + ".";
+        event.sentence =
+            sim.labels().sentence(&prose::sentence_case(&event.sentence, sim.names())) + ".";
     }
     events
 }

@@ -15,7 +15,7 @@ use crate::explanation::design::failing_calls;
 use crate::explanation::impact::Impact;
 use crate::explanation::{Need, gravest, need};
 use crate::stage::verdict::Severity;
-use crate::text::{self, mentions};
+use crate::text::mentions;
 use kernel::ids::NodeId;
 use kernel::prose;
 use kernel::time::{Duration, Time};
@@ -72,7 +72,7 @@ pub fn reason(
             .or_else(|| Some(run.with_faults(state?)))
             .or_else(|| run.present_faults(design)),
     };
-    Some(text::sentence(&clause?, sim.names()))
+    Some(prose::sentence_case(&clause?, sim.names()))
 }
 
 /// The sentence for a cause that experiments have confirmed, after the one fault that it needs. `steps` are the times of the

@@ -70,20 +70,6 @@ pub fn words(name: &str) -> String {
     words
 }
 
-/// A clause as a sentence. It gets a capital, unless it begins with a node, a block or a value, such as `n0` or `x=1`.
-pub fn sentence(clause: &str, names: &Names) -> String {
-    let first_word = clause.split([' ', ',', ':', '’', '\'']).next().unwrap_or_default();
-    let is_word = first_word.chars().all(|c| c.is_alphabetic() || c == '-')
-        && (first_word.len() > 1 || first_word == "a");
-    // The name of a block begins those of its nodes, but so does the article with a node `a0`.
-    let is_block = first_word != "a" && names.find(&format!("{first_word}0")).is_some();
-    if is_word && !is_block && names.find(first_word).is_none() {
-        capital(clause)
-    } else {
-        clause.into()
-    }
-}
-
 /// Why a message was lost, or will be.
 pub fn loss(reason: Loss) -> &'static str {
     match reason {
@@ -122,16 +108,6 @@ pub fn short(number: f64, decimals: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_sentence_keeps_the_case_of_nodes_and_values() {
-        let names = Names(vec!["stock".into()]);
-        for kept in ["stock is down", "x=1 was committed", "x has two values", "n0’s log is empty"]
-        {
-            assert_eq!(sentence(kept, &names), kept);
-        }
-        assert_eq!(sentence("a write is lost", &names), "A write is lost");
-    }
 
     #[test]
     fn a_list_that_is_too_long_says_how_much_is_left_out() {

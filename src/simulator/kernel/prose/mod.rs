@@ -4,6 +4,7 @@
 //! whole. Text that is parsed again uses the exact syntax of [`crate::time`] and [`crate::quantity`] instead, and the
 //! notes of handlers spell out their own wording, because digests hash them.
 
+use crate::ids::Names;
 use crate::time::{Duration, Time};
 
 #[cfg(test)]
@@ -53,6 +54,20 @@ pub fn capital(words: &str) -> String {
         initial.make_ascii_uppercase();
     }
     text
+}
+
+/// Capitalises a clause, unless it begins with a node, a block or a value, such as `n0` or `x=1`.
+pub fn sentence_case(clause: &str, names: &Names) -> String {
+    let first_word = clause.split([' ', ',', ':', '’', '\'']).next().unwrap_or_default();
+    let is_word = first_word.chars().all(|c| c.is_alphabetic() || c == '-')
+        && (first_word.len() > 1 || first_word == "a");
+    // The name of a block begins those of its nodes, but so does the article with a node `a0`.
+    let is_block = first_word != "a" && names.find(&format!("{first_word}0")).is_some();
+    if is_word && !is_block && names.find(first_word).is_none() {
+        capital(clause)
+    } else {
+        clause.into()
+    }
 }
 
 /// A whole number with its thousands grouped: `12,345`.

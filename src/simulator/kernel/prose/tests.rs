@@ -138,3 +138,18 @@ proptest! {
         prop_assert_ne!(earlier, later);
     }
 }
+
+#[test]
+fn a_sentence_keeps_the_case_of_nodes_and_values() {
+    let names = Names(vec!["stock".into(), "db0".into(), "a0".into()]);
+    for kept in [
+        "stock is down",
+        "db is down",
+        "x=1 was committed",
+        "x has two values",
+        "n0’s log is empty",
+    ] {
+        assert_eq!(sentence_case(kept, &names), kept);
+    }
+    assert_eq!(sentence_case("a write is lost", &names), "A write is lost");
+}

@@ -50,6 +50,9 @@ fn a_detector_has_its_detection_time() {
     ] {
         assert!(!title(lines).contains("detected"), "{}", title(lines));
     }
+    // The registry still takes the restarted worker for dead.
+    let restarted = title("heartbeat\nat 4s crash w2\nat 8s restart w2\nuntil 8.1s");
+    assert!(!restarted.contains("no false positives"), "{restarted}");
 }
 
 #[test]

@@ -26,9 +26,9 @@ pub(super) fn accuracy(detection: Detection) -> Option<String> {
     (running > 0 && misjudged == 0).then(sentence)
 }
 
-/// `the crash of n7 was detected within 8.3 s`.
+/// `the crash of n7 was detected within 8.3 s`, unless a running node is taken for dead.
 pub(super) fn detection_time(sim: &dyn Sim, detection: Detection) -> Option<String> {
-    let (node, detected_at) = detection.detected?;
+    let (node, detected_at) = detection.detected.filter(|_| detection.misjudged == 0)?;
     let is_its_crash = |fault: &Episode| {
         (fault.kind, fault.target) == (faults::Kind::Down, Target::Node(node))
             && fault.from <= detected_at

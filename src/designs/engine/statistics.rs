@@ -1,5 +1,6 @@
 //! Sums up the meters of all nodes to the metrics of each load, block and edge.
 
+use common::quorum;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Cluster;
@@ -117,9 +118,9 @@ fn of_block(model: &Model, block: &Block, cluster: &Cluster<Design>) -> Statisti
 
 fn count_lost_majorities(store: &Block, part: &mut Statistics) {
     let is_running = |replica: &&NodeStatus| replica.phase != Phase::Stopped;
+    let majority = usize::from(quorum::majority(store.replicas()));
     let shards = part.nodes.chunks(store.replicas().into());
-    let lost =
-        shards.filter(|shard| shard.iter().filter(is_running).count() * 2 <= shard.len()).count();
+    let lost = shards.filter(|shard| shard.iter().filter(is_running).count() < majority).count();
     if lost > 0 {
         count(part, Counted::ShardsWithoutMajority, lost as u64);
     }

@@ -39,6 +39,8 @@ enum Effect {
     /// Calls failed, but the caller's own requests did not.
     Absorbed,
     Failed,
+    /// Calls failed at a store that had running replicas, but no majority of them.
+    LostMajority,
 }
 
 pub(crate) struct Impact {
@@ -53,8 +55,6 @@ pub(crate) struct Impact {
     has_spread: bool,
     /// Whether calls were retried, and the callee has repeated an effect.
     has_duplicates: bool,
-    /// Whether the callee is a store that was left without a majority of its replicas.
-    has_lost_majority: bool,
 }
 
 impl Impact {
@@ -120,7 +120,13 @@ impl Impact {
         let effect = if has_risen(part, Window::failures) {
             let is_served = !has_risen(caller, Window::failures)
                 && during(caller).successes * 2 > during(caller).requests;
-            if is_served { Effect::Absorbed } else { Effect::Failed }
+            if is_served {
+                Effect::Absorbed
+            } else if has_alternative && lacked_majority(sim, callee, &span) {
+                Effect::LostMajority
+            } else {
+                Effect::Failed
+            }
         } else if has_risen(part, Window::retries) {
             Effect::Retried
         } else if is_slower && before(part).requests > 0 {
@@ -139,27 +145,12 @@ impl Impact {
         let is_duplicate = |counter: &Counter| matches!(counter.subject, Counted::Damage(_, damage) if damage.class == DamageClass::Duplicated);
         let has_duplicates = has_risen(part, Window::retries)
             && counters(&sim.statistics()[callee]).iter().any(is_duplicate);
-        let samples =
-            sim.samples().iter().filter(|sample| span.start < sample.to && sample.to <= span.end);
-        let has_lost_majority = has_alternative
-            && samples
-                .flat_map(|sample| monitor::counters(sample, callee))
-                .any(|counter| counter.subject == Counted::ShardsWithoutMajority);
-        Some(Impact {
-            faults,
-            edge,
-            effect,
-            calls,
-            has_alternative,
-            has_spread,
-            has_duplicates,
-            has_lost_majority,
-        })
+        Some(Impact { faults, edge, effect, calls, has_alternative, has_spread, has_duplicates })
     }
 
     /// Whether the caller's own requests fail, whatever becomes of its calls.
     pub(crate) fn fails_requests(&self) -> bool {
-        self.effect == Effect::Failed
+        self.effect >= Effect::Failed
             || self.has_spread && matches!(self.effect, Effect::Delayed | Effect::Retried)
     }
 
@@ -168,7 +159,7 @@ impl Impact {
     }
 
     pub(super) fn fails_for_lack_of_majority(&self) -> bool {
-        self.effect == Effect::Failed && self.has_lost_majority
+        self.effect == Effect::LostMajority
     }
 
     /// What the calls do, for the numbered list.
@@ -183,7 +174,7 @@ impl Impact {
             Effect::Delayed => format!("calls from {from} to {to} take longer"),
             Effect::Retried => format!("{from} retries its calls to {to}"),
             Effect::Absorbed => format!("{from} carries on without {to}"),
-            Effect::Failed if self.has_lost_majority => format!("{to} loses its majority"),
+            Effect::LostMajority => format!("{to} loses its majority"),
             Effect::Failed => format!("calls from {from} to {to} fail"),
         }
     }
@@ -205,11 +196,15 @@ impl Impact {
             Effect::Rerouted => {
                 format!("{faults}, but {calls} {} not need every node", tense("do", "did"))
             }
-            Effect::Retried | Effect::Absorbed | Effect::Failed if self.has_duplicates => format!(
-                "{faults}, so {from} {} calls that {to} {} already executed",
-                tense("retries", "retried"),
-                tense("has", "had")
-            ),
+            Effect::Retried | Effect::Absorbed | Effect::Failed | Effect::LostMajority
+                if self.has_duplicates =>
+            {
+                format!(
+                    "{faults}, so {from} {} calls that {to} {} already executed",
+                    tense("retries", "retried"),
+                    tense("has", "had")
+                )
+            }
             Effect::Queued | Effect::Delayed if is_delivery(design, self.edge) => {
                 format!("{faults}, so events {} up in {from}", tense("queue", "queued"))
             }
@@ -230,7 +225,7 @@ impl Impact {
                     tense("carries on", "carried on")
                 )
             }
-            Effect::Failed if self.has_lost_majority => {
+            Effect::LostMajority => {
                 format!("{faults}, so {to} {} no majority, and {calls} {fail}", tense("has", "had"))
             }
             Effect::Failed if self.calls.retries() > 0 => {
@@ -254,6 +249,14 @@ impl Impact {
 
 fn is_delivery(design: &Architecture, edge: usize) -> bool {
     design.blocks[design.edges[edge].from].kind == BlockKind::Broker
+}
+
+fn lacked_majority(sim: &dyn Sim, store: usize, span: &Range<Time>) -> bool {
+    sim.samples()
+        .iter()
+        .filter(|sample| span.start < sample.to && sample.to <= span.end)
+        .flat_map(|sample| monitor::counters(sample, store))
+        .any(|counter| counter.subject == Counted::ShardsWithoutMajority)
 }
 
 fn is_taken_out(sim: &dyn Sim, fault: &Episode, node: NodeId) -> bool {

@@ -178,6 +178,8 @@ fn lasting_faults_are_told_briefly() {
          cut n0-n1 => the link between n0 and n1 is cut
          cut n0-n1; heal n0>n1 => the link from n1 to n0 is cut
          cut n0-n1 n2>n3 => 2 links are cut
+         cut n0-n2 n1-n2 => the links from n2 to n0 and n1 are cut
+         cut n0>n2 n1>n2 => 2 links are cut
          link n0>n1 loss=5% => the link from n0 to n1 loses messages
          link n0>n1 loss=5%; link n0>n1 loss=0% =>
          link n0>n1 latency=700ms => the link from n0 to n1 has a latency of 700ms

@@ -129,7 +129,9 @@ impl Words<'_> {
 
         let first = group[0];
         let text = match first.target {
-            Target::Link(..) if distinct.len() > 1 => count(distinct.len(), "link"),
+            Target::Link(..) if distinct.len() > 1 => {
+                self.fan_out(group, &distinct).unwrap_or_else(|| count(distinct.len(), "link"))
+            }
             Target::Link(from, to) => {
                 let (from, to) = (self.names.of(from), self.names.of(to));
                 if first.kind == Kind::Momentary {
@@ -145,6 +147,20 @@ impl Words<'_> {
             }
         };
         (text, distinct.len())
+    }
+
+    /// `the links from n0 to n1 and n2`, if a few links are all struck on their way from one node.
+    fn fan_out(&self, group: &[Episode], links: &[(NodeId, NodeId)]) -> Option<String> {
+        let peer = |hub: NodeId, &(low, high): &(NodeId, NodeId)| {
+            let peer = if low == hub { high } else { low };
+            let is_struck = group.iter().any(|episode| episode.target == Target::Link(hub, peer));
+            (is_struck && [low, high].contains(&hub)).then_some(peer)
+        };
+        let (low, high) = *links.first().filter(|_| links.len() <= NAMED_MAX)?;
+        [low, high].into_iter().find_map(|hub| {
+            let peers: Option<Vec<NodeId>> = links.iter().map(|link| peer(hub, link)).collect();
+            Some(format!("the links from {} to {}", self.names.of(hub), self.nodes(&peers?)))
+        })
     }
 
     fn partition(&self, action: &Action, is_partial: bool) -> String {

@@ -14,6 +14,8 @@
 mod fold;
 pub(crate) mod words;
 
+use std::cmp::Reverse;
+
 use kernel::action::{Action, Timed};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
@@ -47,11 +49,13 @@ impl Episode {
         (self.from..self.until.unwrap_or(Time::NEVER)).contains(&time)
     }
 
-    /// The smallest side of a partition, and no node for any other fault.
+    /// The smallest side of a partition, and no node for any other fault. Of equal sides, it is the one with the latest
+    /// role, as of the two ends of a link.
     pub fn cut_off<'a>(&self, sim: &'a dyn Sim) -> &'a [NodeId] {
         match &sim.actions()[self.action].action {
             Action::Partition(sides) => {
-                sides.iter().min_by_key(|side| side.len()).map_or(&[], |side| side)
+                let rank = |side: &&Vec<NodeId>| (side.len(), Reverse(side.iter().max().copied()));
+                sides.iter().min_by_key(rank).map_or(&[], |side| side)
             }
             _ => &[],
         }

@@ -34,6 +34,16 @@ fn replication_lag_names_the_replica() {
 }
 
 #[test]
+fn failing_writes_come_before_stale_reads() {
+    let demand = "at 0s input c0 demand every=400ms deadline=1s: append {n} to t\n\
+                  at 0s input c1 demand every=400ms deadline=1s: get t";
+    let found =
+        headline(&format!("session request_every=0ms\n{demand}\nat 4s crash p0\nuntil 15s"));
+    assert_eq!(found.kind, Kind::Failures, "{found}");
+    assert!(found.detail.contains("stale reads"), "{found}");
+}
+
+#[test]
 fn a_detector_has_its_detection_time() {
     let title = |lines: &str| headline(lines).title.sentence;
     // Rounds end every 500 ms, and the third without a heartbeat gives the verdict.

@@ -312,14 +312,16 @@ impl Headline {
     }
 }
 
-/// Sorts clauses, the gravest first. An outage outranks a broken property that has an excuse.
+/// Sorts clauses, the gravest first. An outage outranks an anomaly, and a broken property that has an excuse.
 fn rank(clauses: &mut [Clause]) {
     let is_outage = |clause: &Clause| {
         matches!(clause.kind, Kind::Failures | Kind::Outage) && clause.tone == Tone::Harm
     };
     let has_outage = clauses.iter().any(is_outage);
     by_key(clauses, |clause| match (clause.kind, clause.tone) {
-        (Kind::Guarantee, Tone::Warning) if has_outage => 2 * Kind::Outage as u64 + 1,
+        (Kind::Guarantee | Kind::Anomaly, Tone::Warning) if has_outage => {
+            2 * Kind::Outage as u64 + 1
+        }
         (kind, _) => 2 * kind as u64,
     });
 }

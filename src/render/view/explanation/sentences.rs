@@ -81,6 +81,10 @@ impl Sentences {
         self.0[clause.rule].template.contains('|')
     }
 
+    pub fn names_receivers(&self, clause: &Clause) -> bool {
+        self.0[clause.rule].template.contains("{to}")
+    }
+
     /// A clause in words, with the names of nodes.
     pub fn say(
         &self,
@@ -98,6 +102,10 @@ impl Sentences {
                 ("from" | "node", ..) => listed(sim, subjects),
                 ("to", ..) => listed(sim, to),
                 (_, Some((one, several)), _) => prose::agree(subjects.len(), one, several).into(),
+                // A note has the syntax of scenarios, such as `1s`.
+                (_, None, Some((_, wait))) if self.is_giving_up(clause) => {
+                    wait.parse().map_or_else(|_| wait.clone(), prose::duration)
+                }
                 (_, None, value) => value.map_or(field, |(_, value)| value).into(),
             };
             rest = after;

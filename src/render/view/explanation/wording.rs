@@ -124,13 +124,17 @@ impl Wording<'_> {
             Some(clause) => self.sentences.say(clause, self.sim, &senders, &receivers),
             None => format!("{} sends {kind} to {to}", listed(self.sim, &senders)),
         };
+        let names_receivers =
+            clause.as_ref().is_none_or(|clause| self.sentences.names_receivers(clause));
         let messages = agree(all.len(), "the message is", "the messages are");
         sentence += &match message.course.loss {
             None if self.past.sending(message) == Some(message.end) => {
                 format!(", but {to} is paused")
             }
             None => String::new(),
-            Some(Loss::Down) => format!(", but {to} {} down", agree(receivers.len(), "is", "are")),
+            Some(Loss::Down) if receivers.len() == 1 => format!(", but {to} is down"),
+            Some(Loss::Down) if names_receivers => ", but they are down".into(),
+            Some(Loss::Down) => format!(", but {to} are down"),
             Some(Loss::Dropped) => format!(", but {messages} dropped"),
             Some(Loss::Chance | Loss::Cut) => format!(", but {messages} lost"),
         };

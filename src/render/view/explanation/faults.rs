@@ -108,10 +108,13 @@ pub(super) fn add_recovery(
 ) {
     let is_final = |event: &&mut Event| event.kind == Kind::Repair && event.at == repaired;
     let Some(repair) = events.iter_mut().find(is_final) else { return };
+    // A request that is declined or gets a fallback ends an outage too.
+    let outcomes = ledger.outcomes();
+    let verb = if outcomes.served() > outcomes.succeeded { "are served" } else { "succeed" };
     let served = outage_end(ledger, repaired).map(|at| Event {
         at,
         kind: Kind::Protocol,
-        sentence: "requests succeed again".into(),
+        sentence: format!("requests {verb} again"),
         place: Place::Nowhere,
     });
     if let Some(recovery) = served.or(turning_point) {

@@ -199,10 +199,13 @@ pub(crate) fn of_pattern(sim: &dyn Sim, results: &[Assessment], cache: &mut Cach
         events = with_room(room - 1);
         outcomes = outcomes_of(&events);
     }
-    events.extend(outcomes.into_iter().take(EVENTS_MAX.saturating_sub(events.len())));
+    let mut outcomes = outcomes.into_iter();
+    events.extend(outcomes.by_ref().take(EVENTS_MAX.saturating_sub(events.len())));
     let mut events = ordered(sim, events);
     if let Some(repair) = faults.last().filter(|event| event.kind == Kind::Repair) {
-        faults::add_recovery(&mut events, repair.at, sim, ledger, thread.recovery());
+        // The end of a backlog that has no room of its own shares the sentence of the repair.
+        let drain = outcomes.find(|event| event.kind == Kind::Repair && event.at >= repair.at);
+        faults::add_recovery(&mut events, repair.at, sim, ledger, thread.recovery().or(drain));
     }
     let events = finished(sim, events);
     Explanation { bystanders: bystanders(sim, &events, results), events }

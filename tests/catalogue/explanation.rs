@@ -38,6 +38,13 @@ fn sentences(lines: &str) -> Vec<String> {
     events(&scenario, &*sim).into_iter().map(|event| event.sentence).collect()
 }
 
+/// A design's list needs the samples of its metrics.
+fn sentences_of_design(design: &str) -> Vec<String> {
+    let scenario = Scenario::parse(&format!("faultline 5\n{design}\n"), ALL).expect("a design");
+    let (sim, _) = export::verdict::run_to(&scenario, &scenario.end()).expect("it runs");
+    events(&scenario, &*sim).into_iter().map(|event| event.sentence).collect()
+}
+
 /// Compares the list at the cursor with the records, and places it on each stage.
 fn check(scenario: &Scenario, sim: &dyn Sim, context: &str) -> Vec<Event> {
     let events = events(scenario, sim);
@@ -225,13 +232,42 @@ fn many_faults_share_their_places_with_their_repairs() {
 fn a_design_tells_its_fault_the_calls_that_fail_and_the_recovery() {
     let design = "pattern design\nload users open 50/s\n  do api.get\nservice api\n  on get: db.read\n\
                   service db\n  on read: work 1ms\nedge api -> db timeout=50ms\nat 1s crash db\nat 4s restart db\nuntil 9s";
-    let scenario = Scenario::parse(&format!("faultline 5\n{design}\n"), ALL).expect("a design");
-    let (sim, _) = export::verdict::run_to(&scenario, &scenario.end()).expect("it runs");
-    let said: Vec<String> =
-        events(&scenario, &*sim).into_iter().map(|event| event.sentence).collect();
+    let said = sentences_of_design(design);
     let expected = "db crashes. Calls from api to db fail. The success rate falls below 90%. db restarts. \
                     The success rate recovers.";
     assert_eq!(said.join(" "), expected);
+}
+
+#[test]
+fn a_success_rate_does_not_recover_if_nothing_has_failed() {
+    let said = sentences_of_design(
+        "pattern design\nload users open 40/s\n  do front.show\nbalancer front to=web\n\
+         service web replicas=3\n  on show: work 10ms\nedge users -> front timeout=2s\n\
+         edge front -> web timeout=500ms retries=1 check=500ms\nat 4s crash web1\nuntil 15s",
+    );
+    assert!(said.contains(&"front retries its calls to web.".into()), "{said:?}");
+    assert!(said.iter().all(|sentence| !sentence.contains("success rate")), "{said:?}");
+}
+
+#[test]
+fn a_design_names_the_block_whose_queue_overflows() {
+    let said = sentences_of_design(
+        "pattern design\nload users open 30/s\n  do web.buy\nservice web workers=500\n  on buy: shop.buy\n\
+         service shop workers=8 queue=50\n  on buy: pay.charge\nservice pay\n  on charge: work 10ms\n\
+         edge shop -> pay timeout=500ms retries=2\nat 4s slow pay by 200ms\nuntil 16s",
+    );
+    assert!(said.contains(&"shop rejects requests, because its queue is full.".into()), "{said:?}");
+}
+
+#[test]
+fn a_repair_says_what_has_followed_it() {
+    let last = |lines: &str| sentences(lines).pop().unwrap();
+    // The stock is gone, so every trip is declined.
+    let declined = last("pattern tcc stock=5\nat 3s pause s1\nat 7s resume s1\nuntil 18s");
+    assert!(declined.ends_with("requests are served again."), "{declined}");
+
+    let drained = last("pattern outbox\nat 4s crash b0\nat 10s restart b0\nuntil 18s");
+    assert!(drained.ends_with("the backlog begins to shrink."), "{drained}");
 }
 
 #[test]
@@ -251,10 +287,7 @@ fn a_list_does_not_end_on_an_election_that_has_not_helped() {
 fn a_second_outage_of_a_design_follows_the_recovery_from_the_first() {
     let design = "pattern design\nload users open 20/s\n  do write db\nstore db replicas=3 mode=majority\n\
                   edge users -> db timeout=300ms\nat 4s crash db0\nat 10s crash db1\nuntil 18s";
-    let scenario = Scenario::parse(&format!("faultline 5\n{design}\n"), ALL).expect("a design");
-    let (sim, _) = export::verdict::run_to(&scenario, &scenario.end()).expect("it runs");
-    let said: Vec<String> =
-        events(&scenario, &*sim).into_iter().map(|event| event.sentence).collect();
+    let said = sentences_of_design(design);
     assert_eq!(
         said[said.len() - 3..],
         [

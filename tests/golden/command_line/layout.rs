@@ -135,7 +135,8 @@ fn a_recovery_is_told_when_it_happens_however_long_the_run_is() {
         in_terminal(&["run", out(&["link", "-"], &design).trim()])
     };
     let recoveries = |text: String| {
-        let lines = text.lines().filter(|line| line.ends_with("s  The success rate recovers."));
+        let endings = ["s  The success rate recovers.", "s  New requests are no longer delayed."];
+        let lines = text.lines().filter(|line| endings.iter().any(|ending| line.ends_with(ending)));
         Vec::from_iter(lines.map(|line| line[5..].trim().to_string()))
     };
     // The requests of the outage hang until they time out, after 30 s.

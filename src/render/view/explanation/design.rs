@@ -12,6 +12,7 @@ use crate::timeline::metrics::{loads, success_rate};
 use kernel::time::Time;
 use pattern::architecture::Architecture;
 use pattern::ledger;
+use pattern::telemetry::Reason;
 use run::Sim;
 use run::faults::{Episode, Target};
 use run::monitor::Sample;
@@ -42,12 +43,13 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
         is_new.then_some(Event { at: sample.to, kind: Kind::Failure, sentence, place })
     });
     // The first calls that fail need not be those that hurt most, if there is a second fault.
-    let worst = Impact::worst(design, sim, &episodes, sim.now()).and_then(|impact| {
+    let impact = Impact::worst(design, sim, &episodes, sim.now());
+    let worst = impact.as_ref().and_then(|impact| {
         let place = Place::Block(design.edges[impact.edge].from, Some(impact.edge));
         let struck = impact.faults.last()?.from;
         let (is_news, at) = match &failing {
             _ if impact.fails_for_lack_of_majority() => (true, struck),
-            Some(first) if first.place == place => (impact.is_absorbed(), first.at),
+            Some(first) if first.place == place => (impact.is_handled(), first.at),
             Some(first) => (impact.fails_requests() && first.at < struck, struck),
             None => (true, struck),
         };
@@ -59,9 +61,18 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
     outcomes.retain(|step| step.at <= sim.now());
     let users = Place::Block(loads(design).first().copied().unwrap_or(0), None);
     let event_of = |step: &RunStep| {
+        // The chart also counts overdue requests against the success rate, although they may yet succeed.
+        let has_failure = |sample: &Rc<Sample>| has_failed_requests(design, sample);
+        let mut past = samples.iter().rev().skip_while(|sample| sample.to > step.at);
         let (kind, sentence) = match step.kind {
-            StepKind::Repair => (Kind::Repair, "the success rate recovers".into()),
-            _ => (Kind::Failure, fall(design, samples, step.at)),
+            StepKind::Repair if past.any(has_failure) => {
+                (Kind::Repair, "the success rate recovers".into())
+            }
+            StepKind::Repair => (Kind::Repair, "new requests are no longer delayed".into()),
+            _ if past.next().is_some_and(has_failure) => {
+                (Kind::Failure, format!("the success rate falls below {FAILING_BELOW}%"))
+            }
+            _ => (Kind::Failure, "requests are delayed".into()),
         };
         Event { at: step.at, kind, sentence, place: users.clone() }
     };
@@ -76,22 +87,46 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
     let has_room = taken + ending.len().max(1) < EVENTS_MAX;
     let first_fall = outcomes.iter().find(|step| step.kind == StepKind::Failure);
     events.extend(first_fall.filter(|_| has_room).into_iter().chain(ending).map(event_of));
+    let was_full = before.last().is_some_and(|sample| overflow(design, sample).is_some());
+    if events.len() < EVENTS_MAX && !was_full {
+        events.extend(since.iter().find_map(|sample| overflow(design, sample)));
+    }
     if outcomes.is_empty()
         && let Some(fault) = events.first().filter(|event| event.kind == Kind::Fault)
     {
-        events.extend(stalled_work(sim, ledger::of(&sim.testimony()), &fault.clone()));
+        let mut stall = stalled_work(sim, ledger::of(&sim.testimony()), fault);
+        let is_told = impact.is_some_and(|impact| impact.queues_events(design));
+        stall.retain(|event| event.kind == Kind::Repair || !is_told);
+        events.extend(stall);
     }
     Explanation { events: finished(sim, ordered(sim, events)), bystanders: Vec::new() }
 }
 
-/// The chart also counts overdue requests against the success rate, although they may yet succeed.
-fn fall(design: &Architecture, samples: &[Rc<Sample>], at: Time) -> String {
-    let sample = samples.iter().find(|sample| sample.to == at);
-    let window = |load: &usize| sample?.parts.get(*load);
-    match loads(design).iter().filter_map(window).any(|window| window.failures() > 0) {
-        true => format!("the success rate falls below {FAILING_BELOW}%"),
-        false => "requests pile up without a response".into(),
-    }
+fn has_failed_requests(design: &Architecture, sample: &Sample) -> bool {
+    let window = |load: &usize| sample.parts.get(*load);
+    loads(design).iter().filter_map(window).any(|window| window.failures() > 0)
+}
+
+/// The block that rejects requests in a sample for lack of room. Its callers pass the error on, so it is the last of them.
+fn overflow(design: &Architecture, sample: &Sample) -> Option<Event> {
+    let is_full = |(reason, _): &(&str, u32)| *reason == Reason::QueueFull.word();
+    let is_rejected = |edge: usize| {
+        let window = sample.parts.get(design.part_of_edge(edge));
+        window.is_some_and(|window| window.errors.iter().any(is_full))
+    };
+    let block = design.edges[last_edge(design, is_rejected)?].to;
+    let sentence =
+        format!("{} rejects requests, because its queue is full", design.blocks[block].label);
+    Some(Event { at: sample.to, kind: Kind::Failure, sentence, place: Place::Block(block, None) })
+}
+
+/// Of the edges with some trouble, one whose callee has no such edge of its own, or else the first.
+fn last_edge(design: &Architecture, has_trouble: impl Fn(usize) -> bool) -> Option<usize> {
+    let troubled: Vec<usize> = (0..design.edges.len()).filter(|edge| has_trouble(*edge)).collect();
+    let is_last = |edge: &&usize| {
+        troubled.iter().all(|other| design.edges[*other].from != design.edges[**edge].to)
+    };
+    troubled.iter().find(is_last).or(troubled.first()).copied()
 }
 
 /// The numbers of a design's list, for its diagram.
@@ -116,14 +151,8 @@ pub fn struck_block(design: &Architecture, sim: &dyn Sim, fault: &Episode) -> Op
 /// callee has no failing calls of its own.
 pub(crate) fn failing_calls(design: &Architecture, sample: &Sample) -> Option<(usize, String)> {
     let window = |edge: usize| sample.parts.get(design.part_of_edge(edge));
-    let fails = |edge: &usize| {
-        window(*edge).and_then(success_rate).is_some_and(|rate| rate < FAILING_BELOW)
-    };
-    let failing: Vec<usize> = (0..design.edges.len()).filter(fails).collect();
-    let is_last = |edge: &&usize| {
-        failing.iter().all(|other| design.edges[*other].from != design.edges[**edge].to)
-    };
-    let edge = *failing.iter().find(is_last).or(failing.first())?;
+    let fails = |edge| window(edge).and_then(success_rate).is_some_and(|rate| rate < FAILING_BELOW);
+    let edge = last_edge(design, fails)?;
 
     let [from, to] =
         [design.edges[edge].from, design.edges[edge].to].map(|block| &design.blocks[block].label);

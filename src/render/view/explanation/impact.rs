@@ -154,8 +154,13 @@ impl Impact {
             || self.has_spread && matches!(self.effect, Effect::Delayed | Effect::Retried)
     }
 
-    pub(super) fn is_absorbed(&self) -> bool {
-        self.effect == Effect::Absorbed
+    /// Whether the caller has coped with its failing attempts, by retrying or by doing without.
+    pub(super) fn is_handled(&self) -> bool {
+        matches!(self.effect, Effect::Retried | Effect::Absorbed)
+    }
+
+    pub(super) fn queues_events(&self, design: &Architecture) -> bool {
+        self.effect == Effect::Delayed && is_delivery(design, self.edge)
     }
 
     pub(super) fn fails_for_lack_of_majority(&self) -> bool {
@@ -168,9 +173,7 @@ impl Impact {
         match self.effect {
             Effect::Rerouted => format!("{to} serves the calls from {from} as before"),
             Effect::Queued => format!("{to} takes no events from {from}"),
-            Effect::Delayed if is_delivery(design, self.edge) => {
-                format!("events queue up in {from}")
-            }
+            Effect::Delayed if self.queues_events(design) => format!("events queue up in {from}"),
             Effect::Delayed => format!("calls from {from} to {to} take longer"),
             Effect::Retried => format!("{from} retries its calls to {to}"),
             Effect::Absorbed => format!("{from} carries on without {to}"),

@@ -164,12 +164,17 @@ impl Comparison<'_> {
             ));
         }
 
-        // The same fault may have lost the data before, but duplicates are no improvement on that.
-        let repeats = |found: &Diagnosis| {
-            matches!(found.cause, Cause::Data(_, Some(Lapse::Repeated(_))))
+        // The same fault may have lost the data before, but duplicates are no improvement on that. If it has repeated
+        // effects before, only the id is new.
+        let repeats =
+            |found: &Diagnosis| matches!(found.cause, Cause::Data(_, Some(Lapse::Repeated(_))));
+        let newly_repeats = |found: &Diagnosis| {
+            let earlier = self.earlier(found.cell).and_then(|cell| Diagnosis::of(before, cell));
+            repeats(found)
                 && before.plan.counts(found.property)
+                && !earlier.as_ref().is_some_and(repeats)
         };
-        if let Some(found) = self.added().into_iter().find(repeats) {
+        if let Some(found) = self.added().into_iter().find(newly_repeats) {
             return Some(self.clause(found.cell, found.property, false));
         }
 
@@ -329,6 +334,12 @@ impl Comparison<'_> {
         (is_alike && plan.judges(&[same], cell.property?)).then_some(same)
     }
 
+    /// The cell of the original with the same fault and property.
+    fn earlier(&self, cell: Cell) -> Option<Cell> {
+        let same = experiment(self.before, self.counterpart(cell)?)?;
+        self.before.cell(Some(same), cell.property)
+    }
+
     fn regressions(&self) -> Vec<Regression> {
         let Comparison { before, after, .. } = self;
         let known = Vec::from_iter(findings(before).map(|found| identity(&found)));
@@ -338,9 +349,7 @@ impl Comparison<'_> {
                 [] => before.cell(None, cell.property),
                 // The fresh seeds have compared these more thoroughly.
                 [Fault { mode: Mode::Story, .. }] if self.reviewed.is_none() => return None,
-                _ => self
-                    .counterpart(cell)
-                    .and_then(|same| before.cell(Some(experiment(before, same)?), cell.property)),
+                _ => self.earlier(cell),
             };
             let new = Diagnosis::of(after, cell).filter(|found| !known.contains(&identity(found)));
             earlier.is_none_or(|earlier| earlier.broken == 0).then(|| Regression {

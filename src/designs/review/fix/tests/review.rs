@@ -196,6 +196,22 @@ fn fix_finding(design: &scenario::Scenario, table: &Table, cell: Cell) -> Report
     search.report
 }
 
+/// Under a failing region, the original charges twice too, but its finding has another id.
+#[test]
+#[ignore = "takes minutes, so the soak runs it"]
+fn the_first_repair_of_a_whole_design_is_not_blamed_for_its_old_duplicates() {
+    let design = design(include_str!("ride-hailing.txt"));
+    let table = review(&design);
+    let is_meant = |cell: &Cell| {
+        table.plan.describe(table.faults(cell.experiment)) == "trips0 cut off with rides0"
+            && table.plan.properties[cell.property.unwrap()].1.starts_with("Acknowledged writes")
+    };
+    let cell = (0..table.size()).flat_map(|index| table.broken_by(Some(index))).find(is_meant);
+
+    let report = fix_finding(&design, &table, cell.unwrap());
+    assert_eq!(changes(&report), ["store trips mode=majority"], "{:?}", report.unhelpful);
+}
+
 #[test]
 fn a_repair_of_latency_alone_does_not_claim_that_the_finding_is_gone() {
     let design = design(

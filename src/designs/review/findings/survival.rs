@@ -2,7 +2,8 @@
 //!
 //! A fault is harmless if every promise has held in every run, and no load without a promise of its own has lost requests.
 //! That says something only about blocks that have traffic and that a promise covers; the others are *not checked*. A design
-//! *rides out* the brief faults that are harmless, and *survives* a loss only if that is also harmless when it is for good.
+//! *rides out* the brief faults that are harmless and fail no request, and *survives* a loss only if that is also harmless
+//! when it is for good.
 
 use kernel::prose::{agree, count, either, exact_duration, list_at_most};
 use language::model::{Claim, Kind};
@@ -153,11 +154,21 @@ impl Survival {
                 // A cache or a queue can hide a loss for longer than any run.
                 && !need::is_indispensable(&plan.model, &lost)
         };
-        let bears_any =
-            |target: &usize| is_harmless(*target, &|fault| fault.length == Length::Brief);
-        let bears_loss = |target: &usize| {
-            is_harmless(*target, &|fault| fault.length == Length::Brief && is_loss(fault.mode))
+        // A promise with an error budget can hold in a few runs, and break in the next.
+        let bears = |target: &usize, is_meant: &dyn Fn(&Fault) -> bool| {
+            let is_brief = |fault: &Fault| fault.length == Length::Brief && is_meant(fault);
+            let own = plan.representative(*target);
+            let fails_requests = |(index, fault): (usize, &Fault)| {
+                let mut impacts =
+                    table.runs(Some(index)).into_iter().flatten().flat_map(|run| &run.impacts);
+                fault.target == own
+                    && is_brief(fault)
+                    && impacts.any(|impact| impact.limit.is_none() && impact.requests > 0)
+            };
+            is_harmless(*target, &is_brief) && !plan.faults.iter().enumerate().any(fails_requests)
         };
+        let bears_any = |target: &usize| bears(target, &|_| true);
+        let bears_loss = |target: &usize| bears(target, &|fault| is_loss(fault.mode));
 
         let sentence = |verb: &str, what: &str, is_listed: &dyn Fn(&[usize]) -> bool| {
             let verb = match plan.model.has_assumptions() {

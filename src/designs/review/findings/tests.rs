@@ -290,6 +290,15 @@ edge users -> a timeout=100ms\nedge users -> b timeout=100ms\npromise 99% of use
 }
 
 #[test]
+fn a_fault_that_fails_requests_is_not_ridden_out_within_an_error_budget() {
+    let (_, findings) = review(
+        "load users every 100ms\n  do api.get\nservice api replicas=10 workers=64\n  on get: work 1ms
+edge users -> api timeout=200ms\npromise 50% of users succeed\n",
+    );
+    assert!(!findings.rides_out.concat().contains("one node of api"), "{:?}", findings.rides_out);
+}
+
+#[test]
 fn an_outage_that_retries_outlast_is_not_survived() {
     let (_, findings) = review(
         "region eu zones=3\nload phones every 200ms\n  do notes.save

@@ -35,6 +35,18 @@ fn review(input: &str, flags: &[&str]) -> String {
 }
 
 #[test]
+fn a_default_is_named_only_where_it_decides_something() {
+    let design = "faultline 4\npattern design\nload users every 500ms\n  do write a; write b\n\
+                  store a replicas=2 mode=sync promote=manual\nstore b replicas=3 mode=async\n\
+                  promise 99% of users succeed\n";
+    let document = review(design, &["--markdown"]);
+    for setting in ["Replication lag:", "Failover timeout:"] {
+        let line = document.lines().find(|line| line.contains(setting)).expect(setting);
+        assert!(line.ends_with("s for `b`.") && !line.contains("`a`"), "{line}");
+    }
+}
+
+#[test]
 fn both_formats_have_the_repairs_and_decisions_and_keep_text_as_text() {
     let html = review(&design(), &["--html", "--no-engine"]);
     let markdown = review(&design(), &["--markdown"]);

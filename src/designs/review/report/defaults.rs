@@ -2,7 +2,7 @@
 
 use kernel::prose::{self, duration, list_at_most, number};
 use language::keys::key_name;
-use language::model::{Block, Kind, Model};
+use language::model::{Block, Kind, Mode, Model, Promote, Source};
 
 /// The most blocks or edges that are named for one value.
 const NAMED_MAX: usize = 6;
@@ -34,7 +34,12 @@ const OF_BLOCKS: &[Deciding] = &[
         key: key_name::LAG,
         name: "Replication lag",
         value: |block| match &block.kind {
-            Kind::Store(store) if store.has_backups() => Some(duration(store.lag)),
+            Kind::Store(store)
+                if store.has_backups()
+                    && (store.mode == Mode::Async || store.reads != Source::Primary) =>
+            {
+                Some(duration(store.lag))
+            }
             _ => None,
         },
     },
@@ -42,7 +47,9 @@ const OF_BLOCKS: &[Deciding] = &[
         key: key_name::FAILOVER,
         name: "Failover timeout",
         value: |block| match &block.kind {
-            Kind::Store(store) if store.has_backups() => Some(duration(store.failover)),
+            Kind::Store(store) if store.has_backups() && store.promote != Promote::Manual => {
+                Some(duration(store.failover))
+            }
             Kind::Broker(broker) if broker.replicas > 1 => Some(duration(broker.failover)),
             _ => None,
         },

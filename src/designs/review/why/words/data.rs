@@ -61,9 +61,9 @@ impl Writer<'_> {
             Data::Lost { old, new, writes, .. } => {
                 let (name, place) = (self.node(new), self.other_region(new, old));
                 say!(
-                    "{} has acknowledged {} that {name} does not get",
-                    self.node(old),
-                    count(writes, "write")
+                    "{name} misses {} that {} acknowledges before the failover",
+                    count(writes, "write"),
+                    self.node(old)
                 )
                 .note(self.replication(self.system.block_of(old)))
                 .cause(clause!(

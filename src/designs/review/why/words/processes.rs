@@ -140,7 +140,7 @@ impl Writer<'_> {
                 let (name, lost, all) = (self.block(block), names.len(), left + names.len());
                 let verb = agree(lost, "serves", "serve");
                 say!("{} no longer {verb}, which leaves {left} of the {all} replicas of {name} that were in use", list(&names))
-                    .cause(clause!("{name} has lost {lost} of its {all} replicas in use, and the rest cannot take the load"))
+                    .cause(clause!("{name} has lost {lost} of its {all} replicas in use, and the rest become overloaded"))
             }
         }
     }

@@ -179,7 +179,7 @@ remedies! {
         "Can {from} respond without {to}? If so, mark that edge as optional, and it can get a fallback"
         "Responses are then degraded while {to} fails.";
     DECOUPLE "decoupling" "circuit-breaker/queued-fallback" Advice(calls::is_awaited)
-        "Take {to} out of the request: serve reads from a cache, and queue other work for later"
+        "Take {to} out of the request: cache any reads, and queue other work for later"
         "Users get stale data, or a result that is still pending.";
     RETRIES "retries" "retry/back-off" Edits(calls::retries)
         "Retry failed calls to {to} a few times"
@@ -414,5 +414,5 @@ remedies! {
         "The old holder's write is rejected and its work is lost, so renew the lease during long work, or time out within it." "Every write carries its token.";
     WITHIN_LEASE "lease renewal" "design/lease-expiry" Advice(|_| true)
         "Renew the lease during long work, or time out within it, and let {to} reject late writes with a fencing token or a conditional write"
-        "A pause can outlast any lease, so only the check at {to} is safe.";
+        "A pause can outlast any lease, so {to} has to check. A token protects a read-modify-write only if {to} records it at the read.";
 }

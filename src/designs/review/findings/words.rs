@@ -199,7 +199,7 @@ pub fn also(table: &Table, others: &[Cell]) -> Option<String> {
     });
     (!others.is_empty()).then(|| {
         format!(
-            "Other faults with this finding: {}{}.",
+            "Other faults with similar symptoms: {}{}.",
             faults(table, &others),
             proviso(&table.plan)
         )

@@ -62,7 +62,7 @@ pub struct FindingCard {
     pub title: String,
     /// Its size, and why it happens.
     pub summary: String,
-    /// The runs that show it, and the other faults with its cause.
+    /// The runs that show it, and the other faults with similar symptoms.
     pub evidence: String,
     /// What repairs it.
     pub fix: FirstFix,

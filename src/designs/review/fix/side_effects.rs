@@ -226,8 +226,13 @@ impl Comparison<'_> {
         let known = Vec::from_iter(of_settings(before));
         let from_settings =
             of_settings(after).filter(|id| !known.contains(id)).map(|id| id.to_string());
-        let name =
-            |new: &&Diagnosis| format!("{} (with {})", of_diagnosis(new), self.describe(new.cell));
+        let name = |new: &&Diagnosis| {
+            let was_broken = before.plan.counts(new.property)
+                && self.earlier(new.cell).is_some_and(|earlier| earlier.broken > 0);
+            let before =
+                if was_broken { ", which breaks that promise without the edit too" } else { "" };
+            format!("{} (with {}{before})", of_diagnosis(new), self.describe(new.cell))
+        };
         let (caused, uncovered): (Vec<_>, Vec<_>) =
             added.iter().partition(|new| before.plan.counts(new.property));
 

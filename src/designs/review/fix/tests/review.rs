@@ -210,6 +210,8 @@ fn the_first_repair_of_a_whole_design_is_not_blamed_for_its_old_duplicates() {
 
     let report = fix_finding(&design, &table, cell.unwrap());
     assert_eq!(changes(&report), ["store trips mode=majority"], "{:?}", report.unhelpful);
+    let warnings = report.repairs[0].warning().unwrap();
+    assert!(warnings.contains("breaks that promise without the edit too"), "{warnings}");
 }
 
 #[test]

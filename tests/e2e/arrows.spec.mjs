@@ -1,6 +1,6 @@
 // The numbered list, and its numbers on the stage, which lead to their moments and take no gesture away.
 
-import { readFile } from "node:fs/promises";
+import { downloaded } from "./downloads.mjs";
 import { expect, open, test } from "./fixtures.mjs";
 import { moment, written } from "./page.mjs";
 
@@ -65,9 +65,8 @@ test("every screen and the picture have the same list", async ({ page }) => {
 
   await page.keyboard.press("s");
   await page.getByRole("tab", { name: "Picture" }).click();
-  const saved = page.waitForEvent("download");
-  await page.getByRole("link", { name: "Save SVG" }).click();
-  const svg = await readFile(await (await saved).path(), "utf8");
+  const { bytes } = await downloaded(page, () => page.getByRole("link", { name: "Save SVG" }).click());
+  const svg = bytes.toString();
   const texts = [...svg.matchAll(/>([^<]+)<\/text>/g)].map(([, text]) => text).join(" ");
   expect(texts).toContain(said.join(" "));
 });

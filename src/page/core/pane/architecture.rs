@@ -55,7 +55,7 @@ impl Pane {
 
     /// Draws the diagram of a design. Messages are too fast to be seen while the run plays.
     pub fn draw_architecture(&mut self, has_messages: bool, is_on_canvas: bool) {
-        // The canvas has no room for the list.
+        // A low canvas has no room for the list.
         let shows_own_numbers = !is_on_canvas && self.shows_own_numbers();
         self.diagram = Diagram::of(&self.session, self.diagram.take());
         let Some(diagram) = &mut self.diagram else { return };

@@ -126,18 +126,36 @@ fn unpromised_loss<'a>(table: &'a Table, cell: &Cell) -> Option<&'a Impact> {
     impacts.filter(is_unpromised).max_by_key(|impact| impact.requests)
 }
 
+/// Whether a request has failed in any run of an experiment.
+fn fails_requests(table: &Table, experiment: usize) -> bool {
+    let mut impacts =
+        table.runs(Some(experiment)).into_iter().flatten().flat_map(|run| &run.impacts);
+    impacts.any(|impact| impact.limit.is_none() && impact.requests > 0)
+}
+
+/// The experiments with some faults of a target, or of the one that represents it.
+fn experiments(
+    plan: &Plan,
+    target: usize,
+    is_meant: &dyn Fn(&Fault) -> bool,
+) -> impl Iterator<Item = usize> {
+    let target = plan.representative(target);
+    let faults = plan.faults.iter().enumerate();
+    faults
+        .filter(move |(_, fault)| fault.target == target && is_meant(fault))
+        .map(|(index, _)| index)
+}
+
 impl Survival {
     fn add_harmless(&mut self, table: &Table, covered: &[usize]) {
         let plan = &table.plan;
         let is_harmless = |target: usize, is_meant: &dyn Fn(&Fault) -> bool| {
-            let target = plan.representative(target);
-            let own = plan.faults.iter().enumerate().filter(|(_, fault)| fault.target == target);
-            let mut meant = own.filter(|(_, fault)| is_meant(fault)).peekable();
-            let target = &plan.targets[target];
+            let mut meant = experiments(plan, target, is_meant).peekable();
+            let target = &plan.targets[plan.representative(target)];
             target.blocks.iter().any(|block| covered.contains(block))
                 && lost_blocks(plan, target).iter().all(|block| covered.contains(block))
                 && meant.peek().is_some()
-                && meant.all(|(index, _)| {
+                && meant.all(|index| {
                     let cell = table.cell(Some(index), None);
                     cell.is_some_and(|cell| cell.holds() && unpromised_loss(table, &cell).is_none())
                 })
@@ -157,15 +175,8 @@ impl Survival {
         // A promise with an error budget can hold in a few runs, and break in the next.
         let bears = |target: &usize, is_meant: &dyn Fn(&Fault) -> bool| {
             let is_brief = |fault: &Fault| fault.length == Length::Brief && is_meant(fault);
-            let own = plan.representative(*target);
-            let fails_requests = |(index, fault): (usize, &Fault)| {
-                let mut impacts =
-                    table.runs(Some(index)).into_iter().flatten().flat_map(|run| &run.impacts);
-                fault.target == own
-                    && is_brief(fault)
-                    && impacts.any(|impact| impact.limit.is_none() && impact.requests > 0)
-            };
-            is_harmless(*target, &is_brief) && !plan.faults.iter().enumerate().any(fails_requests)
+            is_harmless(*target, &is_brief)
+                && !experiments(plan, *target, &is_brief).any(|index| fails_requests(table, index))
         };
         let bears_any = |target: &usize| bears(target, &|_| true);
         let bears_loss = |target: &usize| bears(target, &|fault| is_loss(fault.mode));

@@ -169,10 +169,10 @@ impl Comparison<'_> {
         let repeats =
             |found: &Diagnosis| matches!(found.cause, Cause::Data(_, Some(Lapse::Repeated(_))));
         let newly_repeats = |found: &Diagnosis| {
-            let earlier = self.earlier(found.cell).and_then(|cell| Diagnosis::of(before, cell));
+            let earlier = || Diagnosis::of(before, self.earlier(found.cell)?);
             repeats(found)
                 && before.plan.counts(found.property)
-                && !earlier.as_ref().is_some_and(repeats)
+                && !earlier().as_ref().is_some_and(repeats)
         };
         if let Some(found) = self.added().into_iter().find(newly_repeats) {
             return Some(self.clause(found.cell, found.property, false));
@@ -229,9 +229,9 @@ impl Comparison<'_> {
         let name = |new: &&Diagnosis| {
             let was_broken = before.plan.counts(new.property)
                 && self.earlier(new.cell).is_some_and(|earlier| earlier.broken > 0);
-            let before =
+            let excuse =
                 if was_broken { ", which breaks that promise without the edit too" } else { "" };
-            format!("{} (with {}{before})", of_diagnosis(new), self.describe(new.cell))
+            format!("{} (with {}{excuse})", of_diagnosis(new), self.describe(new.cell))
         };
         let (caused, uncovered): (Vec<_>, Vec<_>) =
             added.iter().partition(|new| before.plan.counts(new.property));

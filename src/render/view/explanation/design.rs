@@ -59,10 +59,11 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
 
     let mut outcomes = of_samples(design, sim, scenario.until);
     outcomes.retain(|step| step.at <= sim.now());
-    let users = Place::Block(loads(design).first().copied().unwrap_or(0), None);
+    let loads = loads(design);
+    let users = Place::Block(loads.first().copied().unwrap_or(0), None);
     let event_of = |step: &RunStep| {
         // The chart also counts overdue requests against the success rate, although they may yet succeed.
-        let has_failure = |sample: &Rc<Sample>| has_failed_requests(design, sample);
+        let has_failure = |sample: &Rc<Sample>| has_failed_requests(&loads, sample);
         let mut past = samples.iter().rev().skip_while(|sample| sample.to > step.at);
         let (kind, sentence) = match step.kind {
             StepKind::Repair if past.any(has_failure) => {
@@ -102,9 +103,9 @@ pub(super) fn explain(scenario: &Scenario, design: &Architecture, sim: &dyn Sim)
     Explanation { events: finished(sim, ordered(sim, events)), bystanders: Vec::new() }
 }
 
-fn has_failed_requests(design: &Architecture, sample: &Sample) -> bool {
+fn has_failed_requests(loads: &[usize], sample: &Sample) -> bool {
     let window = |load: &usize| sample.parts.get(*load);
-    loads(design).iter().filter_map(window).any(|window| window.failures() > 0)
+    loads.iter().filter_map(window).any(|window| window.failures() > 0)
 }
 
 /// The block that rejects requests in a sample for lack of room. Its callers pass the error on, so it is the last of them.

@@ -90,7 +90,7 @@ impl Focus<'_> {
             (Target::Node(node), _) => self.of_node(node),
             (Target::Link(from, to), _) => self.of_any(&[from, to]),
             (Target::Network, Action::Partition(sides)) => {
-                self.of_any(sides.iter().min_by_key(|side| side.len())?)
+                self.of_any(faults::smallest_side(sides))
             }
             (Target::Network, _) => None,
         };

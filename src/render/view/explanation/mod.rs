@@ -39,6 +39,7 @@ use pattern::declare::Tone;
 use pattern::ledger;
 use run::Sim;
 use run::assessment::Assessment;
+use run::faults::smallest_side;
 use scenario::Scenario;
 use sentences::Sentences;
 pub(crate) use sentences::{Need, need};
@@ -240,7 +241,8 @@ fn bystanders(sim: &dyn Sim, events: &[Event], results: &[Assessment]) -> Vec<No
         return Vec::new();
     }
 
-    let cut_off = sim.frame().partition.into_iter().min_by_key(Vec::len).unwrap_or_default();
+    let sides = sim.frame().partition;
+    let cut_off = smallest_side(&sides);
     let is_bystander = |id: &NodeId| {
         let node = sim.node(*id);
         let tone = state::tone(&sim.info().roles[usize::from(node.role)], &node);

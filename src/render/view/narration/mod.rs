@@ -5,6 +5,8 @@
 
 mod reason;
 
+use std::cmp::Ordering;
+
 use kernel::action::{Action, Link, LinkChange, Order, Timed};
 use kernel::clock::ClockChange;
 use kernel::demand::Demand;
@@ -161,9 +163,13 @@ impl<'a> Narrator<'a> {
             return format!("the network splits into {} groups: {}", sides.len(), lists.join("; "));
         };
 
-        let size = |side: &[NodeId]| (self.terms(side).len(), side.len());
-        let (few, many) =
-            if size(first) < size(second) { (first, second) } else { (second, first) };
+        // A whole block or zone counts as one name.
+        let few = match self.terms(first).len().cmp(&self.terms(second).len()) {
+            Ordering::Less => first,
+            Ordering::Equal => faults::smallest_side(sides),
+            Ordering::Greater => second,
+        };
+        let many = if few == first { second } else { first };
         let cut_off = self.clause(few, "is cut off", "are cut off");
         if few.len() + many.len() < self.names.0.len() {
             // A node on neither side reaches both.
@@ -355,6 +361,8 @@ mod tests {
              partition n1 | n0 n2 n3 n4 n5 n6 c0 => n1 is cut off
              partition n2 n3 n4 n5 n6 c0 | n0 n1 => n0 and n1 are cut off from the others
              partition n0 | n1 n2 => n0 is cut off from n1 and n2
+             partition c0 | n0 => c0 is cut off from n0
+             partition n0 | c0 => c0 is cut off from n0
              partition n0 | n1 n2 | n3 => the network splits into 3 groups: n0; n1 and n2; n3
              cut n0>n1 => the link from n0 to n1 is cut
              cut n0-n1 n2>n3 => the links between n0 and n1 and from n2 to n3 are cut

@@ -49,17 +49,20 @@ impl Episode {
         (self.from..self.until.unwrap_or(Time::NEVER)).contains(&time)
     }
 
-    /// The smallest side of a partition, and no node for any other fault. Of equal sides, it is the one with the latest
-    /// role, as of the two ends of a link.
+    /// The smallest side of a partition, and no node for any other fault.
     pub fn cut_off<'a>(&self, sim: &'a dyn Sim) -> &'a [NodeId] {
         match &sim.actions()[self.action].action {
-            Action::Partition(sides) => {
-                let rank = |side: &&Vec<NodeId>| (side.len(), Reverse(side.iter().max().copied()));
-                sides.iter().min_by_key(rank).map_or(&[], |side| side)
-            }
+            Action::Partition(sides) => smallest_side(sides),
             _ => &[],
         }
     }
+}
+
+/// The side of a partition that is said to be cut off. Of equal sides, it is the one with the latest role, as of the two
+/// ends of a link.
+pub fn smallest_side(sides: &[Vec<NodeId>]) -> &[NodeId] {
+    let rank = |side: &&Vec<NodeId>| (side.len(), Reverse(side.iter().max().copied()));
+    sides.iter().min_by_key(rank).map_or(&[], |side| side)
 }
 
 /// What is wrong during an episode.

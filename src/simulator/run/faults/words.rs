@@ -174,8 +174,8 @@ impl Words<'_> {
             );
         };
 
-        let (few, many) =
-            if first.len() < second.len() { (first, second) } else { (second, first) };
+        let few = super::smallest_side(sides);
+        let many = if few == first { second } else { first };
         let cut_off = format!("{} {} {partly}cut off", self.nodes(few), self.be(few.len()));
         // A node on neither side reaches both.
         if few.len() + many.len() < self.names.0.len() {

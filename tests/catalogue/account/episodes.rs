@@ -190,6 +190,17 @@ fn lasting_faults_are_told_briefly() {
 }
 
 #[test]
+fn a_partition_that_widens_is_told_once() {
+    let told = |second: &str| {
+        let first = "bully nodes=5; at 1s partition n0 | n1 n2 n3 n4";
+        let sim = after_five_seconds(&format!("{first}; at 2s partition {second}"));
+        faults::in_words(&*sim, &faults::of(&*sim)).unwrap()
+    };
+    assert_eq!(told("n0 n1 | n2 n3 n4"), "n0 and n1 are cut off");
+    assert_eq!(told("n1 n2 | n0 n3 n4"), "n0 was cut off and n1 and n2 were cut off");
+}
+
+#[test]
 fn inputs_begin_and_end_faults_as_they_are_declared() {
     check_in_force("raft fsync=5ms", "input n0 stall 5s => n0 is stalled\n input n0 stall 1s =>");
     check_in_force(

@@ -56,6 +56,14 @@ impl Episode {
             _ => &[],
         }
     }
+
+    /// Whether it replaces an earlier partition with one that cuts off the same nodes and more.
+    fn widens(&self, earlier: &Episode, sim: &dyn Sim) -> bool {
+        let (before, after) = (earlier.cut_off(sim), self.cut_off(sim));
+        earlier.until == Some(self.from)
+            && (1..after.len()).contains(&before.len())
+            && before.iter().all(|node| after.contains(node))
+    }
 }
 
 /// The side of a partition that is said to be cut off. Of equal sides, it is the one with the latest role, as of the two
@@ -153,8 +161,13 @@ pub fn in_force_at(sim: &dyn Sim, at: Time) -> Option<String> {
 
 /// Some episodes as a clause, which is in the present tense if they all last.
 pub fn in_words(sim: &dyn Sim, episodes: &[Episode]) -> Option<String> {
-    let are_lasting = episodes.iter().all(|episode| episode.until.is_none());
-    clause(sim, episodes.iter().copied(), if are_lasting { Tense::Present } else { Tense::Past })
+    // Nodes that are dragged away one after the other make a single partition for a reader.
+    let told = episodes
+        .iter()
+        .copied()
+        .filter(|episode| !episodes.iter().any(|later| later.widens(episode, sim)));
+    let are_lasting = told.clone().all(|episode| episode.until.is_none());
+    clause(sim, told, if are_lasting { Tense::Present } else { Tense::Past })
 }
 
 /// The time of the first failure, if there are faults in force, and no request has failed or hung since they began.

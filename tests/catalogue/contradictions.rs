@@ -274,8 +274,8 @@ const CASES: &[(&str, &str, &str)] = &[
     (
         "raft clients=2; at 0.05s input n2 timeout; at 1s partition n0 n1 c0 c1 | n2 n3 n4; until \
          1.05s",
-        "n1: follower; cut off",
-        "n2: leader; cut off",
+        "n1: follower; minority",
+        "cut off",
     ),
     (
         "raft; at 0.05s input n0 timeout; at 1.2s partition n0 n1 | n2 n3 n4 c0; until 1.3s",

@@ -7,6 +7,7 @@ use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use pattern::figure::{Chip, Fill, Hue};
+use run::faults::smallest_side;
 use run::frame::Frame;
 
 pub(super) use crate::drawing::colours::hue as colour;
@@ -110,9 +111,17 @@ impl<'a> Canvas<'a> {
                 let weight = |side: &[NodeId]| {
                     (side.iter().filter(|id| self.replicas.contains(id)).count(), side.len())
                 };
-                groups.iter().any(|side| weight(side) > weight(own)).then_some("cut off")
+                // The sentences count all nodes, so they may say that the other side is cut off.
+                let is_larger = groups.len() == 2 && smallest_side(groups) != own;
+                let word = if is_larger { "minority" } else { "cut off" };
+                groups.iter().any(|side| weight(side) > weight(own)).then_some(word)
             }
         }
+    }
+
+    /// Whether a node runs, so that its only trouble can be a partition.
+    pub fn is_up(&self, node: NodeId) -> bool {
+        self.frame.nodes.get(node.index()).is_some_and(|node| node.status == Status::Up)
     }
 
     /// The name of a row at the left of an area, and below it a remark if there is room.

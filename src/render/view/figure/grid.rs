@@ -323,7 +323,7 @@ impl<'a> Plot<'a> {
             after = remarks.pop();
         } else if self.pitch < if leads { 43.0 } else { 49.0 } && remarks.len() > 1 {
             // That a node leads although it is cut off is the greater news.
-            let stays = leads && remarks[1].0 == "cut off";
+            let stays = leads && row.node.is_some_and(|node| canvas.is_up(node));
             ink = if stays { Colour::Fault } else { ink };
             remarks.remove(stays.into());
         }

@@ -109,7 +109,7 @@ impl Plan {
         }
         let trouble = canvas.trouble(*node).map(|it| (it, Colour::Fault));
         let remark = remark.as_ref().map(|it| (&*it.text, colour(it.hue)));
-        let remark = trouble.filter(|it| it.0 != "cut off").or(remark).or(trouble);
+        let remark = trouble.filter(|_| !canvas.is_up(*node)).or(remark).or(trouble);
         let mut description = format!("{label}: {}", canvas.words(&value.text));
         if let Some((text, colour)) = remark {
             description += &format!("; {}", canvas.words(text));

@@ -45,7 +45,7 @@ pub fn describe(
     }
     text.extend(impaired_nodes(info, names, frame));
     text.push(flights(info, frame));
-    text.extend(properties(assessments));
+    text.extend(properties(assessments, names));
     text
 }
 
@@ -130,7 +130,7 @@ fn flights(info: &Info, frame: &Frame) -> String {
 }
 
 /// Describes the properties that do not hold, with reasons.
-fn properties(assessments: &[Assessment]) -> Vec<String> {
+fn properties(assessments: &[Assessment], names: &Names) -> Vec<String> {
     let mut text = Vec::new();
     for it in assessments {
         let what = match it.result {
@@ -141,22 +141,11 @@ fn properties(assessments: &[Assessment]) -> Vec<String> {
         let preposition = if it.is_stuck() { "since" } else { "at" };
         let when = it.broken_at().map(|at| format!(" {preposition} {}", text::clock(at)));
         let reason = it.violation.as_ref().map(|it| &it.message).or(it.reason.as_ref());
-        let (when, reason) =
-            (when.unwrap_or_default(), sentence(reason.map_or("", |reason| reason)));
+        let reason = reason.map_or("", |reason| reason.trim_end_matches('.'));
+        let (when, reason) = (when.unwrap_or_default(), prose::sentence_case(reason, names));
         text.push(format!("{what}{when}: {}. {reason}.", it.property.name));
     }
     text
-}
-
-/// Capitalises a reason, unless it begins with a name or a value.
-fn sentence(reason: &str) -> String {
-    let reason = reason.trim_end_matches('.');
-    let first = reason.split_whitespace().next().unwrap_or_default();
-    let is_word = first.len() > 1 && first.bytes().all(|it| it.is_ascii_lowercase());
-    match reason.split_at_checked(1) {
-        Some((letter, rest)) if is_word => letter.to_ascii_uppercase() + rest,
-        _ => reason.into(),
-    }
 }
 
 /// Lists nodes by name, or gives their number if there are many.

@@ -83,7 +83,7 @@ test("the slides of a user's run are its list", async ({ page }) => {
 
 test("the recipient of a design sees its cause and its list, on a laptop and on a phone", async ({ page }) => {
   const design = "load users open 20/s\n  do api.get\nservice api\n  on get: read db\nstore db\nedge api -> db timeout=100ms";
-  for (const viewport of [{ width: 1440, height: 900 }, { width: 390, height: 664 }]) {
+  for (const viewport of [{ width: 1440, height: 900 }, { width: 1366, height: 650 }, { width: 390, height: 664 }]) {
     await page.setViewportSize(viewport);
     await page.goto("about:blank");
     await open(page, `${written(`faultline 5\npattern design\n${design}\nat 1s crash db\nuntil 4s\n`)}&t=3s`);

@@ -60,7 +60,8 @@ impl Page<'_> {
         };
         html! {
             <div class={classes!(self.layout_classes(), self.waits.then_some("waiting"), self.model.presenting(),
-                    self.model.designs().then_some("on-canvas"), self.model.arranges().then_some("arranging"))} ref={self.refs.root.clone()}
+                    self.model.designs().then_some("on-canvas"), self.model.drafts().then_some("drafting"),
+                    self.model.arranges().then_some("arranging"))} ref={self.refs.root.clone()}
                 ondblclick={naming::pressed_twice(&self.send.run)} onkeydown={naming::key_pressed(&self.send.run)}>
                 { memo(bar) }
                 { self.stages() }

@@ -64,6 +64,8 @@ pub struct Diagram {
     focused: Option<usize>,
     /// The block that the last fault has struck, when the stage last showed it.
     pub(crate) struck: Option<usize>,
+    /// Whether its run had a fault when the user last let go.
+    pub(crate) has_fault: bool,
     /// What the plan was made for.
     planned: Planned,
     /// The arrangement of its cards.
@@ -122,6 +124,7 @@ impl Diagram {
             is_arranging,
             focused: None,
             struck: None,
+            has_fault: false,
             planned: Planned { folding: None, ..planned },
             layout: Layout::default(),
             plan: Plan::default(),

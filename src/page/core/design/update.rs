@@ -48,6 +48,11 @@ impl Model {
         self.can_design() && (self.canvas.story == Some(document) || !self.shows_story())
     }
 
+    /// Whether the canvas has no fault to explain, so that a small window can do without the list.
+    pub fn drafts(&self) -> bool {
+        self.designs() && self.panes.active().diagram.as_ref().is_none_or(|shown| !shown.has_fault)
+    }
+
     /// Whether dragging a card moves it, and does not partition it.
     pub fn arranges(&self) -> bool {
         self.designs()

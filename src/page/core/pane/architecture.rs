@@ -55,8 +55,7 @@ impl Pane {
 
     /// Draws the diagram of a design. Messages are too fast to be seen while the run plays.
     pub fn draw_architecture(&mut self, has_messages: bool, is_on_canvas: bool) {
-        // A low canvas has no room for the list.
-        let shows_own_numbers = !is_on_canvas && self.shows_own_numbers();
+        let shows_own_numbers = self.shows_own_numbers();
         self.diagram = Diagram::of(&self.session, self.diagram.take());
         let Some(diagram) = &mut self.diagram else { return };
         let verdicts = self.session.verdicts();
@@ -73,6 +72,11 @@ impl Pane {
         // A stage that is too small for the whole diagram shows where the last fault is, once the user has let go.
         let sim = self.session.run();
         let fault = faults::episodes(sim.actions(), &sim.fault_model(), Time::NEVER).pop();
+        // The list takes room from the diagram, which must not move under the pointer.
+        if !diagram.hold.is_busy() {
+            diagram.has_fault = fault.is_some();
+        }
+        let has_list = !is_on_canvas || diagram.has_fault;
         let struck =
             fault.and_then(|fault| design::struck_block(&diagram.architecture, sim, &fault));
         let is_newly_struck = !diagram.hold.is_busy()
@@ -93,7 +97,7 @@ impl Pane {
         // The numbers on the cards are those of the list beside or below them.
         let steps = match self.chain.as_deref().filter(|_| self.marks.findings.is_empty()) {
             Some(chain) => export::design::steps(chain),
-            None if shows_own_numbers => design::steps(&self.arrows.explanation),
+            None if has_list && shows_own_numbers => design::steps(&self.arrows.explanation),
             None => Vec::new(),
         };
         let overlay = Overlay {

@@ -137,11 +137,11 @@ number of threads, and the faults of all shards together are those of the whole 
 JSON output, with a line for the baseline and for each fault or pair; durations are in microseconds:
 
     {"type":"baseline"|"fault"|"pair","name","faults":[{"target","scope","mode","duration"}],"runs",
-     "promises":[{"property","name","broken":runs,"undecided":runs,
+     "promises":[{"property","name","judged","broken":runs,"undecided":runs,
                   "size":{"requests","duration"} or null,
                   "scenario":text, or null if it held in all runs}]}
 
-A fault that is for good has the duration null.
+A fault that is for good has the duration null. A promise that is not judged is never broken.
 If the design has guesses, the baseline also has "assumed":[aspects].
 
 With --findings, these lines follow, and then those of `faultline capacity`. A finding also has the

@@ -43,6 +43,8 @@ pub struct PromiseResult {
     /// Its id.
     pub property: &'static str,
     name: &'static str,
+    /// Whether it is judged under these faults. If not, no run counts as breaking it.
+    judged: bool,
     /// The number of runs that broke it.
     pub broken: usize,
     /// The number of runs that ended before it was decided.
@@ -175,6 +177,7 @@ impl Experiment {
             Some(PromiseResult {
                 property: id,
                 name,
+                judged: index.is_none() || plan.judges(faults, property),
                 broken: cell.broken,
                 undecided: cell.undecided,
                 size: table.size_of(&cell).map(SizeRow::from),

@@ -47,6 +47,7 @@ mod tests {
     use super::*;
     use crate::suites::{
         CAPACITY_TESTS, EVIDENCE_TEST, MDBOOK_TEST, MUTATIONS_TEST, POSTGRES_TESTS, REPAIRS_TESTS,
+        ROWS_TEST,
     };
 
     /// The full names of the ignored tests in a module's source, except those that read the corpora, which users provide.
@@ -93,7 +94,7 @@ mod tests {
         let folders = ["src", "tests", "xtask", "examples"].iter();
         let ignored: Vec<String> =
             folders.flat_map(|folder| ignored_below(&sh::root().join(folder), "")).collect();
-        let in_soak = [POSTGRES_TESTS, MDBOOK_TEST, MUTATIONS_TEST, EVIDENCE_TEST];
+        let in_soak = [POSTGRES_TESTS, MDBOOK_TEST, MUTATIONS_TEST, ROWS_TEST, EVIDENCE_TEST];
         let filters = [&TESTS[..], &SWEEPS, &in_soak, &REPAIRS_TESTS, &CAPACITY_TESTS].concat();
 
         for name in &ignored {

@@ -33,6 +33,7 @@ pub const REPAIRS_TESTS: [&str; 3] = [
 pub const CAPACITY_TESTS: [&str; 2] = ["all_closed_forms_hold", "three_retries_sustain_it"];
 pub const EVIDENCE_TEST: &str = "the_evidence_for_all_red_cells";
 pub const MUTATIONS_TEST: &str = "every_mutation_gets_its_answer";
+pub const ROWS_TEST: &str = "the_rows_of_all_designs";
 
 /// Runs what every change must pass; the exit code says whether everything passed.
 pub fn test(extent: Extent) -> ExitCode {
@@ -74,7 +75,7 @@ pub fn native_tests(targets: &[&str]) -> Command {
     }
     if std::env::var_os("FAULTLINE_CORPORA").is_some() {
         cargo.arg("--include-ignored");
-        let others = [POSTGRES_TESTS, MDBOOK_TEST, MUTATIONS_TEST, EVIDENCE_TEST];
+        let others = [POSTGRES_TESTS, MDBOOK_TEST, MUTATIONS_TEST, ROWS_TEST, EVIDENCE_TEST];
         for own_part in others.into_iter().chain(REPAIRS_TESTS).chain(CAPACITY_TESTS) {
             cargo.args(["--skip", own_part]);
         }

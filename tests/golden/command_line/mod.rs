@@ -45,6 +45,7 @@ pub mod repository;
 mod requirements;
 mod review;
 mod review_document;
+mod review_rows;
 mod shared_documents;
 mod stamps;
 mod standalone;

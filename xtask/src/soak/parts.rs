@@ -4,7 +4,8 @@ use std::hash::{BuildHasher, RandomState};
 
 use crate::report::Report;
 use crate::suites::{
-    self, CAPACITY_TESTS, EVIDENCE_TEST, MDBOOK_TEST, MUTATIONS_TEST, POSTGRES_TESTS, REPAIRS_TESTS,
+    self, CAPACITY_TESTS, EVIDENCE_TEST, MDBOOK_TEST, MUTATIONS_TEST, POSTGRES_TESTS,
+    REPAIRS_TESTS, ROWS_TEST,
 };
 use crate::{
     bench, browser, deny, dist, fidelity, fuzz, installs, own_pattern, rustup, sh, sizes, tools,
@@ -61,9 +62,9 @@ pub const ALL: &[Part] = &[
     part("capacity", |report| slow_unit_tests(report, "Capacity against theory", &CAPACITY_TESTS)),
     part("evidence", |report| slow_unit_tests(report, "Evidence for red cells", &[EVIDENCE_TEST])),
     part("mutations", |report| {
-        let ignored = ["test", "--test", "golden", "--", "--ignored", MUTATIONS_TEST];
-        report.tests("Reviews of mutated designs", sh::cargo().args(ignored));
+        slow_golden_test(report, "Reviews of mutated designs", MUTATIONS_TEST)
     }),
+    part("rows", |report| slow_golden_test(report, "Rows of reviews against `check`", ROWS_TEST)),
     part("arm", runs_on_arm),
     part("windows", |report| _ = report.check("Types and lints for Windows", check_for_windows)),
     part("postgres", postgres).needing(missing_postgres),
@@ -159,6 +160,11 @@ fn browser_tests(report: &mut Report, selection: &[&str]) {
 fn slow_unit_tests(report: &mut Report, name: &str, tests: &[&str]) {
     let ignored = ["test", "--lib", "--", "--ignored"];
     report.tests(name, sh::cargo().args(ignored).args(tests));
+}
+
+/// Runs the ignored test of `tests/golden` with this name.
+fn slow_golden_test(report: &mut Report, name: &str, test: &str) {
+    report.tests(name, sh::cargo().args(["test", "--test", "golden", "--", "--ignored", test]));
 }
 
 /// Compares the golden runs with those of another architecture, in an emulator.

@@ -141,7 +141,8 @@ JSON output, with a line for the baseline and for each fault or pair; durations 
                   "size":{"requests","duration"} or null,
                   "scenario":text, or null if it held in all runs}]}
 
-A fault that is for good has the duration null. A promise that is not judged is never broken.
+A fault that is for good has the duration null.
+If "judged" is false, "broken" is 0 even if the run violates the promise.
 If the design has guesses, the baseline also has "assumed":[aspects].
 
 With --findings, these lines follow, and then those of `faultline capacity`. A finding also has the

@@ -90,7 +90,9 @@ pub fn explanation(case: &Case, diagnosis: &Diagnosis, test: Option<Test>) -> Ex
             diagnosis.findings[*finding].evidence.site(&case.system);
         let broken = match *outcome {
             Outcome::Holds => None,
-            Outcome::Eased { at, .. } | Outcome::Breaks(at) => Some(at),
+            Outcome::Eased { at, .. } | Outcome::RecoversLate { at, .. } | Outcome::Breaks(at) => {
+                Some(at)
+            }
         };
         CauseTest { mechanism, block, change: writer.change(run).to_string(), broken }
     };
@@ -122,7 +124,9 @@ fn aftermath(case: &Case, diagnosis: &Diagnosis) -> Option<Aftermath> {
     let ended = case.causes_ended(case.symptom.at).filter(|_| case.symptom.is_recovery())?;
     let Cause::Finding(cause) = diagnosis.cause else { return None };
     let rank = diagnosis.ranking(case).rank(&diagnosis.findings[cause].evidence);
-    let is_needed = diagnosis.experiment(cause).is_some_and(|run| run.outcome == Outcome::Holds);
+    let is_needed = diagnosis
+        .experiment(cause)
+        .is_some_and(|run| matches!(run.outcome, Outcome::Holds | Outcome::RecoversLate { .. }));
     let is_lasting = diagnosis.findings[cause].evidence.seen().is_some_and(|seen| seen > ended);
     let is_mechanism = rank >= Rank::Amplifier
         || matches!(diagnosis.findings[cause].evidence, Evidence::Calls(Calls::HeldBack { .. }));

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | the promise holds | names it |
 //! | the promise breaks, but at most half as many requests miss it | names it, unless the promise holds without another |
+//! | the load recovers too late, where it was stuck | names it, if it is a cause of more demand, such as retries |
 //! | the promise breaks as before | names the next suspect; after the last, the fault, or that no cause was confirmed |
 //!
 //! Every experiment keeps the fault. A suspect without an experiment, such as a step that the design lacks, is never in the
@@ -122,7 +123,7 @@ impl Diagnosis {
         let its = self.experiments.iter().rev().filter(|experiment| experiment.finding == finding);
         its.max_by_key(|experiment| match experiment.outcome {
             Outcome::Holds => 2,
-            Outcome::Eased { .. } => 1,
+            Outcome::Eased { .. } | Outcome::RecoversLate { .. } => 1,
             Outcome::Breaks(_) => 0,
         })
     }
@@ -225,7 +226,7 @@ fn find_cause(
             }
             let mut focused = Laboratory::focused(case, evidence.site(&case.system).target())?;
             let laboratory = focused.as_mut().unwrap_or(&mut whole);
-            let Some(outcome) = laboratory.test(&removal)? else { continue };
+            let Some(outcome) = laboratory.test(evidence, &removal)? else { continue };
             experiments.push(Experiment { finding, removal, outcome, only: laboratory.only });
 
             match outcome {
@@ -235,7 +236,9 @@ fn find_cause(
                 Outcome::Eased { misses: 1.., .. } => {
                     return Ok(Cause::Finding(eased.unwrap_or(finding)));
                 }
-                Outcome::Holds | Outcome::Eased { .. } => return Ok(Cause::Finding(finding)),
+                Outcome::Holds | Outcome::Eased { .. } | Outcome::RecoversLate { .. } => {
+                    return Ok(Cause::Finding(finding));
+                }
                 Outcome::Breaks(_) if case.symptom.is_statistical() || is_flaw(finding) => {}
                 Outcome::Breaks(_) => proven = ranking.is_proof(evidence).then_some(finding),
             }

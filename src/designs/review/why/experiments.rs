@@ -11,10 +11,10 @@ use language::text::tree::Kind;
 use pattern::telemetry::Event;
 use pattern::tracing::{Source, Subject};
 use run::Sim;
-use scenario::{Scenario, drain};
+use scenario::{Scenario, drain, limits};
 
 use super::case::{self, Case};
-use super::evidence::BlockId;
+use super::evidence::{BlockId, Evidence};
 use super::faults::{Fault, nodes_of};
 use super::recording::horizon;
 use super::removal::{Owner, Removal, Setting};
@@ -30,6 +30,10 @@ const RUNS: usize = 24;
 const SEEDS: [(u32, u64); 3] = [(500_000, 5), (2_000_000, 3), (u32::MAX, 1)];
 /// Up to so many records before the violation, runs that break the promise are repeated to count their misses.
 const COUNTED: u32 = 500_000;
+/// How long after the violation a stuck load may still work off its backlog.
+const DRAIN_TIME: Duration = Duration::secs(60);
+/// For how long no request may fail before a load counts as recovered.
+const CALM: Duration = Duration::secs(10);
 
 /// What a run without a suspected cause shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +46,11 @@ pub enum Outcome {
         misses: usize,
         instead_of: usize,
         until: Time,
+    },
+    /// The load misses its time for recovery, but does recover, while the unchanged design stays stuck.
+    RecoversLate {
+        at: Time,
+        recovered: Time,
     },
     Breaks(Time),
 }
@@ -220,7 +229,11 @@ impl<'a> Laboratory<'a> {
     }
 
     /// `None` if the design does not allow the change.
-    pub fn test(&mut self, removal: &Removal) -> Result<Option<Outcome>, String> {
+    pub fn test(
+        &mut self,
+        suspect: &Evidence,
+        removal: &Removal,
+    ) -> Result<Option<Outcome>, String> {
         let (case, mut changed) = (self.case, self.scenario.clone());
         if apply(&mut changed, removal, case).is_err() {
             return Ok(None);
@@ -229,15 +242,24 @@ impl<'a> Laboratory<'a> {
         let Some(at) = broken(case, &changed, changed.setup.seed)? else {
             return Ok(Some(Outcome::Holds));
         };
+        // Without a retry storm, its backlog alone can outlast the time for recovery. That does not acquit the retries.
+        if case.outlasts_faults()
+            && matches!(suspect, Evidence::Demand(_))
+            && let Some(recovered) = self.late_recovery(&changed)?
+        {
+            return Ok(Some(Outcome::RecoversLate { at, recovered }));
+        }
         if !matches!(case.symptom.subject, Subject::Objective { .. }) || case.records > COUNTED {
             return Ok(Some(Outcome::Breaks(at)));
         }
 
+        let until = horizon(case);
+        let count = |scenario: &Scenario| misses(case, scenario, until).map(|times| times.len());
         let instead_of = match self.misses {
             Some(known) => known,
-            None => *self.misses.insert(count_misses(case, &self.focus(self.scenario.clone()))?),
+            None => *self.misses.insert(count(&self.focus(self.scenario.clone()))?),
         };
-        let (misses, until) = (count_misses(case, &changed)?, horizon(case));
+        let misses = count(&changed)?;
         let is_eased = misses * 2 <= instead_of;
         Ok(Some(if is_eased {
             Outcome::Eased { at, misses, instead_of, until }
@@ -245,25 +267,41 @@ impl<'a> Laboratory<'a> {
             Outcome::Breaks(at)
         }))
     }
+
+    /// When the last request fails in a changed scenario, if the unchanged one still fails them well after that.
+    fn late_recovery(&self, changed: &Scenario) -> Result<Option<Time>, String> {
+        let case = self.case;
+        let last_miss = |scenario: &Scenario, until: Time| {
+            misses(case, scenario, until).map(|times| times.into_iter().max())
+        };
+        let end = (case.symptom.at + DRAIN_TIME).min(limits::UNTIL);
+        let Some(recovered) = last_miss(changed, end)?.filter(|last| *last + CALM <= end) else {
+            return Ok(None);
+        };
+        let unchanged = self.focus(self.scenario.clone());
+        let later = recovered + CALM;
+        let stays_stuck = last_miss(&unchanged, later)? > Some(later - POLL);
+        Ok(stays_stuck.then_some(recovered))
+    }
 }
 
-/// How many requests of the promise's load count against it, as long as the run of the case is looked at.
-fn count_misses(case: &Case, scenario: &Scenario) -> Result<usize, String> {
+/// The times, up to an end, at which requests of the promise's load count against it.
+fn misses(case: &Case, scenario: &Scenario, until: Time) -> Result<Vec<Time>, String> {
     let mut symptom = case.symptom.clone();
-    symptom.at = horizon(case);
+    symptom.at = until;
     let load = symptom.load.and_then(|load| scenario.architecture()?.blocks[load].ids().next());
 
-    let (mut open, mut misses) = (BTreeMap::new(), 0);
-    case::replay(scenario)?.advance(symptom.at, u32::MAX, &mut |at, node, event| match event {
+    let (mut open, mut misses) = (BTreeMap::new(), Vec::new());
+    case::replay(scenario)?.advance(until, u32::MAX, &mut |at, node, event| match event {
         _ if Some(node) != load => {}
         Event::Received { span, source: Source::Load, .. } => _ = open.insert(span, at),
         Event::Ended { span, error, .. } => {
-            let missed = open.remove(&span).and_then(|start| symptom.missed(start, at, error));
-            misses += usize::from(missed.is_some());
+            misses.extend(open.remove(&span).and_then(|start| symptom.missed(start, at, error)));
         }
         _ => {}
     });
-    Ok(misses + open.values().filter_map(|start| symptom.missed(*start, Time::NEVER, None)).count())
+    misses.extend(open.values().filter_map(|start| symptom.missed(*start, Time::NEVER, None)));
+    Ok(misses)
 }
 
 /// Changes a scenario. Its faults stay.

@@ -28,6 +28,9 @@ impl Writer<'_> {
                 change => ", the promise still breaks, but {misses} instead of {instead_of} requests miss it until {}",
                 time(until)
             ),
+            Outcome::RecoversLate { recovered, .. } => {
+                clause!(change => ", the load recovers, although only at {}", time(recovered))
+            }
             Outcome::Breaks(_) if is_recovery => clause!("even {change}, the load is stuck"),
             Outcome::Breaks(at) => clause!("even {change}, the promise breaks, at {}", time(at)),
         }

@@ -429,10 +429,11 @@ impl Sample<'_> {
             _ if self.standing.basis != host.standing.basis => false,
             None => own == other,
             _ if self.topic().or(host.topic()).is_some() => self.topic() == host.topic(),
-            Some((tested, known)) if own == other => tested.mechanism == known.mechanism,
+            Some((tested, known)) if own == other => tested.is_like(known),
             Some((tested, known)) => {
                 // The scenario's own actions are only one more fault.
-                tested == known
+                tested.is_like(known)
+                    && (&tested.block, &tested.edge) == (&known.block, &known.edge)
                     && (own.harm() == other.harm() || [own, other].contains(&Cause::Story))
             }
         }

@@ -5,6 +5,7 @@ use pattern::statistics::{Counted, counters};
 use super::Harm;
 use super::tests::{only, requests, review, titles};
 use crate::faults::Table;
+use crate::why::Mechanism;
 
 const SHOP: &str = "load buyers open 20/s\n  do shop.order
 service shop replicas=2\n  on order: bank.charge; write orders[request]
@@ -182,4 +183,15 @@ store db max-connections=100\nedge users -> api timeout=2s\nedge api -> db timeo
         Vec::from_iter(findings.settings.iter().map(|weakness| weakness.rule))
     };
     assert_eq!((rules(50), rules(16)), (vec!["pools-exceed-limit"], vec![]));
+}
+
+#[test]
+fn a_retry_storm_is_blamed_on_the_retries_and_a_lack_of_capacity_is_one_finding() {
+    let (_, findings) = review(
+        "region eu zones=3\nload users open 100/s\n  do api.get
+service api replicas=3 workers=1\n  on get: work 24ms
+edge users -> api timeout=200ms retries=3 backoff=none\npromise 99% of users succeed\n",
+    );
+    assert_eq!(only(&findings, Harm::NoRecovery).causes[0].mechanism, Mechanism::Retries);
+    assert_eq!(only(&findings, Harm::SinglePoint).ids[0].to_string(), "replica-failure/api/users");
 }

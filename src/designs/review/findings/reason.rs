@@ -34,6 +34,14 @@ pub struct Reason {
 }
 
 impl TestedCause {
+    /// Whether another has the same mechanism. Too few replicas and too few workers are one lack of capacity.
+    pub(super) fn is_like(&self, other: &TestedCause) -> bool {
+        let lacks_capacity = |cause: &TestedCause| {
+            matches!(cause.mechanism, Mechanism::FewReplicas | Mechanism::Overload)
+        };
+        self.mechanism == other.mechanism || lacks_capacity(self) && lacks_capacity(other)
+    }
+
     /// `api -> db`, or `api`.
     pub(super) fn place(&self) -> String {
         self.edge.as_ref().map_or(self.block.clone(), |ends| ends.join(" -> "))

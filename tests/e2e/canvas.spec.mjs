@@ -163,7 +163,9 @@ service api\n  on ask: work 5ms\nservice copy region=us\n  on ask: work 5ms\n`,
   await expect(text(page)).toHaveValue(/balancer front to=api,copy traffic=shared/);
 
   await page.getByRole("button", { name: /^region eu/ }).press("Enter");
-  await page.getByLabel("Distance to us").fill("70ms");
+  // Firefox reports a change on Enter only for text that was typed.
+  await page.getByLabel("Distance to us").press("ControlOrMeta+A");
+  await page.keyboard.type("70ms");
   await page.keyboard.press("Enter");
   await expect(text(page)).toHaveValue(/distance eu us 70ms/);
 });

@@ -104,7 +104,7 @@ test("Share has a field for a note, which becomes a part of the link", async ({ 
   await open(page, `${written(RAFT)}&t=1.2s`);
   await page.keyboard.press("s");
   const before = await page.locator("#link").inputValue();
-  await page.locator("#share-note").fill("Can checkout live with this?");
+  await page.locator("#share-note").pressSequentially("Can checkout live with this?");
   await page.keyboard.press("Enter");
   await expect(page.locator("#link")).not.toHaveValue(before);
 
@@ -112,7 +112,7 @@ test("Share has a field for a note, which becomes a part of the link", async ({ 
   await recipient.goto(await page.locator("#link").inputValue());
   await expect(note(recipient, "")).toHaveText("Note: Can checkout live with this?");
 
-  await page.locator("#share-note").fill("");
-  await page.locator("#share-note").press("Enter");
+  await page.bringToFront();
+  for (const key of ["ControlOrMeta+A", "Backspace", "Enter"]) await page.locator("#share-note").press(key);
   await expect(page.locator("#link")).toHaveValue(before);
 });

@@ -114,11 +114,14 @@ for (const [width, height] of [
         // In Firefox, the client rectangle of a text includes its halo and a margin.
         const boxes = texts.map((text) => {
           const [{ x, y, width, height }, { a, d, e, f }] = [text.getBBox(), text.getScreenCTM()];
-          return [text.textContent, new DOMRect(a * x + e, d * y + f, a * width, d * height)];
+          // The space above and below the letters depends on the font and the browser.
+          const size = Number(text.getAttribute("font-size"));
+          const top = y + (height - size) / 2;
+          return [text.textContent, new DOMRect(a * x + e, d * top + f, a * width, d * size)];
         });
         const overlap = (a, b) =>
           Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
-          Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 3;
+          Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
         const small = texts.filter((it) => it.getAttribute("font-size") * it.getScreenCTM().a < 10.99);
         const covered = boxes.filter(([, a], index) => boxes.slice(0, index).some(([, b]) => overlap(a, b)));
         return [texts.length > 5, small.map((it) => it.textContent), covered.map(([words]) => words)];

@@ -1,6 +1,6 @@
 //! The first tab of the dialog for sharing: the link, and the HTML file that opens the same run.
 
-use crate::view::controls::{checked_of, icon, value_of};
+use crate::view::controls::{checked_of, icon, typed, value_of};
 use crate::view::share::pages::file_size;
 use page_core::share::command::{CopyTarget, HtmlStatus, ShareCommand};
 use page_core::share::hosting::Audience;
@@ -48,6 +48,7 @@ fn options(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
                 onchange={act.reform(move |_| ShareCommand::FromStart(from_start))} />{ name }</label>
         }
     };
+    let note = shared.note.as_ref().map(|(_, text)| text.clone()).unwrap_or_default();
     let slides = act.reform(|event: Event| ShareCommand::Slides(checked_of(&event)));
     html! {
         <>
@@ -58,7 +59,7 @@ fn options(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
             <div class="copied">
                 <label for="share-note">{ "Note" }</label>
                 <input id="share-note" class="field" maxlength={NOTE_CHARS.to_string()} placeholder="What should the recipient look at?"
-                    value={shared.note.as_ref().map(|(_, text)| text.clone())}
+                    value={typed("share-note", note)}
                     onchange={act.reform(|event: Event| ShareCommand::Note(value_of(&event)))} />
             </div>
             if shared.noted {

@@ -79,12 +79,12 @@ impl Places {
 
     /// The last phrase of a statement's comment.
     pub fn phrase(&self) -> String {
-        let origin = |(key, Place { file, line, is_guess, .. }): &(&str, Place)| {
+        let origin = |(key, Place { file, line, .. }): &(&str, Place)| {
             let place = match file.as_ref()?.as_str() {
                 "" | "-" => format!("line {line}"),
                 file => format!("{file}:{line}"),
             };
-            Some(Origin { key: key.to_string(), place, is_guess: *is_guess })
+            Some(Origin { key: key.to_string(), value: None, place })
         };
         language::origins::write(&Vec::from_iter(self.0.iter().filter_map(origin)))
     }

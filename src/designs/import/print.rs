@@ -3,7 +3,7 @@
 use kernel::action::Ppm;
 use kernel::order::by_key;
 use kernel::time::Duration;
-use language::authoring::{canonical, has_setting};
+use language::authoring::{canonical, has_setting, with_cited_values};
 use language::limits;
 use language::quantity::{Rate, Span, Target as Goal};
 
@@ -41,7 +41,7 @@ pub fn statements(
     });
     let mut printer = Printer { graph, operations: names.collect(), lines: comments };
     printer.design(plan);
-    checked(&printer.lines)
+    checked(&printer.lines).map(|lines| with_cited_values(&lines))
 }
 
 /// The canonical form of some statements.
@@ -53,10 +53,7 @@ pub fn checked(lines: &[String]) -> Result<Vec<String>, String> {
 
 /// The text of the scenario with these statements.
 pub fn scenario(graph: &Graph, plan: &Plan, lines: &[String]) -> Result<String, String> {
-    // Of the settings that need version 4, an import writes only this one.
-    let has_storage =
-        graph.blocks().iter().any(|block| graph.components[*block].setting("storage").is_some());
-    let mut text = format!("faultline {}\n", if has_storage { 4 } else { 3 });
+    let mut text = format!("faultline {}\n", version(graph, plan));
     let title = one_line(&graph.title, MAX_TITLE);
     if !title.is_empty() {
         text += &format!("title {title}\n");
@@ -69,6 +66,20 @@ pub fn scenario(graph: &Graph, plan: &Plan, lines: &[String]) -> Result<String, 
     match text.len() > MAX_TEXT {
         true => Err(format!("The design would be longer than {} KiB", MAX_TEXT >> 10)),
         false => Ok(text),
+    }
+}
+
+/// The oldest version of the language that has all the words of an import.
+fn version(graph: &Graph, plan: &Plan) -> u32 {
+    let blocks = || graph.blocks().into_iter().map(|block| &graph.components[block]);
+    if blocks().any(|block| block.places.is_guess("liveness"))
+        || plan.edges.iter().any(|edge| edge.policy.places.is_guess("pool"))
+    {
+        5
+    } else if blocks().any(|block| block.setting("storage").is_some()) {
+        4
+    } else {
+        3
     }
 }
 

@@ -42,6 +42,8 @@ pattern::macros::choices! {
         Workers = "workers";
         /// That it runs with the defaults of its product.
         Defaults = "defaults";
+        /// What its liveness probe calls.
+        Liveness = "liveness";
         /// How many requests a load sends.
         Rate = "rate";
         /// The objectives of a load.
@@ -54,6 +56,8 @@ pattern::macros::choices! {
         Retries = "retries";
         /// Which share of the requests makes it.
         Share = "share";
+        /// The size of its connection pool.
+        Pool = "pool";
     }
 }
 
@@ -64,7 +68,8 @@ impl Aspect {
 
     /// Whether only edges have it.
     pub fn is_of_calls(self) -> bool {
-        matches!(self, Aspect::Call | Aspect::Timeout | Aspect::Retries | Aspect::Share)
+        use Aspect::*;
+        matches!(self, Call | Timeout | Retries | Share | Pool)
     }
 }
 

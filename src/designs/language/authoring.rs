@@ -14,6 +14,14 @@ pub fn canonical(lines: &[&str]) -> Result<Vec<String>, String> {
     Ok(reading.canonical.to_vec())
 }
 
+/// The canonical statements of a new import, whose [origins](crate::origins) repeat the values of their settings.
+pub fn with_cited_values(canonical: &[String]) -> Vec<String> {
+    let lines = Vec::from_iter(canonical.iter().map(String::as_str));
+    let (mut tree, _) = crate::text::parse(&lines, &[]);
+    crate::origins::add_values(&mut tree);
+    crate::text::print(&tree)
+}
+
 /// Whether a setting exists for `edge`, for `operation`, or for the kind of block with this keyword.
 pub fn has_setting(keyword: &str, key: &str) -> bool {
     let table = match keyword {

@@ -2,8 +2,8 @@
 //!
 //! The version is the number in the first line, `faultline 1`. In versions 2 and 3, patterns with a [`Language`] have
 //! other defaults, and older statements are upgraded when they are read. Version 3 also adds `require`.
-//! Version 4 only adds words to designs, and version 5 the input `demand`, the promise `RTO` and a balancer's `traffic`. They are read under any number, which just
-//! tells an older Faultline why it fails.
+//! Version 4 only adds words to designs, and version 5 the input `demand`, the promise `RTO`, a balancer's `traffic` and
+//! the aspects `pool` and `liveness`. They are read under any number, which just tells an older Faultline why it fails.
 //!
 //! All versions are read for all patterns. A scenario is written in version 1 unless it needs more.
 
@@ -44,12 +44,15 @@ pub fn of(scenario: &Scenario) -> u32 {
 }
 
 fn needs_version_5(scenario: &Scenario) -> bool {
+    let is_new = |setting: &str| match setting.split_once('=') {
+        Some(("assumed" | "confirmed", aspects)) => {
+            aspects.split(',').any(|aspect| ["pool", "liveness"].contains(&aspect))
+        }
+        other => other.is_some_and(|(key, _)| key == "traffic"),
+    };
     let mut statements = scenario.setup.statements.iter();
     crate::traffic::has_demand(scenario)
-        || statements.any(|line| {
-            line.starts_with("promise RTO of ")
-                || settings(line).any(|setting| setting.starts_with("traffic="))
-        })
+        || statements.any(|line| line.starts_with("promise RTO of ") || settings(line).any(is_new))
 }
 
 fn needs_version_4(Scenario { pattern, setup, .. }: &Scenario) -> bool {

@@ -76,6 +76,7 @@ impl Marks {
             (Aspect::Times, !is_load && !is_measured),
             (Aspect::Workers, is_own && kind != Kind::Cache && is_open(Aspect::Workers)),
             (Aspect::Defaults, has_defaults),
+            (Aspect::Liveness, component.places.is_guess("liveness")),
             (Aspect::Rate, is_load && is_open(Aspect::Rate)),
             (Aspect::Promise, is_load && component.period.is_none()),
         ]);
@@ -124,12 +125,14 @@ impl Marks {
 
         let policy = graph.policy(from, to);
         let is_doubtful = |key| policy.has_rival || policy.places.is_guess(key);
+        let has_doubtful_limit = is_doubtful("timeout") || policy.places.is_guess("deadline");
         let assumed = those(&[
             (Aspect::Exists, !exists),
             (Aspect::Call, has_mode && !is_corrected && !is_stated(Aspect::Call)),
-            (Aspect::Timeout, policy.timeout.is_none() || is_doubtful("timeout")),
+            (Aspect::Timeout, policy.timeout.is_none() || has_doubtful_limit),
             (Aspect::Retries, !policy.states_retries || is_doubtful("retries")),
             (Aspect::Share, (is_divided || is_one_of_several) && !is_stated(Aspect::Share)),
+            (Aspect::Pool, policy.places.is_guess("pool")),
         ]);
         Marks { assumed, confirmed: those(&[(Aspect::Call, is_corrected)]) }
     }

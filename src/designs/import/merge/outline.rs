@@ -165,10 +165,10 @@ fn phrases(comment: &str) -> Vec<Node> {
     let mut nodes = Vec::new();
     for phrase in comment.split("; ") {
         // If the owner has written into a list of origins, it is an ordinary phrase.
-        let is_intact = origins::write(&origins::read(phrase)) == phrase;
-        match phrase.strip_prefix(ORIGINS).filter(|_| is_intact) {
+        match phrase.strip_prefix(ORIGINS).filter(|_| origins::is_list(phrase)) {
             Some(list) => nodes.extend(
-                list.split(", ").map(|entry| Node::new(Role::Origin, keyword(entry), entry)),
+                (origins::read(phrase).iter().zip(list.split(", ")))
+                    .map(|(origin, entry)| Node::new(Role::Origin, &origin.key, entry)),
             ),
             None => nodes.push(Node::new(Role::Phrase, phrase, phrase)),
         }

@@ -122,7 +122,8 @@ pub fn configure(component: &mut Component, program: &Program) {
         Kind::Broker if component.product() == Some("nats") => config.mentions("js jetstream"),
         kind => kind.is_passive(),
     };
-    if is_meant_to_last {
+    // A sample of an environment file does not say how the data is kept.
+    if is_meant_to_last && !place.is_guess {
         component.notes.push(note.into());
         component.state("storage", storage, place.clone());
     }

@@ -38,7 +38,8 @@ pub fn keys(aspect: Aspect) -> &'static [&'static str] {
         Aspect::Call => &["call", FALLBACK],
         Aspect::Timeout => &[TIMEOUT],
         Aspect::Retries => &[RETRIES],
-        Aspect::Exists | Aspect::Kind | Aspect::Promise | Aspect::Share => &[],
+        Aspect::Pool => &[POOL],
+        Aspect::Exists | Aspect::Kind | Aspect::Liveness | Aspect::Promise | Aspect::Share => &[],
     }
 }
 
@@ -181,9 +182,15 @@ fn set_value(tree: &mut Tree, part: &Part, aspect: Aspect, value: &str) -> Done 
     match (aspect, value) {
         (_, Answer::YES) => Ok(()),
         (Aspect::Timeout, "none") => set(TIMEOUT, ""),
-        (Aspect::Call | Aspect::Timeout | Aspect::Retries | Aspect::Workers | Aspect::Zones, _) => {
-            set(keys(aspect)[0], value)
-        }
+        (
+            Aspect::Call
+            | Aspect::Timeout
+            | Aspect::Retries
+            | Aspect::Pool
+            | Aspect::Workers
+            | Aspect::Zones,
+            _,
+        ) => set(keys(aspect)[0], value),
         (Aspect::Replicas, _) => {
             set(REPLICAS, value)?;
             assume_failover(tree, block)
@@ -200,12 +207,18 @@ fn set_value(tree: &mut Tree, part: &Part, aspect: Aspect, value: &str) -> Done 
         (Aspect::Failover, _) => Err("A failover is automatic or manual".into()),
         (Aspect::Promise, _) => set_latency_bound(tree, name, value),
         (Aspect::Exists, _) if matches!(part, Part::Edge(..)) => Err("Answer yes or no".into()),
-        (Aspect::Exists | Aspect::Kind | Aspect::Times | Aspect::Defaults | Aspect::Share, _) => {
-            Err(format!(
-                "“{}” takes only the answer yes: edit the design to change it",
-                aspect.word()
-            ))
-        }
+        (
+            Aspect::Exists
+            | Aspect::Kind
+            | Aspect::Times
+            | Aspect::Defaults
+            | Aspect::Liveness
+            | Aspect::Share,
+            _,
+        ) => Err(format!(
+            "“{}” takes only the answer yes: edit the design to change it",
+            aspect.word()
+        )),
     }
 }
 

@@ -142,6 +142,8 @@ pub fn clause(plan: &Plan, guess: Guess) -> String {
         }
         Aspect::Retries => format!("calls from {names} to {block} are retried"),
         Aspect::Share => format!("{block} gets the assumed share of the requests"),
+        Aspect::Pool => format!("calls from {names} to {block} have the assumed pool"),
+        Aspect::Liveness => format!("the liveness probe of {block} makes the assumed calls"),
         Aspect::Kind => match model.blocks[guess.block].keyword {
             "external" => format!("{block} is external"),
             keyword => format!("{block} is a {keyword}"),
@@ -264,9 +266,13 @@ pub fn question(plan: &Plan, guess: Guess) -> (String, Vec<Choice>) {
             guessed_or_tried(None),
         ),
         Aspect::Rate => (format!("How many requests come from {block}?"), guessed_or_tried(None)),
-        Aspect::Kind | Aspect::Zones | Aspect::Times | Aspect::Defaults | Aspect::Share => {
-            confirmation()
-        }
+        Aspect::Kind
+        | Aspect::Zones
+        | Aspect::Times
+        | Aspect::Defaults
+        | Aspect::Liveness
+        | Aspect::Share
+        | Aspect::Pool => confirmation(),
     }
 }
 

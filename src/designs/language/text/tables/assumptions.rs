@@ -2,10 +2,11 @@
 
 use super::*;
 
-pub const OF_BLOCKS: &[Text] =
-    &["exists", "kind", "replicas", "failover", "zones", "times", "workers", "defaults"];
+pub const OF_BLOCKS: &[Text] = &[
+    "exists", "kind", "replicas", "failover", "zones", "times", "workers", "defaults", "liveness",
+];
 pub const OF_LOADS: &[Text] = &["exists", "kind", "rate", "promise"];
-pub const OF_EDGES: &[Text] = &["exists", "call", "timeout", "retries", "share"];
+pub const OF_EDGES: &[Text] = &["exists", "call", "timeout", "retries", "share", "pool"];
 
 pub const fn assumed(aspects: &'static [Text]) -> Spec {
     with_syntax(

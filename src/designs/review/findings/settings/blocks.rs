@@ -232,6 +232,9 @@ fn harsh_liveness(read: &mut Evidence) -> Option<String> {
         sentences.push(format!(
             "The probe of {name} needs {callee}, so an outage of {callee} that outlasts its failure threshold restarts every replica."
         ));
+        if block.assumed.has(Aspect::Liveness) {
+            read.guesses.push(format!("the probe of {name} calls {callee}"));
+        }
     }
     let stall = further_probes + probe.timeout;
     if probe.failures == 1 || stall <= SHORT_STALL {

@@ -105,7 +105,7 @@ pub(super) struct Timeouts {
 
 impl Evidence<'_> {
     /// Whether an aspect of an edge is no placeholder.
-    fn knows(&self, edge: &Edge, aspect: Aspect) -> bool {
+    pub(super) fn knows(&self, edge: &Edge, aspect: Aspect) -> bool {
         // An import writes a placeholder for each timeout, and a mesh's default retries with their conditions.
         // Retries without conditions come from a variable of the application.
         !edge.assumed.has(aspect)

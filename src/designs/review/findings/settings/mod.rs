@@ -2,7 +2,7 @@
 //!
 //! No run at today's rate fills twelve pools of 20 connections. That they exceed a limit of 100 is true at any rate.
 //! `blocks` has the rules about one block, and `calls` those about edges. They decide by the settings alone, and never by a
-//! placeholder. The comments of an import only add where a file states a setting, and whether it is a guess.
+//! placeholder. The comments of an import only add where a file states a setting.
 
 mod blocks;
 mod calls;
@@ -10,11 +10,10 @@ mod calls;
 mod tests;
 
 use kernel::prose::{self, list_at_most};
-use language::assumptions::Aspect;
+use language::assumptions::{Aspect, Aspects};
 use language::decisions::FindingId;
 use language::keys::key_name;
 use language::model::{Block, BlockId, Edge, Kind, Model};
-use language::origins::Origin;
 
 use super::cause::{Cause, Diagnosis};
 use super::{Basis, Harm, Weakness, distinct, identity};
@@ -62,10 +61,6 @@ impl<'a> Evidence<'a> {
         self.model.written.edge_has(self.name(edge.from), self.name(edge.to), key)
     }
 
-    fn edge_origin(&self, edge: &Edge, key: &str) -> Option<&'a Origin> {
-        self.model.origins.of_edge(self.name(edge.from), self.name(edge.to), key)
-    }
-
     fn name(&self, block: BlockId) -> &'a str {
         &self.model.block(block).name
     }
@@ -81,29 +76,41 @@ impl<'a> Evidence<'a> {
 
     fn cite(&mut self, block: &Block, keys: &[&str]) {
         for key in keys {
-            let is_answered = *key == key_name::WORKERS && !block.assumed.has(Aspect::Workers);
-            self.note(self.model.origins.of_block(&block.name, key), &block.name, is_answered);
+            let origin = self.model.origins.of_block(&block.name, key);
+            self.sources.extend(origin.map(|origin| origin.place.clone()));
+            if self.states(block, key) {
+                self.note_guess(block.assumed, key, &block.name);
+            }
         }
     }
 
     fn cite_edge(&mut self, edge: &Edge, keys: &[&str]) {
+        let (from, to) = (self.name(edge.from), self.name(edge.to));
         self.calls.push([edge.from.into(), edge.to.into()]);
         for key in keys {
-            let is_answered = [Aspect::Timeout, Aspect::Retries]
-                .iter()
-                .any(|aspect| aspect.word() == *key && !edge.assumed.has(*aspect));
-            self.note(self.edge_origin(edge, key), &self.edge_name(edge), is_answered);
+            let origin = self.model.origins.of_edge(from, to, key);
+            self.sources.extend(origin.map(|origin| origin.place.clone()));
+            let is_placeholder = *key == key_name::RETRIES && !self.knows(edge, Aspect::Retries);
+            if self.edge_states(edge, key) && !is_placeholder {
+                self.note_guess(edge.assumed, key, &self.edge_name(edge));
+            }
         }
         if edge.assumed.has(Aspect::Exists) {
-            self.guesses.push(format!("{} calls {}", self.name(edge.from), self.name(edge.to)));
+            self.guesses.push(format!("{from} calls {to}"));
         }
     }
 
-    fn note(&mut self, origin: Option<&Origin>, subject: &str, is_answered: bool) {
-        let Some(Origin { key, place, is_guess }) = origin else { return };
-        self.sources.push(place.clone());
-        if *is_guess && !is_answered {
-            self.guesses.push(format!("{place} sets “{key}” of {subject}"));
+    /// Notes that a written value is a guess, if its statement says so. An import writes such a value where only the
+    /// name of a variable suggests it.
+    fn note_guess(&mut self, assumed: Aspects, key: &str, subject: &str) {
+        let aspect = match key {
+            key_name::WORKERS | key_name::MAX_CONNECTIONS | key_name::PARTITIONS => Aspect::Workers,
+            key_name::RETRIES => Aspect::Retries,
+            key_name::POOL => Aspect::Pool,
+            _ => return,
+        };
+        if assumed.has(aspect) {
+            self.guesses.push(format!("“{key}” of {subject} is as assumed"));
         }
     }
 

@@ -2,7 +2,7 @@
 
 use import::{File, Options, import_files};
 
-use super::{Weakness, weaknesses};
+use super::{Basis, Weakness, weaknesses};
 
 /// A Deployment with three replicas and a readiness probe. `@name.part` marks where a case may add lines.
 fn workload(name: &str, image: &str, address: &str) -> String {
@@ -81,9 +81,8 @@ fn review(files: &[File], version_index: usize) -> (Vec<Weakness>, String) {
 
     let bare = Vec::from_iter(lines.iter().map(|line| line.split(" # ").next().unwrap()));
     let without_comments = weaknesses(&language::read(&bare, &[]).unwrap().model);
-    let ids =
-        |all: &[Weakness]| Vec::from_iter(all.iter().flat_map(|weakness| weakness.ids.clone()));
-    assert_eq!(ids(&found), ids(&without_comments), "comments only cite: {text}");
+    let uncited = found.iter().map(|weakness| Weakness { sources: vec![], ..weakness.clone() });
+    assert_eq!(Vec::from_iter(uncited), without_comments, "comments only cite: {text}");
     (found, text)
 }
 
@@ -118,4 +117,36 @@ fn flaws_are_found_with_their_lines_and_sound_files_are_quiet() {
         failures.extend((!noise.is_empty()).then(|| format!("sound: {case}{noise:?}\n{design}")));
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+fn pools(api: &str, edge: &str) -> Weakness {
+    let design = format!(
+        "load users open 1/s\n  do api.get\nservice api {api}\n  on get: read db\n\
+         store db max-connections=10\nedge api -> db {edge}"
+    );
+    weaknesses(&language::read(&Vec::from_iter(design.lines()), &[]).unwrap().model).remove(0)
+}
+
+#[test]
+fn a_value_that_is_edited_as_text_loses_its_citation() {
+    let sources = |api| pools(api, "pool=20  # from: pool=20 a.yml:9").sources;
+    assert_eq!(sources("replicas=2  # from: replicas=2 a.yml:3"), ["a.yml:9", "a.yml:3"]);
+    assert_eq!(sources("replicas=1  # from: replicas=2 a.yml:3"), ["a.yml:9"]);
+    assert_eq!(sources(" # from: replicas=1 a.yml:3"), ["a.yml:9", "a.yml:3"]);
+
+    let scaled = |most| {
+        let api =
+            format!("autoscale=2..{most} at 70%  # from: autoscale=\"2..8 at 70%\" my hpa.yml:3");
+        pools(&api, "pool=20").sources
+    };
+    assert_eq!((scaled(8), scaled(9)), (vec!["my hpa.yml:3".to_string()], vec![]));
+}
+
+#[test]
+fn only_a_setting_makes_a_value_a_guess() {
+    assert_eq!(pools("", "pool=20 assumed=pool").basis, Basis::Depends);
+    assert_eq!(pools("", "pool=20 confirmed=pool").basis, Basis::Stated);
+
+    let older = pools("", "pool=20  # from: pool a.yml:9 (guess)");
+    assert_eq!((older.basis, older.sources), (Basis::Stated, vec!["a.yml:9".to_string()]));
 }

@@ -83,6 +83,20 @@ fn a_regression_has_its_faults_its_cause_its_fix_and_its_line() {
 }
 
 #[test]
+fn a_repair_that_fix_writes_passes() {
+    for id in ["duplicate/api/bank:paid", "single-node/api/users"] {
+        let repository = Repository::with(&[("shop.faultline", &unsafe_shop())]);
+        let path = repository.path().join("shop.faultline");
+        let (_, _, notice) = printed(&["fix", path.to_str().expect("a path"), "--finding", id], "");
+        assert!(notice.contains("Changed "), "{notice}");
+
+        let (status, comment, _) = repository.review(&[]);
+        assert_eq!(status, Some(0), "{comment}");
+        assert!(comment.contains("Resolved"), "{comment}");
+    }
+}
+
+#[test]
 fn an_expected_violation_and_a_fix_do_not_fail() {
     let repository = Repository::with(&[("shop.md", &document("", SHOP))]);
     let slow = unsafe_shop().replace("until", "at 1s input bank latency 1s\nuntil");

@@ -11,22 +11,15 @@ use search::repair::ActiveFaults;
 use serde::{Deserialize, Serialize};
 
 use super::case::{Axis, Case, Faults, Variation, fails_all_requests};
+use crate::findings::Harm;
 use crate::restate::{lines, tactics};
-
-/// How bad a broken promise is, from the least.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Harm {
-    ServiceLevel,
-    NoRecovery,
-    Data,
-}
 
 /// A kind of runs, and what is asked of them. Properties are named by their index.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Goal {
     /// Whether the runs have random faults.
     pub is_random: bool,
-    /// That of each property.
+    /// The harm of breaking each property. Without a finding, any missed service level counts as a single point of failure.
     pub harms: Vec<Harm>,
     /// The properties that a design can be expected to keep under these faults.
     pub judged: Vec<usize>,
@@ -86,10 +79,14 @@ impl Goal {
         self.aim.is_some_and(|aim| self.harms[aim] == Harm::Data)
     }
 
+    /// What a repair of the aim resolves.
+    pub fn harm(&self) -> Harm {
+        self.aim.map_or(Harm::Data, |aim| self.harms[aim])
+    }
+
     /// Whether breaking another property is too high a price for the aim.
     pub fn is_worse(&self, property: usize) -> bool {
-        let harm = self.harms[property];
-        harm == Harm::Data || self.aim.is_some_and(|aim| harm > self.harms[aim])
+        self.harms[property].outweighs(self.harm())
     }
 }
 
@@ -100,7 +97,7 @@ impl Goal {
 pub fn goals(scenario: &Scenario, aim: Option<usize>) -> Result<Vec<Goal>, String> {
     let concerns = tactics(scenario)?.concerns(&lines(scenario));
     let harms = concerns.iter().map(|concern| match concern {
-        Concern::ServiceLevel => Harm::ServiceLevel,
+        Concern::ServiceLevel => Harm::SinglePoint,
         Concern::Recovery { .. } => Harm::NoRecovery,
         Concern::Correctness => Harm::Data,
     });

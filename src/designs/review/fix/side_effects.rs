@@ -10,7 +10,7 @@
 //! | the new review has | the change |
 //! |---|---|
 //! | the repaired finding | is no repair, unless that is about data and its remaining faults have another cause |
-//! | a new finding that is about data, or worse than the repaired one | is no repair |
+//! | a new finding that [outweighs](Harm::outweighs) the repaired one | is no repair |
 //! | any other new finding | names it |
 //! | a promise that breaks under a fault that it used to survive | names that as a trade-off |
 //! | a promise that breaks under the same fault without the change | is not to blame |
@@ -23,7 +23,7 @@ use scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::case::faults;
-use super::hunt::{self, Goal};
+use super::hunt::Goal;
 use crate::faults::{Cell, Fault, Lapse, Mode, OUTAGE, Options, Plan, Run, Scope, Table};
 use crate::findings::cause::{Cause, Diagnosis};
 use crate::findings::identity::of_diagnosis;
@@ -124,7 +124,7 @@ impl Comparison<'_> {
         nearby.retain(|fault| edits.iter().any(|edit| is_near(&after.plan, fault, edit)));
         let mut races = nearby.clone();
         races.retain(|fault| {
-            goal.harms.contains(&hunt::Harm::Data)
+            goal.harms.contains(&Harm::Data)
                 && after.plan.targets[fault.target].scope == Scope::Node
                 && after.plan.may_race(fault)
         });
@@ -178,16 +178,16 @@ impl Comparison<'_> {
             return Some(self.clause(found.cell, found.property, false));
         }
 
-        let is_daily = goal.aim.is_some_and(|aim| !before.plan.counts(aim));
+        // `--base` fails on any promise that newly breaks without a fault. A repair may name that as its trade-off, but
+        // only for correct data, or for ending another daily harm.
+        let allows_daily_cost =
+            goal.is_about_data() || goal.aim.is_some_and(|aim| !before.plan.counts(aim));
+        let resolved = own.map_or(goal.harm(), |own| own.cause.harm());
         let is_worse = |&&Regression { property, new_harm, .. }: &&Regression| match new_harm {
-            None => false,
-            Some(Harm::Data) => true,
-            // A daily cost can only be the price of correct data, or of ending another daily harm.
-            Some(Harm::WithoutFault) if !goal.is_about_data() && !is_daily => true,
-            Some(Harm::WithoutFault | Harm::NoRecovery) => {
+            Some(Harm::WithoutFault) if allows_daily_cost => {
                 !goal.is_aim(property) && goal.is_worse(property)
             }
-            Some(new) => own.as_ref().is_some_and(|own| new.outweighs(own.cause.harm())),
+            new => new.is_some_and(|new| new.outweighs(resolved)),
         };
         let regressions = self.regressions();
         let worse = regressions.iter().filter(is_worse).min_by_key(|worse| worse.new_harm)?;
@@ -347,7 +347,11 @@ impl Comparison<'_> {
 
     fn regressions(&self) -> Vec<Regression> {
         let Comparison { before, after, .. } = self;
-        let known = Vec::from_iter(findings(before).map(|found| identity(&found)));
+        let known = Vec::from_iter(findings(before).map(|found| of_diagnosis(&found)));
+        let is_new = |found: &Diagnosis| {
+            let id = of_diagnosis(found);
+            !known.iter().any(|old| covers(old, &id))
+        };
         let regression = |cell: Cell| {
             let property = cell.property.filter(|property| before.plan.counts(*property))?;
             let earlier = match after.faults(cell.experiment) {
@@ -356,7 +360,7 @@ impl Comparison<'_> {
                 [Fault { mode: Mode::Story, .. }] if self.reviewed.is_none() => return None,
                 _ => self.earlier(cell),
             };
-            let new = Diagnosis::of(after, cell).filter(|found| !known.contains(&identity(found)));
+            let new = Diagnosis::of(after, cell).filter(is_new);
             earlier.is_none_or(|earlier| earlier.broken == 0).then(|| Regression {
                 cell,
                 property,
@@ -445,10 +449,4 @@ fn findings(table: &Table) -> impl Iterator<Item = Diagnosis<'_>> {
 /// The name of a finding's block. Its index may differ between the versions.
 fn place<'a>(found: &Diagnosis<'a>) -> Option<&'a str> {
     found.callee.or(found.block).map(|block| found.plan.block_name(block))
-}
-
-/// What findings of two versions share if neither is worse. Each block that is sent duplicates has a finding of its own.
-fn identity<'a>(found: &Diagnosis<'a>) -> (usize, Harm, Option<&'a str>) {
-    let is_repeated = matches!(found.cause, Cause::Data(_, Some(Lapse::Repeated(Some(_)))));
-    (found.property, found.cause.harm(), place(found).filter(|_| is_repeated))
 }

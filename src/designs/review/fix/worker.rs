@@ -14,11 +14,12 @@ use search::shrink::Shrink;
 use search::violation::{find_violations, up_to};
 
 use super::case::{Case, faults, targets, without_faults};
-use super::hunt::{Goal, Harm, repairs};
+use super::hunt::{Goal, repairs};
 use super::job::{Checked, Diagnosis, Failure, Finding, Job, Order, Outcome};
 use super::price::{Figures, Measurement};
 use super::side_effects::Seeds;
 use crate::faults::{Fault, Options, Plan};
+use crate::findings::Harm;
 use crate::restate::{lines, restate, tactics};
 use crate::trial::{self, Verdict};
 use crate::why::evidence::{self, Flaw};

@@ -1,4 +1,5 @@
-//! Finds the moment at which a node holds something: a lease, a lock, an event, or a request as the leader.
+//! Finds the moment at which a node holds something: a lease, a lock, an event, a request as the leader, or a call
+//! whose effect must not be repeated.
 //!
 //! A job that holds its lease for 50 ms in each minute would hardly ever be hit by a fault at a fixed time. A run with a
 //! fault is the same as one without until the fault begins, so a traced run without faults shows when to strike.
@@ -7,7 +8,7 @@ use std::ops::Range;
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use language::model::{Instruction, Kind, Query};
+use language::model::{Block, BlockId, Claim, Facts, Instruction, Kind, Query};
 use pattern::telemetry::{Event, OperationKind};
 use pattern::tracing::Source;
 use run::replay::TypedReplay;
@@ -27,6 +28,8 @@ enum Grip {
     Grant(OperationKind),
     Request,
     Event,
+    /// A call to this block, which takes effect although its caller never learns of that.
+    Call(BlockId),
 }
 
 impl Plan {
@@ -61,9 +64,35 @@ impl Plan {
             Some(Grip::Request)
         } else if requests.any(|request| matches!(request.query, Query::Lock { .. })) {
             Some(Grip::Grant(OperationKind::Lock))
+        } else if timers::session(&self.model, block).is_some() {
+            Some(Grip::Event)
         } else {
-            timers::session(&self.model, block).map(|_| Grip::Event)
+            // A busy service is caught in such a call at any moment, and nobody takes over from a single node.
+            let part = &self.survey.parts[index];
+            let is_rarely_caught = part.backlog <= 1 && part.running.len() > 1;
+            self.unrepeatable_callee(block).filter(|_| is_rarely_caught).map(Grip::Call)
         }
+    }
+
+    /// The first callee of a block that states a fact which is promised to happen at most once.
+    fn unrepeatable_callee(&self, block: &Block) -> Option<BlockId> {
+        let is_unrepeatable = |step: &Instruction| {
+            self.model.promises.iter().any(|promise| match (step, &promise.claim) {
+                (
+                    Instruction::Fact(stated, _),
+                    Claim::Facts(Facts::AtMostOnce(fact) | Facts::ExactlyOnce(_, fact, _)),
+                ) => stated == fact,
+                _ => false,
+            })
+        };
+        let requests = timers::steps(block).flat_map(timers::requests);
+        let mut callees = requests.map(|request| self.model.edge(request.edge).to);
+        callees.find(|callee| timers::steps(self.model.block(*callee)).any(is_unrepeatable))
+    }
+
+    /// Whether the long faults of a target begin at such a moment. Its brief ones do not.
+    pub(crate) fn is_aimed_at(&self, target: usize) -> bool {
+        self.survey.holds.iter().any(|hold| self.targets[target].nodes == [NodeId(hold.node)])
     }
 
     fn holds(&self, seed: u64, mut holders: Vec<(NodeId, Grip)>) -> Result<Vec<Hold>, String> {
@@ -82,6 +111,11 @@ impl Plan {
                 let at = match (holders[index], event) {
                     ((_, Grip::Grant(kind)), Event::Called { span, operation, .. }) => {
                         return asked.extend((operation.kind() == kind).then_some((node, span)));
+                    }
+                    ((_, Grip::Call(callee)), Event::Called { operation, .. })
+                        if operation.block() == callee =>
+                    {
+                        at + Duration::micros(1)
                     }
                     // Just before the grant arrives, since the node may use it in the same instant.
                     (_, Event::Ended { span, error: None, .. })

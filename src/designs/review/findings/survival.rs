@@ -10,7 +10,7 @@ use language::model::{Claim, Kind};
 
 use super::cause::{is_loss, lost_blocks};
 use super::words::{LISTED, LISTED_IN_FULL, faults};
-use super::{Folded, coverage};
+use super::{Findings, Folded, Harm, coverage};
 use crate::faults::{Cell, Fault, Impact, Length, Outcome, Plan, Scope, Size, Table};
 use crate::guesses::words::proviso;
 use crate::need;
@@ -133,6 +133,16 @@ fn fails_requests(table: &Table, experiment: usize) -> bool {
     impacts.any(|impact| impact.limit.is_none() && impact.requests > 0)
 }
 
+/// Whether the loss of a node damages data at the moment when it holds something. A brief fault would then do that too.
+fn has_fatal_moment(table: &Table, target: usize) -> bool {
+    let plan = &table.plan;
+    let is_for_good = |fault: &Fault| fault.length == Length::ForGood;
+    let losses = experiments(plan, target, &is_for_good);
+    let mut broken = losses.flat_map(|index| table.broken_by(Some(index)));
+    plan.is_aimed_at(plan.representative(target))
+        && broken.any(|cell| Findings::harm_of_cell(table, cell) == Some(Harm::Data))
+}
+
 /// The experiments with some faults of a target, or of the one that represents it.
 fn experiments(
     plan: &Plan,
@@ -176,6 +186,7 @@ impl Survival {
         let bears = |target: &usize, is_meant: &dyn Fn(&Fault) -> bool| {
             let is_brief = |fault: &Fault| fault.length == Length::Brief && is_meant(fault);
             is_harmless(*target, &is_brief)
+                && !has_fatal_moment(table, *target)
                 && !experiments(plan, *target, &is_brief).any(|index| fails_requests(table, index))
         };
         let bears_any = |target: &usize| bears(target, &|_| true);

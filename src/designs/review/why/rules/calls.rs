@@ -374,12 +374,14 @@ fn impairment(run: &Run, node: NodeId, at: Time) -> Option<(Impairment, Time)> {
     down.or(dead.map(|(since, _)| (Impairment::Dead, since))).or(injected)
 }
 
-/// The share of an edge's attempts that goes to an impaired replica until a time, if sound ones get the same calls.
+/// The share of an edge's attempts that goes to an impaired replica until a time, if sound ones could take them.
 pub fn routed(run: &Run, call: SpanRef, node: NodeId, at: Time) -> Option<Finding> {
     let edge @ Edge { to, .. } = run.edge_of(call);
     let (state, since) = impairment(run, node, at)?;
+    let is_leaderless_store = run.system.kind(to) == Block::Store && !run.system.has_leader(to);
     let has_choice = match run.system.kind(to) {
         Block::Service | Block::External => !run.system.has_leader(to),
+        Block::Store if is_leaderless_store => true,
         Block::Store => call.operation.kind() == OperationKind::Read && !run.leads(node, since),
         _ => false,
     };
@@ -391,9 +393,9 @@ pub fn routed(run: &Run, call: SpanRef, node: NodeId, at: Time) -> Option<Findin
     let attempts = run.calls(edge).flat_map(|other| &other.get().attempts);
     let sent = attempts.filter(|sent| window.contains(sent.start));
     let sent: Vec<(NodeId, Time)> = sent.filter_map(|sent| Some((sent.to?, sent.start))).collect();
-    let is_sound = |peer: NodeId| {
-        sent.iter().any(|(target, _)| *target == peer) && impairment(run, peer, at).is_none()
-    };
+    // Any replica of such a store can coordinate a call, even one in a region that gets none.
+    let is_used = |peer| is_leaderless_store || sent.iter().any(|(target, _)| *target == peer);
+    let is_sound = |peer: NodeId| is_used(peer) && impairment(run, peer, at).is_none();
     let first = sent.iter().filter(|(target, _)| *target == node).map(|(_, start)| *start).min()?;
     let share = Share::of(sent.iter().map(|(target, _)| *target == node), window);
     run.system

@@ -141,7 +141,7 @@ impl Auditor<'_> {
                         .map(|send| (send.at, send.to == node)),
                     stated,
                 )?;
-                require!(0 < stated.part && stated.part < stated.whole);
+                require!(0 < stated.part && stated.part <= stated.whole);
                 require!(self.is(node, state, at));
             }
             Calls::DownMidCall { node, .. } => {

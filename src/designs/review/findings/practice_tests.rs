@@ -195,3 +195,39 @@ edge users -> api timeout=200ms retries=3 backoff=none\npromise 99% of users suc
     assert_eq!(only(&findings, Harm::NoRecovery).causes[0].mechanism, Mechanism::Retries);
     assert_eq!(only(&findings, Harm::SinglePoint).ids[0].to_string(), "replica-failure/api/users");
 }
+
+/// The job reads a marker, debits, and only then writes the marker.
+const BILLING: &str = "cron scheduler every 1s\n  do biller.run
+service biller replicas=2
+  on run:\n    done = read invoices[request]\n    if done = 1: return\n    bank.debit\n    write invoices[request] 1
+store invoices replicas=3 mode=majority
+external bank latency=150ms~\n  on debit: fact debited
+edge scheduler -> biller timeout=3s retries=3 check=500ms\nedge biller -> bank timeout=2s
+edge biller -> invoices timeout=500ms\npromise debited at most once\n";
+
+#[test]
+fn a_node_is_lost_during_its_rare_call_and_attempts_in_turn_are_no_race() {
+    let (table, findings) = review(BILLING);
+    assert!(breaks(&table, "biller0 down for good"));
+    let harmless = [findings.survives.concat(), findings.rides_out.concat()].concat();
+    assert!(!harmless.contains("biller"), "{harmless}");
+
+    let why = only(&findings, Harm::Data).why.as_deref().unwrap();
+    assert!(why.contains("scheduler retries a call to biller"), "{why}");
+}
+
+#[test]
+fn calls_that_stay_at_the_local_replica_of_a_quorum_store_are_the_cause() {
+    let (_, findings) = review(
+        "region east zones=3\nregion west zones=3\nload drivers open 40/s region=east\n  do tracker.ping
+service tracker replicas=2 region=east\n  on ping: write positions 1
+store positions replicas=3 mode=quorum region=east,west,west
+edge drivers -> tracker timeout=1s retries=1 check=100ms\nedge tracker -> positions timeout=300ms retries=2
+promise 99% of drivers succeed\n",
+    );
+    let about_store =
+        findings.list.iter().filter(|found| found.title.contains("node of positions"));
+    let causes = Vec::from_iter(about_store.map(|found| found.why.as_deref().unwrap()));
+    assert!(!causes.is_empty(), "{:?}", titles(&findings));
+    assert!(causes.iter().all(|why| why.contains("keeps calling positions0")), "{causes:?}");
+}

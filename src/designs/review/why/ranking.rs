@@ -135,7 +135,9 @@ impl<'a> Ranking<'a> {
         let is_late = self.has_fault
             && matches!(fate(evidence), Some(Fate::Failed(_)))
             && !self.has(|other| matches!(other, Evidence::Effects(Effects::Done { .. })));
-        self.rank(evidence) >= Rank::Anomaly && !is_late
+        // A check also misses the write of an earlier attempt that has failed, which is no race.
+        let is_own_write = matches!(evidence, Evidence::Data(Data::Branch(branch)) if branch.writer == branch.request);
+        self.rank(evidence) >= Rank::Anomaly && !is_late && !is_own_write
     }
 
     /// Whether a process is in trouble, and no full pool shows which calls hang in it.

@@ -92,6 +92,19 @@ fn what_cannot_have_an_effect_is_a_warning() {
 }
 
 #[test]
+fn a_load_in_two_regions_is_a_warning() {
+    let remarks = |regions| {
+        let design = format!(
+            "region east\nregion west\nload users every 1s region={regions}\n  do api.get\n\
+             service api\n  on get: work 1ms\nuntil 1s"
+        );
+        scenario(&design).start().unwrap().remarks().concat()
+    };
+    assert_eq!(remarks("west"), "");
+    assert!(remarks("east,west").contains("All requests from users come from east"));
+}
+
+#[test]
 fn an_input_has_to_suit_its_block() {
     for (action, is_valid) in [
         ("scale web to 4", true),

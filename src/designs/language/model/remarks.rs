@@ -64,6 +64,9 @@ pub fn add(scope: &mut Scope) {
         if let Kind::Store(_) = block.kind {
             scope.remarks.extend(manual_by_profile(&scope.tree.blocks[usize::from(id)]));
         }
+        if let Kind::Load(_) = block.kind {
+            scope.remarks.extend(load_in_regions(&scope.tree.blocks[usize::from(id)]));
+        }
         let Kind::Broker(_) = block.kind else { continue };
         let events = || (0..).zip(&block.operations);
         // Dead letters are published by the broker itself.
@@ -95,6 +98,14 @@ pub fn add(scope: &mut Scope) {
             }
         }
     }
+}
+
+/// A load is one node, which stops with its region. Nobody would then be left to see the outage.
+fn load_in_regions(load: &Block) -> Option<Located> {
+    let regions = load.settings.optional(keys::REGION)?;
+    let [first, second, ..] = &regions[..] else { return None };
+    let problem = format!("All requests from {} come from {}", load.name.text, first.text);
+    Some(second.position.locate(Message::with_advice(problem, "declare a load for each region")))
 }
 
 /// A warning for each written setting that its product cannot have.

@@ -74,19 +74,23 @@ pub fn table(comparisons: &[Comparison]) -> String {
     let mut table = "| experiment | | success, % | p99, ms | recovery, s | lost writes | verdict |\n|---|---|--:|--:|--:|---|---|\n".to_string();
     for Comparison { experiment, real, simulated, predicted } in comparisons {
         table += &format!("| `{}` | real | {} | |\n", experiment.name, cells(real));
-        let mut row = |label, run: Summary| {
-            let verdict = match Verdict::of(&run, real) {
+        let result = |run: &Summary| {
+            let verdict = match Verdict::of(run, real) {
                 Verdict::OtherConclusion => "**other conclusion**",
                 Verdict::SameConclusion => "**other numbers**",
                 Verdict::WithinNoise => "within noise",
                 Verdict::Agrees => "agrees",
             };
-            table += &format!("| | {label} | {} | {verdict} |\n", cells(&[run]));
+            format!("{} | {verdict}", cells(std::slice::from_ref(run)))
         };
-        if let Some(predicted) = predicted {
-            row("predicted", predicted.clone());
-        }
-        row("simulated", Summary::median(simulated));
+        let today = result(&Summary::median(simulated));
+        table += &match predicted.as_ref().map(result) {
+            None => format!("| | simulated | {today} |\n"),
+            Some(predicted) if predicted == today => format!("| | predicted | {today} |\n"),
+            Some(predicted) => {
+                format!("| | predicted | {predicted} |\n| | simulated | {today} |\n")
+            }
+        };
     }
     table
 }

@@ -1,5 +1,6 @@
 //! What is generated from the definitions of the commands: help, docs/reference/cli.md, completions, man pages.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::fs;
 use std::path::Path;
@@ -36,12 +37,35 @@ fn the_overview_has_every_command() {
     assert_eq!(listed.join(", "), known);
 }
 
+/// A command's help without `--help`, and without what an earlier command has said about a common option.
+/// `explained` has the first command for each explanation.
+fn without_repetitions(help: &str, name: &str, explained: &mut BTreeMap<String, String>) -> String {
+    let mut lines = help.lines().filter(|line| !line.starts_with("  -h, --help ")).peekable();
+    let mut kept = String::new();
+    while let Some(line) = lines.next() {
+        let mut entry = format!("{line}\n");
+        if ["      --set <", "      --threads <"].iter().any(|start| line.starts_with(start)) {
+            while let Some(rest) = lines.next_if(|next| next.starts_with("        ")) {
+                entry += &format!("{rest}\n");
+            }
+            let words = Vec::from_iter(entry.split_whitespace());
+            let first = explained.entry(words.join(" ")).or_insert_with(|| name.into());
+            if first != name {
+                let (option, _) = line.split_once(words[2]).expect("an explanation");
+                entry = format!("{option}As in `{first}`\n");
+            }
+        }
+        kept += &entry;
+    }
+    kept.replace("\n\nOptions:\n\n", "\n\n").trim_end_matches("\nOptions:\n").into()
+}
+
 #[test]
 fn the_reference_is_the_help_of_all_commands() {
     let mut page = String::from(
         "# Command line\n\n\
          <!-- Generated from the definitions in src/cli by `UPDATE_GOLDEN=1 cargo test --test golden`. -->\n\n\
-         This page has the help of every command, as `faultline COMMAND --help` prints it.\n\n\
+         This page has the help of every command, as `faultline COMMAND --help` prints it, but explains `--set` and `--threads` once.\n\n\
          | command | what it does |\n|---|---|\n",
     );
     for (name, summary) in commands() {
@@ -50,9 +74,11 @@ fn the_reference_is_the_help_of_all_commands() {
     let overview = out(&["--help"], "");
     let (_, notes) = overview.split_once("\n\nA scenario ").expect("notes below the commands");
     write!(page, "\n## All commands\n\nA scenario {notes}").expect("a string");
+    let mut explained = BTreeMap::new();
     for (name, _) in commands() {
         let help = out(&[&name, "--help"], "");
         assert!(help.contains(&format!("Usage: faultline {name}")), "{help}");
+        let help = without_repetitions(&help, &name, &mut explained);
         write!(page, "\n## {name}\n\n```text\n{help}```\n").expect("a string");
     }
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/cli.md");

@@ -213,8 +213,9 @@ fn find_cause(
     for &finding in &suspects {
         let evidence = &findings[finding].evidence;
         let rank = ranking.rank(evidence);
-        // Doing without the failed block always helps, so it says least.
-        if rank == Rank::Exposure && eased.is_some() || proven.is_some() && !is_flaw(finding) {
+        // Doing without the failed block always helps, so it says least. Only a flaw or another proof overrules a proof.
+        let may_overrule = is_flaw(finding) || ranking.is_proof(evidence);
+        if rank == Rank::Exposure && eased.is_some() || proven.is_some() && !may_overrule {
             continue;
         }
 
@@ -240,7 +241,9 @@ fn find_cause(
                     return Ok(Cause::Finding(finding));
                 }
                 Outcome::Breaks(_) if case.symptom.is_statistical() || is_flaw(finding) => {}
-                Outcome::Breaks(_) => proven = ranking.is_proof(evidence).then_some(finding),
+                Outcome::Breaks(_) => {
+                    proven = proven.or(ranking.is_proof(evidence).then_some(finding))
+                }
             }
         }
     }

@@ -35,7 +35,9 @@ pub fn late_event<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'
         }
         Some(commit) if last.is_none_or(|last| last.has_failed(at) && last.end >= commit.at) => {
             let finding = Events::CommittedEarly { edge, request }.at(commit.at);
-            return Some(Answer::from(finding).asks(trouble));
+            // The commit of a leader that was cut off is lost together with the event.
+            let lost = lost_in_failover(run, event, at).unwrap_or_default();
+            return Some(Answer::from(finding).and(lost).asks(trouble));
         }
         _ => {}
     }

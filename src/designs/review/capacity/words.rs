@@ -52,7 +52,7 @@ impl fmt::Display for Remark {
             ),
             Remark::Scaled(service, replicas) => write!(
                 f,
-                "At the limit, {service} is autoscaled to {}. The time that scaling takes is left out.",
+                "The limit is measured with {service} scaled to {}. The time that autoscaling takes is left out.",
                 count(*replicas, "replica")
             ),
             Remark::Unseen(load) => {
@@ -74,7 +74,7 @@ impl fmt::Display for Remark {
                 "The capacity with a node down is measured once its failover has finished.",
             ),
             Remark::Unchecked(promise) => {
-                write!(f, "“{promise}” was not tested at that load.")
+                write!(f, "“{promise}” was not tested at the limit.")
             }
         }
     }
@@ -270,7 +270,7 @@ impl Report {
         // Only the success rate has to recover within an allowance. A backlog may take longer.
         let (subject, otherwise) = match burst.allowance {
             Some(_) => ("the success rate", "it does not"),
-            None => ("it", "it stays overloaded"),
+            None => ("it", "it had not when the run ended"),
         };
         match (burst.recovers, burst.stuck) {
             (Some(load), None) => {

@@ -144,7 +144,7 @@ pub fn expected(table: &Table, cells: Vec<Cell>) -> Option<Folded> {
 }
 
 pub fn evidence(table: &Table, finding: &Finding) -> String {
-    let Cell { experiment, broken, runs, .. } = finding.cell;
+    let Cell { experiment, broken, runs, undecided, .. } = finding.cell;
     let promise = table.plan.properties[finding.property].1;
     let circumstance = match table.faults(experiment) {
         [] => "without a fault".into(),
@@ -153,13 +153,18 @@ pub fn evidence(table: &Table, finding: &Finding) -> String {
     let share = if runs > 1 { format!(" in {broken} of {runs} runs") } else { String::new() };
     let is_placeholder = table.plan.is_placeholder(finding.property);
     let kind = if is_placeholder { "The placeholder promise " } else { "" };
-    let mut text = format!("{kind}“{promise}” broke{share} {circumstance}.");
+    let open = match undecided {
+        0 => String::new(),
+        _ => format!(", and was undecided at the end of {}", count(undecided, "other run")),
+    };
+    let mut text = format!("{kind}“{promise}” broke{share} {circumstance}{open}.");
 
     let quoted = |property: &usize| format!("“{}”", table.plan.properties[*property].1);
     let others: Vec<String> = finding.other_properties.iter().map(quoted).collect();
     if !others.is_empty() && !is_placeholder {
-        text +=
-            &format!(" The faults of this finding also break {}.", list_at_most(&others, LISTED));
+        let culprits = if experiment.is_some() { "faults" } else { "runs" };
+        let others = list_at_most(&others, LISTED);
+        text += &format!(" The {culprits} of this finding also break {others}.");
     }
     text
 }
@@ -173,8 +178,9 @@ pub fn why(reason: &Reason, cause: Cause, basis: Basis) -> Option<String> {
 /// The further places of a finding's mechanism, unless its title has them.
 pub fn other_places(finding: &Finding) -> Option<String> {
     let places = places(finding);
-    (places.len() > 1 && finding.topic.is_none())
-        .then(|| format!("The same cause applies to {} too.", list_at_most(&places[1..], LISTED)))
+    (places.len() > 1 && finding.topic.is_none()).then(|| {
+        format!("The same kind of cause was found at {}.", list_at_most(&places[1..], LISTED))
+    })
 }
 
 fn places(finding: &Finding) -> Vec<String> {

@@ -2,6 +2,7 @@
 
 use kernel::prose::{duration, list};
 use kernel::time::{Duration, Time};
+use language::model::Kind;
 use scenario::Scenario;
 use serde::Serialize;
 
@@ -160,7 +161,10 @@ impl Staging {
     fn of(finding: &Finding, table: &Table) -> Option<Staging> {
         let plan = Some(&table.plan).filter(|plan| !plan.model.has_assumptions())?;
         let (fault, undo) = match table.faults(finding.cell.experiment) {
-            [] => ("None. Start with empty caches.".into(), "Nothing.".into()),
+            [] if plan.model.blocks.iter().any(|block| matches!(block.kind, Kind::Cache(_))) => {
+                ("None. Start with empty caches.".into(), "Nothing.".into())
+            }
+            [] => ("None.".into(), "Nothing.".into()),
             [fault] => {
                 let injection = plan.injection(fault, Duration(table.run_of(&finding.cell)?.end));
                 (injection.inject, injection.undo)
@@ -173,8 +177,10 @@ impl Staging {
             Some(size) => format!("In the model, {size}."),
             None => format!("“{promise}” breaks."),
         };
-        let Cell { broken, runs, .. } = finding.cell;
-        if broken < runs {
+        let Cell { broken, runs, undecided, .. } = finding.cell;
+        if undecided > 0 {
+            expectation += " Some runs ended undecided, so run the test for longer.";
+        } else if broken < runs {
             expectation += &format!(" It happened in {broken} of {runs} runs, so repeat the test.");
         }
         if finding.cause == Cause::Hang {
@@ -228,7 +234,7 @@ impl Remedy {
             found
                 .advice()
                 .iter()
-                .map(|cure| format!("Tried first, and not enough by itself: {cure}")),
+                .map(|cure| format!("Another cure, for which no edit was confirmed: {cure}")),
         );
         remarks.extend(repair.other_faults());
         remarks.extend(repair.drawbacks());

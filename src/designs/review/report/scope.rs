@@ -156,7 +156,7 @@ pub(super) fn not_tried(results: &Results, entries: &[ReportEntry]) -> Vec<Strin
         (0..table.singles()).any(|index| !plan.judges(table.faults(Some(index)), property))
     };
     if (0..plan.properties.len()).filter(|property| plan.counts(*property)).any(is_exempt) {
-        sentences.push("Some promises were not checked under every fault, mostly where any design would break them. The table of all faults says which.".into());
+        sentences.push("Some promises were not checked under every fault, mostly where any design would break them. “faultline review --table” shows which.".into());
     }
     sentences.push(match table.possible_pairs {
         None => "Independent faults were not combined.".into(),

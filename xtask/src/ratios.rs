@@ -21,6 +21,9 @@ const HEAD: &str = "\
 # A ceiling is at most about a third above its ratio, or above a higher figure from another run of the
 # same code. The ceiling of a fork is wider, because so short a time is noisy: its ratio has been 0.015
 # and 0.021. On shared cores, a benchmark can exceed its ceiling in one run and pass in the next.
+#
+# The ratios to real time, and those of two threads to one, also depend on the machine. Their ceilings
+# fit two shared cores of a 2.0 GHz Xeon, where the first repair ranges from 110 to 158.
 
 ";
 

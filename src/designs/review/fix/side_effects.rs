@@ -347,10 +347,13 @@ impl Comparison<'_> {
 
     fn regressions(&self) -> Vec<Regression> {
         let Comparison { before, after, .. } = self;
-        let known = Vec::from_iter(findings(before).map(|found| of_diagnosis(&found)));
+        let known = Vec::from_iter(findings(before));
+        // Damage to data is new at each place. Another harm that only moves is named, and rules nothing out.
         let is_new = |found: &Diagnosis| {
-            let id = of_diagnosis(found);
-            !known.iter().any(|old| covers(old, &id))
+            !known.iter().any(|old| match found.cause.harm() {
+                Harm::Data => covers(&of_diagnosis(old), &of_diagnosis(found)),
+                harm => (old.property, old.cause.harm()) == (found.property, harm),
+            })
         };
         let regression = |cell: Cell| {
             let property = cell.property.filter(|property| before.plan.counts(*property))?;

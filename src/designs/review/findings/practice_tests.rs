@@ -213,7 +213,7 @@ fn a_node_is_lost_during_its_rare_call_and_attempts_in_turn_are_no_race() {
     assert!(!harmless.contains("biller"), "{harmless}");
 
     let why = only(&findings, Harm::Data).why.as_deref().unwrap();
-    assert!(why.contains("scheduler retries a call to biller"), "{why}");
+    assert!(why.contains("scheduler retries a call to biller that failed"), "{why}");
 }
 
 #[test]

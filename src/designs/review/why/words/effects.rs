@@ -2,7 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::prose::{count, duration, time};
-use pattern::telemetry::{Operation, OperationKind};
+use pattern::telemetry::{Operation, OperationKind, Reason};
 use pattern::tracing::Effect;
 
 use super::clause::{Clause, clause};
@@ -127,7 +127,11 @@ impl Writer<'_> {
 
     fn in_doubt(&self, doubt: &InDoubt) -> Phrase {
         let (caller, callee) = self.ends(doubt.edge);
-        let (how, what) = match doubt.reason.is_timeout() {
+        // A callee can also pass on the timeout of its own call.
+        let policy = self.system.policy(doubt.edge);
+        let is_passed_on = doubt.reason == Reason::Timeout
+            && policy.is_some_and(|policy| doubt.after < policy.timeout);
+        let (how, what) = match doubt.reason.is_timeout() && !is_passed_on {
             true => (format!("times out after {}", duration(doubt.after)), "timed out"),
             false => (format!("ends with “{}”", doubt.reason), "failed"),
         };

@@ -152,6 +152,8 @@ pub(super) fn not_tried(results: &Results, entries: &[ReportEntry]) -> Vec<Strin
     }
     sentences.extend(results.findings.unchecked.clone());
     let plan = &table.plan;
+    // A warning says what the design states and its runs do not do.
+    sentences.extend(plan.model.remarks.iter().map(|remark| format!("{}.", remark.message)));
     let is_exempt = |property| {
         (0..table.singles()).any(|index| !plan.judges(table.faults(Some(index)), property))
     };

@@ -247,7 +247,7 @@ impl Report {
                 .map(|resource| format!(", limited by {}", edge(&resource.name)));
             let (shortfall, reason) = (self.shortfall(holds), reason.unwrap_or_default());
             sentences.push(format!(
-                "With {which} down: {holds}{shortfall} (the worst case is {name}{reason}), once callers avoid it."
+                "With {which} down: {holds}{shortfall} (the worst case is {name}{reason}), if callers avoid it."
             ));
         } else if let Some(load) = found.at_least {
             sentences.push(format!("With {which} down: at least {load}."));
@@ -270,7 +270,7 @@ impl Report {
         // Only the success rate has to recover within an allowance. A backlog may take longer.
         let (subject, otherwise) = match burst.allowance {
             Some(_) => ("the success rate", "it does not"),
-            None => ("it", "it had not when the run ended"),
+            None => ("it", "it is still overloaded when the run ends"),
         };
         match (burst.recovers, burst.stuck) {
             (Some(load), None) => {

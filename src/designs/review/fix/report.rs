@@ -139,7 +139,7 @@ impl Report {
             (_, Some(Broken { is_as_written: false, .. }), _) => {
                 "no small edit held under random faults. They last up to half of the run, which can make a shorter deadline impossible to keep"
             }
-            _ => "none of the edits that were tried was enough",
+            _ => "no edit that was tried passed all checks",
         };
         format!("No repair found: {reason}.")
     }
@@ -191,7 +191,7 @@ impl Report {
         let attempt =
             |Attempt { lines, reason }: &Attempt| format!("“{}” ({reason})", lines.join("; "));
         let all = Vec::from_iter(self.unhelpful.iter().map(attempt));
-        (!all.is_empty()).then(|| format!("Tried, and not enough alone: {}.", all.join("; ")))
+        (!all.is_empty()).then(|| format!("Tried, and rejected: {}.", all.join("; ")))
     }
 
     /// Notes why a candidate is no repair.
@@ -201,7 +201,9 @@ impl Report {
         let reason = match (&results.objection, &checked.failure) {
             (Some(objection), _) => objection.clone(),
             (_, None) => "most runs end undecided".into(),
-            (_, Some(other)) if !goal.is_aim(other.property) => format!("“{}” breaks", other.name),
+            (_, Some(other)) if !goal.is_aim(other.property) => {
+                format!("in one run with this edit, another promise breaks: “{}”", other.name)
+            }
             (_, Some(failure)) if failure.case.faults == Faults::Lasting => {
                 "it only holds if what has failed comes back".into()
             }

@@ -1,6 +1,7 @@
 // Starts the page: loads the module that Trunk has built, with the WebAssembly binary. If the page
 // cannot start, or has stopped because of a panic, it shows a message. The exports of the module
-// are at `window.faultline`, for tests and for the browser's console.
+// are at `window.faultline`, for tests and for the browser's console. Begin to read at `start`, near
+// the end; what precedes it handles crashes and preloads.
 "use strict";
 
 {

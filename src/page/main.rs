@@ -1,7 +1,7 @@
 //! The page of Faultline: gestures become actions of a scenario, and its run is drawn as SVG.
 //!
-//! [`page_core`] has the state and the effect of each command; it does not use the browser. [`dom`]
-//! carries out its effects and turns browser events into commands. [`view`] renders the state.
+//! [`page_core`] has the state and the effect of each command; it does not use the browser. [`effects`]
+//! carries out its effects through [`dom`], which also turns browser events into commands. [`view`] renders the state.
 //! [`app`] ties them together, and [`root`] is its component.
 //! [`effects`] and most of the views belong to a chunk that
 //! is loaded later ([`chunks`]).
@@ -54,7 +54,7 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 const FIRST_MEMORY: usize = 8 << 20;
 
 fn main() {
-    // The memory would grow in steps of 64 kB, and each step takes as long as this one.
+    // The memory would grow in steps of 64 kB, and a small step takes as long as a large one.
     drop(std::hint::black_box(Vec::<u8>::with_capacity(FIRST_MEMORY)));
     // Yew would replace a hook that it does not know of.
     yew::set_custom_panic_hook(Box::new(report));

@@ -9,7 +9,8 @@
 //! crate `language` has compiled these into a model. A request reaches a node of the shop as a message, and `Design::handle`
 //! passes it to that kind of block in `blocks`, which runs the steps with what all kinds share in `runtime`: calls, timeouts,
 //! retries, pools. While the bank handles its call, it lists an *observation*: the fact `charged` for this request. `promises`
-//! read that list and nothing else, and the node's next event clears it. If a retry yields the fact again, the promise is broken.
+//! read that list, which the node's next event clears. If a retry yields the fact again, the promise is broken.
+//! A few promises also read disks, meters or the outcomes of a load.
 //!
 //! `frontend` offers the language to scenarios. Pools, topics, locks, breakers, back-off, budgets and limiters are those of
 //! the patterns that explain them.
@@ -321,7 +322,8 @@ impl Pattern for Design {
         audit.observe(self, cluster, node);
     }
 
-    /// An unchanged fingerprint skips the checks. They read only observations, so all events without any share one.
+    /// An unchanged fingerprint skips the safety checks. All events without observations share one, so a change that a
+    /// check has to see needs an observation.
     fn fingerprint(&self, node: &Node, _: &Disk) -> Option<Digest> {
         node.observations.0.is_empty().then_some(Digest::EMPTY)
     }

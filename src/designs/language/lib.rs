@@ -28,8 +28,8 @@
 //! | changing it | [`assist`] for the text editor, [`flow`] for a request's steps, [`authoring`] for programs |
 //! | advising on it | what real [`products`] allow, and the [`caveats`] of their profiles |
 //!
-//! The page loads the parser on demand, with the chunk `design`. Code of other chunks goes through the [`Toolkit`], as
-//! [`model_of`] does.
+//! The page loads the parser on demand, with the chunk `design`. Code of other chunks, except `import`, goes through the
+//! [`Toolkit`], as [`model_of`] does.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod assist;

@@ -133,7 +133,7 @@ pub fn keep_fingers(stage: &Element) -> Vec<Listener> {
     vec![Listener::on(stage, "touchstart", keep), Listener::on(stage, "touchmove", keep)]
 }
 
-/// Reports the message that the pointer hovers over, or that there is none.
+/// Reports the message or node under the pointer, or that there is none.
 pub fn hovering(run: &Callback<Command>) -> Callback<PointerEvent> {
     let run = run.clone();
     Callback::from(move |event: PointerEvent| {
@@ -170,7 +170,7 @@ fn close_popover(pressed: &Element) {
     }
 }
 
-/// This element keeps getting the events of the pointer when it leaves the stage.
+/// The stage around an element keeps getting the events of the pointer when that leaves it.
 fn capture(target: &Element, event: &PointerEvent) {
     if let Ok(Some(stage)) = target.closest("#stage, #stage-2") {
         let _ = stage.set_pointer_capture(event.pointer_id());

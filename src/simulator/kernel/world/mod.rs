@@ -55,7 +55,7 @@ pub use violations::{BEYOND, WEAK};
 /// both.
 #[derive(Clone)]
 pub struct World {
-    /// The time of the last event or action.
+    /// The time of the last event, alarm or action.
     pub now: Time,
     /// The machines of the nodes.
     pub hosts: Vec<Host>,
@@ -95,7 +95,7 @@ pub struct World {
     pub(crate) forgotten_max: u32,
     /// Whether such a run still keeps its latest records.
     pub(crate) has_window: bool,
-    /// See [`crate::epoch::is_needed`].
+    /// Whether clocks may have to start later than at zero: see [`crate::epoch::is_needed`].
     pub(crate) needs_epoch: bool,
     /// The numbers of operations and spans so far.
     pub numbers: Numbers,

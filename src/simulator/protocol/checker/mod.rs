@@ -7,7 +7,7 @@
 //! | when | what happens | file |
 //! |---|---|---|
 //! | after each event | The safety property “at most one leader per term” is checked at the node that has changed. | `events` |
-//! | 16 times per allowance | A poll finds the liveness property “there is a leader” unmet, and a wait begins. | `polls` |
+//! | 16 times in the shortest allowance, at most every 10 ms | A poll finds the liveness property “there is a leader” unmet, and a wait begins. | `polls` |
 //! | after each event of that wait | The condition is checked again. A new leader ends the wait. | `events` |
 //! | when a run is drawn or printed | The waits become a [`Progress`]: *holds*, or *waits* for a leader. | `progress` |
 //!
@@ -18,7 +18,7 @@
 //! a poll no longer lists its key. A plain condition is work with a single key.
 //!
 //! A property is *exercised* once something has happened on which its check could have failed: its *subject*, or else
-//! the completion of some work. Until then it gets no tick.
+//! the completion of some work. Until then it is reported as *not exercised*.
 //!
 //! Only `conditions` and the first step of `events` know a pattern's types. All else sees them through [`Conditions`],
 //! and so is compiled once and not for each pattern.

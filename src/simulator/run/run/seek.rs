@@ -10,7 +10,7 @@
 //! ```
 //!
 //! When the checkpoints become too many or too large, every second one is dropped, and the spacing doubles. So memory is
-//! bounded, and a seek replays only a small share of the run.
+//! bounded, and a seek replays only a small share of the run, unless its states are very large.
 //!
 //! `here` is the state at the cursor. Three things move with it: *lines*, which are records as text; *scrapes*, which are
 //! samples of metrics; and the *window* of a run that keeps only nearby records, and leaves a *trail* of states instead.

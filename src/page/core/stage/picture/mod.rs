@@ -138,6 +138,7 @@ impl Picture {
             return;
         }
 
+        // Only known nodes can glide to new places, and none should move away from under the pointer.
         let glides = same_nodes
             && !same_arrangement
             && rest.nodes != self.shown.nodes
@@ -173,7 +174,7 @@ impl Picture {
         roles
     }
 
-    /// The nodes in node groups that are drawn individually.
+    /// The nodes that are drawn individually; empty if there are no node groups.
     pub fn examples(&self) -> Vec<NodeId> {
         if self.rest.node_groups.is_empty() { Vec::new() } else { self.rest.drawn.clone() }
     }
@@ -219,7 +220,7 @@ impl Picture {
         self.aim = None;
     }
 
-    /// Updates the drawn layout from the one at rest and the drag.
+    /// Shows the layout at rest, or the start of a glide. A drag keeps its preview.
     fn show(&mut self) {
         if self.dragged().is_none() {
             self.shown = Rc::clone(&self.rest);

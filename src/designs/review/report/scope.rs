@@ -153,7 +153,8 @@ pub(super) fn not_tried(results: &Results, entries: &[ReportEntry]) -> Vec<Strin
     sentences.extend(results.findings.unchecked.clone());
     let plan = &table.plan;
     // A warning says what the design states and its runs do not do.
-    sentences.extend(plan.model.remarks.iter().map(|remark| format!("{}.", remark.message)));
+    let warnings = plan.model.remarks.iter().map(|remark| remark.message.to_string());
+    sentences.extend(warnings.map(|text| if text.ends_with('?') { text } else { text + "." }));
     let is_exempt = |property| {
         (0..table.singles()).any(|index| !plan.judges(table.faults(Some(index)), property))
     };

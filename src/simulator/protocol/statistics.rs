@@ -234,8 +234,12 @@ impl Histogram {
 
     /// Adds all durations of another one.
     pub fn merge(&mut self, other: &Histogram) {
-        for (index, count) in (other.first..).zip(&other.buckets) {
-            *self.bucket(index) += count;
+        if !other.buckets.is_empty() {
+            // Each poll of a review merges all meters, so the range grows once and not for each bucket.
+            self.bucket(other.first);
+            self.bucket(other.first + other.buckets.len() - 1);
+            let shared = &mut self.buckets[other.first - self.first..];
+            shared.iter_mut().zip(&other.buckets).for_each(|(sum, count)| *sum += count);
         }
         self.count += other.count;
         self.sum += other.sum;

@@ -9,8 +9,9 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use super::any_configuration::{AnyMachine, AnyMemory, flight_order};
 use super::fingerprint::fingerprint;
-use kernel::ids::{MessageId, NodeId, Numbers};
+use kernel::ids::{MessageId, Numbers};
 use kernel::order::by_key;
 use kernel::rng::Rng;
 use pattern::{HasKind, Pattern};
@@ -91,6 +92,36 @@ impl<P: Pattern> Machine<P> {
         }
         self.print = fingerprint(&(&self.node, &self.disk, &self.timers, self.given));
     }
+
+    /// Ends its changes, so that configurations can share it.
+    pub(crate) fn seal(mut self) -> Arc<dyn AnyMachine> {
+        self.update_fingerprint();
+        Arc::new(self)
+    }
+}
+
+impl<P: Pattern> AnyMachine for Machine<P> {
+    fn print(&self) -> u64 {
+        self.print
+    }
+
+    fn is_running(&self) -> bool {
+        self.node.is_some()
+    }
+
+    fn inputs_given(&self) -> u32 {
+        self.given
+    }
+
+    fn timer_kind(&self, index: usize) -> Option<u8> {
+        Some(self.timers.get(index)?.kind())
+    }
+}
+
+impl<P: Pattern> AnyMemory for Memory<P> {
+    fn print(&self) -> u64 {
+        self.print
+    }
 }
 
 impl<P: Pattern> Flight<P> {
@@ -98,12 +129,6 @@ impl<P: Pattern> Flight<P> {
     pub fn new(id: MessageId, msg: P::Msg) -> Flight<P> {
         let print = fingerprint(&msg);
         Flight { id, copies: 0, msg: Arc::new(msg), print }
-    }
-
-    /// Its key for sorting. Equal messages on the same link are next to each other, in the order of
-    /// their sending.
-    fn sort_key(&self) -> (NodeId, NodeId, u64, u32, u8) {
-        (self.id.to, self.id.from, self.print, self.id.nth, self.id.copy)
     }
 
     /// Whether two messages are equal and on the same link, so that it makes no difference which
@@ -116,7 +141,8 @@ impl<P: Pattern> Flight<P> {
 impl<P: Pattern> Configuration<P> {
     /// Adds a message.
     pub fn launch(&mut self, flight: Flight<P>) {
-        let before = self.flights.partition_point(|other| other.sort_key() < flight.sort_key());
+        let order = |flight: &Flight<P>| flight_order(flight.id, flight.print);
+        let before = self.flights.partition_point(|other| order(other) < order(&flight));
         self.flights.insert(before, flight);
     }
 
@@ -133,14 +159,6 @@ impl<P: Pattern> Configuration<P> {
 
 impl<P: Pattern> Hash for Configuration<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.machines.iter().for_each(|machine| state.write_u64(machine.print));
-        state.write_usize(self.flights.len());
-        for Flight { id, print, .. } in &self.flights {
-            state.write_u32(u32::from(id.from.0) << 16 | u32::from(id.to.0));
-            state.write_u64(*print);
-        }
-        self.left.hash(state);
-        state.write_u64(self.memory.print);
-        state.write_u32(self.numbers.operations);
+        self.erased().hash(state);
     }
 }

@@ -8,7 +8,7 @@
 //! [`model`] defines what can be explored: states, and the steps between them. [`breadth_first`]
 //! explores a model and reports the same as TLC: distinct states, generated states, depth, and a
 //! shortest path to a violation. [`cluster`] makes a model of any pattern, whose states are
-//! [`configuration`]s; [`any_cluster`] hides its types. `replay` turns a path into a run of the kernel.
+//! [`configuration`]s; [`any_cluster`] has the steps between them. `replay` turns a path into a run of the kernel.
 //! [`coverage`] says what an exploration has left out.
 //!
 //! This crate runs natively only. The result does not depend on the number of threads.
@@ -19,6 +19,7 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod any_cluster;
+mod any_configuration;
 pub mod breadth_first;
 pub mod cluster;
 mod compat;
@@ -30,9 +31,6 @@ mod predecessors;
 mod replay;
 mod terms;
 mod visited;
-
-use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 
 use any_cluster::AnyCluster;
 use breadth_first::StopReason;
@@ -59,18 +57,9 @@ pub fn explore_with_coverage<P: Pattern>(
     question: &ExplorationOptions,
     watch: &mut dyn FnMut(Progress),
 ) -> Result<(Exploration, Coverage), String> {
-    let model = ClusterModel::<P>::new(setup, question)?;
-    let (mut coverage, probe) = (model.coverage(), Arc::clone(&model.probe));
+    let cluster = AnyCluster::of(ClusterModel::<P>::new(setup, question)?);
     let start: Start = |setup| Run::start(configure::<P>(setup)?, setup);
-    let mut watch = |progress| {
-        probe.after_level(progress);
-        watch(progress);
-    };
-    let exploration =
-        explore_cluster(&AnyCluster::of(model), start, setup, question.bounds, &mut watch)?;
-    coverage.handlers_read_clocks = probe.handlers.load(Relaxed);
-    coverage.checks_read_time = probe.checks.load(Relaxed);
-    Ok((exploration, coverage))
+    explore_cluster(&cluster, start, setup, question.bounds, watch)
 }
 
 fn explore_cluster(
@@ -79,8 +68,12 @@ fn explore_cluster(
     setup: &Setup,
     bounds: Bounds,
     watch: &mut dyn FnMut(Progress),
-) -> Result<Exploration, String> {
-    let explored = breadth_first::explore(cluster, bounds, watch);
+) -> Result<(Exploration, Coverage), String> {
+    let terms = cluster.0.terms();
+    let explored = breadth_first::explore(cluster, bounds, |progress| {
+        terms.probe.after_level(progress);
+        watch(progress);
+    });
     let verdict = match explored.ending {
         StopReason::Exhausted => ExplorationEnd::Exhausted,
         StopReason::StepLimit => ExplorationEnd::StepLimit,
@@ -93,5 +86,6 @@ fn explore_cluster(
         }
     };
     let odds = fingerprint::odds(explored.progress.distinct);
-    Ok(Exploration { progress: explored.progress, odds, verdict })
+    let coverage = terms.coverage(&|index| cluster.0.unchecked(index));
+    Ok((Exploration { progress: explored.progress, odds, verdict }, coverage))
 }

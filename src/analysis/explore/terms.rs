@@ -3,14 +3,16 @@
 //! [`ClusterModel`](crate::cluster::ClusterModel) is compiled for each pattern. This part is compiled once.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 use crate::cluster::Step;
-use crate::coverage::{Coverage, Unchecked};
+use crate::coverage::{Coverage, TimeProbe, Unchecked};
 use kernel::action::Action;
 use kernel::config::Config;
 use kernel::demand::Demand;
 use kernel::ids::{NodeId, Seed};
 use pattern::declare::TimerKind;
+use pattern::handler::Handled;
 use run::entry::Setup;
 use run::exploration::{Budget, ExplorationOptions};
 
@@ -25,6 +27,7 @@ pub(crate) struct Terms {
     pub inputs: Vec<Vec<String>>,
     /// The id of the property to check; `None` for all that the pattern guarantees.
     only: Option<&'static str>,
+    pub probe: TimeProbe,
 }
 
 impl Terms {
@@ -49,7 +52,14 @@ impl Terms {
             given.ok_or_else(|| format!("there is no node {}", node.0))?.push(text.clone());
             accept(*node, text)?;
         }
-        Ok(Terms { config, seed: setup.seed, budget: options.budget, inputs, only: options.only })
+        Ok(Terms {
+            config,
+            seed: setup.seed,
+            budget: options.budget,
+            inputs,
+            only: options.only,
+            probe: TimeProbe::default(),
+        })
     }
 
     /// Why the safety property with this index is not checked; `None` if it is.
@@ -60,9 +70,13 @@ impl Terms {
         }
     }
 
-    /// Sorts the properties by whether they are checked.
+    /// What the exploration has covered so far.
     pub fn coverage(&self, unchecked: &dyn Fn(usize) -> Option<Unchecked>) -> Coverage {
-        let mut coverage = Coverage::default();
+        let mut coverage = Coverage {
+            handlers_read_clocks: self.probe.handlers.load(Relaxed),
+            checks_read_time: self.probe.checks.load(Relaxed),
+            ..Coverage::default()
+        };
         for (index, heading) in self.config.properties.iter().enumerate() {
             match unchecked(index) {
                 None => coverage.checked.push(heading.id),
@@ -87,18 +101,22 @@ impl Terms {
         }
     }
 
-    /// The violation, if a handler has reported a bug or made a transition that its diagram lacks.
-    pub fn handler_violation(
+    /// Notes whether a handler has read a clock. Returns the violation, if it has reported a bug or made a transition that its diagram lacks.
+    pub fn judge_handler(
         &self,
         node: NodeId,
-        bug: Option<&str>,
+        handled: Handled,
         transition: Option<(u8, u8)>,
     ) -> Option<Arc<(&'static str, String)>> {
+        if handled.has_read_clock {
+            TimeProbe::set(&self.probe.handlers);
+        }
         let undeclared = || {
             let (from, to) = transition.filter(|(from, to)| from != to)?;
             self.config.undeclared(node, from, to)
         };
-        let reason = bug.map(|bug| self.config.describe_bug(node, bug)).or_else(undeclared)?;
+        let reason =
+            handled.bug.map(|bug| self.config.describe_bug(node, bug)).or_else(undeclared)?;
         self.only.is_none_or(|only| only == DIAGRAMS).then(|| Arc::new((DIAGRAMS, reason)))
     }
 }

@@ -1,0 +1,87 @@
+//! A [configuration](crate::configuration) without the types of its pattern. Nodes, messages and the memory of the checks
+//! are opaque values with fingerprints, so the code that copies, sorts and hashes them is compiled once.
+
+use std::any::Any;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use kernel::ids::{MessageId, NodeId, Numbers};
+use run::exploration::Budget;
+
+/// A configuration of any pattern's cluster.
+pub struct AnyConfiguration {
+    pub(crate) machines: Box<[Arc<dyn AnyMachine>]>,
+    /// Sorted by [`flight_order`].
+    pub(crate) flights: Vec<AnyFlight>,
+    pub(crate) left: Budget,
+    pub(crate) memory: Arc<dyn AnyMemory>,
+    pub(crate) numbers: Numbers,
+    /// The violated property, with the reason.
+    pub broken: Option<Arc<(&'static str, String)>>,
+}
+
+/// What the steps need to know of a [`Machine`](crate::configuration::Machine).
+pub(crate) trait AnyMachine: Any + Send + Sync {
+    fn print(&self) -> u64;
+    fn is_running(&self) -> bool;
+    fn inputs_given(&self) -> u32;
+    /// The kind of the active timer with this index.
+    fn timer_kind(&self, index: usize) -> Option<u8>;
+}
+
+/// Any pattern's [`Memory`](crate::configuration::Memory).
+pub(crate) trait AnyMemory: Any + Send + Sync {
+    fn print(&self) -> u64;
+}
+
+/// Any pattern's [`Flight`](crate::configuration::Flight).
+#[derive(Clone)]
+pub(crate) struct AnyFlight {
+    pub id: MessageId,
+    pub copies: u8,
+    pub msg: Arc<dyn Any + Send + Sync>,
+    pub print: u64,
+}
+
+/// A part of a configuration, as the type that its pattern has given it.
+pub(crate) fn typed<T: Any>(part: &dyn Any) -> &T {
+    part.downcast_ref().expect("a configuration of this cluster")
+}
+
+/// Puts equal messages on the same link next to each other, in the order of their sending.
+pub(crate) fn flight_order(id: MessageId, print: u64) -> (NodeId, NodeId, u64, u32, u8) {
+    (id.to, id.from, print, id.nth, id.copy)
+}
+
+impl AnyConfiguration {
+    /// A copy that shares all nodes and messages.
+    pub(crate) fn fork(&self) -> AnyConfiguration {
+        AnyConfiguration {
+            machines: self.machines.clone(),
+            flights: self.flights.clone(),
+            memory: Arc::clone(&self.memory),
+            broken: self.broken.clone(),
+            ..*self
+        }
+    }
+
+    pub(crate) fn launch(&mut self, flight: AnyFlight) {
+        let order = |flight: &AnyFlight| flight_order(flight.id, flight.print);
+        let before = self.flights.partition_point(|other| order(other) < order(&flight));
+        self.flights.insert(before, flight);
+    }
+}
+
+impl Hash for AnyConfiguration {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.machines.iter().for_each(|machine| state.write_u64(machine.print()));
+        state.write_usize(self.flights.len());
+        for AnyFlight { id, print, .. } in &self.flights {
+            state.write_u32(u32::from(id.from.0) << 16 | u32::from(id.to.0));
+            state.write_u64(*print);
+        }
+        self.left.hash(state);
+        state.write_u64(self.memory.print());
+        state.write_u32(self.numbers.operations);
+    }
+}

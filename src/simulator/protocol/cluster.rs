@@ -62,6 +62,27 @@ pub(crate) struct Requests {
     pub(crate) deadline: Cell<Option<Time>>,
 }
 
+impl Requests {
+    fn name(&self, id: NodeId) {
+        let mut named = self.named.borrow_mut();
+        if !named.contains(&id) {
+            named.push(id);
+        }
+    }
+
+    fn check_at(&self, deadline: Time) {
+        let earlier = self.deadline.get().unwrap_or(deadline);
+        self.deadline.set(Some(earlier.min(deadline)));
+    }
+
+    fn extend(&self, other: Requests) {
+        other.named.into_inner().into_iter().for_each(|id| self.name(id));
+        if let Some(deadline) = other.deadline.get() {
+            self.check_at(deadline);
+        }
+    }
+}
+
 /// The state of all nodes, for checks.
 pub struct Cluster<'a, P: Pattern> {
     pub(crate) nodes: &'a dyn Nodes<P>,
@@ -130,10 +151,7 @@ impl<'a, P: Pattern> Cluster<'a, P> {
         let requests = Requests::default();
         let lent = Cluster { nodes, changed, world, cut_off, trigger, requests, record, now };
         let result = check(&lent);
-        lent.requests.named.into_inner().into_iter().for_each(|id| self.blame(id));
-        if let Some(deadline) = lent.requests.deadline.get() {
-            self.check_at(deadline);
-        }
+        self.requests.extend(lent.requests);
         result
     }
 
@@ -168,8 +186,7 @@ impl<'a, P: Pattern> Cluster<'a, P> {
     /// even if there is none. Only the earliest request counts, so the check asks for its next deadline
     /// when one has come.
     pub fn check_at(&self, deadline: Time) {
-        let earlier = self.requests.deadline.get().unwrap_or(deadline);
-        self.requests.deadline.set(Some(earlier.min(deadline)));
+        self.requests.check_at(deadline);
     }
 
     /// Whether the check runs because of [`Cluster::check_at`]. Then the node has not changed, and
@@ -320,7 +337,7 @@ impl<'a, P: Pattern> Cluster<'a, P> {
 
     /// Adds a node to those that the violation concerns, if the current check fails. Pictures mark them.
     pub fn blame(&self, id: NodeId) {
-        add_once(&mut self.requests.named.borrow_mut(), id);
+        self.requests.name(id);
     }
 }
 
@@ -329,13 +346,6 @@ impl<'a, P: Pattern> Cluster<'a, P> {
 pub fn blame_sender<P: Pattern>(cluster: &Cluster<P>) {
     if let Trigger::Message(_, sender) = cluster.trigger {
         cluster.blame(sender);
-    }
-}
-
-#[inline(never)]
-fn add_once(nodes: &mut Vec<NodeId>, id: NodeId) {
-    if !nodes.contains(&id) {
-        nodes.push(id);
     }
 }
 

@@ -31,6 +31,8 @@ pub(crate) struct PropertyKinds {
     pub subjects: PropertySet,
     /// Properties that can tell when their work or data is lost for good.
     pub losses: PropertySet,
+    /// Known limitations that can end.
+    pub passing: PropertySet,
 }
 
 impl PropertyKinds {
@@ -44,6 +46,7 @@ impl PropertyKinds {
             work: 0,
             subjects: 0,
             losses: 0,
+            passing: 0,
         };
         while kinds.count < P::PROPERTIES.len() {
             let property = kinds.count;
@@ -52,6 +55,7 @@ impl PropertyKinds {
                 Check::Eventually { .. } => kinds.liveness |= 1 << property,
                 Check::History(_) => kinds.histories |= 1 << property,
             }
+            kinds.passing |= (P::PROPERTIES[property].until.is_some() as PropertySet) << property;
             if property < P::SCOPES.len() {
                 let scope = &P::SCOPES[property];
                 kinds.after_crashes |= (scope.after_crashes as PropertySet) << property;
@@ -118,6 +122,8 @@ pub(crate) trait Conditions {
     fn is_due_despite_faults(&self, property: usize, at: Moment) -> bool;
     /// Why the protocol does not guarantee it under the present faults.
     fn limitation(&self, property: usize, at: Moment) -> Option<&'static str>;
+    /// Whether it is a known limitation that has ended.
+    fn is_over(&self, property: usize, at: Moment) -> bool;
     /// Why the run neither keeps nor violates it so far.
     fn doubt(&self, property: usize, at: Moment) -> Option<Violation>;
     /// Its oldest open obligation, and when that arose.
@@ -132,6 +138,19 @@ pub(crate) struct Typed<'a, P: Pattern> {
 }
 
 impl<P: Pattern> Typed<'_, P> {
+    /// Whether the check that ends a known limitation holds for all nodes.
+    pub fn has_ended(&self, property: usize, cluster: &Cluster<P>) -> bool {
+        // Few patterns have such a check, and the others need not compile the rest.
+        if const { PropertyKinds::of::<P>().passing == 0 } {
+            return false;
+        }
+        let Some(check) = P::PROPERTIES.get(property).and_then(|declared| declared.until) else {
+            return false;
+        };
+        let mut audit = self.audit.clone();
+        cluster.ids().all(|id| check(self.pattern, &mut audit, cluster, id).is_ok())
+    }
+
     #[inline(never)]
     fn keys(&self, property: usize, cluster: &Cluster<P>) -> Vec<u64> {
         match (Scope::<P>::of(property).work, &P::PROPERTIES[property].check) {
@@ -222,6 +241,10 @@ impl<P: Pattern> Conditions for Typed<'_, P> {
 
     fn limitation(&self, property: usize, at: Moment) -> Option<&'static str> {
         Scope::<P>::of(property).limitation_if?(self.pattern, self.audit, &at.cluster(self.members))
+    }
+
+    fn is_over(&self, property: usize, at: Moment) -> bool {
+        self.has_ended(property, &at.cluster(self.members))
     }
 
     fn doubt(&self, property: usize, at: Moment) -> Option<Violation> {

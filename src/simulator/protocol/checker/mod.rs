@@ -96,7 +96,7 @@ fn contains(set: PropertySet, property: usize) -> bool {
 
 /// The properties of a set, in the order of their declaration.
 #[inline]
-fn members_of(mut set: PropertySet) -> impl Iterator<Item = usize> {
+pub(crate) fn members_of(mut set: PropertySet) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let first = (set != 0).then(|| set.trailing_zeros() as usize);
         set &= set.wrapping_sub(1);

@@ -1,7 +1,10 @@
 //! A pattern in a world: its nodes, messages and timers, without their types.
 //!
 //! The world refers to messages and timers by index. An instance has their values, and calls the
-//! handlers and the checks. This code is compiled for each pattern, so it is kept small.
+//! handlers and the checks. This code is compiled for each pattern, so whatever needs no types is in `observations`
+//! and in the checker.
+
+mod observations;
 
 use std::hash::{Hash, Hasher};
 use std::mem::replace;
@@ -23,17 +26,15 @@ use slab::Slab;
 use crate::Pattern;
 use crate::bugs::Mutation;
 use crate::checker::{self, Conditions, Moment, Occasion, PropertyKinds, Typed};
-use crate::clients::{Evidence, Journal, Sighting, Testimony, testimony_of};
+use crate::clients::{Evidence, Journal, Testimony, testimony_of};
 use crate::cluster::{Cause, Trigger};
-use crate::declare::{AlwaysCheck, Check, Cluster, Nodes};
+use crate::declare::{Check, Cluster, Nodes};
 use crate::figure::{Figure, Illustrated};
 use crate::handler::{self, Event, Handled, Subject};
-use crate::ledger;
-use crate::limitations::LimitationTimes;
 use crate::statistics::Statistics;
-use crate::survivors::SurvivorWaits;
 use crate::tracing::Tracer;
 use crate::view::{MessageView, NodeView, collect};
+use observations::Observations;
 
 pub use crate::checker::Progress;
 
@@ -125,9 +126,7 @@ pub struct Instance<P: Pattern> {
     messages: Slab<P::Msg>,
     /// What the checks remember.
     audit: P::Audit,
-    survivor_waits: SurvivorWaits,
-    limitation_times: LimitationTimes,
-    journal: Journal,
+    observations: Observations,
     /// What runs instead of the handlers, in tests.
     mutant: Option<Rc<Mutant<P>>>,
     /// What derives the figure, in a run that is drawn.
@@ -145,9 +144,7 @@ where
             members: self.members.clone(),
             messages: self.messages.clone(),
             audit: self.audit.clone(),
-            survivor_waits: self.survivor_waits.clone(),
-            limitation_times: self.limitation_times.clone(),
-            journal: self.journal.clone(),
+            observations: self.observations.clone(),
             mutant: self.mutant.clone(),
             illustrated: self.illustrated.clone(),
         }
@@ -187,10 +184,8 @@ impl<P: Pattern> Instance<P> {
             pattern,
             members: Members { list, names: shared(&config.names), cause: Cause::NONE },
             messages: Slab::new(),
-            journal: Journal::default(),
             audit: P::Audit::default(),
-            survivor_waits: SurvivorWaits::default(),
-            limitation_times: LimitationTimes::default(),
+            observations: Observations::default(),
             mutant: None,
             illustrated: None,
         }
@@ -212,15 +207,6 @@ impl<P: Pattern> Instance<P> {
             })
         }));
         self
-    }
-
-    /// Whether the check that ends a known limitation holds for all nodes.
-    fn has_ended(&self, cluster: &Cluster<P>, index: usize) -> bool {
-        let holds = |check: AlwaysCheck<P>| {
-            let mut audit = self.audit.clone();
-            cluster.ids().all(|id| check(&self.pattern, &mut audit, cluster, id).is_ok())
-        };
-        P::PROPERTIES.get(index).and_then(|property| property.until).is_some_and(holds)
     }
 
     /// Checks these safety properties, and what else an occasion calls for.
@@ -295,7 +281,7 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
 
     fn progress(&self, world: &World, now: Time, index: usize) -> Progress {
         let at = Moment::between_events(world, now);
-        checker::progress(&self.conditions(), &self.survivor_waits, at, index)
+        checker::progress(&self.conditions(), &self.observations.survivor_waits, at, index)
     }
 
     fn outstanding(&self, world: &World, now: Time, index: usize) -> Vec<u64> {
@@ -307,15 +293,15 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
     }
 
     fn is_over_in(&self, world: &World, now: Time, index: usize) -> bool {
-        self.has_ended(&self.members.at(world, now), index)
+        self.conditions().is_over(index, Moment::between_events(world, now))
     }
 
     fn limitation_time(&self, index: usize, now: Time) -> Option<Duration> {
-        self.limitation_times.of(index, now)
+        self.observations.limitation_times.of(index, now)
     }
 
     fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool {
-        self.has_ended(&self.cluster(record, now), index)
+        self.conditions().has_ended(index, &self.cluster(record, now))
     }
 
     fn least_record_rate(&self, node: NodeId) -> u64 {
@@ -334,15 +320,15 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
             cluster: &self.members.at(world, now),
             audit: &self.audit,
             in_flight: collect(self.messages.iter().map(|(_, message)| message)),
-            journal: &self.journal,
+            journal: &self.observations.journal,
         };
-        let mut testimony = testimony_of(&self.journal);
+        let mut testimony = testimony_of(&self.observations.journal);
         self.pattern.testify(&evidence, &mut testimony);
         testimony
     }
 
     fn unanswered_since(&self, id: NodeId, now: Time) -> Option<Time> {
-        self.journal.ledger.unanswered_since(id, now)
+        self.observations.journal.ledger.unanswered_since(id, now)
     }
 
     fn trace(&mut self, tracer: Tracer) -> bool {
@@ -373,8 +359,7 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
 
 impl<P: Pattern> Protocol for Instance<P> {
     fn handle(&mut self, world: &mut World, config: &Config, id: NodeId, call: &Call) -> u8 {
-        let record = RecordId(world.records.saturating_sub(1));
-        self.journal.ledger.begin_event(ledger::Event { node: id, at: world.now, record });
+        self.observations.begin_event(world, id);
         let member = &mut self.members.list[id.index()];
         let host = &mut world.hosts[id.index()];
         let input;
@@ -388,7 +373,7 @@ impl<P: Pattern> Protocol for Instance<P> {
             Call::Input(text) => match self.pattern.parse_input(text) {
                 Ok(read) => {
                     input = read;
-                    self.journal.ledger.begin_input();
+                    self.observations.journal.ledger.begin_input();
                     Event::Input(&input)
                 }
                 // Inputs are checked before the run starts, so this never happens.
@@ -410,25 +395,19 @@ impl<P: Pattern> Protocol for Instance<P> {
             effects: &mut world.effects,
         };
         let handled = match &self.mutant {
-            None => subject.lend(config, Some(&mut self.journal), |node, disk, cx| {
+            None => subject.lend(config, Some(&mut self.observations.journal), |node, disk, cx| {
                 handler::call(&self.pattern, node, disk, event, cx);
             }),
-            Some(mutant) => mutant(&self.pattern, config, &mut self.journal, subject, event),
+            Some(mutant) => {
+                mutant(&self.pattern, config, &mut self.observations.journal, subject, event)
+            }
         };
         let state = member.node.as_ref().map_or(host.state, |node| self.pattern.state(node));
         if !P::INFO.leading.is_empty() && (state != host.state || matches!(call, Call::Boot)) {
             let leads = P::INFO.leading.contains(&(config.roles[id.index()], state));
-            self.journal.ledger.leadership.set(world.now, id, leads);
+            self.observations.journal.ledger.leadership.set(world.now, id, leads);
         }
-        if !world.effects.reports.is_empty() {
-            self.journal.add_operations(world, id);
-        }
-        if handled.has_read_clock {
-            kernel::epoch::note_reading(world, id);
-        }
-        if let Some(reason) = handled.bug {
-            world.report_bug(reason);
-        }
+        self.observations.end_event(world, id, handled);
         if let Some(event) = &shown {
             self.show_event(world, id, call, event);
         }
@@ -464,9 +443,7 @@ impl<P: Pattern> Protocol for Instance<P> {
         id: NodeId,
         record: RecordId,
     ) {
-        self.journal.add(world.now, id, Sighting::Crashed);
-        self.journal.ledger.begin_event(ledger::Event { node: id, at: world.now, record });
-        self.journal.ledger.crash();
+        self.observations.crash(world.now, id, record);
         let crash = Occasion { id, record, trigger: Trigger::Other };
         self.check_on(world, recorder, crash, const { PropertyKinds::of::<P>().after_crashes });
     }
@@ -485,16 +462,8 @@ impl<P: Pattern> Protocol for Instance<P> {
 
     fn poll(&mut self, world: &mut World, config: &Config) -> Option<Duration> {
         self.show_actions(world);
-        for index in (0..P::PROPERTIES.len()).filter(|index| P::PROPERTIES[*index].until.is_some())
-        {
-            if let Some(breach) = world.verdicts.breach(index).filter(|_| !config.is_only_judged) {
-                let is_over = self.is_over_in(world, world.now, index);
-                self.limitation_times.sample(index, breach.at, world.now, is_over);
-            }
-        }
-        let Instance { pattern, members, audit, survivor_waits, .. } = self;
-        let conditions = Typed { pattern, members, audit };
-        checker::poll(&conditions, survivor_waits, world, config.is_only_judged)
+        let Instance { pattern, members, audit, observations, .. } = self;
+        observations.poll(&Typed { pattern, members, audit }, world, config)
     }
 
     fn state_hash(&self, id: NodeId) -> Option<u64> {
@@ -509,7 +478,7 @@ impl<P: Pattern> Protocol for Instance<P> {
     }
 
     fn ledger(&mut self) -> Option<&mut dyn RequestLedger> {
-        Some(&mut self.journal.ledger)
+        Some(&mut self.observations.journal.ledger)
     }
 
     fn stop(&mut self, id: NodeId) {
@@ -520,9 +489,7 @@ impl<P: Pattern> Protocol for Instance<P> {
 
     fn wipe(&mut self, id: NodeId) {
         self.members.list[id.index()].disk = P::Disk::default();
-        let at = self.journal.entries().last().map_or(Time::ZERO, |entry| entry.at);
-        self.journal.add(at, id, Sighting::Wiped);
-        self.journal.ledger.wipe(id);
+        self.observations.wipe(id);
     }
 
     fn label(&self, parcel: MessageHandle) -> String {

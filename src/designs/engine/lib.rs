@@ -56,6 +56,7 @@ use pattern::editor::Editor;
 use pattern::language::Language;
 use pattern::prelude::*;
 use pattern::statistics::Statistics;
+use pattern::telemetry::Detail;
 use pattern::tracing::Tracer;
 use pattern::value::{ParamKind, Slot};
 
@@ -353,7 +354,7 @@ impl Pattern for Design {
     }
 
     fn trace(&mut self, tracer: Tracer) -> bool {
-        self.tracer = Some(tracer);
+        self.tracer = (Detail::of(&tracer) > Detail::Nothing).then_some(tracer);
         true
     }
 

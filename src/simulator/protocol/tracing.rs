@@ -10,11 +10,11 @@ use kernel::ids::NodeId;
 use kernel::time::Duration;
 
 use crate::statistics::Phase;
-use crate::telemetry::Report;
+use crate::telemetry::{Detail, Report};
 
 /// Collects what nodes report. Its clones share their events.
 #[derive(Clone, Debug, Default)]
-pub struct Tracer(Arc<Mutex<Vec<(NodeId, Report)>>>);
+pub struct Tracer(Arc<Mutex<Vec<(NodeId, Report)>>>, Detail);
 
 impl Tracer {
     /// Adds an event of a node.
@@ -29,6 +29,15 @@ impl Tracer {
                 each(node, event);
             }
         }
+    }
+
+    pub(crate) fn with_detail(detail: Detail) -> Tracer {
+        Tracer(Arc::default(), detail)
+    }
+
+    #[inline]
+    pub(crate) fn detail(&self) -> Detail {
+        self.1
     }
 
     pub(crate) fn reports(&self) -> MutexGuard<'_, Vec<(NodeId, Report)>> {

@@ -109,14 +109,14 @@ impl TypedReplay {
             for &(node, change) in machines {
                 each(at, node, telemetry::Event::Changed(change));
             }
-            telemetry::drain(tracer, &mut |node, event| each(at, node, event));
+            telemetry::drain(tracer, each);
         });
 
         // The checker's timers are not in the event queue.
         if has_arrived {
             let Replay { moment, config, trace, tracer, .. } = &mut self.0;
             moment.world.run(&mut Env::new(moment.protocol.as_mut(), config, trace), to, u32::MAX);
-            telemetry::drain(tracer, &mut |node, event| each(to, node, event));
+            telemetry::drain(tracer, each);
         }
         has_arrived
     }

@@ -365,6 +365,10 @@ impl Sim for Run {
         crate::replay::Replay::new(moment, self.config.clone())
     }
 
+    fn set_tracer(&mut self, tracer: pattern::tracing::Tracer) {
+        self.here.protocol.trace(tracer);
+    }
+
     fn message(&self, id: MessageId) -> Option<MessageView> {
         let flights = &self.here.world.flights;
         let flight = flights.get(flights.find(id)?)?;

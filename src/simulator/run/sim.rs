@@ -184,6 +184,9 @@ pub trait Sim {
     fn replay(&self, _before: Time) -> Option<crate::replay::Replay> {
         None
     }
+    /// Replaces the tracer of the state at the cursor, if the pattern can be traced. Earlier states keep theirs.
+    #[doc(hidden)]
+    fn set_tracer(&mut self, _tracer: pattern::tracing::Tracer) {}
     /// The content of a message in flight.
     fn message(&self, id: MessageId) -> Option<MessageView>;
     /// The log messages of nodes, by the number in [`kernel::record::EventKind::Noted`].

@@ -207,11 +207,8 @@ impl Occasion<'_> {
     fn count(&self, node: NodeId, kind: &'static Damage, cases: u64, request: Option<u32>) {
         self.tally.borrow_mut().add(kind, node, cases, self.model);
         if let Some(tracer) = self.tracer.filter(|_| cases > 0) {
-            telemetry::report(
-                tracer,
-                node,
-                Event::Damaged { property: self.property, request, cases },
-            );
+            let event = Event::Damaged { property: self.property, request, cases };
+            telemetry::report(tracer, self.cluster.now, node, event);
         }
     }
 
@@ -420,7 +417,7 @@ impl Audit {
         }
         if let (Err(_), Some(tracer)) = (&verdict, &design.tracer) {
             let event = Event::Violated { property: index + 1, witness: at.witness.get() };
-            telemetry::report(tracer, node, event);
+            telemetry::report(tracer, cluster.now, node, event);
         }
         verdict
     }

@@ -1,6 +1,8 @@
-//! Reports spans, effects and changes to the tracer of a replay. Without one, these functions do nothing.
+//! Reports spans, effects and changes to a tracer. Without one, these functions do nothing.
 
-use pattern::telemetry::{self, DataFlow, Event, Operation, OperationKind, Reason, RowVersion};
+use pattern::telemetry::{
+    self, DataFlow, Detail, Event, Operation, OperationKind, Reason, RowVersion,
+};
 use pattern::tracing::{Activity, Change, Effect, Pool, Source};
 
 use super::calls::{Outgoing, Owner};
@@ -87,8 +89,13 @@ impl Verb {
 impl Context<'_, '_> {
     #[inline]
     pub fn trace(&self, event: impl FnOnce() -> Event) {
-        if let Some(tracer) = self.tracer {
-            telemetry::report(tracer, self.me(), event());
+        self.trace_at(Detail::Spans, event);
+    }
+
+    #[inline]
+    fn trace_at(&self, detail: Detail, event: impl FnOnce() -> Event) {
+        if let Some(tracer) = self.tracer.filter(|tracer| Detail::of(tracer) >= detail) {
+            telemetry::report_from(tracer, self.kernel, event());
         }
     }
 
@@ -101,12 +108,15 @@ impl Context<'_, '_> {
         name: &str,
         source: impl Into<Source>,
     ) {
-        self.trace(|| Event::Received {
+        let source = source.into();
+        let is_first_call = matches!(source, Source::Call { attempt: ..=1, .. });
+        let detail = if is_first_call { Detail::Spans } else { Detail::Effects };
+        self.trace_at(detail, || Event::Received {
             span: handle.serial,
             request: (!origin.is_probe()).then_some(origin.request),
             key,
             operation: self.served(kind, name),
-            source: source.into(),
+            source,
         });
     }
 
@@ -160,7 +170,9 @@ impl Context<'_, '_> {
     }
 
     pub fn trace_end(&self, handle: Handle, result: &Outcome) {
-        self.trace(|| Event::Ended {
+        let is_load = matches!(self.block.kind, Kind::Load(_));
+        let detail = if is_load { Detail::Effects } else { Detail::Spans };
+        self.trace_at(detail, || Event::Ended {
             span: handle.serial,
             error: error_of(result),
             is_miss: result.is_ok_and(|it| matches!(it.status, Status::Miss | Status::Stale)),
@@ -168,7 +180,8 @@ impl Context<'_, '_> {
     }
 
     pub fn trace_effect(&self, request: u32, span: Option<Handle>, it: impl FnOnce() -> Effect) {
-        self.trace(|| Event::Affected { request, span: span.map(|it| it.serial), effect: it() });
+        let span = span.map(|handle| handle.serial);
+        self.trace_at(Detail::Effects, || Event::Affected { request, span, effect: it() });
     }
 
     pub fn trace_fact(&self, request: u32, span: Option<Handle>, fact: FactId, amount: i64) {

@@ -26,7 +26,8 @@ use super::meter::Meter;
 use super::plan::Plan;
 use super::run::Run;
 use super::survey::{AFTERMATH, DEADLINE_MAX, POLL, longest};
-use super::{timers, toll, warm};
+use super::toll::{self, WatchedSim};
+use super::{timers, warm};
 
 /// How long a run has to be quiet after the repair. Recovery looks at the last second, and needs one without failures.
 const SETTLING: Duration = Duration::millis(1_500);
@@ -39,7 +40,7 @@ const RECOVERY: usize = PromiseId::RECOVERY.0;
 struct Trial<'a> {
     plan: &'a Plan,
     faults: &'a [Fault],
-    sim: Box<dyn Sim>,
+    watched: WatchedSim,
     meter: Meter<'a>,
     run: Run,
     /// When the last fault is repaired, or else when its timers are over.
@@ -68,8 +69,9 @@ impl Plan {
     ) -> Result<Vec<Run>, String> {
         let mut runs = Vec::new();
         for seed in seeds {
-            runs.push(self.run_seed(faults, seed)?);
-            toll::count(&self.model, &mut runs, &|run| self.scenario(faults, run))?;
+            let mut counted = toll::uncounted(&self.model, &runs);
+            counted.retain(|property| self.judges(faults, *property));
+            runs.push(self.run_counting(faults, seed, counted)?);
             if faults.len() > 1 && runs[0].broken.is_empty() || are_enough(&runs) {
                 break;
             }
@@ -79,19 +81,34 @@ impl Plan {
 
     /// Runs faults under one seed. What has run before changes no result.
     pub fn run_seed(&self, faults: &[Fault], seed: u64) -> Result<Run, String> {
+        self.run_counting(faults, seed, Vec::new())
+    }
+
+    /// Runs faults under one seed, and counts the victims of these properties.
+    fn run_counting(
+        &self,
+        faults: &[Fault],
+        seed: u64,
+        counted: Vec<usize>,
+    ) -> Result<Run, String> {
         let seed = self.seed_for(faults, seed);
         let onset = self.onset(faults, seed);
         let endless = self.scenario(faults, &Run { seed, end: limits::UNTIL.0, ..Run::default() });
-        let mut sim = warm::run(&self.base, seed, onset)?;
-        sim.set_actions(endless.setup.actions.clone())?;
+        let mut watched = warm::run(self, seed, onset, counted)?;
+        watched.set_actions(endless.setup.actions.clone())?;
 
         let baseline = &self.baseline()[0].impacts;
         let is_unrepaired = faults.iter().any(|fault| self.repaired_at(fault, onset).is_none());
         let mut trial = Trial {
             plan: self,
             faults,
-            meter: Meter::new(&self.model, &self.survey.parts, baseline, sim.statistics()),
-            sim,
+            meter: Meter::new(
+                &self.model,
+                &self.survey.parts,
+                baseline,
+                watched.sim().statistics(),
+            ),
+            watched,
             run: Run { seed, is_unrepaired, ..Run::default() },
             repaired: faults
                 .iter()
@@ -105,7 +122,8 @@ impl Plan {
         }
         trial.judge_window(&endless);
 
-        let Trial { mut run, meter, .. } = trial;
+        let Trial { mut run, meter, watched, .. } = trial;
+        run.tolls = watched.tolls(&run, &self.scenario(faults, &run))?;
         (run.impacts, run.strains) = meter.finish();
         if run.broken.is_empty() {
             run.strains.clear();
@@ -131,8 +149,8 @@ impl Trial<'_> {
         loop {
             let next = (now + POLL).min(limits::UNTIL);
             now = if now < window_end { next.min(window_end) } else { next };
-            let is_cut_short = self.sim.seek(now).is_err() || now == limits::UNTIL;
-            if !self.meter.poll(now, self.sim.statistics()) {
+            let is_cut_short = self.watched.seek(now).is_err() || now == limits::UNTIL;
+            if !self.meter.poll(now, self.watched.sim().statistics()) {
                 quiet_since = now.max(repaired);
             }
 
@@ -141,7 +159,7 @@ impl Trial<'_> {
             let counts = |property| {
                 plan.judges(self.faults, property) && (property != RECOVERY || now > repaired)
             };
-            self.run.observe(self.sim.as_ref(), &counts);
+            self.run.observe(self.watched.sim(), &counts);
             if !was_stuck && self.run.broke(RECOVERY).is_some() {
                 self.meter.mark_lingering();
             }
@@ -162,7 +180,7 @@ impl Trial<'_> {
                 return true;
             }
             if now == window_end {
-                self.window = Some(self.sim.fork());
+                self.window = Some(self.watched.sim().fork());
             }
         }
     }
@@ -176,7 +194,7 @@ impl Trial<'_> {
     fn is_restart_over(&self) -> bool {
         let is_at_stake = |property: usize| {
             matches!(self.plan.claim(property), Some(Claim::Objective(_)))
-                && self.sim.assess()[property].obligation.is_some()
+                && self.watched.sim().assess()[property].obligation.is_some()
         };
         self.faults.iter().all(|fault| fault.mode == Mode::Restarted)
             && self.meter.is_steady()
@@ -240,19 +258,19 @@ impl Trial<'_> {
 
     /// Stops the loads, waits for what still hangs, and decides the obligations that are left.
     fn run_out(&mut self, scenario: &Scenario) -> Result<(), String> {
-        let mut now = self.sim.now();
+        let mut now = self.watched.sim().now();
         let last_harm = if self.run.is_unrepaired { now.max(self.repaired) } else { self.repaired };
         let last = (last_harm + AFTERMATH).min(limits::UNTIL);
         if now < last {
-            self.sim.set_actions(drain::spelled_out(scenario, last).setup.actions)?;
+            self.watched.set_actions(drain::spelled_out(scenario, last).setup.actions)?;
         }
 
         while now < last && !self.meter.is_idle() {
             now = (now + POLL).min(last);
-            if self.sim.seek(now).is_err() {
+            if self.watched.seek(now).is_err() {
                 break;
             }
-            self.meter.poll(now, self.sim.statistics());
+            self.meter.poll(now, self.watched.sim().statistics());
         }
 
         self.run.idle = self.meter.is_idle().then_some(now.0);
@@ -260,7 +278,7 @@ impl Trial<'_> {
         // Recovery is about new requests, so its verdict is the last one under load.
         let plan = self.plan;
         let counts = |property| plan.judges(self.faults, property) && property != RECOVERY;
-        self.run.conclude(scenario, self.sim.as_ref(), &counts);
+        self.run.conclude(scenario, self.watched.sim(), &counts);
 
         let is_owed = |property: usize| match plan.claim(property) {
             None | Some(Claim::Objective(_)) => true,

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use super::meter::{self, Meter};
 use super::run::Run;
-use super::toll;
+use super::toll::{self, WatchedSim};
 use crate::trial::{self, Verdict};
 
 /// How long a fault lasts, unless the options say otherwise.
@@ -255,11 +255,10 @@ impl Survey {
     pub(super) fn extend(
         &mut self,
         base: &Scenario,
-        model: &Model,
+        model: &Arc<Model>,
         seeds: Range<u64>,
     ) -> Result<(), String> {
-        let scenario_of = |run: &Run| Scenario { until: Time(run.end), ..base.clone() };
-        toll::count(model, &mut self.runs, &scenario_of)?;
+        self.count_victims(base, model)?;
 
         for seed in seeds.clone().skip(1) {
             let (mut sim, mut run) = (start(base, seed)?, Run { seed, ..Run::default() });
@@ -270,9 +269,21 @@ impl Survey {
             }
             (run.impacts, _) = meter.finish();
             self.add(base, sim.as_ref(), run);
-            toll::count(model, &mut self.runs, &scenario_of)?;
+            self.count_victims(base, model)?;
         }
         self.seeds = seeds;
+        Ok(())
+    }
+
+    /// Repeats the latest run if it has damaged data. Few designs do without a fault, so the first pass notes no effects.
+    fn count_victims(&mut self, base: &Scenario, model: &Arc<Model>) -> Result<(), String> {
+        if let Some((run, earlier)) = self.runs.split_last_mut()
+            && !run.broken.is_empty()
+        {
+            let watched =
+                WatchedSim::new(start(base, run.seed)?, model, toll::uncounted(model, earlier));
+            run.tolls = watched.tolls(run, &Scenario { until: Time(run.end), ..base.clone() })?;
+        }
         Ok(())
     }
 

@@ -1,27 +1,31 @@
 //! Collects the damage that the monitor of a promise about data counts in a run.
 //!
-//! The run is replayed with a tracer until well after its loads have stopped. The monitors name the victims, and the facts of
-//! those requests tell an effect that is repeated, lost or late.
+//! The monitors name the victims, and the facts of those requests tell an effect that is repeated, lost or late. A run notes
+//! these [`Effects`] as it goes, which costs far less than running it again. Only if it has broken such a promise does it go on
+//! until well after its loads have stopped, and are its victims counted.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use kernel::action::{Action, Timed};
 use kernel::ids::NodeId;
 use kernel::time::Time;
 use language::model::{BlockId, Claim, FactId, Facts, Key, Model};
 use language::promises::PromiseId;
-use pattern::telemetry::Event;
+use pattern::telemetry::{self, Detail, Event};
 use pattern::tracing::{Effect, Source};
-use run::replay::TypedReplay;
+use run::Sim;
 use scenario::{Scenario, drain, limits};
 use serde::{Deserialize, Serialize};
 
 use super::run::Run;
-use super::survey::{self, AFTERMATH};
+use super::survey::AFTERMATH;
 use super::timers::reached;
 
-/// The most records of a replay. What it has counted by then is a lower bound.
+/// After this many records, no more effects are noted. What was counted by then is a lower bound.
 const RECORDS: u32 = 5_000_000;
+/// The most records whose events wait in a tracer.
+const PORTION: u32 = 10_000;
 
 /// The requests that have broken a promise about data in the same way. Times are in microseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,7 +59,7 @@ pub(crate) enum Lapse {
 }
 
 /// What one request has done.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Story {
     facts: Vec<Stated>,
     /// When it succeeded.
@@ -67,6 +71,7 @@ struct Story {
     repeats: Vec<(Time, BlockId, BlockId)>,
 }
 
+#[derive(Clone)]
 struct Stated {
     at: Time,
     block: BlockId,
@@ -75,6 +80,7 @@ struct Stated {
 }
 
 /// What a monitor has counted at one time.
+#[derive(Clone)]
 struct Report {
     property: usize,
     at: Time,
@@ -91,8 +97,9 @@ struct Victim {
 }
 
 /// The effects of a run.
-struct Effects<'a> {
-    model: &'a Model,
+#[derive(Clone)]
+struct Effects {
+    model: Arc<Model>,
     stories: BTreeMap<u32, Story>,
     /// The requests that are open at their loads, by node and span.
     open: BTreeMap<(NodeId, u32), u32>,
@@ -118,35 +125,85 @@ fn is_countable(claim: &Claim) -> bool {
     )
 }
 
-/// Counts the tolls of the last of these runs, for the promises that no earlier one has broken.
-pub(super) fn count(
-    model: &Model,
-    runs: &mut [Run],
-    scenario_of: &dyn Fn(&Run) -> Scenario,
-) -> Result<(), String> {
-    let Some((run, earlier)) = runs.split_last_mut() else { return Ok(()) };
-    let is_new = |property| earlier.iter().all(|run| run.broke(property).is_none());
-    let claims = run.broken.iter().filter_map(|&(property, _)| {
-        let claim = &model.promise(PromiseId(property))?.claim;
-        (is_countable(claim) && is_new(property)).then_some((property, claim))
-    });
-    let claims: Vec<(usize, &Claim)> = claims.collect();
-    let deadlines = claims.iter().map(|&(property, _)| model.deadline(PromiseId(property)));
-    let Some(deadline) = deadlines.max() else { return Ok(()) };
+/// The properties whose victims a run has to count if it breaks them: those that no earlier seed has broken.
+pub(super) fn uncounted(model: &Model, earlier: &[Run]) -> Vec<usize> {
+    let is_open = |id: &PromiseId| {
+        model.promise(*id).is_some_and(|promise| is_countable(&promise.claim))
+            && earlier.iter().all(|run| run.broke(id.0).is_none())
+    };
+    model.promise_ids().filter(is_open).map(|id| id.0).collect()
+}
 
-    // Without a deadline, nothing more happens once the run is idle. A missing effect may yet come from a scheduled job.
-    let waited = Time(run.end) + deadline.unwrap_or_default() + AFTERMATH;
-    let horizon = run.idle.filter(|_| deadline.is_none()).map_or(waited, Time).min(limits::UNTIL);
-    let drained = until_counted(&scenario_of(run), model, horizon, deadline.is_some());
-    let sim = survey::start(&drained, run.seed)?;
-    let Some(mut replay) = TypedReplay::of(sim.as_ref(), Time::ZERO) else { return Ok(()) };
-    let mut effects = Effects::new(model);
-    replay.advance(horizon, RECORDS, &mut |at, node, event| effects.add(at, node, event));
+/// A run that only moves forward, with the effects of its requests so far.
+pub(super) struct WatchedSim {
+    sim: Box<dyn Sim>,
+    effects: Effects,
+    /// The properties whose victims may have to be counted. Without any, no effects are noted.
+    watched: Vec<usize>,
+}
 
-    for (property, claim) in claims {
-        run.tolls.extend(effects.toll(property, claim));
+impl WatchedSim {
+    pub fn new(sim: Box<dyn Sim>, model: &Arc<Model>, watched: Vec<usize>) -> WatchedSim {
+        WatchedSim { sim, effects: Effects::new(Arc::clone(model)), watched }
     }
-    Ok(())
+
+    /// A copy that goes on watching only some of the properties.
+    pub fn fork(&self, watched: Vec<usize>) -> WatchedSim {
+        WatchedSim { sim: self.sim.fork(), effects: self.effects.clone(), watched }
+    }
+
+    pub fn sim(&self) -> &dyn Sim {
+        self.sim.as_ref()
+    }
+
+    pub fn seek(&mut self, to: Time) -> Result<(), String> {
+        while !self.traced(|sim| sim.seek_bounded(to, PORTION))? {}
+        Ok(())
+    }
+
+    /// Replaces the actions, and carries out those that are due at the cursor.
+    pub fn set_actions(&mut self, actions: Vec<Timed>) -> Result<(), String> {
+        self.traced(|sim| sim.set_actions(actions))
+    }
+
+    fn is_watching(&self) -> bool {
+        !self.watched.is_empty() && self.sim.position() < RECORDS
+    }
+
+    fn traced<T>(&mut self, advance: impl FnOnce(&mut dyn Sim) -> T) -> T {
+        if !self.is_watching() {
+            return advance(self.sim.as_mut());
+        }
+        let tracer = Detail::Effects.tracer();
+        self.sim.set_tracer(tracer.clone());
+        let result = advance(self.sim.as_mut());
+
+        // A copy of the run, such as one that is drained for a verdict, would inherit the tracer.
+        self.sim.set_tracer(Detail::Nothing.tracer());
+        telemetry::drain(&tracer, &mut |at, node, event| self.effects.add(at, node, event));
+        result
+    }
+
+    /// Goes on until the damage is complete, and counts it for each watched property that the run has broken.
+    pub fn tolls(mut self, run: &Run, scenario: &Scenario) -> Result<Vec<Toll>, String> {
+        let model = Arc::clone(&self.effects.model);
+        self.watched.retain(|property| run.broke(*property).is_some());
+        let deadlines = self.watched.iter().map(|property| model.deadline(PromiseId(*property)));
+        let Some(deadline) = deadlines.max() else { return Ok(Vec::new()) };
+
+        // Without a deadline, nothing more happens once the run is idle. A missing effect may yet come from a scheduled job.
+        let waited = Time(run.end) + deadline.unwrap_or_default() + AFTERMATH;
+        let horizon =
+            run.idle.filter(|_| deadline.is_none()).map_or(waited, Time).min(limits::UNTIL);
+        if horizon > self.sim.now() {
+            let drained = until_counted(scenario, &model, horizon, deadline.is_some());
+            self.set_actions(drained.setup.actions)?;
+            while self.is_watching()
+                && self.traced(|sim| sim.seek_bounded(horizon, PORTION)) == Ok(false)
+            {}
+        }
+        Ok(self.watched.iter().filter_map(|property| self.effects.toll(*property)).collect())
+    }
 }
 
 /// A run that goes on without load until a time. A broken monitor notices a missed deadline only at the next event, which an
@@ -164,8 +221,8 @@ pub(super) fn until_counted(
     longer
 }
 
-impl Effects<'_> {
-    fn new(model: &Model) -> Effects<'_> {
+impl Effects {
+    fn new(model: Arc<Model>) -> Effects {
         let (stories, open, reports, written, repeated_commit) = Default::default();
         Effects { model, stories, open, reports, written, repeated_commit }
     }
@@ -175,15 +232,19 @@ impl Effects<'_> {
     }
 
     fn add(&mut self, at: Time, node: NodeId, event: Event) {
-        let model = self.model;
-        let block_of = |node: NodeId| model.node_blocks[node.index()];
-        let block = block_of(node);
+        let block = self.model.node_blocks[node.index()];
         match event {
+            Event::Damaged { property, request, cases } => {
+                self.reports.push(Report { property, at, request, cases });
+            }
+            // Only a promise about facts can be broken in more than one way.
+            _ if self.model.facts.is_empty() => {}
             Event::Received { span, request: Some(request), source, operation, .. } => match source
             {
                 Source::Load => _ = self.open.insert((node, span), request),
                 Source::Call { node: caller, attempt: 2.., .. } => {
-                    self.story(request).repeats.push((at, block_of(caller), block));
+                    let caller = self.model.node_blocks[caller.index()];
+                    self.story(request).repeats.push((at, caller, block));
                 }
                 Source::Call { .. } => {}
                 Source::Broker(broker) => {
@@ -201,9 +262,6 @@ impl Effects<'_> {
                 }
             }
             Event::Affected { request, effect, .. } => self.add_effect(at, node, request, effect),
-            Event::Damaged { property, request, cases } => {
-                self.reports.push(Report { property, at, request, cases });
-            }
             _ => {}
         }
     }
@@ -228,7 +286,8 @@ impl Effects<'_> {
     }
 
     /// The toll of the worst lapse: that of the first victim, unless that was only late.
-    fn toll(&self, property: usize, claim: &Claim) -> Option<Toll> {
+    fn toll(&self, property: usize) -> Option<Toll> {
+        let claim = &self.model.promise(PromiseId(property))?.claim;
         let reports = || self.reports.iter().filter(|report| report.property == property);
         let mut known = BTreeSet::new();
         let firsts =
@@ -298,7 +357,7 @@ impl Effects<'_> {
         })?;
 
         let is_cause = |&&(at, _, to): &&(Time, BlockId, BlockId)| {
-            at <= again.at && reached(self.model, to, &|_| true).contains(&again.block)
+            at <= again.at && reached(&self.model, to, &|_| true).contains(&again.block)
         };
         let cause = story.repeats.iter().rfind(is_cause).map(|&(_, from, to)| (from, to));
         Some((again.at, Lapse::Repeated(cause)))

@@ -6,10 +6,11 @@
 use std::cell::RefCell;
 
 use kernel::time::{Duration, Time};
-use run::Sim;
 use scenario::Scenario;
 
+use super::plan::Plan;
 use super::survey;
+use super::toll::{self, WatchedSim};
 
 /// The most runs that are kept: two for each of the default seeds.
 const KEPT: usize = 10;
@@ -18,7 +19,7 @@ struct WarmRun {
     base: Scenario,
     seed: u64,
     onset: Time,
-    sim: Box<dyn Sim>,
+    sim: WatchedSim,
 }
 
 thread_local! {
@@ -27,13 +28,20 @@ thread_local! {
 }
 
 /// The run of a design under a seed, just before the onset of its faults.
-pub(super) fn run(base: &Scenario, seed: u64, onset: Time) -> Result<Box<dyn Sim>, String> {
+pub(super) fn run(
+    plan: &Plan,
+    seed: u64,
+    onset: Time,
+    watched: Vec<usize>,
+) -> Result<WatchedSim, String> {
+    let Plan { base, model, .. } = plan;
     let mut runs = RUNS.take();
     runs.retain(|warm| warm.base == *base);
     let warm = match runs.iter().position(|warm| warm.seed == seed && warm.onset == onset) {
         Some(index) => runs.remove(index),
         None => {
-            let mut sim = survey::start(base, seed)?;
+            let mut sim =
+                WatchedSim::new(survey::start(base, seed)?, model, toll::uncounted(model, &[]));
             if onset > Time::ZERO {
                 // A run that reaches a limit reaches it again at its first poll.
                 let _ = sim.seek(onset - Duration::micros(1));
@@ -42,7 +50,7 @@ pub(super) fn run(base: &Scenario, seed: u64, onset: Time) -> Result<Box<dyn Sim
         }
     };
 
-    let copy = warm.sim.fork();
+    let copy = warm.sim.fork(watched);
     runs.insert(0, warm);
     runs.truncate(KEPT);
     RUNS.set(runs);

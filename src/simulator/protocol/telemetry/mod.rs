@@ -1,4 +1,4 @@
-//! The typed events that the nodes of a design report in a replay.
+//! The typed events that the nodes of a design report to a tracer.
 //!
 //! The released [`tracing::Event`] has operations and errors as text, in which a service's operation `acquire` looks
 //! like the statement that takes a lease. An [`Event`] has an [`Operation`] and a [`Reason`] instead. Both kinds go
@@ -8,8 +8,10 @@ mod operation;
 mod reason;
 
 use kernel::ids::NodeId;
+use kernel::time::Time;
 
 use crate::tracing::{self, Activity, Change, Effect, Pool, Source, Tracer};
+use crate::{Cx, Pattern};
 pub use operation::{Operation, OperationKind};
 pub use reason::Reason;
 
@@ -61,23 +63,50 @@ pub struct Witness {
     pub key: Option<u32>,
 }
 
+/// How much a tracer asks the nodes to report.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Detail {
+    Nothing,
+    /// Where each request begins, is repeated, is consumed and ends; its effects; and the damage that monitors count.
+    Effects,
+    /// Every span too.
+    #[default]
+    Spans,
+}
+
+impl Detail {
+    #[inline]
+    pub fn of(tracer: &Tracer) -> Detail {
+        tracer.detail()
+    }
+
+    pub fn tracer(self) -> Tracer {
+        Tracer::with_detail(self)
+    }
+}
+
 /// What a tracer keeps until it is drained.
 #[derive(Debug)]
 pub(crate) enum Report {
     Text(tracing::Event),
-    Typed(Event),
+    Typed(Time, Event),
 }
 
 /// Adds a typed event of a node.
-pub fn report(tracer: &Tracer, node: NodeId, event: Event) {
-    tracer.reports().push((node, Report::Typed(event)));
+pub fn report(tracer: &Tracer, at: Time, node: NodeId, event: Event) {
+    tracer.reports().push((node, Report::Typed(at, event)));
+}
+
+/// Adds a typed event from within a handler, which cannot read the true time.
+pub fn report_from<P: Pattern>(tracer: &Tracer, cx: &Cx<P>, event: Event) {
+    report(tracer, cx.at, cx.me, event);
 }
 
 /// Empties a tracer, and passes on its typed events in order.
-pub fn drain(tracer: &Tracer, each: &mut dyn FnMut(NodeId, Event)) {
+pub fn drain(tracer: &Tracer, each: &mut dyn FnMut(Time, NodeId, Event)) {
     for (node, report) in tracer.reports().drain(..) {
-        if let Report::Typed(event) = report {
-            each(node, event);
+        if let Report::Typed(at, event) = report {
+            each(at, node, event);
         }
     }
 }
@@ -89,7 +118,7 @@ impl Report {
 
         let event = match self {
             Report::Text(event) => return Some(event),
-            Report::Typed(event) => event,
+            Report::Typed(_, event) => event,
         };
         Some(match event {
             Event::Received { span, request, key, operation, source } => {

@@ -64,8 +64,7 @@ impl Notice {
 
 /// Adds a capital letter and a full stop.
 fn sentence(text: &str) -> String {
-    let words = capital(text.trim());
-    if words.ends_with(['.', '?', '!']) { words } else { words + "." }
+    kernel::prose::with_full_stop(&capital(text.trim()))
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use crate::view::controls::{checked_of, icon, icon_button, value_of};
 use import::{ArrowKind, Connection, Kind, Part};
 use kernel::prose;
+use kernel::prose::with_full_stop;
 use page_core::command::Command;
 use page_core::importing::command::ImportCommand;
 use page_core::importing::draft::{Change, Draft, Source};
@@ -48,7 +49,7 @@ pub fn dialog(draft: Option<&Draft>, dragged: bool, run: &Callback<Command>) -> 
                         { arrows(draft, &change) }
                     }
                 </div>
-                <p class="refused" role="alert">{ draft.error.as_deref().or(draft.refusal.as_deref()).map(sentence).unwrap_or_default() }</p>
+                <p class="refused" role="alert">{ draft.error.as_deref().or(draft.refusal.as_deref()).map(with_full_stop).unwrap_or_default() }</p>
                 <footer>
                     <button type="button" id={ADD} class="button" onclick={add.clone()}>
                         { icon(icons::PLUS) }{ if is_empty { "Choose files…" } else { "Add files…" } }
@@ -160,7 +161,7 @@ fn remarks(remarks: &[String]) -> Html {
         if !remarks.is_empty() {
             <details class="remarks" open={remarks.len() <= UNFOLDED_REMARKS}>
                 <summary>{ format!("{} on what was left out or changed", prose::count(remarks.len(), "remark")) }</summary>
-                <ul>{ for remarks.iter().map(|it| html! { <li>{ sentence(it) }</li> }) }</ul>
+                <ul>{ for remarks.iter().map(|it| html! { <li>{ with_full_stop(it) }</li> }) }</ul>
             </details>
         }
     }
@@ -293,9 +294,4 @@ fn summary(draft: &Draft) -> String {
         0 => prose::count(parts.len(), "part"),
         omitted => format!("{}, {omitted} omitted", prose::count(parts.len(), "part")),
     }
-}
-
-/// Adds a full stop. It adds no capital letter, because the first word can be the name of a file.
-fn sentence(text: &str) -> String {
-    format!("{text}{}", if text.ends_with(['.', '?']) { "" } else { "." })
 }

@@ -1,6 +1,6 @@
 //! How far a report reaches: what the design promises and assumes, and what was and was not tried.
 
-use kernel::prose::{count, exact_duration, list, number, rate, time};
+use kernel::prose::{count, exact_duration, list, number, rate, time, with_full_stop};
 use kernel::time::Time;
 use language::model::{Arrivals, Block, Instruction, Kind, Model};
 use language::promises::PromiseId;
@@ -154,7 +154,7 @@ pub(super) fn not_tried(results: &Results, entries: &[ReportEntry]) -> Vec<Strin
     let plan = &table.plan;
     // A warning says what the design states and its runs do not do.
     let warnings = plan.model.remarks.iter().map(|remark| remark.message.to_string());
-    sentences.extend(warnings.map(|text| if text.ends_with('?') { text } else { text + "." }));
+    sentences.extend(warnings.map(|text| with_full_stop(&text)));
     let is_exempt = |property| {
         (0..table.singles()).any(|index| !plan.judges(table.faults(Some(index)), property))
     };
@@ -166,9 +166,10 @@ pub(super) fn not_tried(results: &Results, entries: &[ReportEntry]) -> Vec<Strin
         Some(_) => "No more than two independent faults were combined.".into(),
     });
     sentences.extend(
-        results.capacity.err().map(|reason| {
-            format!("The capacity was not measured. {}.", reason.trim_end_matches('.'))
-        }),
+        results
+            .capacity
+            .err()
+            .map(|reason| format!("The capacity was not measured. {}", with_full_stop(reason))),
     );
 
     for (remedy, opening) in [

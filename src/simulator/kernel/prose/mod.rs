@@ -47,6 +47,11 @@ fn series(
     text
 }
 
+/// Adds a full stop, unless the text ends a sentence already.
+pub fn with_full_stop(text: &str) -> String {
+    format!("{text}{}", if text.ends_with(['.', '?', '!']) { "" } else { "." })
+}
+
 /// Capitalises a text that begins with an ASCII letter.
 pub fn capital(words: &str) -> String {
     let mut text = String::from(words);

@@ -84,6 +84,7 @@ impl Toolkit {
                 })
             },
             from_version_2: text::upgrade::from_version_2,
+            version: text::version::of,
             toolkit: self,
         }
     }

@@ -24,6 +24,8 @@ pub struct Parser {
     /// Rewrites statements of version 2 for version 3. Lines keep their indexes, and more can follow. `actions` are the
     /// scenario's lines that begin with a time.
     pub from_version_2: fn(statements: &[&str], actions: &[&str]) -> Vec<String>,
+    /// The oldest version of the scenario language that has all the words of these canonical statements.
+    pub version: fn(statements: &[String]) -> u32,
     /// The functions whose types only the crate of the language can name.
     pub toolkit: &'static (dyn Any + Send + Sync),
 }

@@ -7,91 +7,39 @@
 //!
 //! All versions are read for all patterns. A scenario is written in version 1 unless it needs more.
 
-use super::{Scenario, pins, requirements};
+use super::{Scenario, requirements};
 use kernel::action::{Action, LinkSettings, Timed};
 use pattern::language::Language;
 use run::entry::Entry;
+use run::parser::Parser;
 
 /// The version with the present defaults, with which a new text begins.
 pub const CURRENT: u32 = 3;
 /// The newest version that can be read.
 pub const NEWEST: u32 = 5;
 
-/// The keys of designs that version 4 adds, and its new value of an older key.
-const SETTINGS_OF_4: [&str; 9] = [
-    "group",
-    "storage",
-    "warm",
-    "poll-timeout-by",
-    "backoff-for",
-    "concurrent-retries",
-    "check-worker",
-    "eject-max-strict",
-    "retry-to=any",
-];
-
 /// The version in which a scenario is written.
 pub fn of(scenario: &Scenario) -> u32 {
-    if with_branches(scenario).any(needs_version_5) {
-        5
-    } else if with_branches(scenario).any(needs_version_4) {
-        4
-    } else if has_requirement(scenario) || has_design(scenario) {
-        CURRENT
-    } else {
-        1
-    }
+    let branches = scenario.branches.iter().map(|branch| of_branch(&branch.scenario));
+    branches.fold(of_branch(scenario), u32::max)
 }
 
-fn needs_version_5(scenario: &Scenario) -> bool {
-    let is_new = |setting: &str| match setting.split_once('=') {
-        Some(("assumed" | "confirmed", aspects)) => {
-            aspects.split(',').any(|aspect| ["pool", "liveness"].contains(&aspect))
-        }
-        other => other.is_some_and(|(key, _)| key == "traffic"),
-    };
-    let mut statements = scenario.setup.statements.iter();
-    crate::traffic::has_demand(scenario)
-        || statements.any(|line| line.starts_with("promise RTO of ") || settings(line).any(is_new))
-}
-
-fn needs_version_4(Scenario { pattern, setup, .. }: &Scenario) -> bool {
-    let is_new = |setting: &str| {
-        let key = setting.split_once('=').map_or(setting, |(key, _)| key);
-        SETTINGS_OF_4.contains(&key) || SETTINGS_OF_4.contains(&setting)
-    };
+fn of_branch(scenario: &Scenario) -> u32 {
+    let Scenario { pattern, setup, .. } = scenario;
+    let language = pattern.language();
     let warms_cache =
         |timed: &Timed| matches!(&timed.action, Action::Input(_, text) if text == "warm");
 
-    pattern.language().is_some()
-        && (setup.statements.iter().flat_map(|line| settings(line)).any(is_new)
-            || pins::decisions(&setup.statements).next().is_some()
-            || setup.actions.iter().any(warms_cache))
-}
-
-/// The settings in the canonical statement of a block or an edge, without its names, label and comment.
-fn settings(statement: &str) -> impl Iterator<Item = &str> {
-    let leading_words = match statement.split(' ').next() {
-        Some(
-            "load" | "cron" | "service" | "external" | "balancer" | "store" | "cache" | "broker",
-        ) => 2,
-        Some("edge") => 4,
-        _ => usize::MAX,
+    let own = if crate::traffic::has_demand(scenario) {
+        5
+    } else if language.is_some() && setup.actions.iter().any(warms_cache) {
+        4
+    } else if language.is_some() || !requirements::of(scenario).is_empty() {
+        CURRENT
+    } else {
+        1
     };
-    let unquoted = statement.split('"').step_by(2).flat_map(str::split_whitespace);
-    unquoted.take_while(|word| !word.starts_with('#')).skip(leading_words)
-}
-
-fn has_requirement(scenario: &Scenario) -> bool {
-    with_branches(scenario).any(|branch| !requirements::of(branch).is_empty())
-}
-
-fn has_design(scenario: &Scenario) -> bool {
-    with_branches(scenario).any(|branch| branch.pattern.language().is_some())
-}
-
-fn with_branches(trunk: &Scenario) -> impl Iterator<Item = &Scenario> {
-    trunk.branches.iter().map(|branch| &branch.scenario).chain([trunk])
+    language.and_then(Parser::of).map_or(own, |parser| own.max((parser.version)(&setup.statements)))
 }
 
 /// The network of a pattern in a text that does not state one.

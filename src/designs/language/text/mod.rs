@@ -23,6 +23,7 @@ pub mod tree;
 pub(crate) mod units;
 pub mod upgrade;
 pub mod values;
+pub mod version;
 pub mod walk;
 
 #[cfg(test)]

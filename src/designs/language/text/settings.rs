@@ -8,6 +8,7 @@ use run::diagnostic::Located;
 
 use super::tables::FailureClass;
 use super::tree::{Name, Position};
+use super::version::Since;
 use crate::keys::Key;
 use crate::profiles::Profile;
 use crate::quantity::{Autoscale, Burst, Delay, Keys, Pin, Portion, Rate, Size, Trip};
@@ -20,6 +21,8 @@ pub struct Spec {
     /// Other keys that people use for it.
     pub aliases: &'static [&'static str],
     pub syntax: Syntax,
+    /// `None` if version 3 has it all.
+    pub since: Option<Since>,
 }
 
 /// How a value is written. Each has the [`Value`] of the same name.

@@ -9,17 +9,15 @@ pub const OF_LOADS: &[Text] = &["exists", "kind", "rate", "promise"];
 pub const OF_EDGES: &[Text] = &["exists", "call", "timeout", "retries", "share", "pool"];
 
 pub const fn assumed(aspects: &'static [Text]) -> Spec {
-    with_syntax(
-        keys::ASSUMED.name,
-        "",
-        Syntax::Choices(aspects),
-        "Which of its aspects are guesses.",
-    )
+    marks(keys::ASSUMED, aspects, "Which of its aspects are guesses.")
 }
 
 pub const fn confirmed(aspects: &'static [Text]) -> Spec {
-    let help = "Which guesses were answered. A new import keeps their values.";
-    with_syntax(keys::CONFIRMED.name, "", Syntax::Choices(aspects), help)
+    marks(keys::CONFIRMED, aspects, "Which guesses were answered. A new import keeps their values.")
+}
+
+const fn marks(key: Key<Vec<usize>>, aspects: &'static [Text], help: Text) -> Spec {
+    with_syntax(key.name, "", Syntax::Choices(aspects), help).words_since(5, &["pool", "liveness"])
 }
 
 pub const NOT_CALLED_BY: Spec =

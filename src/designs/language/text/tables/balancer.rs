@@ -19,7 +19,7 @@ pub(super) const BALANCER: &[Spec] = &[
     choice(
         keys::TRAFFIC,
         "If several backends have an operation: the first gets it, all share it equally, or the later ones stand by for failed calls.",
-    ),
+    ).since(5),
     like("balancer"),
     replicas(NODES, "The number of nodes.").slider("1", "20"),
     workers("", "How many requests a node passes on at a time, if that is limited."),

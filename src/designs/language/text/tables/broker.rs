@@ -106,7 +106,8 @@ pub(super) const BROKER: &[Spec] = &[
         .slider("1", "1000")
         .or(&["max-poll-records"]),
     choice(keys::POLL, "How a consumer fetches from the partitions of a log."),
-    choice(keys::POLL_TIMEOUT_BY, "Who enforces the poll timeout. A dead consumer cannot."),
+    choice(keys::POLL_TIMEOUT_BY, "Who enforces the poll timeout. A dead consumer cannot.")
+        .since(4),
     spec(
         keys::COMMIT_INTERVAL,
         "",

@@ -32,7 +32,7 @@ pub(super) const CACHE: &[Spec] = &[
     flag(
         keys::WARM,
         "It starts the run with the entries that its traffic would have left. A restart or a flush still empties it.",
-    ),
+    ).since(4),
     REGIONS,
     ZONE,
     LABEL,

@@ -177,9 +177,10 @@ pub const EDGE: &[Spec] = &[
     choice(
         keys::BACKOFF_FOR,
         "Whether all retries wait, or only those at a replica that has just refused.",
-    ),
+    )
+    .since(4),
     failures(keys::RETRY_ON, "Which failures are retried."),
-    choice(keys::RETRY_TO, "Which replica gets a retry."),
+    choice(keys::RETRY_TO, "Which replica gets a retry.").words_since(4, &["any"]),
     choice(
         keys::LATE,
         "Whether a response after its timeout still ends a call that is being retried.",
@@ -192,6 +193,7 @@ pub const EDGE: &[Spec] = &[
         limits::COUNT,
         "How many calls a node may be retrying at a time. Others are not retried.",
     )
+    .since(4)
     .slider("1", "100"),
     spec(
         keys::DEADLINE,
@@ -257,7 +259,7 @@ pub const EDGE: &[Spec] = &[
         keys::CHECK_FROM,
         "Whether the interval counts from the start or the end of the last check.",
     ),
-    flag(keys::CHECK_WORKER, "A health check waits for a worker, even without a probe."),
+    flag(keys::CHECK_WORKER, "A health check waits for a worker, even without a probe.").since(4),
     count(keys::FALL, "1", 1, 100, "How many consecutive failed checks take a replica out.")
         .slider("1", "10")
         .or(&["unhealthy-threshold"]),
@@ -273,7 +275,7 @@ pub const EDGE: &[Spec] = &[
         .slider("1s", "600s"),
     spec(keys::EJECT_MAX, "100%", "No further replica is ejected while this share is.")
         .slider("1%", "100%"),
-    flag(keys::EJECT_MAX_STRICT, "No ejection may exceed that share, not even the first."),
+    flag(keys::EJECT_MAX_STRICT, "No ejection may exceed that share, not even the first.").since(4),
     count(
         keys::EJECT_MIN_REPLICAS,
         "1",

@@ -25,6 +25,7 @@ use pattern::macros::choices;
 
 use super::settings::{HasSyntax, Spec, Syntax};
 use super::tree::Kind;
+use super::version::Since;
 use crate::keys::{self, Key};
 use crate::limits;
 use crate::quantity::Portion;
@@ -80,7 +81,7 @@ const fn with_syntax(key: Text, default: Text, syntax: Syntax, help: Text) -> Sp
         Syntax::Choice(words) => SettingKind::Choice(words),
         _ => SettingKind::Text,
     };
-    Spec { about: SettingSpec { key, default, kind, help }, aliases: &[], syntax }
+    Spec { about: SettingSpec { key, default, kind, help }, aliases: &[], syntax, since: None }
 }
 
 impl Spec {
@@ -88,6 +89,15 @@ impl Spec {
     const fn slider(mut self, low: Text, high: Text) -> Spec {
         self.about.kind = SettingKind::Number(low, high);
         self
+    }
+
+    /// The version of the scenario language that has added it.
+    const fn since(self, version: u32) -> Spec {
+        self.words_since(version, &[])
+    }
+
+    const fn words_since(self, version: u32, words: &'static [Text]) -> Spec {
+        Spec { since: Some(Since { version, words }), ..self }
     }
 
     const fn or(self, aliases: &'static [Text]) -> Spec {
@@ -138,7 +148,8 @@ const fn workers(default: Text, help: Text) -> Spec {
 
 const NODES: u16 = limits::NODES as u16;
 const LABEL: Spec = spec(keys::LABEL, "", "Its label in pictures, in any script.");
-const GROUP: Spec = spec(keys::GROUP, "", "The group that it folds into in a large diagram.");
+const GROUP: Spec =
+    spec(keys::GROUP, "", "The group that it folds into in a large diagram.").since(4);
 const PIN: Spec = spec(
     keys::PIN,
     "",

@@ -95,7 +95,8 @@ choices! {
 pub(super) const STORAGE: Spec = choice(
     keys::STORAGE,
     "Whether a node's data is lost never, with its machine, or also with its process.",
-);
+)
+.since(4);
 
 pub(super) const STORE: &[Spec] = &[
     like("store"),

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use language::keys::Key;
 use language::origins::Origin;
 
 use crate::names::one_line;
@@ -57,12 +58,12 @@ impl PartialEq for Places {
 impl Eq for Places {}
 
 impl Places {
-    pub fn set(&mut self, key: &'static str, place: Place) {
-        self.0.retain(|(known, _)| *known != key);
-        self.0.push((key, place));
+    pub fn set<T>(&mut self, key: Key<T>, place: Place) {
+        self.0.retain(|(known, _)| *known != key.name);
+        self.0.push((key.name, place));
     }
 
-    pub fn get(&self, key: &str) -> Option<&Place> {
+    fn get(&self, key: &str) -> Option<&Place> {
         self.0.iter().find(|(known, _)| *known == key).map(|(_, place)| place)
     }
 
@@ -73,8 +74,8 @@ impl Places {
         }
     }
 
-    pub fn is_guess(&self, key: &str) -> bool {
-        self.get(key).is_some_and(|place| place.is_guess)
+    pub fn is_guess<T>(&self, key: Key<T>) -> bool {
+        self.get(key.name).is_some_and(|place| place.is_guess)
     }
 
     /// The last phrase of a statement's comment.

@@ -10,6 +10,7 @@
 
 use language::editor::assumptions::carry_over;
 use language::editor::{calls, graph::edges};
+use language::keys;
 use language::model::CallMode;
 use language::text::{self, tree::Tree};
 
@@ -18,7 +19,6 @@ use crate::graph::Graph;
 use crate::kind::{Basis, Kind};
 
 pub const CORRECTED: &str = "# corrected: ";
-const PIN: &str = "pin";
 
 /// The design of an earlier import, which is empty if there was none.
 pub struct Previous<'a> {
@@ -104,7 +104,7 @@ impl<'a> Previous<'a> {
             block
                 .settings
                 .given
-                .extend(earlier.and_then(|earlier| earlier.settings.written(PIN)).cloned());
+                .extend(earlier.and_then(|earlier| earlier.settings.written(keys::PIN)).cloned());
         }
         tree.decisions.clone_from(&self.tree.decisions);
         let block = |name: &str| {

@@ -4,11 +4,12 @@ use kernel::action::Ppm;
 use kernel::order::by_key;
 use kernel::time::Duration;
 use language::authoring::{canonical, has_setting, with_cited_values};
+use language::keys;
 use language::limits;
 use language::quantity::{Rate, Span, Target as Goal};
 
 use crate::complete::{Edge, Marks, Plan, is_write};
-use crate::graph::{Act, Call, Component, Graph, Settings, Step, Target};
+use crate::graph::{Act, Call, Component, Graph, Setting, Settings, Step, Target};
 use crate::kind::Kind;
 use crate::names::{Names, one_line};
 use crate::place::Places;
@@ -53,7 +54,8 @@ pub fn checked(lines: &[String]) -> Result<Vec<String>, String> {
 
 /// The text of the scenario with these statements.
 pub fn scenario(graph: &Graph, plan: &Plan, lines: &[String]) -> Result<String, String> {
-    let mut text = format!("faultline {}\n", version(graph, plan));
+    let version = language::text::version::of(lines).max(scenario::VERSION);
+    let mut text = format!("faultline {version}\n");
     let title = one_line(&graph.title, MAX_TITLE);
     if !title.is_empty() {
         text += &format!("title {title}\n");
@@ -66,20 +68,6 @@ pub fn scenario(graph: &Graph, plan: &Plan, lines: &[String]) -> Result<String, 
     match text.len() > MAX_TEXT {
         true => Err(format!("The design would be longer than {} KiB", MAX_TEXT >> 10)),
         false => Ok(text),
-    }
-}
-
-/// The oldest version of the language that has all the words of an import.
-fn version(graph: &Graph, plan: &Plan) -> u32 {
-    let blocks = || graph.blocks().into_iter().map(|block| &graph.components[block]);
-    if blocks().any(|block| block.places.is_guess("liveness"))
-        || plan.edges.iter().any(|edge| edge.policy.places.is_guess("pool"))
-    {
-        5
-    } else if blocks().any(|block| block.setting("storage").is_some()) {
-        4
-    } else {
-        3
     }
 }
 
@@ -111,8 +99,8 @@ impl Printer<'_> {
         blocks.into_iter().for_each(|block| self.block(block));
         for Edge { from, to, policy, marks } in &plan.edges {
             let mut settings = policy.settings.clone();
-            settings.extend(policy.timeout.map(|time| ("timeout", Span(time).to_string())));
-            settings.extend(policy.deadline.map(|time| ("deadline", Span(time).to_string())));
+            settings.extend(policy.timeout.map(|time| Setting::new(keys::TIMEOUT, Span(time))));
+            settings.extend(policy.deadline.map(|time| Setting::new(keys::DEADLINE, Span(time))));
             settings.extend(marks.settings());
             let settings = written("edge", &settings);
             self.line(
@@ -186,21 +174,24 @@ impl Printer<'_> {
     fn settings(&self, block: usize) -> Settings {
         let component = &self.graph.components[block];
         let mut settings = component.settings.clone();
-        let nodes = if component.guess.kind == Kind::Cache { "shards" } else { "replicas" };
-        settings.push((nodes, component.replicas.unwrap_or(1).to_string()));
+        let nodes = if component.guess.kind == Kind::Cache { keys::SHARDS } else { keys::REPLICAS };
+        settings.push(Setting::new(nodes, component.replicas.unwrap_or(1)));
         if let Some(it) = component.autoscale {
             let goal = match it.target {
                 Goal::Share(share) => share.to_string(),
                 Goal::Count(count) => count.to_string(),
             };
-            settings.push(("autoscale", format!("{}..{} at {goal}", it.least, it.most)));
+            settings.push(Setting::new(
+                keys::AUTOSCALE,
+                format!("{}..{} at {goal}", it.least, it.most),
+            ));
         }
         let label = one_line(&component.title().replace('"', "'"), limits::NAME);
         if component.block_name.is_none()
             && !label.is_empty()
             && !label.eq_ignore_ascii_case(&component.name)
         {
-            settings.push(("label", format!("\"{label}\"")));
+            settings.push(Setting::new(keys::LABEL, format!("\"{label}\"")));
         }
         settings
     }
@@ -227,14 +218,14 @@ impl Printer<'_> {
     fn times_of(&self, target: Target) -> Settings {
         let operation = &self.graph[target];
         let latency = match self.graph.kind(target.component) {
-            Kind::Store if is_write(&operation.name) => "write",
-            Kind::Store => "read",
-            _ => "latency",
+            Kind::Store if is_write(&operation.name) => keys::WRITE,
+            Kind::Store => keys::READ,
+            _ => keys::LATENCY,
         };
         let setting = |step: &Step| match &step.act {
-            Act::Work(delay) => Some((latency, delay.to_string())),
-            Act::Fail => Some(("errors", step.share.to_string())),
-            Act::Send(event) => Some(("outbox", self.qualified(event.target))),
+            Act::Work(delay) => Some(Setting::new(latency, delay)),
+            Act::Fail => Some(Setting::new(keys::ERRORS, step.share)),
+            Act::Send(event) => Some(Setting::new(keys::OUTBOX, self.qualified(event.target))),
             _ => None,
         };
         operation.steps.iter().filter_map(setting).collect()
@@ -344,8 +335,9 @@ fn guessed(why: &str) -> String {
 /// The settings that a statement can have, each after a space. Of two with the same key, the first counts.
 fn written(keyword: &str, settings: &Settings) -> String {
     let mut text = String::new();
-    for (nth, (key, value)) in settings.iter().enumerate() {
-        if has_setting(keyword, key) && settings[..nth].iter().all(|it| it.0 != *key) {
+    for (nth, setting @ Setting { value, .. }) in settings.iter().enumerate() {
+        let key = setting.key();
+        if has_setting(keyword, key) && settings[..nth].iter().all(|earlier| earlier.key() != key) {
             text += &if value.is_empty() { format!(" {key}") } else { format!(" {key}={value}") };
         }
     }

@@ -1,7 +1,7 @@
 //! The key of each setting, with the type of its value. This is the only place that spells one.
 //!
-//! The [tables](crate::text::tables) say which statements have a key, with its default and its help. A misspelled key does not
-//! compile, and neither does reading a value as another type:
+//! The [tables](crate::text::tables) say which statements have a key, with its default, its help and its version. A misspelled
+//! key does not compile, and neither does reading a value as another type:
 //!
 //! ```
 //! use faultline_language::keys;
@@ -50,6 +50,9 @@ impl<T> From<Key<T>> for &'static str {
         key.name
     }
 }
+
+/// A readiness probe is the default, so no statement has this key. An import [cites](crate::origins) the probe under it.
+pub const READINESS: Key<()> = Key { name: "readiness", value: PhantomData };
 
 /// Declares the keys. The types after `choices` are enums of the macro `choices!`.
 macro_rules! keys {

@@ -4,11 +4,12 @@
 //! rule that forgets to do that makes a review more careful, and never turns a guess into a fact.
 
 use kernel::action::Ppm;
-use language::assumptions::{ASSUMED, Aspect, Aspects, CONFIRMED};
+use language::assumptions::{Aspect, Aspects};
+use language::keys;
 
 use crate::connection::ArrowKind;
 use crate::container::is_usually;
-use crate::graph::{Act, Arrow, Graph, Meaning, Settings, Step};
+use crate::graph::{Act, Arrow, Graph, Meaning, Setting, Settings, Step};
 use crate::kind::{Basis, Kind};
 
 /// What a statement assumes, and what the user has settled.
@@ -48,8 +49,9 @@ impl Marks {
             || guess.product.is_some_and(|product| is_usually(product, kind));
         let replicates = matches!(kind, Kind::Store | Kind::Broker) && component.replicas > Some(1);
         let has_one_zone = graph.regions.iter().all(|(_, zones)| *zones == 1);
-        let is_placed = component.setting("zone").is_some()
-            || has_one_zone && (graph.regions.len() <= 1 || component.setting("region").is_some());
+        let is_placed = component.setting(keys::ZONE).is_some()
+            || has_one_zone
+                && (graph.regions.len() <= 1 || component.setting(keys::REGION).is_some());
 
         let mut measured = component
             .operations
@@ -62,7 +64,7 @@ impl Marks {
             false => measured.min() == Some(true) && !component.is_invented,
         };
         // Only the files of a deployment say whether a process is restarted.
-        let has_defaults = component.setting("like").is_some()
+        let has_defaults = component.setting(keys::LIKE).is_some()
             || kind.is_passive()
             || kind.is_service() && component.program.is_none();
 
@@ -76,7 +78,7 @@ impl Marks {
             (Aspect::Times, !is_load && !is_measured),
             (Aspect::Workers, is_own && kind != Kind::Cache && is_open(Aspect::Workers)),
             (Aspect::Defaults, has_defaults),
-            (Aspect::Liveness, component.places.is_guess("liveness")),
+            (Aspect::Liveness, component.places.is_guess(keys::LIVENESS)),
             (Aspect::Rate, is_load && is_open(Aspect::Rate)),
             (Aspect::Promise, is_load && component.period.is_none()),
         ]);
@@ -124,15 +126,19 @@ impl Marks {
         let is_one_of_several = caller == Kind::Load && !is_seen && !others.is_empty();
 
         let policy = graph.policy(from, to);
-        let is_doubtful = |key| policy.has_rival || policy.places.is_guess(key);
-        let has_doubtful_limit = is_doubtful("timeout") || policy.places.is_guess("deadline");
+        let has_doubtful_limit = policy.has_rival
+            || policy.places.is_guess(keys::TIMEOUT)
+            || policy.places.is_guess(keys::DEADLINE);
         let assumed = those(&[
             (Aspect::Exists, !exists),
             (Aspect::Call, has_mode && !is_corrected && !is_stated(Aspect::Call)),
             (Aspect::Timeout, policy.timeout.is_none() || has_doubtful_limit),
-            (Aspect::Retries, !policy.states_retries || is_doubtful("retries")),
+            (
+                Aspect::Retries,
+                !policy.states_retries || policy.has_rival || policy.places.is_guess(keys::RETRIES),
+            ),
             (Aspect::Share, (is_divided || is_one_of_several) && !is_stated(Aspect::Share)),
-            (Aspect::Pool, policy.places.is_guess("pool")),
+            (Aspect::Pool, policy.places.is_guess(keys::POOL)),
         ]);
         Marks { assumed, confirmed: those(&[(Aspect::Call, is_corrected)]) }
     }
@@ -160,9 +166,9 @@ impl Marks {
     }
 
     pub fn settings(&self) -> Settings {
-        let all = [(ASSUMED, self.assumed), (CONFIRMED, self.confirmed)].into_iter();
+        let all = [(keys::ASSUMED, self.assumed), (keys::CONFIRMED, self.confirmed)].into_iter();
         all.filter(|(_, aspects)| !aspects.is_empty())
-            .map(|(key, aspects)| (key, aspects.to_string()))
+            .map(|(key, aspects)| Setting::new(key, aspects))
             .collect()
     }
 }

@@ -2,11 +2,12 @@
 
 use kernel::order::by_key;
 use language::assumptions::Aspect;
+use language::keys;
 use language::limits::{BLOCKS, NODES, PARTS, REPLICAS, ROLES};
 
 use super::costs::SPARE_OPERATIONS;
 use super::loads::MAX_ADDED;
-use crate::graph::{Act, Component, Graph, Step, Target};
+use crate::graph::{Act, Component, Graph, Setting, Step, Target};
 use crate::kind::{Guess, Kind};
 
 /// The maximum number of replicas of a block.
@@ -84,7 +85,9 @@ pub fn cut_replicas(graph: &mut Graph) {
         component.autoscale = component.autoscale.filter(|_| component.guess.kind.is_service());
         if component.autoscale.is_some() && autoscalers == 0 {
             component.autoscale = None;
-            component.settings.retain(|(key, _)| !matches!(*key, "signal" | "cooldown"));
+            component
+                .settings
+                .retain(|setting| !setting.is(keys::SIGNAL) && !setting.is(keys::COOLDOWN));
             component.notes.push("the design has no room for its autoscaler".into());
         }
         autoscalers -= usize::from(component.autoscale.is_some());
@@ -115,9 +118,9 @@ pub fn cut_replicas(graph: &mut Graph) {
         if allowed < wanted || component.guess.kind == Kind::Cache && wanted > 1 {
             component.stated.set(Aspect::Replicas, false);
         }
-        let has_promotion = component.settings.iter().any(|(key, _)| *key == "promote");
+        let has_promotion = component.settings.iter().any(|setting| setting.is(keys::PROMOTE));
         if component.guess.kind == Kind::Store && replicas == 2 && !has_promotion {
-            component.settings.push(("promote", "manual".into()));
+            component.settings.push(Setting::new(keys::PROMOTE, "manual"));
             component
                 .notes
                 .push("guess: no automatic failover, which needs election=arbiter".into());

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use kernel::time::{Duration, Time};
 use language::assumptions::Aspect;
+use language::keys;
 use language::limits::{COUNT, KEYS};
 use language::quantity::Rate;
 
@@ -14,7 +15,7 @@ use super::loads::spread;
 use super::steps::locks_row;
 use crate::connection::{ArrowKind, Connection};
 use crate::gather::Gather;
-use crate::graph::{Act, Component, Graph, Policy, Step, Target};
+use crate::graph::{Act, Component, Graph, Policy, Setting, Step, Target};
 use crate::kind::Kind;
 
 /// How often a load sends a request unless a file says so: ten times a second.
@@ -96,7 +97,7 @@ impl Plan {
             // Twice the expected errors leave room for chance.
             let percent = 99_u64.saturating_sub((2 * failing).div_ceil(10_000));
             if percent < 50 || longest > PATIENCE {
-                component.settings.push(("priority", "low".into()));
+                component.settings.push(Setting::new(keys::PRIORITY, "low"));
                 component.notes.push("its requests can fail or be slow without any fault".into());
             }
             if percent >= 50 && longest < MAX_TIMEOUT && plan.promises.len() < MAX_PROMISES {
@@ -151,9 +152,9 @@ fn busy(graph: &Graph, costs: &Costs, loads: &[Target]) -> Vec<u64> {
 /// Lowers the rates that no file gives, so that placeholders do not overload the workers that one states.
 fn fit_placeholder_rates(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
     let excess = |(component, busy): (&Component, u64)| {
-        let workers: u64 = component.setting("workers")?.parse().ok()?;
+        let workers: u64 = component.setting(keys::WORKERS)?.parse().ok()?;
         let room = MAX_UTILISATION * workers * u64::from(component.replicas.unwrap_or(1));
-        component.setting("async").is_none().then(|| busy.div_ceil(room.max(1)))
+        component.setting(keys::ASYNC).is_none().then(|| busy.div_ceil(room.max(1)))
     };
     let divisor = graph.components.iter().zip(busy(graph, costs, loads)).filter_map(excess);
     let rate = Rate((DEFAULT_RATE.0 / divisor.fold(1, u64::max)).max(1));
@@ -204,7 +205,7 @@ fn choose_keys(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
         return;
     };
     for load in loads {
-        graph.components[load.component].settings.push(("keys", keys.clone()));
+        graph.components[load.component].settings.push(Setting::new(keys::KEYS, keys.clone()));
     }
 }
 
@@ -241,17 +242,19 @@ fn add_workers(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
         let spare = (OVERLAPPING_BURSTS * burst / u64::from(nodes)).max(MIN_SPARE_WORKERS);
         let needed = (2 * (busy / 1_000) / u64::from(nodes) + spare).min(COUNT.into());
 
-        if component.guess.kind == Kind::Store && component.setting("like").is_some() {
+        if component.guess.kind == Kind::Store && component.setting(keys::LIKE).is_some() {
             // Such a store has no queue, so it needs room for bursts too.
             let connections = (4 * needed).next_power_of_two().min(COUNT.into());
-            if connections > PROFILE_CONNECTIONS && component.setting("max-connections").is_none() {
-                component.settings.push(("max-connections", connections.to_string()));
+            if connections > PROFILE_CONNECTIONS
+                && component.setting(keys::MAX_CONNECTIONS).is_none()
+            {
+                component.settings.push(Setting::new(keys::MAX_CONNECTIONS, connections));
                 component.notes.push("guess: more connections, which the load needs".into());
             }
         } else if needed > default {
             component
                 .settings
-                .push(("workers", needed.next_power_of_two().min(COUNT.into()).to_string()));
+                .push(Setting::new(keys::WORKERS, needed.next_power_of_two().min(COUNT.into())));
         }
     }
 }
@@ -261,7 +264,9 @@ fn add_partitions(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
     let busy = busy(graph, costs, loads);
     for broker in graph.of_kind(Kind::Broker) {
         let component = &graph.components[broker];
-        if component.setting("like") != Some("kafka") || component.setting("partitions").is_some() {
+        if component.setting(keys::LIKE) != Some("kafka")
+            || component.setting(keys::PARTITIONS).is_some()
+        {
             continue;
         }
 
@@ -270,7 +275,8 @@ fn add_partitions(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
             let mut grouped = 0;
             for consumer in consumers(graph, event) {
                 let nodes = u64::from(graph.components[consumer.component].replicas.unwrap_or(1));
-                let has_group = graph[consumer].settings.iter().any(|(key, _)| *key == "group");
+                let has_group =
+                    graph[consumer].settings.iter().any(|setting| setting.is(keys::GROUP));
                 grouped += if has_group { nodes } else { 0 };
                 // No partition and no node is busy for more than half of the time.
                 let needed = busy[consumer.component].div_ceil(500);
@@ -281,8 +287,8 @@ fn add_partitions(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
 
         let component = &mut graph.components[broker];
         if partitions > 1 {
-            component.settings.push(("partitions", partitions.min(MAX_PARTITIONS).to_string()));
-            component.settings.extend(is_slow.then(|| ("poll", "parallel".into())));
+            component.settings.push(Setting::new(keys::PARTITIONS, partitions.min(MAX_PARTITIONS)));
+            component.settings.extend(is_slow.then(|| Setting::new(keys::POLL, "parallel")));
             component.notes.push("guess: as many partitions as its consumers need".into());
         }
     }
@@ -298,7 +304,7 @@ fn prevent_deadlocks(graph: &mut Graph) {
     let callees: Vec<Vec<usize>> = graph.components.iter().map(awaited).collect();
     for (at, component) in graph.components.iter_mut().enumerate() {
         if component.guess.kind.is_service() && spread(&callees, &callees[at])[at] {
-            component.settings.push(("async", String::new()));
+            component.settings.push(Setting::flag(keys::ASYNC));
             component.notes.push("guess: async, or its cycle of calls could deadlock".into());
         }
     }
@@ -349,7 +355,7 @@ fn edges(graph: &Graph, costs: &Costs) -> Vec<Edge> {
 
         let mut policy = graph.policy(from, to).clone();
         if graph.is_optional(from, to) {
-            policy.settings.push(("fallback", String::new()));
+            policy.settings.push(Setting::flag(keys::FALLBACK));
             policy.explain(match graph.is_corrected(from, to, ArrowKind::Optional) {
                 true => "optional, as you say",
                 false => "guess: optional, because its dependency has required: false",
@@ -360,8 +366,8 @@ fn edges(graph: &Graph, costs: &Costs) -> Vec<Edge> {
         }
         let least = if graph.kind(from) == Kind::Load { 2_000_000 } else { 1_000_000 };
         // The profiles of proxies have timeouts above the language's default.
-        let has_profile =
-            graph.kind(from) == Kind::Router && graph.components[from].setting("like").is_some();
+        let has_profile = graph.kind(from) == Kind::Router
+            && graph.components[from].setting(keys::LIKE).is_some();
         if !has_profile || longest > DEFAULT_TIMEOUT / 2 {
             policy.timeout.get_or_insert(round_up(longest.saturating_mul(2).max(least)));
         }

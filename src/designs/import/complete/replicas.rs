@@ -4,10 +4,11 @@
 use std::collections::BTreeSet;
 
 use language::assumptions::Aspect;
+use language::keys;
 
 use super::steps::is_dead_letter;
 use crate::gather::Gather;
-use crate::graph::{Arrow, Graph, Meaning};
+use crate::graph::{Arrow, Graph, Meaning, Setting};
 use crate::kind::Kind;
 use crate::names::{Names, has_word_prefix, stem};
 
@@ -19,8 +20,8 @@ pub fn fold(graph: &mut Graph, names: &mut Names) {
             let is_read = graph.to(to).any(|it| graph.kind(it.from).is_service());
             if is_read && graph.kind(from) == Kind::Store {
                 let primary = &mut graph.components[from];
-                if primary.settings.iter().all(|it| it.0 != "reads") {
-                    primary.settings.push(("reads", "any".into()));
+                if primary.setting(keys::READS).is_none() {
+                    primary.settings.push(Setting::new(keys::READS, "any"));
                     primary.notes.push("guess: its replicas serve reads".into());
                 }
             }
@@ -115,11 +116,12 @@ fn servers(graph: &Graph, router: usize) -> Option<(String, Vec<usize>)> {
 fn join(graph: &mut Graph, whole: usize, part: usize) {
     graph.move_operations(part, whole);
     // The nodes of a block take its regions and zones in turn.
-    for key in ["region", "zone"] {
-        let place = |it: usize| graph.components[it].settings.iter().position(|it| it.0 == key);
+    for key in [keys::REGION, keys::ZONE] {
+        let place =
+            |it: usize| graph.components[it].settings.iter().position(|setting| setting.is(key));
         if let (Some(known), Some(other)) = (place(whole), place(part)) {
-            let other = format!(",{}", graph.components[part].settings[other].1);
-            graph.components[whole].settings[known].1 += &other;
+            let other = format!(",{}", graph.components[part].settings[other].value);
+            graph.components[whole].settings[known].value += &other;
         }
     }
     for component in &mut graph.components {

@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use kernel::action::Ppm;
 use kernel::dist::Latency;
 use kernel::time::Duration;
+use language::keys;
 use language::quantity::Delay;
 
 use crate::connection::ArrowKind;
-use crate::graph::{Act, Arrow, Call, Graph, Meaning, Operation, Step, Target};
+use crate::graph::{Act, Arrow, Call, Graph, Meaning, Operation, Setting, Step, Target};
 use crate::kind::Kind;
 use crate::names::{has_word_prefix, name, one_line, split};
 use crate::words::has_word;
@@ -122,7 +123,7 @@ pub fn add_probes(graph: &mut Graph) {
                 .extend(target.map(|target| Step::from(Act::Call(vec![target.into()]))));
         }
         graph.components[block].operations.push(probe.operation);
-        graph.components[block].places.set("liveness", probe.place);
+        graph.components[block].places.set(keys::LIVENESS, probe.place);
     }
 }
 
@@ -413,7 +414,9 @@ fn subscribe(graph: &mut Graph, arrow: &Arrow, published: &[Arrow]) {
     }
     for event in events {
         let consumer = graph.consumer(arrow.from, event);
-        graph[consumer].settings.extend(arrow.group.clone().map(|group| ("group", group)));
+        graph[consumer]
+            .settings
+            .extend(arrow.group.clone().map(|group| Setting::new(keys::GROUP, group)));
         graph[consumer].why.clone_from(&why);
     }
 }

@@ -1,12 +1,14 @@
 //! Gathers what configures a service: its variables, command and files, and how it is deployed.
 
+use language::keys;
+
 use super::Service;
 use super::project::{Files, Project};
 use super::service::{LINE_BREAK, TMPFS, join, listed, short_or};
 use super::variables::plain;
 use crate::config::{Config, Form};
 use crate::container::holds_data;
-use crate::graph::{Component, Volatile};
+use crate::graph::{Component, Setting, Volatile};
 use crate::place::Place;
 use crate::source::has_ending;
 use crate::units::{count, duration, is_zero, span};
@@ -74,14 +76,14 @@ impl Service<'_> {
 
         let deploy = self.value.get("deploy");
         let replicas = deploy.get("replicas").place().or(self.value.get("scale").place());
-        component.places.set("replicas", replicas.or(self.value.place()));
+        component.places.set(keys::REPLICAS, replicas.or(self.value.place()));
         if !component.guess.kind.is_service() {
             return;
         }
 
         let grace = self.value.get("stop_grace_period");
         if let Some(drain) = duration(grace).or(is_zero(grace).then(Default::default)) {
-            component.state("drain", span(drain), grace.place());
+            component.state(keys::DRAIN, span(drain), grace.place());
         }
         let update = deploy.get("update_config");
         if !update.fields().is_empty() {
@@ -91,8 +93,8 @@ impl Service<'_> {
             };
             let rollout =
                 if update.get("order").text() == "start-first" { "surge" } else { "replace" };
-            component.settings.push(("batch", batch));
-            component.state("rollout", rollout, update.place());
+            component.settings.push(Setting::new(keys::BATCH, batch));
+            component.state(keys::ROLLOUT, rollout, update.place());
         }
     }
 }

@@ -33,11 +33,12 @@ mod unmodelled;
 mod variables;
 
 use language::assumptions::Aspect;
+use language::keys;
 
 use crate::Context;
 use crate::container::{self, Container};
 use crate::gather::Gather;
-use crate::graph::{Access, Build, Graph, MAX_COMPONENTS, Program};
+use crate::graph::{Access, Build, Graph, MAX_COMPONENTS, Program, Setting};
 use crate::kind::{Basis, Guess, Kind};
 use crate::names::{is_one_of, one_line, split};
 use crate::roles::PERIOD;
@@ -304,7 +305,7 @@ impl<'a> Service<'a> {
                 .iter()
                 .any(|policy| self.value.get("restart").text().starts_with(policy))
         {
-            component.settings.push(("supervised", String::new()));
+            component.settings.push(Setting::flag(keys::SUPERVISED));
         }
         component.aliases.extend(container::product(&container).map(String::from));
         component.aliases.extend(self.hosts());

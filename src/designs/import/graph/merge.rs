@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use language::assumptions::Aspect;
+use language::keys;
 
 use super::{Act, Component, Graph, Operation, Target};
 use crate::gather::Gather;
@@ -23,7 +24,7 @@ fn absorb(mut graph: Graph, mut other: Graph) -> Graph {
         other
             .components
             .iter_mut()
-            .for_each(|part| part.settings.retain(|(key, _)| *key != "zone"));
+            .for_each(|part| part.settings.retain(|setting| !setting.is(keys::ZONE)));
         graph.remark("The zones of the trace are left out, because another file has zones".into());
     }
     other.redirect(|it| Target { component: it.component + offset, ..it }, |it| it + offset);

@@ -6,12 +6,15 @@
 mod evidence;
 mod merge;
 mod operation;
+mod setting;
 mod stated;
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
 use kernel::action::Ppm;
 use kernel::time::Duration;
+use language::keys::{self, Key};
 use language::quantity::{Autoscale, Rate};
 
 use crate::connection::ArrowKind;
@@ -22,15 +25,13 @@ use crate::place::{Place, Places};
 pub use evidence::{Access, Build, Probe, Program, Volatile};
 pub use merge::merge;
 pub use operation::{Act, Call, Operation, Step, Target};
+pub use setting::{Setting, Settings};
 pub use stated::Stated;
 
 /// The maximum number of components that are read.
 pub const MAX_COMPONENTS: usize = 1_000;
 /// The maximum number of arrows that are read.
 pub const MAX_ARROWS: usize = 4_000;
-
-/// Settings of the design language, each with its key and its value as written. A flag has an empty value.
-pub type Settings = Vec<(&'static str, String)>;
 
 /// Components and arrows.
 #[derive(Default)]
@@ -177,14 +178,14 @@ pub enum Meaning {
 
 impl Policy {
     /// Sets what a file states, in place of any earlier value.
-    pub fn state(&mut self, key: &'static str, value: impl ToString, place: Place) {
-        self.states_retries |= key == "retries";
-        self.settings.insert(0, (key, value.to_string()));
+    pub fn state<T>(&mut self, key: Key<T>, value: impl Display, place: Place) {
+        self.states_retries |= key.name == keys::RETRIES.name;
+        self.settings.insert(0, Setting::new(key, value));
         self.places.set(key, place);
     }
 
-    pub fn number(&self, key: &str) -> Option<u16> {
-        self.settings.iter().find(|(known, _)| *known == key)?.1.parse().ok()
+    pub fn number(&self, key: Key<u16>) -> Option<u16> {
+        self.settings.iter().find(|setting| setting.is(key))?.value.parse().ok()
     }
 
     /// Adds a phrase to its reasons.
@@ -231,14 +232,14 @@ impl Component {
     }
 
     /// Adds a setting that a file states.
-    pub fn state(&mut self, key: &'static str, value: impl ToString, place: Place) {
-        self.settings.push((key, value.to_string()));
+    pub fn state<T>(&mut self, key: Key<T>, value: impl Display, place: Place) {
+        self.settings.push(Setting::new(key, value));
         self.places.set(key, place);
     }
 
     /// The value of one of its settings.
-    pub fn setting(&self, key: &str) -> Option<&str> {
-        self.settings.iter().find(|(known, _)| *known == key).map(|(_, value)| value.as_str())
+    pub fn setting<T>(&self, key: Key<T>) -> Option<&str> {
+        self.settings.iter().find(|setting| setting.is(key)).map(|setting| setting.value.as_str())
     }
 
     /// The name of its block.

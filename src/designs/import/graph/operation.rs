@@ -1,6 +1,7 @@
 //! What components do: the part of the design language's operations that an import uses.
 
 use kernel::action::Ppm;
+use language::keys;
 use language::quantity::Delay;
 
 use super::{Graph, Settings, Stated};
@@ -97,7 +98,7 @@ impl Step {
 
 impl Operation {
     pub fn is_probe(&self) -> bool {
-        self.settings.iter().any(|(key, _)| *key == "liveness")
+        self.settings.iter().any(|setting| setting.is(keys::LIVENESS))
     }
 
     /// Lets `keep` change each call, and removes those that it rejects.

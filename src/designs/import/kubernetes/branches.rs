@@ -1,10 +1,12 @@
 //! Divides the requests of a caller among blocks, and gives each share the policy of its edge.
 
+use language::keys;
+
 use super::policies::{self, extend};
 use super::ports::Protocol;
 use super::routes::{Backend, Caller, Rule, Taken};
 use super::{Cluster, pods};
-use crate::graph::Policy;
+use crate::graph::{Policy, Setting};
 
 /// The sum of the weights of a caller's branches.
 pub const WHOLE: u64 = 1_000_000;
@@ -66,17 +68,18 @@ impl<'a> Cluster<'a> {
             if rule.is_none() && is_service && backend.protocol != Protocol::Tcp {
                 policy = policies::mesh_default();
             }
-            let retries = policy.settings.iter().any(|(key, _)| *key == "retries");
+            let retries = policy.settings.iter().any(|setting| setting.is(keys::RETRIES));
             if let Some(conditions) =
                 rule.map_or(Some(""), |rule| rule.retry_on).filter(|_| retries)
             {
-                policy
-                    .settings
-                    .push(("retry-on", policies::retried_failures(conditions, backend.protocol)));
+                policy.settings.push(Setting::new(
+                    keys::RETRY_ON,
+                    policies::retried_failures(conditions, backend.protocol),
+                ));
             }
             extend(&mut policy, &self.destination_policy(caller, backend));
             // The proxy chooses a Pod itself, whatever the Service's session affinity is.
-            policy.settings.extend(is_service.then(|| ("balance", "two-choices".into())));
+            policy.settings.extend(is_service.then(|| Setting::new(keys::BALANCE, "two-choices")));
         }
         if let Some(service) = &backend.host.service {
             extend(&mut policy, &policies::service(service, has_zones));

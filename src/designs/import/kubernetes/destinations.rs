@@ -19,6 +19,7 @@
 //! Envoy's back-off (<https://envoyproxy.io/docs/envoy/v1.23.6/api-v3/config/core/v3/backoff.proto>).
 
 use kernel::time::Duration;
+use language::keys;
 use language::limits::COUNT;
 
 use super::audit::UNMODELLED;
@@ -29,7 +30,7 @@ use super::policies::stated_by;
 use super::ports::{self, Protocol};
 use super::routes::{Backend, Caller, MESH};
 use super::{Cluster, Remarks};
-use crate::graph::{Policy, Settings};
+use crate::graph::{Policy, Setting, Settings};
 use crate::units::{count, duration, percentage, span};
 use crate::value::Value;
 
@@ -175,9 +176,9 @@ impl<'a> Cluster<'a> {
         let mut policy = stated_by(rule, settings.concat());
         let pool = reader.section("connectionPool");
         for (key, stated) in [
-            ("pool", at(pool, "tcp.maxConnections")),
-            ("bulkhead", pool.get("http")),
-            ("eject", reader.section("outlierDetection")),
+            (keys::POOL, at(pool, "tcp.maxConnections")),
+            (keys::BULKHEAD, pool.get("http")),
+            (keys::EJECT, reader.section("outlierDetection")),
         ] {
             if policy.number(key).is_some() {
                 policy.places.set(key, stated.place());
@@ -238,7 +239,7 @@ impl<'r> Reader<'r> {
         let mut settings = Settings::new();
         let errors = match gateway_errors {
             Some(errors) if any_errors == 0 || errors < any_errors => {
-                settings.push(("eject-on", "refused,reset,timeout,overload".into()));
+                settings.push(Setting::new(keys::EJECT_ON, "refused,reset,timeout,overload"));
                 errors
             }
             _ if any_errors == 0 => return settings,
@@ -246,11 +247,19 @@ impl<'r> Reader<'r> {
         };
         let share = |percent: u16| format!("{}%", percent.min(100));
         settings.extend([
-            ("eject", errors.min(MAX_ERRORS).to_string()),
-            ("eject-for", span(duration(outliers.get("baseEjectionTime")).unwrap_or(EJECT_FOR))),
-            ("eject-max", share(positive("maxEjectionPercent").unwrap_or(EJECT_PERCENT))),
+            Setting::new(keys::EJECT, errors.min(MAX_ERRORS)),
+            Setting::new(
+                keys::EJECT_FOR,
+                span(duration(outliers.get("baseEjectionTime")).unwrap_or(EJECT_FOR)),
+            ),
+            Setting::new(
+                keys::EJECT_MAX,
+                share(positive("maxEjectionPercent").unwrap_or(EJECT_PERCENT)),
+            ),
         ]);
-        settings.extend(positive("minHealthPercent").map(|percent| ("panic", share(percent))));
+        settings.extend(
+            positive("minHealthPercent").map(|percent| Setting::new(keys::PANIC, share(percent))),
+        );
         settings
     }
 
@@ -280,8 +289,8 @@ impl<'r> Reader<'r> {
 
         let admitted = slots.zip(pending).map(|(slots, pending)| slots + pending);
         let most = admitted.into_iter().chain(limit("http.http2MaxRequests")).min();
-        let limits = [("pool", slots), ("bulkhead", most)].into_iter();
-        limits.filter_map(|(key, limit)| Some((key, limit?.min(COUNT).to_string()))).collect()
+        let limits = [(keys::POOL, slots), (keys::BULKHEAD, most)].into_iter();
+        limits.filter_map(|(key, limit)| Some(Setting::new(key, limit?.min(COUNT)))).collect()
     }
 
     fn balancing(&self) -> Settings {
@@ -297,8 +306,9 @@ impl<'r> Reader<'r> {
             .or(duration(balancer.get("warmupDurationSecs")));
         // Only round robin and least request have a slow start.
         let warmup = warmup.filter(|_| !matches!(balance, Some("hash" | "random")));
-        let mut settings = Settings::from_iter(balance.map(|balance| ("balance", balance.into())));
-        settings.extend(warmup.map(|warmup| ("slow-start", span(warmup))));
+        let mut settings =
+            Settings::from_iter(balance.map(|balance| Setting::new(keys::BALANCE, balance)));
+        settings.extend(warmup.map(|warmup| Setting::new(keys::SLOW_START, span(warmup))));
         settings
     }
 
@@ -312,7 +322,7 @@ impl<'r> Reader<'r> {
             return Settings::new();
         }
         let head = match self.section("outlierDetection") {
-            Value::Map(_) if has_zones => return vec![("route", "zone".into())],
+            Value::Map(_) if has_zones => return vec![Setting::new(keys::ROUTE, "zone")],
             Value::Map(_) => {
                 "Locality load balancing is left out, because no workload says anything about zones"
             }
@@ -329,6 +339,9 @@ impl<'r> Reader<'r> {
         let head =
             "The design's retry budget is a share of all calls, and Istio's of those in flight";
         self.remarks.add(head, self.rule.title());
-        vec![("budget", percentage(budget.get("percent")).unwrap_or(RETRY_BUDGET.into()))]
+        vec![Setting::new(
+            keys::BUDGET,
+            percentage(budget.get("percent")).unwrap_or(RETRY_BUDGET.into()),
+        )]
     }
 }

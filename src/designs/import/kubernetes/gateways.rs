@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use kernel::action::Ppm;
 use language::assumptions::Aspect;
+use language::keys;
 
 use super::Cluster;
 use super::audit::UNMODELLED;
@@ -14,7 +15,7 @@ use super::policies::{ingress_annotation, sign_of_nginx};
 use super::routes::{Caller, Reference, Route, Taken, ingress_paths, ingress_service};
 use super::workloads::Workload;
 use crate::container;
-use crate::graph::{Arrow, Meaning, Stated};
+use crate::graph::{Arrow, Meaning, Setting, Stated};
 use crate::kind::{Guess, Kind};
 use crate::names::{is_one_of, split};
 
@@ -90,7 +91,7 @@ impl<'a> Cluster<'a> {
         // Requests that wait for its long timeout hold no worker.
         component
             .settings
-            .extend(sign_of_nginx(route, self.objects).map(|_| ("async", String::new())));
+            .extend(sign_of_nginx(route, self.objects).map(|_| Setting::flag(keys::ASYNC)));
         (component.guess, component.is_exposed) = (Guess::stated(Kind::Router, why), true);
         index
     }

@@ -3,6 +3,7 @@
 //! Their Pods, Services and Secrets are in no file, because the operator makes them.
 
 use language::assumptions::Aspect;
+use language::keys;
 use language::quantity::Delay;
 
 use super::Cluster;
@@ -11,7 +12,7 @@ use super::hosts::{Host, HostId};
 use super::mesh::Call;
 use super::objects::{Object, Objects, is_same_namespace};
 use super::replication::kafka_replicas;
-use crate::graph::Component;
+use crate::graph::{Component, Setting};
 use crate::kind::{Guess, Kind};
 use crate::units::{count, span};
 use crate::value::Value;
@@ -100,10 +101,10 @@ impl<'a> Cluster<'a> {
         let block = &mut self.graph.components[component];
         let instances = count(cluster.at("spec.instances")).unwrap_or(1).max(1);
         block.replicas = Some(instances);
-        block.places.set("replicas", cluster.at("spec.instances").place());
+        block.places.set(keys::REPLICAS, cluster.at("spec.instances").place());
         let limit = cluster.at("spec.postgresql.parameters.max_connections");
         let connections = count(limit).filter(|most| *most > 0);
-        connections.iter().for_each(|most| block.state("max-connections", most, limit.place()));
+        connections.iter().for_each(|most| block.state(keys::MAX_CONNECTIONS, most, limit.place()));
         block.stated.set(Aspect::Replicas, true);
         block.stated.set(Aspect::Failover, true);
         block.stated.set(Aspect::Workers, connections.is_some());
@@ -159,12 +160,13 @@ impl<'a> Cluster<'a> {
         block.stated.set(Aspect::Workers, partitions.is_some());
         block.notes.push(note);
         block.settings.extend(
-            partitions.map(|number| ("partitions", number.clamp(1, MAX_PARTITIONS).to_string())),
+            partitions
+                .map(|number| Setting::new(keys::PARTITIONS, number.clamp(1, MAX_PARTITIONS))),
         );
         let stated = topics.iter().map(|topic| topic.at("spec.partitions"));
         let mut stated = stated.chain([cluster.at("spec.kafka.config").get("num.partitions")]);
         let fewest = stated.find(|number| count(number) == partitions);
-        block.places.set("partitions", fewest.map(Value::place).unwrap_or_default());
+        block.places.set(keys::PARTITIONS, fewest.map(Value::place).unwrap_or_default());
         if partitions > Some(MAX_PARTITIONS) {
             block.notes.push(format!("the design has only {MAX_PARTITIONS} of its partitions"));
         }
@@ -191,7 +193,7 @@ impl<'a> Cluster<'a> {
 
             let store = &mut self.graph.components[*component];
             if !reads.is_empty() && store.replicas > Some(1) {
-                store.settings.push(("reads", "any".into()));
+                store.settings.push(Setting::new(keys::READS, "any"));
                 store.notes.push("guess: all instances serve all reads".into());
             }
         }
@@ -212,10 +214,10 @@ fn replicate(cluster: &Object, instances: u16, store: &mut Component) {
     let synchronous = cluster.at("spec.postgresql.synchronous");
     let stated = count(synchronous.get("number"));
     let standbys = stated.or(count(cluster.at("spec.maxSyncReplicas"))).unwrap_or(0);
-    store.settings.push(("promote", "any".into()));
+    store.settings.push(Setting::new(keys::PROMOTE, "any"));
 
     if standbys > 0 && standbys + 1 < instances {
-        store.settings.push(("mode", "majority".into()));
+        store.settings.push(Setting::new(keys::MODE, "majority"));
         if standbys != instances / 2 {
             store.stated.set(Aspect::Failover, false);
             store
@@ -224,13 +226,13 @@ fn replicate(cluster: &Object, instances: u16, store: &mut Component) {
         }
         return;
     }
-    store.settings.push(("election", "arbiter".into()));
+    store.settings.push(Setting::new(keys::ELECTION, "arbiter"));
     store.notes.push("the arbiter stands for the operator".into());
     if standbys > 0 {
-        store.settings.push(("mode", "sync".into()));
+        store.settings.push(Setting::new(keys::MODE, "sync"));
         // Writes then block while a standby is down.
         if stated.is_some() && synchronous.get("dataDurability").text() != "preferred" {
-            store.settings.push(("sync-timeout", span(Delay::LONGEST)));
+            store.settings.push(Setting::new(keys::SYNC_TIMEOUT, span(Delay::LONGEST)));
         }
     }
 }

@@ -3,12 +3,13 @@
 use kernel::action::Ppm;
 use kernel::time::Duration;
 use language::assumptions::Aspect;
+use language::keys;
 use language::quantity::{Autoscale, Delay, Spans, Target};
 
 use super::Cluster;
 use super::objects::{Object, at, first, is_same_namespace};
 use super::workloads::{Workload, command};
-use crate::graph::{Component, Policy};
+use crate::graph::{Component, Policy, Setting};
 use crate::units::{count, seconds, span};
 use crate::value::Value;
 
@@ -32,7 +33,7 @@ impl Cluster<'_> {
             let is_first = !std::mem::replace(&mut is_set[workload.component], true);
             if is_first && component.guess.kind.is_service() && component.period.is_none() {
                 if workload.pod("restartPolicy").text() != "Never" {
-                    component.settings.push(("supervised", String::new()));
+                    component.settings.push(Setting::flag(keys::SUPERVISED));
                 }
                 start(workload, component);
                 drain(workload, component);
@@ -87,16 +88,16 @@ fn start(workload: &Workload, component: &mut Component) {
     let probes = all.filter(|it| !it.fields().is_empty());
     let delays = probes
         .map(|it| (seconds(it.get("initialDelaySeconds")).unwrap_or(Duration(0)), period(it)));
-    component.places.set("readiness", workload.main.place_of("readinessProbe"));
+    component.places.set(keys::READINESS, workload.main.place_of("readinessProbe"));
     match delays.max() {
         // Knative adds a probe of its own.
         None if workload.object.kind == "KnativeService" => {}
-        None => component.state("no-readiness", "", workload.main.place()),
+        None => component.state(keys::NO_READINESS, "", workload.main.place()),
         Some((Duration(0), _)) => {}
         Some((delay, period)) => {
             let latest = Duration(delay.0 + period.0).min(Delay::LONGEST);
             let place = at(workload.main, "readinessProbe.initialDelaySeconds").place();
-            component.state("start", Spans(delay, latest), place);
+            component.state(keys::START, Spans(delay, latest), place);
             component.notes.push("start from its probes".into());
         }
     }
@@ -115,7 +116,7 @@ fn drain(workload: &Workload, component: &mut Component) {
         None => return,
     };
     let place = workload.pod("terminationGracePeriodSeconds").place();
-    component.state("drain", span(time), if time < grace { hook.place() } else { place });
+    component.state(keys::DRAIN, span(time), if time < grace { hook.place() } else { place });
     component.notes.push(note.into());
 }
 
@@ -151,13 +152,14 @@ fn rollout(workload: &Workload, component: &mut Component) {
     };
 
     let portion = |pods: u32| if pods == ALL { "100%".into() } else { pods.min(100).to_string() };
-    let batch = |pods: u32| ("batch", portion(pods.max(1)));
-    component
-        .places
-        .set("rollout", at(strategy, "rollingUpdate.maxUnavailable").place().or(strategy.place()));
+    let batch = |pods: u32| Setting::new(keys::BATCH, portion(pods.max(1)));
+    component.places.set(
+        keys::ROLLOUT,
+        at(strategy, "rollingUpdate.maxUnavailable").place().or(strategy.place()),
+    );
     component.settings.extend(match surge {
-        0 => [batch(unavailable), ("rollout", "replace".into())],
-        _ => [batch(surge), ("unavailable", portion(unavailable))],
+        0 => [batch(unavailable), Setting::new(keys::ROLLOUT, "replace")],
+        _ => [batch(surge), Setting::new(keys::UNAVAILABLE, portion(unavailable))],
     });
     if object.kind == "Rollout" {
         component.notes.push("a deploy is rolling, without the steps of its Rollout".into());
@@ -185,16 +187,18 @@ fn autoscale(scaler: &Object, most: u16, component: &mut Component) {
     let percent = cpu.or(count(scaler.at("spec.targetCPUUtilizationPercentage")));
     component.autoscale =
         Some(Autoscale { least, most, target: share(percent.unwrap_or(CPU_PERCENT)) });
-    component.places.set("autoscale", scaler.at("spec.maxReplicas").place());
+    component.places.set(keys::AUTOSCALE, scaler.at("spec.maxReplicas").place());
     if component.replicas <= Some(least) {
-        component
-            .places
-            .set("replicas", scaler.at("spec.minReplicas").place().or(scaler.at("kind").place()));
+        component.places.set(
+            keys::REPLICAS,
+            scaler.at("spec.minReplicas").place().or(scaler.at("kind").place()),
+        );
     }
     let window = seconds(scaler.at("spec.behavior.scaleDown.stabilizationWindowSeconds"));
-    component
-        .settings
-        .push(("cooldown", span(window.unwrap_or(STABILISATION).max(Duration::secs(1)))));
+    component.settings.push(Setting::new(
+        keys::COOLDOWN,
+        span(window.unwrap_or(STABILISATION).max(Duration::secs(1))),
+    ));
     let notes = [
         (
             percent.is_none() && !metrics.is_empty(),
@@ -222,9 +226,9 @@ fn knative(workload: &Workload, component: &mut Component) {
     component.replicas = Some(least);
     component.stated.set(Aspect::Replicas, false);
     component.autoscale = Some(Autoscale { least, most, target: share(70) });
-    component.settings.push(("signal", "workers".into()));
+    component.settings.push(Setting::new(keys::SIGNAL, "workers"));
     let workers = count(workload.pod("containerConcurrency")).filter(|it| *it > 0);
-    component.settings.extend(workers.map(|it| ("workers", it.to_string())));
+    component.settings.extend(workers.map(|it| Setting::new(keys::WORKERS, it)));
     component
         .notes
         .push("guess: this autoscaler stands for Knative's, and never scales to zero".into());
@@ -245,11 +249,11 @@ pub fn readiness(workload: &Workload) -> Policy {
     let timeout = seconds(probe.get("timeoutSeconds")).filter(|timeout| timeout.0 > 0);
     Policy {
         settings: vec![
-            ("check", span(period(probe))),
-            ("check-timeout", span(timeout.unwrap_or(PROBE_TIMEOUT))),
-            ("fall", threshold("failureThreshold", PROBE_FAILURES)),
-            ("rise", threshold("successThreshold", 1)),
-            ("all-unhealthy", "fail".into()),
+            Setting::new(keys::CHECK, span(period(probe))),
+            Setting::new(keys::CHECK_TIMEOUT, span(timeout.unwrap_or(PROBE_TIMEOUT))),
+            Setting::new(keys::FALL, threshold("failureThreshold", PROBE_FAILURES)),
+            Setting::new(keys::RISE, threshold("successThreshold", 1)),
+            Setting::new(keys::ALL_UNHEALTHY, "fail"),
         ],
         why: "the readiness probe".into(),
         ..Policy::default()

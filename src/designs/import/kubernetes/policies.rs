@@ -5,13 +5,14 @@
 use std::collections::BTreeSet;
 
 use kernel::time::Duration;
+use language::keys;
 use language::quantity::Delay;
 
 use super::Remarks;
 use super::objects::{Object, Objects, at, first};
 use super::ports::Protocol;
 use crate::config::{Config, Form};
-use crate::graph::{Policy, Settings};
+use crate::graph::{Policy, Setting, Settings};
 use crate::names::is_one_of;
 use crate::place::Place;
 use crate::roles::{MAX_RETRIES, read_directives};
@@ -47,11 +48,11 @@ pub fn extend(policy: &mut Policy, other: &Policy) {
 fn cite(policy: &mut Policy, [whole, each, retries]: [&Value; 3]) {
     let is_of_attempt =
         policy.deadline.is_some() || policy.timeout.is_some() && policy.timeout == duration(each);
-    policy.places.set("timeout", if is_of_attempt { each } else { whole }.place());
+    policy.places.set(keys::TIMEOUT, if is_of_attempt { each } else { whole }.place());
     if policy.deadline.is_some() {
-        policy.places.set("deadline", whole.place());
+        policy.places.set(keys::DEADLINE, whole.place());
     }
-    policy.places.set("retries", retries.place());
+    policy.places.set(keys::RETRIES, retries.place());
 }
 
 /// An edge's `timeout` is that of an attempt, and its `deadline` that of all.
@@ -67,7 +68,9 @@ fn attempts(
         policy.timeout = each.or(whole);
         policy.deadline = whole;
         let retries = retries.min(MAX_RETRIES).to_string();
-        policy.settings.extend([("retries", retries), ("backoff", backoff)]);
+        policy
+            .settings
+            .extend([Setting::new(keys::RETRIES, retries), Setting::new(keys::BACKOFF, backoff)]);
     }
     policy
 }
@@ -152,7 +155,7 @@ pub fn gateway_rule(rule: &Value, object: &Object, remarks: &mut Remarks) -> Pol
     let mut policy = attempts(whole, each, retries, backoff);
     policy.states_retries = stated.is_some();
     if let Value::Map(_) = rule.get("sessionPersistence") {
-        policy.settings.push(("balance", "sticky".into()));
+        policy.settings.push(Setting::new(keys::BALANCE, "sticky"));
     }
 
     let request = at(rule, "timeouts.request");
@@ -211,8 +214,10 @@ pub fn sign_of_nginx(ingress: &Object, objects: &Objects) -> Option<Place> {
 /// What an Ingress says about its calls. Annotations override the controller's ConfigMap, and that its defaults.
 pub fn ingress(object: &Object, objects: &Objects) -> Policy {
     let is_sticky = ingress_annotation(object, "affinity") == "cookie";
-    let mut policy =
-        stated_by(object, Settings::from_iter(is_sticky.then(|| ("balance", "sticky".into()))));
+    let mut policy = stated_by(
+        object,
+        Settings::from_iter(is_sticky.then(|| Setting::new(keys::BALANCE, "sticky"))),
+    );
     let Some(sign) = sign_of_nginx(object, objects) else { return policy };
 
     let mut config = Config::default();
@@ -227,7 +232,7 @@ pub fn ingress(object: &Object, objects: &Objects) -> Policy {
         }
     }
     read_directives(&config, &mut policy);
-    policy.settings.push(("backoff", "none".into()));
+    policy.settings.push(Setting::new(keys::BACKOFF, "none"));
     policy.explain("as ingress-nginx retries a GET, but without its connect timeout");
     policy
 }
@@ -240,10 +245,10 @@ pub fn service(object: &Object, has_zones: bool) -> Policy {
     let topology = first(&[object.at("spec.trafficDistribution").text(), mode, hints]);
     let mut settings = Settings::new();
     if has_zones && is_one_of(topology, "PreferClose PreferSameZone Auto auto") {
-        settings.push(("route", "zone".into()));
+        settings.push(Setting::new(keys::ROUTE, "zone"));
     }
     if object.at("spec.sessionAffinity").text() == "ClientIP" {
-        settings.push(("balance", "sticky".into()));
+        settings.push(Setting::new(keys::BALANCE, "sticky"));
     }
     stated_by(object, settings)
 }

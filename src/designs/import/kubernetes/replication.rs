@@ -1,10 +1,12 @@
 //! Decides whether the Pods of a database or a broker replicate. Kubernetes only starts copies of a process.
 
 use language::assumptions::Aspect;
+use language::keys;
 
 use super::Cluster;
 use super::objects::{Object, at};
 use super::workloads::{Workload, identify};
+use crate::graph::Setting;
 use crate::names::is_one_of;
 use crate::units::count;
 use crate::value::Value;
@@ -85,10 +87,10 @@ impl<'a> Cluster<'a> {
             self.workloads[index].replicas = replicas;
             let block = &mut self.graph.components[component];
             if fails_over {
-                block.settings.push(("promote", "any".into()));
+                block.settings.push(Setting::new(keys::PROMOTE, "any"));
                 // Of two nodes, neither is a majority. Such an agent asks a third party, and MongoDB has none.
                 let has_arbiter = replicas == 2 && product == "postgres";
-                block.settings.extend(has_arbiter.then(|| ("election", "arbiter".into())));
+                block.settings.extend(has_arbiter.then(|| Setting::new(keys::ELECTION, "arbiter")));
             }
             block.replicas = block.replicas.map(|all| all.saturating_sub(pods - replicas));
             block.notes.push(note);

@@ -2,6 +2,7 @@
 
 use kernel::dist::Latency;
 use kernel::time::Duration;
+use language::keys;
 use language::quantity::Delay;
 
 use super::Cluster;
@@ -10,7 +11,7 @@ use super::objects::at;
 use super::pods::{PROBE_FAILURES, PROBE_TIMEOUT, period};
 use super::workloads::{Workload, command};
 use crate::container::{addresses, holds_data};
-use crate::graph::{Act, Operation, Probe, Volatile};
+use crate::graph::{Act, Operation, Probe, Setting, Volatile};
 use crate::kind::Kind;
 use crate::names::{is_one_of, split};
 use crate::units::{count, seconds, span};
@@ -61,16 +62,16 @@ impl Cluster<'_> {
             .unwrap_or(PROBE_FAILURES);
         let timeout = seconds(probe.get("timeoutSeconds")).filter(|time| time.0 > 0);
         let mut settings = vec![
-            ("liveness", String::new()),
-            ("probe-period", span(period(probe))),
-            ("probe-timeout", span(timeout.unwrap_or(PROBE_TIMEOUT))),
-            ("probe-failures", failures.to_string()),
+            Setting::flag(keys::LIVENESS),
+            Setting::new(keys::PROBE_PERIOD, span(period(probe))),
+            Setting::new(keys::PROBE_TIMEOUT, span(timeout.unwrap_or(PROBE_TIMEOUT))),
+            Setting::new(keys::PROBE_FAILURES, failures),
         ];
 
         // Otherwise probes begin when the process is ready, so that a guessed start causes no crash loop.
         let restart = delay(probe) + period(probe) * u64::from(failures - 1);
         let is_early = startup.fields().is_empty() && restart < delay(readiness);
-        settings.extend(is_early.then(|| ("probe-delay", span(delay(probe)))));
+        settings.extend(is_early.then(|| Setting::new(keys::PROBE_DELAY, span(delay(probe)))));
 
         let hosts = [
             at(probe, "httpGet.host").text(),

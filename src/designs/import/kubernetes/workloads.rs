@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use language::assumptions::Aspect;
+use language::keys;
 
 use super::Cluster;
 use super::hosts::{self, Host};
@@ -325,9 +326,10 @@ impl<'a> Cluster<'a> {
             };
             component.program =
                 Some(Program { access, ..Program::new(main.get("image").text(), command(main)) });
-            component
-                .places
-                .set("replicas", object.at("spec.replicas").place().or(object.at("kind").place()));
+            component.places.set(
+                keys::REPLICAS,
+                object.at("spec.replicas").place().or(object.at("kind").place()),
+            );
         }
         let labels = &self.workloads[index].labels;
         let names = ["app", "app.kubernetes.io/name"].into_iter().filter_map(|key| labels.get(key));

@@ -3,12 +3,14 @@
 use std::collections::BTreeSet;
 
 use language::assumptions::Aspect;
+use language::keys;
 use language::limits::ZONES;
 
 use super::Cluster;
 use super::objects::at;
 use super::workloads::Workload;
 use crate::gather::Gather;
+use crate::graph::Setting;
 use crate::kind::Kind;
 use crate::names::name;
 use crate::value::Value;
@@ -89,7 +91,7 @@ impl Cluster<'_> {
             if !pins.is_empty() {
                 let [affinity, selector] = ["affinity.nodeAffinity", "nodeSelector"]
                     .map(|path| workload.pod(path).place());
-                component.places.set("zone", affinity.or(selector));
+                component.places.set(keys::ZONE, affinity.or(selector));
             }
             component.stated.set(Aspect::Zones, !is_free);
             if is_free
@@ -104,7 +106,7 @@ impl Cluster<'_> {
         for (component, zones) in self.graph.components.iter_mut().zip(places) {
             let zones: BTreeSet<String> = zones.into_iter().flatten().gather();
             if !zones.is_empty() {
-                component.settings.push(("zone", Vec::from_iter(zones).join(",")));
+                component.settings.push(Setting::new(keys::ZONE, Vec::from_iter(zones).join(",")));
             }
         }
         for zone in named.iter().filter(|it| renamed(it) != **it) {

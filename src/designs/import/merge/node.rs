@@ -1,6 +1,7 @@
 //! The nodes of an outline: how they are printed, and which correspond in two versions.
 
 use language::assumptions::{ASSUMED, Aspect, Aspects, CONFIRMED};
+use language::keys;
 
 /// Begins the phrase of a comment that says where settings are stated.
 pub const ORIGINS: &str = "from: ";
@@ -72,7 +73,7 @@ impl Node {
     /// Whether it differs from its base by anything worth keeping, which layout is not.
     pub fn is_edit_of(&self, base: &Node) -> bool {
         let counts = |child: &&Node| {
-            let is_pin = child.role == Role::Setting && child.key == "pin";
+            let is_pin = child.role == Role::Setting && child.key == keys::PIN.name;
             !child.text.is_empty() && child.role != Role::Origin && !is_pin
         };
         let [own, earlier] =

@@ -1,9 +1,10 @@
 //! What labels say besides kinds: a node's name and its replicas, and an arrow's events and retries.
 
 use kernel::time::Duration;
+use language::keys;
 
 use super::sketch::Node;
-use crate::graph::{Meaning, Policy};
+use crate::graph::{Meaning, Policy, Setting};
 use crate::names::{has_word_prefix, one_line, split};
 use crate::words::has_word;
 
@@ -130,7 +131,7 @@ pub fn policy(label: &str) -> Policy {
     if let Some(at) = retry.filter(|_| !has_word(label, "no without never")) {
         let near = [at.wrapping_sub(1), at + 1].into_iter().filter_map(|it| words.get(it));
         let count = near.filter_map(|it| it.trim_matches('x').parse().ok()).find(|it| *it <= 10);
-        policy.settings.push(("retries", count.unwrap_or(RETRIES).to_string()));
+        policy.settings.push(Setting::new(keys::RETRIES, count.unwrap_or(RETRIES)));
         policy.states_retries = count.is_some();
         policy.why = format!("the arrow says “{text}”");
     }

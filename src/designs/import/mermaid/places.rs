@@ -1,8 +1,9 @@
 //! Finds cloud regions and availability zones in the titles of groups.
 
+use language::keys;
 use language::limits::{REGIONS, ZONES};
 
-use crate::graph::Settings;
+use crate::graph::{Setting, Settings};
 use crate::names::{name, split};
 
 const AREAS: &str = "us eu ap sa ca me af il cn europe asia australia northamerica southamerica";
@@ -23,8 +24,10 @@ pub fn settings(groups: &[&str], regions: &mut Vec<(String, u16)>) -> Settings {
         None => return Vec::new(),
     }
     let dash = if region.ends_with(|c: char| c.is_ascii_digit()) { "" } else { "-" };
-    let zone = zone.map(|it| ("zone", format!("{region}{dash}{}", char::from(b'a' + it as u8))));
-    [("region", region)].into_iter().chain(zone).collect()
+    let zone = zone.map(|it| {
+        Setting::new(keys::ZONE, format!("{region}{dash}{}", char::from(b'a' + it as u8)))
+    });
+    [Setting::new(keys::REGION, region)].into_iter().chain(zone).collect()
 }
 
 /// The region that a title names, and the index of its zone.

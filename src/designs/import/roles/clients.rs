@@ -11,6 +11,7 @@
 //! a guess. A parameter in the callee's address, or a setting of the pool's own product, is stated.
 
 use kernel::time::Duration;
+use language::keys;
 use language::limits::COUNT;
 
 use super::servers::{self, MAX_RETRIES, Workers};
@@ -200,8 +201,8 @@ impl<'a> Call<'a> {
             }
             _ => return,
         };
-        if policy.number("pool").is_none_or(|of_proxy| size < of_proxy) {
-            policy.state("pool", size.min(COUNT), place);
+        if policy.number(keys::POOL).is_none_or(|of_proxy| size < of_proxy) {
+            policy.state(keys::POOL, size.min(COUNT), place);
         }
     }
 
@@ -219,9 +220,10 @@ impl<'a> Call<'a> {
         let Some(timeout) = timeout(entry) else { return };
 
         // The application's timeout includes the retries of its proxy.
-        let (key, limit) = match policy.timeout.is_some() && policy.number("retries") > Some(0) {
-            true => ("deadline", &mut policy.deadline),
-            false => ("timeout", &mut policy.timeout),
+        let (key, limit) = match policy.timeout.is_some() && policy.number(keys::RETRIES) > Some(0)
+        {
+            true => (keys::DEADLINE, &mut policy.deadline),
+            false => (keys::TIMEOUT, &mut policy.timeout),
         };
         if limit.is_none_or(|of_proxy| timeout < of_proxy) {
             *limit = Some(timeout);
@@ -236,13 +238,13 @@ impl<'a> Call<'a> {
         let Some(number) = entry.positive() else { return };
 
         let attempts = number + u16::from(!entry.words.concat().ends_with("maxattempts"));
-        let of_proxy = policy.number("retries").filter(|_| policy.states_retries).unwrap_or(0);
+        let of_proxy = policy.number(keys::RETRIES).filter(|_| policy.states_retries).unwrap_or(0);
         if of_proxy > 0 {
             policy.explain(&format!("its proxy repeats each of its {attempts} attempts"));
         }
         let retries = attempts.saturating_mul(of_proxy + 1) - 1;
-        policy.settings.retain(|(key, _)| *key != "retry-on");
-        policy.state("retries", retries.min(MAX_RETRIES), entry.place.guessed_if(true));
+        policy.settings.retain(|setting| !setting.is(keys::RETRY_ON));
+        policy.state(keys::RETRIES, retries.min(MAX_RETRIES), entry.place.guessed_if(true));
     }
 }
 

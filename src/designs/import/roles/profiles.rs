@@ -1,6 +1,8 @@
 //! Gives stores, caches, brokers and proxies the profiles of their products, as `like=postgres` does.
 
-use crate::graph::{Component, Graph};
+use language::keys;
+
+use crate::graph::{Component, Graph, Setting};
 use crate::kind::Kind;
 use crate::words::has_word;
 
@@ -23,7 +25,7 @@ const MANAGED: &str = "patroni spilo repmgr crunchy ha xtradb rds aurora cloudsq
 pub fn set_profiles(graph: &mut Graph) {
     for router in graph.of_kind(Kind::Router) {
         let Some(product) = plain_proxy(graph, router) else { continue };
-        graph.components[router].settings.push(("like", product.into()));
+        graph.components[router].settings.push(Setting::new(keys::LIKE, product));
     }
 
     for block in graph.blocks() {
@@ -36,7 +38,7 @@ pub fn set_profiles(graph: &mut Graph) {
             continue;
         }
 
-        component.settings.push(("like", product.to_string()));
+        component.settings.push(Setting::new(keys::LIKE, product));
     }
 }
 

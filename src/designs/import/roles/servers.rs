@@ -3,10 +3,11 @@
 
 use kernel::time::Duration;
 use language::assumptions::Aspect;
+use language::keys;
 use language::limits::COUNT;
 
 use crate::config::{Config, Entry, Form};
-use crate::graph::{Component, Policy, Program};
+use crate::graph::{Component, Policy, Program, Setting};
 use crate::kind::Kind;
 use crate::names::{has_word_prefix, is_one_of};
 use crate::place::Place;
@@ -90,19 +91,19 @@ pub fn configure(component: &mut Component, program: &Program) {
             // An application's own variable may count anything.
             let workers = Workers::of(config).filter(|own| !own.place.is_guess);
             workers.map(|workers| {
-                component.settings.extend(workers.is_async.then(|| ("async", String::new())));
-                ("workers", (workers.total, workers.place))
+                component.settings.extend(workers.is_async.then(|| Setting::flag(keys::ASYNC)));
+                (keys::WORKERS, (workers.total, workers.place))
             })
         }
         // PgBouncer refuses further clients.
         Kind::Router => config.ending("maxclientconn").map(|most| {
-            component.settings.push(("queue", "0".into()));
-            ("workers", most)
+            component.settings.push(Setting::new(keys::QUEUE, "0"));
+            (keys::WORKERS, most)
         }),
-        Kind::Store => connection_limit(config).map(|most| ("max-connections", most)),
+        Kind::Store => connection_limit(config).map(|most| (keys::MAX_CONNECTIONS, most)),
         Kind::Broker => config
             .ending("numpartitions")
-            .map(|(number, place)| ("partitions", (number.min(MAX_PARTITIONS), place))),
+            .map(|(number, place)| (keys::PARTITIONS, (number.min(MAX_PARTITIONS), place))),
         _ => None,
     };
     if let Some((key, (number, place))) = limit {
@@ -125,7 +126,7 @@ pub fn configure(component: &mut Component, program: &Program) {
     // A sample of an environment file does not say how the data is kept.
     if is_meant_to_last && !place.is_guess {
         component.notes.push(note.into());
-        component.state("storage", storage, place.clone());
+        component.state(keys::STORAGE, storage, place.clone());
     }
 }
 
@@ -162,7 +163,7 @@ pub fn read_directives(config: &Config, policy: &mut Policy) {
             && let Some(timeout) = time(text, unit)
         {
             policy.timeout = Some(timeout);
-            policy.places.set("timeout", place);
+            policy.places.set(keys::TIMEOUT, place);
         }
     }
     for (key, first_attempts) in [("proxynextupstreamtries", 1), ("retries", 0)] {
@@ -171,7 +172,7 @@ pub fn read_directives(config: &Config, policy: &mut Policy) {
         {
             // With 0, nginx has no limit.
             let retries = number.checked_sub(first_attempts).unwrap_or(MAX_RETRIES);
-            policy.state("retries", retries.min(MAX_RETRIES), place);
+            policy.state(keys::RETRIES, retries.min(MAX_RETRIES), place);
         }
     }
     if let Some((conditions, place)) = directive("proxynextupstream", "") {
@@ -184,8 +185,8 @@ pub fn read_directives(config: &Config, policy: &mut Policy) {
         let is_listed = |names| conditions.split(' ').any(|name| is_one_of(name, names));
         let listed = classes.into_iter().filter(|(names, _)| is_listed(*names));
         match Vec::from_iter(listed.map(|(_, class)| class)).join(",").as_str() {
-            "" => policy.state("retries", 0, place),
-            classes => policy.state("retry-on", classes, place),
+            "" => policy.state(keys::RETRIES, 0, place),
+            classes => policy.state(keys::RETRY_ON, classes, place),
         }
     }
 }

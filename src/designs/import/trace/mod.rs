@@ -64,9 +64,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use kernel::order::{by_key, quantile};
 use kernel::prose;
 use kernel::time::Duration;
+use language::keys;
 
 use crate::Context;
-use crate::graph::{Act, Arrow, Graph, Meaning, Policy, Step};
+use crate::graph::{Act, Arrow, Graph, Meaning, Policy, Setting, Step};
 use crate::kind::Kind;
 use crate::source::Document;
 
@@ -147,7 +148,7 @@ fn describe(graph: &mut Graph, requests: &mut [Request]) {
     let head = "Some calls count as work, because an operation has no room for them";
     remark_on(graph, head, crowded);
     for ((from, to), most) in &retries {
-        let settings = vec![("retries", most.to_string()), ("backoff", "none".into())];
+        let settings = vec![Setting::new(keys::RETRIES, most), Setting::new(keys::BACKOFF, "none")];
         let policy = Policy {
             settings,
             why: "guess: failed calls are repeated in the trace".into(),
@@ -275,6 +276,6 @@ fn add_measured(graph: &mut Graph, requests: &[Request]) {
         }
         let is_enough = times.len() >= MIN_SAMPLES;
         let value = if is_enough { format!("{median}/{high}") } else { median.to_string() };
-        component.settings.push(("measured", value));
+        component.settings.push(Setting::new(keys::MEASURED, value));
     }
 }

@@ -3,12 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::order::by_key;
+use language::keys;
 
 use super::fit::median;
 use super::requests::Request;
 use super::spans::Numbering;
 use super::{MIN_SAMPLES, remark_on};
-use crate::graph::{Graph, Operation, Target};
+use crate::graph::{Graph, Operation, Setting, Target};
 use crate::kind::Kind;
 
 /// The most names of a component's operations; one more stands for the rest.
@@ -97,7 +98,7 @@ pub fn add(graph: &mut Graph, requests: &mut [Request]) -> Vec<Observed> {
         graph[*target].event = Some(graph.operation(broker, name));
         let service = crate::names::name(&graph.components[target.component].label);
         if let Some(group) = crate::names::name(group).filter(|it| Some(it) != service.as_ref()) {
-            graph[*target].settings.push(("group", group));
+            graph[*target].settings.push(Setting::new(keys::GROUP, group));
         }
     }
     share_events(graph, requests, &all);
@@ -123,7 +124,7 @@ fn share_events(graph: &mut Graph, requests: &[Request], all: &[Observed]) {
         for at in own {
             let target = all[*at].target;
             if let Some(group) = group.clone().filter(|_| own.len() > 1 && consumed <= *published) {
-                graph[target].settings.push(("group", group));
+                graph[target].settings.push(Setting::new(keys::GROUP, group));
                 graph[target].why = "each event goes to only one of these services".into();
             } else if 5 * counts[*at] < 4 * published {
                 partial.insert(target.component);

@@ -6,7 +6,7 @@ use kernel::action::Ppm;
 use kernel::prose::{count, duration, durations, number};
 use kernel::time::Duration;
 use language::assumptions::Aspect;
-use language::keys::key_name;
+use language::keys::{self, key_name};
 use language::model::{
     BlockId, CallMode, Edge, FailureClass, Instruction, Kind, Model, Operation, Query, RetryTo,
 };
@@ -303,7 +303,7 @@ fn slow_detection(read: &mut Evidence) -> Option<String> {
         .filter_map(|edge| edge.policy.check)
         .map(|check| check.interval * u64::from(check.fall))
         .max()?;
-    read.cite(read.block, &["readiness"]);
+    read.cite(read.block, &[keys::READINESS.name]);
     (delay >= SLOW_DETECTION && read.block.node_count() > 1).then(|| {
         format!(
             "The readiness probe of {} takes up to {} to remove it.",

@@ -6,6 +6,7 @@ use pattern::editor::SettingKind;
 use super::outline::{self, INDENT, Line, words};
 use super::steps;
 use crate::editor::{graph, offers};
+use crate::keys::key_name;
 use crate::profiles;
 use crate::text::settings::{Spec, Syntax};
 use crate::text::tree::{Kind, Tree};
@@ -278,13 +279,13 @@ impl<'a> Completer<'a> {
                 return;
             }
             (Syntax::Event, _) => steps::calls(self, &[Kind::Broker]),
-            (Syntax::Names, "region") => return self.regions(),
-            (Syntax::Names, "to") => self
+            (Syntax::Names, key_name::REGION) => return self.regions(),
+            (Syntax::Names, key_name::TO) => self
                 .blocks(&[Kind::Service, Kind::External])
                 .into_iter()
                 .map(|(name, _)| name)
                 .collect(),
-            (Syntax::Name, "probe") => {
+            (Syntax::Name, key_name::PROBE) => {
                 graph::operations(&mut self.tree).remove(head.word(2)).unwrap_or_default()
             }
             // An example is not what somebody means who has begun to type a number.

@@ -7,7 +7,7 @@ use pattern::editor::{Change, Part};
 use run::syntax::unknown_name_error;
 
 use super::forms::{self, assign, settings_of};
-use super::{Done, calls, find, first_message, graph, read, remove};
+use super::{Done, calls, derived, find, first_message, graph, read, remove};
 use crate::assumptions::{Answer, Aspect, Aspects};
 use crate::keys::{self, key_name::*};
 use crate::model::check;
@@ -34,8 +34,8 @@ pub fn keys(aspect: Aspect) -> &'static [&'static str] {
         Aspect::Times => &[READ, WRITE, LATENCY],
         Aspect::Workers => &[WORKERS, MAX_CONNECTIONS, PARTITIONS],
         Aspect::Defaults => &[LIKE],
-        Aspect::Rate => &["open", "every", "closed", "once"],
-        Aspect::Call => &["call", FALLBACK],
+        Aspect::Rate => &[derived::OPEN, derived::EVERY, derived::CLOSED, derived::ONCE],
+        Aspect::Call => &[derived::CALL, FALLBACK],
         Aspect::Timeout => &[TIMEOUT],
         Aspect::Retries => &[RETRIES],
         Aspect::Pool => &[POOL],
@@ -195,7 +195,9 @@ fn set_value(tree: &mut Tree, part: &Part, aspect: Aspect, value: &str) -> Done 
             set(REPLICAS, value)?;
             assume_failover(tree, block)
         }
-        (Aspect::Rate, _) => set("requests", "open").and_then(|()| set("open", value)),
+        (Aspect::Rate, _) => {
+            set(derived::REQUESTS, derived::OPEN).and_then(|()| set(derived::OPEN, value))
+        }
         (Aspect::Failover, "manual") => set(PROMOTE, "manual"),
         (Aspect::Failover, "automatic") => {
             set(PROMOTE, "any")?;

@@ -13,7 +13,7 @@ use std::mem::take;
 use pattern::editor::{Part, SettingKind, SettingSpec};
 use run::syntax::unknown_name_error;
 
-use super::{Done, find, forms};
+use super::{Done, derived, find, forms};
 use crate::keys::key_name;
 pub use crate::text::calls::{CallMode, mode};
 use crate::text::tree::{Act, Name, Request, Row, Step, Tree};
@@ -21,7 +21,7 @@ use crate::text::walk::flatten;
 
 /// The mode in the form of an edge.
 pub static CALL: SettingSpec = SettingSpec {
-    key: "call",
+    key: derived::CALL,
     default: "required",
     kind: SettingKind::Choice(CallMode::WORDS),
     help: "Whether the caller fails with this call, goes on without it, or does not wait for it.",

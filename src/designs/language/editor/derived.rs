@@ -1,4 +1,4 @@
-//! The fields of a form that are no settings of the language: they are read from several settings.
+//! The fields of a form that are no settings of the language: they are read from several settings, or from other words.
 //!
 //! A list has entries such as `eu-a=on,eu-b=off`. One entry is set through the key and its index: `in-zones.1`.
 
@@ -15,6 +15,14 @@ use crate::text::tree::{Kind, Tree};
 pub const IN_ZONES: &str = "in-zones";
 /// Whether a replica of a store takes over by itself.
 pub const AUTO_FAILOVER: &str = "auto-failover";
+/// Whether the calls of an edge are required, optional or asynchronous.
+pub const CALL: &str = "call";
+/// How the requests of a load arrive. Its value is one of the four keys below, whose own value is the rate, time or count.
+pub const REQUESTS: &str = "requests";
+pub const OPEN: &str = "open";
+pub const EVERY: &str = "every";
+pub const CLOSED: &str = "closed";
+pub const ONCE: &str = "once";
 
 static SPECS: [SettingSpec; 2] = [
     spec(IN_ZONES, SettingKind::Text, "The zones over which its replicas are spread."),

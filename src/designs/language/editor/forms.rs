@@ -3,7 +3,7 @@
 use pattern::editor::{Form, Part, Setting, SettingKind, SettingSpec};
 use run::syntax::unknown_name_error;
 
-use super::{Done, assumptions, calls, find, graph, offers, read};
+use super::{Done, assumptions, calls, derived, find, graph, offers, read};
 use crate::keys::{self, key_name::*};
 use crate::model::Election;
 use crate::text::settings::{self, Settings, Spec, Syntax};
@@ -19,18 +19,18 @@ const MOST_USED: [&str; 15] = [
 
 /// When the requests of a load arrive.
 static REQUESTS: SettingSpec = SettingSpec {
-    key: "requests",
-    default: "open",
-    kind: SettingKind::Choice(&["open", "every", "closed", "once"]),
+    key: derived::REQUESTS,
+    default: derived::OPEN,
+    kind: SettingKind::Choice(&[derived::OPEN, derived::EVERY, derived::CLOSED, derived::ONCE]),
     help: "At random times, at regular intervals, from users who wait for their responses, or once.",
 };
 
 /// For each choice of [`REQUESTS`]: what the value after the word is, and its first value.
 static ARRIVALS: [(SettingSpec, &str); 4] = [
-    (arrival("open", "1/s", "1000/s", "How many requests are sent."), "20/s"),
-    (arrival("every", "1ms", "10s", "The time between two requests."), "50ms"),
-    (arrival("closed", "1", "1000", "How many users wait for their responses."), "10"),
-    (arrival("once", "100ms", "60s", "When the request is sent."), "1s"),
+    (arrival(derived::OPEN, "1/s", "1000/s", "How many requests are sent."), "20/s"),
+    (arrival(derived::EVERY, "1ms", "10s", "The time between two requests."), "50ms"),
+    (arrival(derived::CLOSED, "1", "1000", "How many users wait for their responses."), "10"),
+    (arrival(derived::ONCE, "100ms", "60s", "When the request is sent."), "1s"),
 ];
 
 const fn arrival(
@@ -245,7 +245,7 @@ fn set_arrivals(block: &mut Block, key: &str, value: &str) -> Done {
         _ if key == current => (key, value),
         _ => return Ok(()),
     };
-    let at = if word == "once" { "at" } else { "" };
+    let at = if word == derived::ONCE { "at" } else { "" };
     block.arrivals =
         read(&[&format!("load new {word} {at} {value}")])?.blocks.pop().and_then(|it| it.arrivals);
     Ok(())

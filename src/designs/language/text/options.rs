@@ -10,6 +10,7 @@ use super::settings::{Setting, Settings, Spec, Syntax, Value};
 use super::tree::Position;
 use super::units::{self, PERCENTILES};
 use super::values::{self, lookup};
+use crate::keys::key_name;
 
 /// A setting that a statement has twice.
 #[derive(Debug)]
@@ -70,7 +71,7 @@ fn is_setting(cursor: Cursor, table: &'static [Spec]) -> bool {
 fn setting(cursor: &mut Cursor, table: &'static [Spec]) -> Read<Setting> {
     let start = *cursor;
     let word = cursor.word();
-    let (spec, value) = match (lookup(table, word), lookup(table, "latency")) {
+    let (spec, value) = match (lookup(table, word), lookup(table, key_name::LATENCY)) {
         (Some(spec), _) => (spec, value(cursor, spec, table)?),
         (None, Some(latency)) if PERCENTILES.contains(&word) => {
             *cursor = start;

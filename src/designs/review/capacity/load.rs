@@ -5,6 +5,7 @@ use std::sync::Arc;
 use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::Duration;
+use language::editor::derived;
 use language::input::Input;
 use language::keys::key_name;
 use language::limits;
@@ -200,9 +201,11 @@ impl Workload {
         for stream in &self.streams {
             let (declared, amount) = (self.declared(stream), self.amount(stream, level));
             let mut settings = vec![match stream.kind {
-                StreamKind::Open => ("open", Rate(amount).to_string()),
-                StreamKind::Regular => ("every", Duration(1_000_000_000 / amount).to_string()),
-                StreamKind::Closed => ("closed", (amount / ONE).to_string()),
+                StreamKind::Open => (derived::OPEN, Rate(amount).to_string()),
+                StreamKind::Regular => {
+                    (derived::EVERY, Duration(1_000_000_000 / amount).to_string())
+                }
+                StreamKind::Closed => (derived::CLOSED, (amount / ONE).to_string()),
             }];
             settings.extend(declared.ramp.map(|_| (key_name::RAMP, String::new())));
             settings.extend(declared.daily.map(|_| (key_name::DAILY, String::new())));

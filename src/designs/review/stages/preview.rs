@@ -5,6 +5,7 @@
 //! changes when a finding is known, and never whether.
 
 use kernel::time::Duration;
+use language::editor::derived;
 use language::model::{Arrivals, Block, Kind, Load};
 use pattern::editor::{Change, Part};
 use scenario::Scenario;
@@ -59,9 +60,9 @@ fn at_low_rate(scenario: &Scenario) -> Option<Scenario> {
     for (block, _) in rates().filter(|(_, rate)| *rate > LOW_RATE) {
         let (key, value) = match &block.kind {
             Kind::Load(Load { arrivals: Arrivals::Open(_), .. }) => {
-                ("open", format!("{LOW_RATE}/s"))
+                (derived::OPEN, format!("{LOW_RATE}/s"))
             }
-            _ => ("every", Duration::millis(1_000 / LOW_RATE).to_string()),
+            _ => (derived::EVERY, Duration::millis(1_000 / LOW_RATE).to_string()),
         };
         let part = Part::Block(block.name.clone());
         let change = Change::Set { part, key: key.into(), value, everywhere: false };

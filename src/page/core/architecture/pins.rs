@@ -8,6 +8,7 @@ use crate::effect::Effect;
 use crate::model::Model;
 use crate::notices::Notice;
 use crate::pane::Pane;
+use language::keys::key_name;
 use pattern::architecture::Block;
 use pattern::editor::{Change, Part};
 use scenario::Scenario;
@@ -45,7 +46,7 @@ impl Diagram {
 fn set_pin(block: &Block, value: String) -> Change {
     Change::Set {
         part: Part::Block(block.name.clone()),
-        key: "pin".into(),
+        key: key_name::PIN.into(),
         value,
         everywhere: false,
     }

@@ -10,6 +10,7 @@ mod steps;
 pub mod update;
 
 pub use language::editor::derived;
+pub use language::keys::key_name;
 pub use language::{Toolkit, flow};
 
 use crate::design::command::Section;

@@ -6,6 +6,7 @@ use crate::view::controls::{set_text, value_of};
 use page_core::command::Command;
 use page_core::design::command::CanvasCommand;
 use page_core::design::flow::{Choice, Control, FieldTarget, FlowEdit, StepField};
+use page_core::design::key_name;
 use page_core::design::requests::{CHIP_INPUT, ChipId};
 use web_sys::Element;
 use yew::prelude::*;
@@ -108,17 +109,19 @@ impl Chip {
         let used = |key| edge.value(key).filter(|value| !matches!(*value, "" | "0" | "off"));
 
         let origin = if has_default_timeout { "default " } else { "" };
-        let timeout = used("timeout").map(|time| format!("{origin}timeout {time}"));
-        let breaker = used("breaker").map(|rule| format!("circuit breaker {rule}"));
-        let retries = used("retries").map(|count| match count {
+        let timeout = used(key_name::TIMEOUT).map(|time| format!("{origin}timeout {time}"));
+        let breaker = used(key_name::BREAKER).map(|rule| format!("circuit breaker {rule}"));
+        let retries = used(key_name::RETRIES).map(|count| match count {
             "1" => "1 retry".into(),
             _ => format!("{count} retries"),
         });
 
-        let has_key = used("idempotent").is_some();
+        let has_key = used(key_name::IDEMPOTENT).is_some();
         let label = |is_on| if is_on { "idempotency key" } else { "no idempotency key" };
         let pick = |is_on: bool| {
-            let set = edge.set("idempotent").reform(move |()| if is_on { "on" } else { "" }.into());
+            let set = edge
+                .set(key_name::IDEMPOTENT)
+                .reform(move |()| if is_on { "on" } else { "" }.into());
             Pick::closing(label(is_on), is_on == has_key, set, edge.run)
         };
         // A missing key is worth a chip once calls are repeated.
@@ -126,10 +129,10 @@ impl Chip {
         let key = Chip { picks: vec![pick(true), pick(false)], ..chip("Idempotency", key) };
 
         let chips = [
-            typed("timeout", "300ms", "ms", chip("Timeout", timeout)),
-            typed("retries", "2", "", chip("Retries", retries)),
-            edge.value("idempotent").map(|_| key),
-            typed("breaker", "50%/20/5s", "", chip("Circuit breaker", breaker)),
+            typed(key_name::TIMEOUT, "300ms", "ms", chip("Timeout", timeout)),
+            typed(key_name::RETRIES, "2", "", chip("Retries", retries)),
+            edge.value(key_name::IDEMPOTENT).map(|_| key),
+            typed(key_name::BREAKER, "50%/20/5s", "", chip("Circuit breaker", breaker)),
         ];
         chips.into_iter().flatten().collect()
     }

@@ -6,8 +6,9 @@ use crate::view::canvas::fields::{
 };
 use page_core::command::Command;
 use page_core::design::command::CanvasCommand;
-use page_core::design::derived::{AUTO_FAILOVER, IN_ZONES};
+use page_core::design::derived::{AUTO_FAILOVER, CALL, CLOSED, EVERY, IN_ZONES, OPEN};
 use page_core::design::flow::{Control, Flow};
+use page_core::design::key_name;
 use page_core::design::palette::Offer;
 use pattern::editor::{Change, Part};
 use yew::prelude::*;
@@ -31,35 +32,38 @@ pub fn block(fields: &Fields, name: &str, controls: &[Control]) -> Html {
     let rename = fields.run.reform(move |new| Command::Design(Change::Rename(old.clone(), new)));
     let products = Offer::of(fields.form.kind).into_iter().flat_map(Offer::choices);
     let products: Vec<Choice> = products.map(|product| (product.profile, product.label)).collect();
-    let replicas = fields.count("replicas", "Replicas", 1);
+    let replicas = fields.count(key_name::REPLICAS, "Replicas", 1);
 
     let own = match fields.form.kind {
         "load" | "cron" => vec![
-            fields.quantity("open", "Rate", "/s"),
-            fields.quantity("every", "Interval", "ms"),
-            fields.count("closed", "Users", 1),
+            fields.quantity(OPEN, "Rate", "/s"),
+            fields.quantity(EVERY, "Interval", "ms"),
+            fields.count(CLOSED, "Users", 1),
         ],
         "store" => vec![
             replicas,
             standbys(fields),
-            fields.choice("mode", "Replication", &REPLICATION),
+            fields.choice(key_name::MODE, "Replication", &REPLICATION),
             fields.flag(AUTO_FAILOVER, "Automatic failover"),
         ],
-        "cache" => vec![fields.count("shards", "Nodes", 1), fields.quantity("ttl", "TTL", "s")],
-        "external" => vec![
-            fields.quantity("latency", "Latency", "ms"),
-            fields.quantity("errors", "Error rate", "%"),
+        "cache" => vec![
+            fields.count(key_name::SHARDS, "Nodes", 1),
+            fields.quantity(key_name::TTL, "TTL", "s"),
         ],
-        "service" => vec![replicas, fields.quantity("workers", "Workers", "")],
+        "external" => vec![
+            fields.quantity(key_name::LATENCY, "Latency", "ms"),
+            fields.quantity(key_name::ERRORS, "Error rate", "%"),
+        ],
+        "service" => vec![replicas, fields.quantity(key_name::WORKERS, "Workers", "")],
         // A queue has no partitions.
-        _ if fields.value("partitions").is_none_or(str::is_empty) => vec![replicas],
-        _ => vec![replicas, fields.count("partitions", "Partitions", 1)],
+        _ if fields.value(key_name::PARTITIONS).is_none_or(str::is_empty) => vec![replicas],
+        _ => vec![replicas, fields.count(key_name::PARTITIONS, "Partitions", 1)],
     };
 
     html! {
         <>
             { row("name", "Name", None, input("name", "Name", name, &rename)) }
-            { fields.choice("like", "Product", &products) }
+            { fields.choice(key_name::LIKE, "Product", &products) }
             { for own }
             <div>{ for controls.iter().map(|option| control(option, fields.run)) }</div>
             { zones(fields) }
@@ -68,19 +72,19 @@ pub fn block(fields: &Fields, name: &str, controls: &[Control]) -> Html {
 }
 
 pub fn edge(fields: &Fields, from: &str, to: &str) -> Html {
-    let mode = MODES.into_iter().find(|[word, ..]| fields.value("call") == Some(word));
+    let mode = MODES.into_iter().find(|[word, ..]| fields.value(CALL) == Some(word));
     html! {
         <>
             <h2>{ format!("{from} → {to}") }</h2>
             if let Some([current, _, meaning]) = mode {
                 <div class="toggles" role="group" aria-label="Call">
-                    { for MODES.map(|[word, label, _]| toggle(label, word == current, word, &fields.set("call"))) }
+                    { for MODES.map(|[word, label, _]| toggle(label, word == current, word, &fields.set(CALL))) }
                 </div>
                 <p>{ meaning }</p>
             }
-            { fields.quantity("timeout", "Timeout", "ms") }
-            { fields.count("retries", "Retries", 0) }
-            { fields.flag("idempotent", "Idempotency key") }
+            { fields.quantity(key_name::TIMEOUT, "Timeout", "ms") }
+            { fields.count(key_name::RETRIES, "Retries", 0) }
+            { fields.flag(key_name::IDEMPOTENT, "Idempotency key") }
         </>
     }
 }
@@ -93,7 +97,8 @@ pub fn connect(name: &str, callable: Vec<String>, run: &Callback<Command>) -> Ht
 }
 
 fn standbys(fields: &Fields) -> Html {
-    let replicas = fields.value("replicas").and_then(|count| count.parse().ok()).unwrap_or(1_u32);
+    let replicas =
+        fields.value(key_name::REPLICAS).and_then(|count| count.parse().ok()).unwrap_or(1_u32);
     let text = match replicas {
         0 | 1 => "A primary without a standby".into(),
         _ if fields.value(AUTO_FAILOVER).is_none() => "No primary".into(),

@@ -1,10 +1,11 @@
 //! What one scenario changes of another, in the words of their texts.
 
+use language::keys::key_name::{ASSUMED, CONFIRMED, NOT_CALLED_BY, PIN};
 use run::{Sim, syntax};
 use scenario::{Difference, Scenario, differences};
 
 /// The settings that never change a run.
-const INERT: [&str; 4] = ["pin=", "assumed=", "confirmed=", "not-called-by="];
+const INERT: [&str; 4] = [PIN, ASSUMED, CONFIRMED, NOT_CALLED_BY];
 
 /// A clause for each change from the first scenario to the second: of the design, the settings and the actions.
 pub fn changes([before, after]: [&Scenario; 2], sims: [&dyn Sim; 2]) -> Vec<String> {
@@ -84,8 +85,9 @@ impl Statement {
             _ => 2,
         };
         let (subject, settings) = words.split_at(length.min(words.len()));
-        let settings =
-            settings.iter().filter(|word| !INERT.iter().any(|key| word.starts_with(key)));
+        let settings = settings
+            .iter()
+            .filter(|word| word.split_once('=').is_none_or(|(key, _)| !INERT.contains(&key)));
         Statement {
             subject: subject.join(" ").replace("->", "→"),
             is_edge: words[0] == "edge",

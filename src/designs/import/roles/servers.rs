@@ -112,7 +112,9 @@ pub fn configure(component: &mut Component, program: &Program) {
     }
 
     let has_no_log = config.get("appendonly").is_none_or(|entry| entry.value == "no");
-    let no_snapshots = config.get("save").filter(|entry| entry.value.is_empty() && has_no_log);
+    // A sample of an environment file does not say how the data is kept.
+    let snapshots = config.get("save").filter(|entry| !entry.place.is_guess);
+    let no_snapshots = snapshots.filter(|entry| entry.value.is_empty() && has_no_log);
     let (storage, note, place) = match (&program.volatile, no_snapshots) {
         (_, Some(entry)) => ("memory", "it saves nothing to disk", &entry.place),
         (Some(volatile), _) => (volatile.storage, volatile.why, &volatile.place),
@@ -123,8 +125,7 @@ pub fn configure(component: &mut Component, program: &Program) {
         Kind::Broker if component.product() == Some("nats") => config.mentions("js jetstream"),
         kind => kind.is_passive(),
     };
-    // A sample of an environment file does not say how the data is kept.
-    if is_meant_to_last && !place.is_guess {
+    if is_meant_to_last {
         component.notes.push(note.into());
         component.state(keys::STORAGE, storage, place.clone());
     }

@@ -58,3 +58,13 @@ fn calls_pass_a_chain_of_junctions() {
         web:R -- L:j\nj:R -- L:k\nj:T --> B:a\nk:T --> B:b";
     check(text, &["edge web -> a", "edge web -> b"]);
 }
+
+#[test]
+fn a_sample_of_an_environment_file_does_not_hide_a_tmpfs() {
+    let text = "services:\n  db: {image: redis, env_file: db.env, tmpfs: /data}
+  web: {image: a, environment: [CELERY_BROKER_URL=redis://db]}
+  worker: {image: a, command: celery worker, environment: [CELERY_BROKER_URL=redis://db]}";
+    let read = |path: &str| (path == "db.env.example").then(|| "REDIS_ARGS=--save \"\"".into());
+    let report = import_files(&[File::new("compose.yaml", text)], &Options::default(), &read);
+    assert_phrases(&report.expect("it can be read"), &["storage=memory", "in a tmpfs"]);
+}

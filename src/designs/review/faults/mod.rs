@@ -20,6 +20,7 @@ mod runner;
 mod seeds;
 mod size;
 mod staging;
+mod stories;
 mod surge;
 mod survey;
 mod table;

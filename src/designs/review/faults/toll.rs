@@ -4,25 +4,25 @@
 //! these [`Effects`] as it goes, which costs far less than running it again. Only if it has broken such a promise does it go on
 //! until well after its loads have stopped, and are its victims counted.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use kernel::action::{Action, Timed};
 use kernel::ids::NodeId;
 use kernel::time::Time;
-use language::model::{BlockId, Claim, FactId, Facts, Key, Model};
+use language::model::{BlockId, Claim, FactId, Facts, Model};
 use language::promises::PromiseId;
 use pattern::telemetry::{self, Detail, Event};
-use pattern::tracing::{Effect, Source};
 use run::Sim;
 use scenario::{Scenario, drain, limits};
 use serde::{Deserialize, Serialize};
 
 use super::run::Run;
+use super::stories::{Log, Story};
 use super::survey::AFTERMATH;
 use super::timers::reached;
 
-/// After this many records, no more effects are noted. What was counted by then is a lower bound.
+/// The records for which the stories of requests are kept, and the most by which counting prolongs a run.
 const RECORDS: u32 = 5_000_000;
 /// The most records whose events wait in a tracer.
 const PORTION: u32 = 10_000;
@@ -58,27 +58,6 @@ pub(crate) enum Lapse {
     Wrong,
 }
 
-/// What one request has done.
-#[derive(Clone, Default)]
-struct Story {
-    facts: Vec<Stated>,
-    /// When it succeeded.
-    answered: Option<Time>,
-    was_published: bool,
-    /// The consumers that got its event.
-    consumers: Vec<(BlockId, String)>,
-    /// When a block got it again, and from which.
-    repeats: Vec<(Time, BlockId, BlockId)>,
-}
-
-#[derive(Clone)]
-struct Stated {
-    at: Time,
-    block: BlockId,
-    fact: FactId,
-    amount: i64,
-}
-
 /// What a monitor has counted at one time.
 #[derive(Clone)]
 struct Report {
@@ -100,14 +79,9 @@ struct Victim {
 #[derive(Clone)]
 struct Effects {
     model: Arc<Model>,
-    stories: BTreeMap<u32, Story>,
-    /// The requests that are open at their loads, by node and span.
-    open: BTreeMap<(NodeId, u32), u32>,
     reports: Vec<Report>,
-    /// The writes so far, by store, key and version. A new primary reports some commits again.
-    written: BTreeSet<(BlockId, Key, u64)>,
-    /// The time and the request of the last such repetition, whose facts are no news either.
-    repeated_commit: Option<(Time, u32)>,
+    log: Log,
+    keeps_stories: bool,
 }
 
 /// Whether the requests that break a claim can be counted.
@@ -166,15 +140,13 @@ impl WatchedSim {
         self.traced(|sim| sim.set_actions(actions))
     }
 
-    fn is_watching(&self) -> bool {
-        !self.watched.is_empty() && self.sim.position() < RECORDS
-    }
-
     fn traced<T>(&mut self, advance: impl FnOnce(&mut dyn Sim) -> T) -> T {
-        if !self.is_watching() {
+        if self.watched.is_empty() {
             return advance(self.sim.as_mut());
         }
-        let tracer = Detail::Effects.tracer();
+        self.effects.keeps_stories &= self.sim.position() < RECORDS;
+        let tracer =
+            if self.effects.keeps_stories { Detail::Effects } else { Detail::Damage }.tracer();
         self.sim.set_tracer(tracer.clone());
         let result = advance(self.sim.as_mut());
 
@@ -198,10 +170,14 @@ impl WatchedSim {
         if horizon > self.sim.now() {
             let drained = until_counted(scenario, &model, horizon, deadline.is_some());
             self.set_actions(drained.setup.actions)?;
-            while self.is_watching()
+            let last_record = self.sim.position().saturating_add(RECORDS);
+            while self.sim.position() < last_record
                 && self.traced(|sim| sim.seek_bounded(horizon, PORTION)) == Ok(false)
             {}
         }
+
+        // The state of a busy run is large, and so are the stories of its victims.
+        drop(self.sim);
         Ok(self.watched.iter().filter_map(|property| self.effects.toll(*property)).collect())
     }
 }
@@ -223,65 +199,24 @@ pub(super) fn until_counted(
 
 impl Effects {
     fn new(model: Arc<Model>) -> Effects {
-        let (stories, open, reports, written, repeated_commit) = Default::default();
-        Effects { model, stories, open, reports, written, repeated_commit }
+        // Only a promise about facts can be broken in more than one way.
+        let keeps_stories = !model.facts.is_empty();
+        Effects { model, reports: Vec::new(), log: Log::default(), keeps_stories }
     }
 
-    fn story(&mut self, request: u32) -> &mut Story {
-        self.stories.entry(request).or_default()
+    fn can_be_late(&self, property: usize) -> bool {
+        use Facts::*;
+        let claim = self.model.promise(PromiseId(property)).map(|promise| &promise.claim);
+        matches!(claim, Some(Claim::Facts(LeadsTo(..) | ExactlyOnce(..) | Equal(..))))
     }
 
     fn add(&mut self, at: Time, node: NodeId, event: Event) {
-        let block = self.model.node_blocks[node.index()];
-        match event {
-            Event::Damaged { property, request, cases } => {
-                self.reports.push(Report { property, at, request, cases });
-            }
-            // Only a promise about facts can be broken in more than one way.
-            _ if self.model.facts.is_empty() => {}
-            Event::Received { span, request: Some(request), source, operation, .. } => match source
-            {
-                Source::Load => _ = self.open.insert((node, span), request),
-                Source::Call { node: caller, attempt: 2.., .. } => {
-                    let caller = self.model.node_blocks[caller.index()];
-                    self.story(request).repeats.push((at, caller, block));
-                }
-                Source::Call { .. } => {}
-                Source::Broker(broker) => {
-                    let story = self.story(request);
-                    let consumer = (block, operation.to_string());
-                    match story.consumers.contains(&consumer) {
-                        true => story.repeats.push((at, broker, block)),
-                        false => story.consumers.push(consumer),
-                    }
-                }
-            },
-            Event::Ended { span, error, .. } => {
-                if let Some(request) = self.open.remove(&(node, span)).filter(|_| error.is_none()) {
-                    self.story(request).answered = Some(at);
-                }
-            }
-            Event::Affected { request, effect, .. } => self.add_effect(at, node, request, effect),
-            _ => {}
-        }
-    }
-
-    fn add_effect(&mut self, at: Time, node: NodeId, request: u32, effect: Effect) {
-        let block = self.model.node_blocks[node.index()];
-        match effect {
-            Effect::Fact { .. } if self.repeated_commit == Some((at, request)) => {}
-            Effect::Fact { name, amount } => {
-                let Some(fact) = self.model.facts.iter().position(|known| *known == name) else {
-                    return;
-                };
-                let stated = Stated { at, block, fact: fact as FactId, amount };
-                self.story(request).facts.push(stated);
-            }
-            Effect::Published { .. } => self.story(request).was_published = true,
-            Effect::Wrote { key, version, .. } if !self.written.insert((block, key, version)) => {
-                self.repeated_commit = Some((at, request));
-            }
-            _ => {}
+        let Event::Damaged { property, request, cases } = event else {
+            return self.log.add(&self.model, at, node, event);
+        };
+        // Without its story, a late effect looks like a lost one. So the count of those is a lower bound in a huge run.
+        if self.keeps_stories || !self.can_be_late(property) {
+            self.reports.push(Report { property, at, request, cases });
         }
     }
 
@@ -290,16 +225,19 @@ impl Effects {
         let claim = &self.model.promise(PromiseId(property))?.claim;
         let reports = || self.reports.iter().filter(|report| report.property == property);
         let mut known = BTreeSet::new();
-        let firsts =
-            reports().filter(|report| report.request.is_none_or(|request| known.insert(request)));
-        let victims = Vec::from_iter(firsts.map(|&Report { at, request, cases, .. }| {
-            let story = request.and_then(|request| self.stories.get(&request));
-            let (at, lapse) = match (claim, story) {
-                (Claim::Facts(facts), Some(story)) => self.lapse(story, *facts, at),
-                _ => (at, Lapse::Wrong),
-            };
-            Victim { request, at, lapse, weight: cases }
-        }));
+        let mut firsts = Vec::from_iter(reports());
+        firsts.retain(|report| report.request.is_none_or(|request| known.insert(request)));
+        let stories = self.log.stories(&known);
+        let victims =
+            Vec::from_iter(firsts.into_iter().map(|&Report { at, request, cases, .. }| {
+                let story = request.and_then(|request| stories.get(&request));
+                let (at, lapse) = match (claim, story) {
+                    (Claim::Facts(facts), Some(story)) => self.lapse(story, *facts, at),
+                    (Claim::Facts(Facts::AtMostOnce(_)), None) => (at, Lapse::Repeated(None)),
+                    _ => (at, Lapse::Wrong),
+                };
+                Victim { request, at, lapse, weight: cases }
+            }));
 
         let worst = victims.iter().min_by_key(|victim| (victim.lapse == Lapse::Late, victim.at))?;
         let kind = std::mem::discriminant(&worst.lapse);
@@ -361,5 +299,30 @@ impl Effects {
         };
         let cause = story.repeats.iter().rfind(is_cause).map(|&(_, from, to)| (from, to));
         Some((again.at, Lapse::Repeated(cause)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::faults::{survey, tests::plan};
+
+    #[test]
+    fn duplicates_are_counted_beyond_the_last_story_and_not_in_copies_of_the_run() {
+        let plan = plan(
+            "load users every 100ms\n  do bank.charge\nexternal bank\n  on charge: work 1s; fact charged
+edge users -> bank timeout=300ms retries=1\npromise charged at most once\n",
+            1,
+        );
+        let run = &plan.baseline()[0];
+        let sim = survey::start(&plan.base, 0).unwrap();
+        let mut watched = WatchedSim::new(sim, &plan.model, vec![1]);
+        watched.seek(Time(3_000_000)).unwrap();
+        watched.sim().fork().seek(Time(6_000_000)).unwrap();
+        watched.effects.keeps_stories = false;
+
+        let tolls = watched.tolls(run, &plan.scenario(&[], run)).unwrap();
+        assert_eq!(tolls[0].requests, plan.survey.parts[0].requests, "all are charged twice");
+        assert_eq!(tolls, run.tolls);
     }
 }

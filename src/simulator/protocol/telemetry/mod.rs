@@ -67,7 +67,9 @@ pub struct Witness {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Detail {
     Nothing,
-    /// Where each request begins, is repeated, is consumed and ends; its effects; and the damage that monitors count.
+    /// What the monitors of promises count.
+    Damage,
+    /// Also the effects of each request, and where it begins, is repeated, is consumed and ends.
     Effects,
     /// Every span too.
     #[default]

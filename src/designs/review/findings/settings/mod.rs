@@ -12,6 +12,7 @@ mod tests;
 use kernel::prose::{self, list_at_most};
 use language::assumptions::{Aspect, Aspects};
 use language::decisions::FindingId;
+use language::editor::assumptions;
 use language::keys::key_name;
 use language::model::{Block, BlockId, Edge, Kind, Model};
 
@@ -103,13 +104,8 @@ impl<'a> Evidence<'a> {
     /// Notes that a written value is a guess, if its statement says so. An import writes such a value where only the
     /// name of a variable suggests it.
     fn note_guess(&mut self, assumed: Aspects, key: &str, subject: &str) {
-        let aspect = match key {
-            key_name::WORKERS | key_name::MAX_CONNECTIONS | key_name::PARTITIONS => Aspect::Workers,
-            key_name::RETRIES => Aspect::Retries,
-            key_name::POOL => Aspect::Pool,
-            _ => return,
-        };
-        if assumed.has(aspect) {
+        let is_guessed = |aspect| assumed.has(aspect) && assumptions::keys(aspect).contains(&key);
+        if [Aspect::Workers, Aspect::Retries, Aspect::Pool].into_iter().any(is_guessed) {
             self.guesses.push(format!("“{key}” of {subject} is as assumed"));
         }
     }

@@ -106,6 +106,15 @@ edge api -> pay timeout=100ms retries=1\npromise charged at most once\n";
 }
 
 #[test]
+fn a_warning_of_the_design_is_listed_as_not_tried() {
+    let design = design().replace("external pay", "  on refund: pay.charge\nexternal pay");
+    let args = ["review", "-", "--seeds=1", "--no-capacity", "--markdown", "--repairs=0"];
+    let (_, markdown, _) = printed(&args, &design);
+    let (_, not_tried) = markdown.split_once("What was not tried").expect(&markdown);
+    assert!(not_tried.contains("never runs, because nothing calls"), "{not_tried}");
+}
+
+#[test]
 fn a_shard_says_that_it_is_incomplete() {
     let markdown = review(&design(), &["--markdown", "--repairs=0", "--shard=1/2"]);
     assert!(

@@ -232,3 +232,19 @@ fn a_run_is_measured_although_a_wipe_resets_counters() {
         assert!(plan.run(&[*story]).unwrap()[0].end > 3_100_000, "{node}");
     }
 }
+
+/// The requests that wait for a worker hold their seats only after the first timeout, and release them after the second.
+#[test]
+fn a_request_that_is_compensated_after_a_long_wait_is_late_and_not_lost() {
+    let plan = plan(
+        "load users every 200ms\n  do trips.book
+service trips workers=16\n  on book: flights.hold undo flights.release; bank.charge
+service flights\n  on hold: fact seat\n  on release: fact seat -1
+service bank\n  on charge: fact paid\npromise seat = paid within 5s\n",
+        1,
+    );
+    let fault = plan.faults.iter().find(|fault| plan.describe(&[**fault]) == "bank down for good");
+    let runs = plan.run(&[*fault.unwrap()]).unwrap();
+    let toll = runs[0].toll(1).unwrap();
+    assert_eq!((toll.lapse, toll.requests), (super::Lapse::Late, 28));
+}

@@ -46,15 +46,23 @@ pub(super) fn unconsumed(
     collect(skipped.into_iter().chain(group).chain(leader).chain(reader))
 }
 
-/// A skipped record is no ordinary lag, so it takes the tick away at once.
-pub(super) fn skipped(
+/// A skipped record is no ordinary lag, so it takes the tick away at once. So does a lag that the group would need
+/// longer to work off than it may take to recover from a fault.
+pub(super) fn doubt(
     edition: &impl Edition,
     audit: &Audit,
     all: &All<impl Edition>,
 ) -> Option<String> {
     let mut behind = unconsumed(edition, audit, all).into_iter();
-    let record = behind.find(|(position, _)| matches!(position, Position::Skipped))?;
-    Some(awaited_consumer(edition, all, record))
+    if let Some(record) = behind.find(|(position, _)| matches!(position, Position::Skipped)) {
+        return Some(awaited_consumer(edition, all, record));
+    }
+
+    let params = edition.rules();
+    let committed = all.disk(params.coordinator()).group.committed.end;
+    let lag = audit.leader.committed.saturating_sub(committed);
+    (params.processing * u64::from(lag) > rebalance(edition))
+        .then(|| format!("the consumer group lags by {}", kernel::prose::count(lag, "record")))
 }
 
 pub(super) fn awaited_consumer(

@@ -69,7 +69,7 @@ common::edition_properties! {
         .only_if(CONSUMERS, |it| it.consumers > 0)
         .assumes(progress::batches_fit)
         .despite(consumers_fail_over)
-        .undecided(progress::skipped);
+        .undecided(progress::doubt);
 
     /// With acks=0 or 1: the leader has every record that the producer is done with
     "weak-acks-lose" from "Apache Kafka: replication": each(missing, awaited_record, |it| it.timeout + it.session)

@@ -9,8 +9,6 @@ use pattern::prelude::*;
 
 /// How many transactions are remembered.
 const REMEMBERED: usize = 16;
-/// A transaction that has ended with a violation is shown while it is among the latest so many.
-const LINGERING: usize = 4;
 
 /// The latest transactions in the order in which they began, each with what is remembered of it.
 #[derive(Clone)]
@@ -68,13 +66,11 @@ impl<K: Copy + PartialEq + Display, T: Default> Recent<K, T> {
     }
 }
 
-/// A violation, or else the oldest open transaction, or else the latest one.
+/// The first violation, which the headline is about too, or else the oldest open transaction, or else the latest one.
 fn most_important(all: &[Picture]) -> Option<usize> {
     let is_broken = |it: &Picture| it.steps.remark.hue == Hue::Violation;
-    let fresh = all.iter().rposition(is_broken).filter(|index| index + LINGERING >= all.len());
     let open = all.iter().position(|it| it.is_open);
-    let worst = all.iter().position(|it| it.is_open && is_broken(it));
-    worst.or(fresh).or(open).or(all.len().checked_sub(1))
+    all.iter().position(is_broken).or(open).or(all.len().checked_sub(1))
 }
 
 /// The state of a step that has not happened.
@@ -121,10 +117,7 @@ pub fn stalled<P: Pattern>(
     pairs: impl IntoIterator<Item = (NodeId, NodeId)>,
 ) -> Option<String> {
     let mut running = pairs.into_iter().filter(|(client, _)| stopped(cluster, *client).is_none());
-    running.find_map(|(client, server)| {
-        let obstacle = obstacle(cluster, client, server)?;
-        Some(format!("{obstacle}, so {} gets no response", cluster.name(client)))
-    })
+    running.find_map(|(client, server)| obstacle(cluster, client, server))
 }
 
 /// The most terms in a list of nodes, of which a cluster can have thousands.
@@ -158,8 +151,8 @@ mod tests {
     }
 
     #[test]
-    fn a_fresh_violation_comes_before_the_oldest_open_transaction_and_the_latest() {
-        assert_eq!(["", "...", ".oo.", "ox..", "x...."].map(shown), ["99", "2", "1", "1", "4"]);
+    fn a_violation_comes_before_the_oldest_open_transaction_and_the_latest() {
+        assert_eq!(["", "...", ".oo.", "ox..", "x...."].map(shown), ["99", "2", "1", "1", "0"]);
     }
 
     #[test]

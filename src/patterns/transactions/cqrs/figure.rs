@@ -3,7 +3,7 @@
 
 use super::shop::{Event, Rows};
 use super::{Cqrs, Message, Node};
-use common::steps::{self, obstacle, stalled};
+use common::steps::{self, obstacle};
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::figure::offsets::{Cell, Offsets, Row};
@@ -226,10 +226,10 @@ fn sentence(it: &Cqrs, all: &All) -> String {
     let stopped = it.readers().find_map(|id| obstacle(all, id, id)).filter(|_| it.follow);
     let behind = it.readers().find(|id| all.disk(*id).rows.last < end);
     let clients = (0..it.clients).map(NodeId).filter(|id| steps::stopped(all, *id).is_none());
-    let is_alone = |id: &NodeId| it.readers().all(|reader| all.is_cut(*id, reader));
-    let alone = clients.clone().filter(is_alone).map(|id| (id, it.writer()));
-    if let Some(sentence) = stalled(all, alone) {
-        return sentence;
+    let is_alone =
+        |id: &NodeId| it.readers().chain([it.writer()]).all(|model| all.is_cut(*id, model));
+    if let Some(client) = clients.clone().find(is_alone) {
+        return format!("{} reaches neither model", all.name(client));
     } else if let Some(obstacle) = { clients }.find_map(|id| obstacle(all, id, it.writer()))
         && cut.is_none()
     {

@@ -37,7 +37,14 @@ impl Illustrator<ThreePhaseCommit> for Phases {
         let id = step.node;
         match step.sent().next().map(|it| *it.1) {
             Some(Message::CanCommit(tid, _)) => {
-                self.0.begin(tid, Past::default(), &|tid, _| !undecided(all, tid).is_empty());
+                // A split decision is never forgotten, so that the figure stays with it.
+                let has_decided =
+                    |tid, commits| all.ids().any(|id| decision(all, id, tid) == Some(commits));
+                let matters = |tid, _: &Past| {
+                    !undecided(all, tid).is_empty()
+                        || has_decided(tid, true) && has_decided(tid, false)
+                };
+                self.0.begin(tid, Past::default(), &matters);
             }
             Some(Message::No(tid)) => self.note(tid, &|past| past.no.insert(id)),
             Some(Message::StateRequest(tid, _)) => self.note(tid, &|past| past.leaders.insert(id)),

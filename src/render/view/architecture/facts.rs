@@ -208,7 +208,7 @@ impl<'a> Meters<'a> {
             Kind::Load => {
                 let success = self.success();
                 let is_silent = success.is_none() || recent.window.ended() == 0;
-                let waiting = level("waiting", gauges.in_flight, true)
+                let waiting = level("in flight", gauges.in_flight, true)
                     .filter(|_| recent.has_overdue() || is_silent && recent.is_stalled());
                 vec![success, waiting, rate, p99]
             }

@@ -17,14 +17,17 @@ use crate::layout::Layout;
 
 const INDENT: &str = "      ";
 
-pub fn print_headline(headline: &Headline, layout: Layout, out: &mut dyn Write) -> io::Result<()> {
-    let colour = match headline.tone {
+pub fn style(tone: Tone) -> Style {
+    match tone {
         Tone::Harm => Style::new().red(),
         Tone::Warning => Style::new().yellow(),
         Tone::Neutral => Style::new(),
         Tone::Good => Style::new().green(),
-    };
-    let lead = layout.styled(&headline.lead, colour.bold());
+    }
+}
+
+pub fn print_headline(headline: &Headline, layout: Layout, out: &mut dyn Write) -> io::Result<()> {
+    let lead = layout.styled(&headline.lead, style(headline.tone).bold());
     layout.hanging("  ", &format!("{lead}{}", headline.detail), out)
 }
 

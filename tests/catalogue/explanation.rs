@@ -5,6 +5,7 @@ use export::design::calls_of;
 use faultline::catalogue::ALL;
 use kernel::record::{EventKind, Loss};
 use kernel::time::Time;
+use observer::Story;
 use review::why::follow::{Choice, Follower};
 use run::Sim;
 use scenario::Scenario;
@@ -30,7 +31,7 @@ fn started(lines: &str) -> (Scenario, Box<dyn Sim>) {
 }
 
 fn events(scenario: &Scenario, sim: &dyn Sim) -> Vec<Event> {
-    explain(scenario, sim, &sim.assess(), &mut Cache::default()).events
+    explain(scenario, sim, &Story::tested(sim, &sim.assess()), &mut Cache::default()).events
 }
 
 fn sentences(lines: &str) -> Vec<String> {
@@ -149,14 +150,19 @@ fn lists_agree_with_the_records_of_every_story() {
 }
 
 #[test]
-fn a_lasting_fault_is_told_with_a_message_that_it_has_lost() {
+fn a_lasting_fault_is_told_with_what_it_has_done() {
     for entry in ALL.iter().filter(|entry| entry.editor.is_none() && is_asked(entry.info.id)) {
         let head = format!("pattern {}\nseed 1", entry.info.id);
         for gesture in gestures::all(&*run(&format!("{head}\nuntil 2s")), None) {
             let lines = format!("{head}\nat 2s {gesture}\nuntil 6s");
             let (scenario, sim) = started(&lines);
             let events = check(&scenario, &*sim, &lines);
-            assert!(events.iter().any(|event| event.kind == Kind::Fault), "{lines}");
+            let is_needless = Story::tested(&*sim, &sim.assess()).faults().is_empty();
+            assert_ne!(
+                events.iter().any(|event| event.kind == Kind::Fault),
+                is_needless,
+                "{lines}"
+            );
 
             // The list of a violation is about what preceded it.
             let mut records = sim
@@ -166,7 +172,7 @@ fn a_lasting_fault_is_told_with_a_message_that_it_has_lost() {
             let has_lost = records.any(|record| {
                 matches!(record.what, EventKind::Lost { why: Loss::Cut | Loss::Down, .. })
             });
-            assert!(!has_lost || events.iter().any(|event| event.kind == Kind::Failure), "{lines}");
+            assert!(!has_lost || events.iter().any(|event| event.kind != Kind::Fault), "{lines}");
         }
     }
 }
@@ -181,38 +187,40 @@ fn the_list_holds_still_while_a_fault_lasts() {
 fn a_broadcast_is_one_sentence_and_so_are_its_responses() {
     let lines = "pattern two-phase-commit participants=2 coordinators=1 request_every=0ms\nnetwork latency=10ms\n\
                  name p0 stock\nname p1 payments\nat 0s input c0 begin a b\n\
-                 at 25ms partition coordinator c0 c1 | stock payments\nuntil 0.1s";
+                 until 0.1s";
     assert_eq!(
         sentences(lines),
         [
             "Client 0 asks the coordinator to run a transaction.",
+            "The coordinator asks stock and payments to prepare T1.",
             "Stock and payments lock their rows and vote Yes on T1.",
-            "Stock and payments are cut off from the others.",
             "The coordinator tells client 0 that the transaction is committed.",
-            "The coordinator tells stock and payments to commit T1, but the messages are lost.",
         ]
     );
 }
 
 #[test]
-fn a_new_leader_is_told_although_a_later_fault_is_the_subject() {
+fn a_later_fault_that_changes_nothing_has_no_step() {
     let said = sentences(
         "pattern raft nodes=5 clients=1 request_every=0ms
 at 0s input c0 demand every=200ms deadline=1s: put x={n}; get x
 at 4s crash n0\nat 9s crash n3\nuntil 16s",
     );
-    assert_eq!(said[..2], ["n0 crashes.", "n2 becomes the leader of term 2."]);
+    assert_eq!(
+        said,
+        [
+            "n0 crashes.",
+            "n1 and n2 start an election for term 2.",
+            "n2 becomes the leader of term 2."
+        ]
+    );
 }
 
 #[test]
-fn many_faults_share_their_places_with_their_repairs() {
+fn of_many_faults_only_the_needed_one_has_a_step() {
     let faults = "at 1s crash n0\nat 1.1s restart n0\nat 2s crash n1\nat 2.1s restart n1\nat 3s crash n2 n3 n4";
     let said = sentences(&format!("pattern raft\nseed 1\n{faults}\nuntil 5s"));
-    assert_eq!(
-        said[..2],
-        ["n0 crashes, and restarts 100 ms later.", "n1 crashes, and restarts 100 ms later."]
-    );
-    assert_eq!((said[2].as_str(), said.len()), ("n2, n3 and n4 crash.", EVENTS_MAX));
+    assert_eq!((said[0].as_str(), said.len()), ("n2, n3 and n4 crash.", 3));
 }
 
 #[test]
@@ -220,8 +228,8 @@ fn a_design_tells_its_fault_the_calls_that_fail_and_the_recovery() {
     let design = "pattern design\nload users open 50/s\n  do api.get\nservice api\n  on get: db.read\n\
                   service db\n  on read: work 1ms\nedge api -> db timeout=50ms\nat 1s crash db\nat 4s restart db\nuntil 9s";
     let said = sentences_of_design(design);
-    let expected = "db crashes. Calls from api to db fail. The success rate falls below 90%. db restarts. \
-                    The success rate recovers.";
+    let expected = "db crashes. Calls from api to db fail. A request from users fails after 51 ms. \
+                    db restarts, and then requests succeed again.";
     assert_eq!(said.join(" "), expected);
 }
 
@@ -271,17 +279,13 @@ fn a_list_does_not_end_on_an_election_that_has_not_helped() {
 }
 
 #[test]
-fn a_second_outage_of_a_design_follows_the_recovery_from_the_first() {
+fn a_second_outage_of_a_design_follows_its_own_fault() {
     let design = "pattern design\nload users open 20/s\n  do write db\nstore db replicas=3 mode=majority\n\
                   edge users -> db timeout=300ms\nat 4s crash db0\nat 10s crash db1\nuntil 18s";
     let said = sentences_of_design(design);
     assert_eq!(
         said[said.len() - 3..],
-        [
-            "The success rate recovers, and 4.6 s later db1 crashes.",
-            "db loses its majority.",
-            "The success rate falls below 90%."
-        ]
+        ["db1 crashes.", "db loses its majority.", "Requests wait, and none succeeds."]
     );
 }
 
@@ -318,23 +322,13 @@ fn actions_and_conditions_accept_the_names_that_sentences_use() {
 }
 
 #[test]
-fn the_reason_is_that_of_the_mode_that_runs() {
-    let reason = |without: &str| {
-        let (scenario, sim) = started(&format!(
-            "pattern rate-limiter clients=1 every=100ms algorithms=none\n{without}at 2s crash r0\nuntil 5s"
-        ));
-        view::narration::reason(&scenario, &*sim, &sim.assess(), None, None, None).unwrap()
+fn the_purpose_of_a_node_is_that_of_the_mode_that_runs() {
+    let purpose = |without: &str| {
+        let (scenario, _) = started(&format!("pattern rate-limiter\n{without}until 1ms"));
+        scenario::sandbox::purpose(&scenario, "r").unwrap()
     };
-    assert!(reason("").contains("fail closed"), "{}", reason(""));
-    assert!(!reason("without fail-closed\n").contains("fail closed"));
-}
-
-#[test]
-fn two_faults_that_harm_nobody_each_have_their_reason() {
-    let (scenario, sim) = started("pattern kraft\nat 4s crash b0\nat 9s crash c0\nuntil 16s");
-    let reason =
-        view::narration::reason(&scenario, &*sim, &sim.assess(), None, None, None).unwrap();
-    assert!(reason.contains("only the broker") && reason.contains("only metadata"), "{reason}");
+    assert!(purpose("").contains("fail closed"), "{}", purpose(""));
+    assert!(!purpose("without fail-closed\n").contains("fail closed"));
 }
 
 #[test]
@@ -347,23 +341,10 @@ fn a_store_without_a_majority_says_so() {
         );
         let scenario = Scenario::parse(&text, ALL).unwrap();
         let (sim, _) = export::verdict::run_to(&scenario, &scenario.end()).unwrap();
-        let design = scenario.architecture();
-        let reason = view::narration::reason(
-            &scenario,
-            &*sim,
-            &sim.assess(),
-            None,
-            design.as_ref(),
-            observer::attribute(&scenario, &*sim).as_ref(),
-        );
-        let list = events(&scenario, &*sim).into_iter().map(|event| event.sentence);
-        Vec::from_iter(list.chain(reason)).join(" ")
+        Vec::from_iter(events(&scenario, &*sim).into_iter().map(|event| event.sentence)).join(" ")
     };
     let said = account("replicas=3");
-    assert!(
-        said.contains("ledger loses its majority") && said.contains("ledger has no majority"),
-        "{said}"
-    );
+    assert!(said.contains("ledger loses its majority"), "{said}");
     assert!(!account("replicas=5").contains("majority"), "{}", account("replicas=5"));
 }
 
@@ -384,13 +365,8 @@ fn the_list_follows_the_request_that_fails() {
 at 0s input c0 demand every=400ms deadline=1s: read
 at 0s input c1 demand every=800ms deadline=1s: write\nat 5s crash k0\nuntil 14s",
     );
-    let lost = list.iter().find(|sentence| sentence.ends_with("but the cache is down.")).unwrap();
-    assert!(lost.starts_with("Client 1 "), "{list:?}");
-}
-
-#[test]
-fn a_late_response_is_not_told_with_the_timely_ones() {
-    let list = sentences("pattern tcc stock=50\nat 3s pause s2\nat 6s resume s2\nuntil 12s");
-    let reserved = list.iter().find(|sentence| sentence.contains("have reserved")).unwrap();
-    assert!(reserved.starts_with("Airline and hotel report"), "{list:?}");
+    assert!(
+        list[1].contains("to delete") && list[2].starts_with("A request from client 1 fails"),
+        "{list:?}"
+    );
 }

@@ -119,7 +119,9 @@ fn the_machine_follows_the_latest_note_or_fault() {
         let text = format!("pattern {lines}\nuntil 4s");
         let sim = run(&text);
         let notes = crate::common::scenario(&text).notes;
-        let role = focus::machine(&*sim, &notes, &[]).expect("it has a machine");
+        let role =
+            focus::machine(&*sim, &notes, &[], &observer::Story::tested(&*sim, &sim.assess()))
+                .expect("it has a machine");
         assert_eq!(roles::names(sim.info(), sim.roles(), role), [expected], "{lines}");
     }
 }

@@ -33,6 +33,7 @@ mod machines;
 mod released;
 mod states;
 mod template;
+mod truth;
 mod undecided;
 
 use std::path::{Path, PathBuf};

@@ -4,8 +4,8 @@
 //! history with what the system holds (`pattern::clients`), by the same rules for all patterns. If m1, m2 and m3 were
 //! acknowledged, and the log is m3 m1 m3, then m2 is lost, m3 is duplicated and m1 is reordered.
 //!
-//! What became of the requests comes from the ledger (`pattern::ledger`). The [`Headline`] puts both together with the
-//! results of the properties, and is the one summary of a run that every surface shows.
+//! What became of the requests comes from the ledger (`pattern::ledger`). The [`Story`] puts both together with the
+//! results of the properties, and every surface prints it, beginning with its [`Headline`].
 //!
 //! Every count is a lower bound: an operation without a response may take effect at any time or never, and of equal
 //! values the most harmless one is assumed. A count of zero is reported only if a harm could have been seen.
@@ -22,8 +22,8 @@ mod items;
 mod outage;
 mod registers;
 mod report;
-mod reruns;
 mod service;
+pub mod story;
 #[cfg(test)]
 mod tests;
 mod totals;
@@ -35,11 +35,11 @@ use pattern::ledger;
 use run::Sim;
 use run::assessment::Assessment;
 
-pub use headline::{Headline, Kind, Title, Tone};
+pub use headline::{Headline, Title};
 pub use outage::Gap;
 pub use report::{Count, Harm, Report};
-pub use reruns::{Reruns, attribute};
 pub use service::Service;
+pub use story::{Kind, Reruns, Story, Tone};
 pub use totals::Totals;
 
 /// What clients have seen up to the cursor; `None` if there is nothing to say. It reads the whole history.

@@ -46,6 +46,10 @@ pub struct Gap {
 }
 
 impl Gap {
+    pub(crate) fn is_of_all_requests(&self) -> bool {
+        self.of == Class::Request
+    }
+
     /// What was not served, in the singular.
     pub(crate) fn noun(&self) -> &'static str {
         match self.of {

@@ -75,8 +75,8 @@ impl Count {
         match (count, self.is_partial) {
             (0, true) => format!("{what}: unknown"),
             (0, false) => format!("no {what}"),
-            (_, true) => format!("at least {count} {what}"),
-            (_, false) => format!("{count} {what}"),
+            (_, true) => format!("at least {} {what}", prose::number(count)),
+            (_, false) => format!("{} {what}", prose::number(count)),
         }
     }
 
@@ -129,15 +129,16 @@ impl Report {
         let mut parts = Vec::new();
         if requests > 0 {
             let result = if self.service.served() == 0 { " without a success" } else { "" };
-            parts.push(format!("{requests} {}{result}", prose::noun(requests, "request")));
+            parts.push(format!("{}{result}", prose::count(requests, "request")));
         }
 
         let outcomes = [(failed, "failed"), (rejected, "rejected"), (degraded, "got a fallback")];
         let occurred = outcomes.into_iter().filter(|(count, _)| *count > 0);
-        parts.extend(occurred.map(|(count, outcome)| format!("{count} {outcome}")));
+        parts
+            .extend(occurred.map(|(count, outcome)| format!("{} {outcome}", prose::number(count))));
         if overdue > 0 {
             let wait = length(self.service.longest_open_wait);
-            parts.push(format!("{overdue} still waiting, for up to {wait}"));
+            parts.push(format!("{} still waiting, for up to {wait}", prose::number(overdue)));
         }
         parts.extend(self.counts.iter().filter(|count| count.count == 0).map(Count::phrase));
 

@@ -53,7 +53,7 @@ pub struct Service {
 /// A backlog that keeps growing, is far behind, or that a fault has stalled.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Backlog {
-    noun: &'static str,
+    pub noun: &'static str,
     pub size: u64,
     growing: bool,
     /// The time since it last shrank.
@@ -61,6 +61,9 @@ pub(crate) struct Backlog {
     /// Of replication: the replica that lacks the most writes, and how many.
     #[serde(skip)]
     pub furthest_replica: Option<(NodeId, u64)>,
+    /// Whether handlers have reported it, unlike the backlog of waiting requests.
+    #[serde(skip)]
+    pub is_of_accepted_work: bool,
 }
 
 impl Service {
@@ -95,7 +98,8 @@ impl Service {
         });
         let requests = Some(ledger.request_backlog())
             .filter(|backlog| is_queueing && overdue_count == 0 && backlog.is_growing(now));
-        let backlogs = requests.into_iter().chain(ledger.backlogs());
+        let accepted = ledger.backlogs().iter().map(|backlog| (backlog, true));
+        let backlogs = requests.map(|backlog| (backlog, false)).into_iter().chain(accepted);
 
         // A later fault does not make the wait for the first election an alarm.
         let late_after = match ledger.last_slow_success() < first_fault {
@@ -118,7 +122,9 @@ impl Service {
             longest_open_wait: longest_open_wait.0,
             longest_gap: outage::longest(ledger, first_fault, now),
             backlogs: backlogs
-                .filter_map(|backlog| Backlog::if_unusual(backlog, has_lasting_fault, now))
+                .filter_map(|(backlog, is_accepted)| {
+                    Backlog::if_unusual(backlog, is_accepted, has_lasting_fault, now)
+                })
                 .collect(),
             overdue_class: overdue().next().map(|request| request.class).filter(is_shared),
             late: ledger
@@ -147,6 +153,7 @@ impl Service {
 impl Backlog {
     fn if_unusual(
         backlog: &pattern::ledger::Backlog,
+        is_of_accepted_work: bool,
         has_lasting_fault: bool,
         now: Time,
     ) -> Option<Backlog> {
@@ -161,6 +168,7 @@ impl Backlog {
             growing,
             stalled_for: stalled_for.0,
             furthest_replica: backlog.furthest_replica(),
+            is_of_accepted_work,
         })
     }
 }

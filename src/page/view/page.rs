@@ -176,6 +176,13 @@ impl Page<'_> {
         Some(menu::menu(&Menu {
             surround: &frame,
             is_watched: self.model.present.is_some(),
+            purpose: of.node().and_then(|node| {
+                let role = pane.session.frame().nodes.get(node.index())?.role;
+                scenario::sandbox::purpose(
+                    scenario,
+                    scenario.info().roles[usize::from(role)].prefix,
+                )
+            }),
             entry: scenario.pattern,
             info: scenario.info(),
             network: scenario.setup.network,

@@ -14,6 +14,7 @@ use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
+use observer::{Reruns, Story};
 use pattern::declare::Outline;
 use run::Sim;
 use view::drawing::colours::Owners;
@@ -173,6 +174,7 @@ fn roll(
     sim.seek(from)?;
     let mut partition = None;
     let mut cache = Cache::default();
+    let mut reruns = Reruns::default();
     let mut arrows_due = from;
     let mut known = sim.position() as usize;
     loop {
@@ -200,11 +202,13 @@ fn roll(
 
         let next = sim.next_at().filter(|at| *at <= to);
         if next.is_none_or(|next| next > arrows_due) {
+            let mut story = Story::of(sim, &results, observer::observe(sim).as_ref());
+            reruns.test(&mut story, sim, u32::MAX);
             show_arrows(
                 animation,
                 &frame,
                 &owners,
-                &explain(excerpt.scenario, sim, &results, &mut cache).events,
+                &explain(excerpt.scenario, sim, &story, &mut cache).events,
             );
             arrows_due = frame.now + Duration(to.since(from).0 / EXPLANATIONS);
         }
@@ -357,7 +361,8 @@ fn bar(out: &mut String, bottom: f64, playback: &PlaybackTime, palette: &Palette
 /// The last moment, for users who prefer reduced motion.
 fn last_moment(excerpt: &Excerpt, machine: &MachineCard, lines: &[EventLine]) -> String {
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let explanation = explain(excerpt.scenario, sim, &sim.assess(), &mut Cache::default());
+    let explanation =
+        explain(excerpt.scenario, sim, &Story::tested(sim, &sim.assess()), &mut Cache::default());
     let mut out =
         svg::stage(excerpt, &explanation, sim.figure(), svg::stage_below(sheet::HEAD), &[]);
     out.extend(machine.layers(sim, palette));

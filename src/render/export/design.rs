@@ -144,9 +144,10 @@ impl<'a> Document<'a> {
         let mut verdicts = assessed_verdicts(&totals::assess(excerpt.scenario, sim), sim.labels());
         let so_far = Scenario { until: excerpt.to(), ..excerpt.scenario.clone() };
         let chain = if verdicts.is_empty() { None } else { why::explain(&so_far, None)? };
-        let listed = chain
-            .is_none()
-            .then(|| explanation::explain(excerpt.scenario, sim, &[], &mut Cache::default()));
+        let listed =
+            chain.is_none().then(|| observer::Story::tested(sim, &sim.assess())).map(|story| {
+                explanation::explain(excerpt.scenario, sim, &story, &mut Cache::default())
+            });
         let follower = Follower::new(excerpt.scenario, sim, Choice::Culprit);
         let harmed = follower.and_then(|follower| follower.finish(sim)).ok();
 
@@ -303,7 +304,7 @@ impl<'a> Document<'a> {
 
 /// The steps of a chain, for a diagram.
 pub fn steps(chain: &Chain) -> Vec<Step> {
-    chain.steps.iter().map(|it| Step { at: it.at, block: it.block, edge: it.edge }).collect()
+    explanation::design::steps(&super::list::of_chain(chain))
 }
 
 /// The calls that a request has made by a time, for a diagram. Of too many, the last successful ones are left out.

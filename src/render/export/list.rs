@@ -1,51 +1,64 @@
 //! The numbered list of a run. For a design with a broken promise it is the chain of causes, which `view` cannot compute.
 
+use observer::Story;
 use review::why::{self, Chain};
 use run::Sim;
 use scenario::Scenario;
-use view::explanation::{Cache, EVENTS_MAX, Event, Explanation, Kind, Place, explain};
-use view::narration::tested_reason;
+use view::explanation::{Cache, Event, Explanation, Kind, Place, explain};
+use view::narration::{reason, tested_reason};
 
 /// How a run has come about.
 pub struct Account {
     pub list: Explanation,
-    /// What an experiment has shown to break a design's promise, as a sentence without a full stop.
+    /// The line below its headline, without a full stop.
     pub reason: Option<String>,
 }
 
-/// The account at the cursor.
-pub fn of_run(scenario: &Scenario, sim: &dyn Sim) -> Account {
-    let results = sim.assess();
-    let is_broken_design =
-        sim.language().is_some() && results.iter().any(|found| found.result.is_broken());
-    let chain = || {
-        let so_far = Scenario { until: sim.now(), ..scenario.clone() };
-        let property = *why::broken(&so_far).ok()?.first()?;
-        why::quick_explanation(&so_far, property).ok()?.map(why::confirmed_chain)
-    };
-    let mut plain = explain(scenario, sim, &results, &mut Cache::default());
+/// The account of a story, which is that of the run at its cursor.
+pub fn of_story(scenario: &Scenario, sim: &dyn Sim, story: &Story) -> Account {
+    let broken = story.broken.as_ref().filter(|_| sim.language().is_some());
     // A run that is too large to be diagnosed still has the list from its metrics.
-    let Some(chain) = is_broken_design.then(chain).flatten() else {
-        return Account { list: plain, reason: None };
-    };
+    let chain = broken.and_then(|broken| {
+        let so_far = Scenario { until: sim.now(), ..scenario.clone() };
+        why::quick_explanation(&so_far, broken.index).ok()?.map(why::confirmed_chain)
+    });
+    with_chain(scenario, sim, story, chain.as_ref())
+}
 
-    // A chain ends with the violation, so a later recovery comes from the metrics.
-    let mut listed = of_chain(&chain);
-    let ended = listed.events.last().map(|event| event.at);
-    let recovery =
-        plain.events.pop().filter(|event| event.kind == Kind::Repair && Some(event.at) > ended);
-    listed.events.extend(recovery.filter(|_| chain.steps.len() < EVENTS_MAX));
-    let steps: Vec<_> = chain.steps.iter().map(|step| step.at).collect();
-    let reason = (!chain.cause.is_empty()).then(|| tested_reason(sim, &chain.cause, &steps));
-    Account { list: listed, reason }
+/// The same with a chain of causes that is known already, or without any.
+pub fn with_chain(
+    scenario: &Scenario,
+    sim: &dyn Sim,
+    story: &Story,
+    chain: Option<&Chain>,
+) -> Account {
+    let mut list = explain(scenario, sim, story, &mut Cache::default());
+    let mut line = reason(story, sim, sim.figure().as_ref());
+    if let Some(chain) = chain {
+        // A chain ends with the violation, so a later recovery is the story's.
+        let ended = chain.steps.last().map(|step| step.at);
+        let recovery =
+            list.events.pop().filter(|event| event.kind == Kind::Repair && Some(event.at) > ended);
+        list = of_chain(chain);
+        list.events.extend(recovery);
+
+        let steps: Vec<_> = chain.steps.iter().map(|step| step.at).collect();
+        if !chain.cause.is_empty() {
+            line = Some(tested_reason(story, sim, &chain.cause, &steps));
+        }
+    }
+    Account { list, reason: line }
 }
 
 pub fn of_chain(chain: &Chain) -> Explanation {
-    let event = |step: &why::Step| Event {
-        at: step.at,
-        kind: Kind::Failure,
-        sentence: format!("{}.", step.text.trim_end_matches('.')),
-        place: Place::Block(step.block, step.edge),
+    let event = |step: &why::Step| {
+        let sentence = kernel::prose::with_full_stop(&step.text);
+        Event::new(
+            step.at,
+            Kind::Failure,
+            sentence,
+            Place::Block { block: step.block, edge: step.edge, node: step.node },
+        )
     };
     Explanation { events: chain.steps.iter().map(event).collect(), bystanders: Vec::new() }
 }

@@ -28,8 +28,11 @@ impl MachineCard {
         let sim = &*excerpt.sim;
         let (info, roles) = (sim.info(), sim.roles());
         let room = (WIDTH - 2.0 * (MARGIN + PADDING.0), f64::INFINITY);
-        let chosen =
-            || focus::machine(sim, &excerpt.notes(), &culprits::verdicts(sim, &sim.assess()));
+        let chosen = || {
+            let results = sim.assess();
+            let story = observer::Story::tested(sim, &results);
+            focus::machine(sim, &excerpt.notes(), &culprits::verdicts(sim, &results), &story)
+        };
         let role = sim.language().is_none().then(chosen).flatten();
         let machine = role.map(|role| {
             Machine::new(info, roles, role, Graph::of(sim, role), room, Heading::Titled)

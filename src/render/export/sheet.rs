@@ -233,11 +233,8 @@ pub(crate) fn notes(excerpt: &Excerpt) -> Vec<Beat> {
 }
 
 pub(crate) fn events(explanation: &Explanation) -> Vec<Beat> {
-    let beat = |event: &Event| Beat {
-        at: event.at,
-        colour: event.kind.colour(),
-        text: event.sentence.clone(),
-    };
+    let beat =
+        |event: &Event| Beat { at: event.at, colour: event.colour(), text: event.sentence.clone() };
     explanation.events.iter().map(beat).collect()
 }
 

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use super::column::Column;
 use super::list::Account;
 use super::{Excerpt, sheet, svg, totals};
-use observer::Headline;
+use observer::{Headline, Story};
 use pattern::architecture::Architecture;
 use pattern::figure::cause::without_cause;
 use scenario::captions;
@@ -20,7 +20,6 @@ use view::drawing::svg::elements;
 use view::drawing::{Colour, Font};
 use view::explanation::{self, Event, Explanation};
 use view::geometry::{Rect, point};
-use view::narration;
 use view::shape::Anchor;
 use view::stage::culprits;
 use view::text::{capital, clock};
@@ -40,9 +39,11 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         None => excerpt.illustrate()?,
     }
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let Account { list: explanation, reason } = super::list::of_run(excerpt.scenario, sim);
+    let story = Story::tested(sim, &totals::assess(excerpt.scenario, sim));
+    let Account { list: explanation, reason } =
+        super::list::of_story(excerpt.scenario, sim, &story);
 
-    let head = head(excerpt, design.as_ref(), reason);
+    let head = head(excerpt, &story, reason);
     let area =
         Rect { left: 0.0, top: head.bottom + 14.0, right: SIZE.0, bottom: SIZE.1 - LIST - 12.0 };
     let stage = match &design {
@@ -63,7 +64,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// The pattern and the time, the headline, the line that says why, and the latest note of a user.
-fn head(excerpt: &Excerpt, design: Option<&Architecture>, tested: Option<String>) -> Column {
+fn head(excerpt: &Excerpt, story: &Story, reason: Option<String>) -> Column {
     let (sim, small) = (&*excerpt.sim, Font::plain(13.0));
     let mut head = Column { left: MARGIN, right: SIZE.0 - MARGIN, ..Column::below(10.0) };
     head.write(
@@ -74,8 +75,7 @@ fn head(excerpt: &Excerpt, design: Option<&Architecture>, tested: Option<String>
     let now = small.write(&clock(sim.now()), point(head.right, head.bottom), Colour::Quiet);
     head.drawn.push(now.anchored(Anchor::End).into());
 
-    let results = totals::assess(excerpt.scenario, sim);
-    let Headline { title, tone, .. } = Headline::of(sim, &results, observer::observe(sim).as_ref());
+    let Headline { title, tone, .. } = story.headline(sim, sim.labels());
     head.bottom += 4.0;
     head.write(&format!("{}.", title.sentence), Font::bold(20.0), sheet::colour_of(tone));
     if !title.verdict.is_empty() {
@@ -85,17 +85,6 @@ fn head(excerpt: &Excerpt, design: Option<&Architecture>, tested: Option<String>
     // A caption that still holds takes the second line, as on the page.
     let is_told = sim.now() < captions::own_run_from(excerpt.scenario);
     let note = excerpt.notes().into_iter().rfind(|note| note.at <= sim.now());
-    let reason = tested.or_else(|| {
-        let (figure, attribution) = (sim.figure(), observer::attribute(excerpt.scenario, sim));
-        narration::reason(
-            excerpt.scenario,
-            sim,
-            &results,
-            figure.as_ref(),
-            design,
-            attribution.as_ref(),
-        )
-    });
     let lines = match note {
         Some(caption) if is_told => vec![caption.text],
         note => reason.into_iter().chain(note.map(|note| format!("Note: {}", note.text))).collect(),
@@ -150,7 +139,7 @@ fn list(events: &[Event]) -> Column {
             (left + 26.0, left + width - 8.0, SIZE.1 - LIST - 8.0);
         list.drawn.extend(number(
             index + 1,
-            event.kind.colour(),
+            event.colour(),
             point(left + 10.0, list.bottom + 13.0),
         ));
         list.write(&event.sentence, Font::plain(12.5), Colour::Ink);

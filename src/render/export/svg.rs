@@ -12,7 +12,7 @@ use super::sheet::{self, Beat, MARGIN, Still, WIDTH, write_still};
 use super::verdict::WholeRun;
 use super::{Excerpt, moment};
 use kernel::time::Time;
-use observer::Headline;
+use observer::Story;
 use pattern::figure::Figure;
 use run::Sim;
 use view::cluster::svg::picture;
@@ -69,11 +69,12 @@ pub(crate) fn still(
 
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
     let results = sim.assess();
-    let explanation = explain(excerpt.scenario, sim, &results, &mut Cache::default());
+    let story = Story::tested(sim, &results);
+    let explanation = explain(excerpt.scenario, sim, &story, &mut Cache::default());
     let history = history(excerpt, &explanation, &notes);
     let headline = match sim.now() == whole.until {
         true => whole.headline.clone(),
-        false => Headline::of(sim, &results, observer::observe(sim).as_ref()),
+        false => story.headline(sim, sim.labels()),
     };
     let head = sheet::head(excerpt, title, Some(whole).filter(|_| whole.headline != headline));
     let banner = sheet::headline(&headline, head.bottom);

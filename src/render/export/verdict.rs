@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::{Excerpt, moment, totals};
 use kernel::prose;
 use kernel::time::{Duration, Time};
-use observer::{Headline, Report};
+use observer::{Headline, Report, Story};
 use pattern::labels::Labels;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
@@ -129,7 +129,7 @@ pub fn headline(
     report: Option<&Report>,
 ) -> Headline {
     let labels = Labels::given(sim.names(), &scenario.given_names);
-    Headline::labelled(sim, &totals::qualified(scenario, results.to_vec()), report, &labels)
+    Story::of(sim, &totals::qualified(scenario, results.to_vec()), report).headline(sim, &labels)
 }
 
 /// For how long a property has been blocked, and under which faults: `for 8 s, while n0 is down`.

@@ -74,6 +74,8 @@ pub enum Counted {
     Available(NodeId),
     /// Damage to data at a node.
     Damage(NodeId, &'static Damage),
+    /// How often the promise with this index among the properties was broken by damage. The first part has these.
+    Violations(usize),
     /// The calls along an asynchronous edge that have failed or are overdue. No user's request shows them.
     UnsuccessfulAsyncCalls,
     /// The microseconds that the slowest event along an edge took until it was processed.

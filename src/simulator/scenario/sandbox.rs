@@ -3,7 +3,7 @@
 //! The live run, `#raft/live`, has steady traffic, no faults and no captions, and invites a drag. `#raft/sandbox` is a
 //! released address, and opens a run without traffic. A fenced `sandbox` block in the pattern's document declares both.
 //! Without controls in it, the page derives some from the pattern's inputs and parameters. The block also has the
-//! pattern's sentences, which `view::explanation` reads. `src/patterns/README.md` describes the lines.
+//! pattern's sentences, which `observer::story` reads. `src/patterns/README.md` describes the lines.
 //!
 //! ```text
 //! request Write: c0 put x=#
@@ -104,6 +104,14 @@ impl Declaration {
     }
 
     pub fn in_document(document: &str) -> Declaration {
+        // The page asks several times in a frame, and nearly all documents simply end with the block.
+        let last = document
+            .trim_end()
+            .strip_suffix("\n```")
+            .and_then(|rest| rest.rsplit_once("\n```sandbox\n"));
+        if let Some((_, text)) = last.filter(|(_, text)| !text.contains("```")) {
+            return Declaration(text.into());
+        }
         let mut fences = commonmark::fences(document).into_iter();
         Declaration(
             fences.find(|fence| fence.language() == ID).map(|fence| fence.text).unwrap_or_default(),
@@ -146,6 +154,15 @@ pub fn holds(condition: &str, scenario: &Scenario) -> bool {
     condition.split_once('=').is_none_or(|(key, values)| {
         let value = param(scenario, key).map(|(_, value)| value.to_string());
         values.split(',').any(|wanted| Some(wanted) == value.as_deref())
+    })
+}
+
+/// What the pattern needs the nodes with a prefix for, in the scenario's mode, as a clause.
+pub fn purpose(scenario: &Scenario, prefix: &str) -> Option<String> {
+    Declaration::of(scenario.pattern).lines("role").find_map(|line| {
+        let (head, clause) = line.split_once(" => ")?;
+        let (role, condition) = split_condition(head);
+        (role == prefix && holds(condition, scenario)).then(|| clause.into())
     })
 }
 

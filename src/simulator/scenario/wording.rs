@@ -1,18 +1,22 @@
 //! Matches the rules by which a pattern puts its printed texts into sentences: `Commit {txn} => {from} commits {txn}`.
 
-/// The sentence of the first rule whose left side matches a text.
-pub fn reworded<'a>(mut rules: impl Iterator<Item = &'a str>, text: &str) -> Option<String> {
-    rules.find_map(|rule| {
-        let (pattern, template) = rule.split_once(" => ")?;
-        let values = captures(pattern, text)?.into_iter();
-        Some(values.fold(template.into(), |sentence: String, (field, value)| {
-            sentence.replace(&format!("{{{field}}}"), &value)
-        }))
-    })
+/// A template with values in its fields. `{is|are}` agrees with the number of subjects.
+pub fn fill(template: &str, subjects: usize, value: &dyn Fn(&str) -> Option<String>) -> String {
+    let mut sentence = String::new();
+    let mut rest = template;
+    while let Some((before, field, after)) = next_field(rest) {
+        sentence += before;
+        sentence += &match field.split_once('|') {
+            Some((one, several)) => kernel::prose::agree(subjects, one, several).into(),
+            None => value(field).unwrap_or_else(|| field.into()),
+        };
+        rest = after;
+    }
+    sentence + rest
 }
 
 /// The text before the first braces, in them, and after them.
-pub fn next_field(text: &str) -> Option<(&str, &str, &str)> {
+fn next_field(text: &str) -> Option<(&str, &str, &str)> {
     let (before, rest) = text.split_once('}')?;
     let (before, field) = before.rsplit_once('{')?;
     Some((before, field, rest))

@@ -182,7 +182,7 @@ fn lasting_faults_are_told_briefly() {
          cut n0>n2 n1>n2 => 2 links are cut
          link n0>n1 loss=5% => the link from n0 to n1 loses messages
          link n0>n1 loss=5%; link n0>n1 loss=0% =>
-         link n0>n1 latency=700ms => the link from n0 to n1 has a latency of 700ms
+         link n0>n1 latency=700ms => the link from n0 to n1 has a latency of 700 ms
          link n0>n1 latency=700ms; link n0>n1 latency=5ms =>
          swizzle n0 n1 over 9s => the messages of n0 and n1 are held at random
          swizzle n0 n1 over 1s =>",
@@ -194,10 +194,10 @@ fn a_partition_that_widens_is_told_once() {
     let told = |second: &str| {
         let first = "bully nodes=5; at 1s partition n0 | n1 n2 n3 n4";
         let sim = after_five_seconds(&format!("{first}; at 2s partition {second}"));
-        faults::in_words(&*sim, &faults::of(&*sim)).unwrap()
+        faults::injected::describe(&*sim, &faults::injected::injected(&*sim), &|_| false)
     };
     assert_eq!(told("n0 n1 | n2 n3 n4"), "n0 and n1 are cut off");
-    assert_eq!(told("n1 n2 | n0 n3 n4"), "n0 was cut off and n1 and n2 were cut off");
+    assert_eq!(told("n1 n2 | n0 n3 n4"), "n0 was cut off for 1 s, and n1 and n2 are cut off");
 }
 
 #[test]

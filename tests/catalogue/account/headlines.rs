@@ -12,7 +12,7 @@ fn headline(lines: &str) -> Headline {
 fn a_limitation_that_is_over_has_its_duration() {
     // The registry has w2 as dead from 6 s to 9 s.
     let title = headline("heartbeat misses=4\nat 4s cut w2-r0\nat 8s heal\nuntil 14s").title;
-    assert!(title.sentence.starts_with("For about 3 s, worker 2 "), "{title:?}");
+    assert!(title.sentence == "Worker 2 was wrongly declared dead for about 3 s", "{title:?}");
 }
 
 #[test]
@@ -20,14 +20,14 @@ fn a_fenced_broker_has_the_time_for_which_it_served() {
     let title = headline("kraft\nat 3.5s partition b1 | c0 c1 c2\nat 7.5s heal\nuntil 15s").title;
     assert_eq!(
         title.sentence,
-        "For about 3 s, broker 1 kept serving the consumer after it was fenced"
+        "Broker 1 kept serving the consumer for about 3 s after it was fenced"
     );
 }
 
 #[test]
 fn replication_lag_names_the_replica() {
     let title = headline("session\nat 5s cut p0-r0\nuntil 14s").title;
-    assert!(title.sentence.ends_with("replication to replica 0 lags by 16 writes"), "{title:?}");
+    assert!(title.sentence.ends_with("replica 0 lags by 16 writes"), "{title:?}");
 
     let title = headline("replication\nat 5s crash n0\nuntil 15s").title;
     assert!(!title.sentence.contains("lags"), "{title:?}");
@@ -70,16 +70,16 @@ fn a_failover_has_its_time_if_the_fault_has_struck_the_leader() {
     let title = |lines: &str| headline(lines).title.sentence;
     assert_eq!(
         title("split-brain\nat 4s partition n0 n1 | n2 n3 n4\nat 10s heal\nuntil 16s"),
-        "1 of 40 requests failed, and n2 needed 348 ms to take over"
+        "n2 took over as the primary after 348 ms, and 1 of 40 requests failed"
     );
     let without_leader = "split-brain\nat 4s partition n3 n4 | n0 n1 n2\nuntil 16s";
-    assert!(!title(without_leader).contains("take over"), "{}", title(without_leader));
+    assert!(!title(without_leader).contains("took over"), "{}", title(without_leader));
 }
 
 #[test]
-fn a_few_long_waits_are_not_told_as_a_mean() {
+fn a_failover_that_fails_no_request_says_so() {
     let title = headline("replication\nat 5s crash n0\nuntil 15s").title;
-    assert_eq!(title.sentence, "30 requests succeeded, but the slowest took 393 ms");
+    assert_eq!(title.sentence, "n1 took over as the primary after 644 ms; 30 requests succeeded");
 }
 
 #[test]

@@ -62,13 +62,13 @@ pub fn objections(
     headline: &Headline,
     experience: &Experience,
     harm: &Harm,
-    has_fault: bool,
+    (has_fault, is_limited): (bool, bool),
 ) -> Vec<String> {
     let claims = Claims::of(&headline.to_string(), experience.end);
     let mut judge = Judge { claims: &claims, experience, harm, objections: Vec::new() };
 
     let is_alarm = headline.tone <= Tone::Warning;
-    judge.require(is_alarm || harm.is_none(), "it raises no alarm");
+    judge.require(is_alarm || harm.is_none() || is_limited, "it raises no alarm");
     judge.require(claims.lost == 0 || headline.kind == Kind::Data, "a loss does not lead");
     if !has_fault && harm.is_none() && experience.count(DEBATABLE) == 0 {
         // Some protocols have stale reads or a known limitation without any fault, which the oracle cannot see.

@@ -69,7 +69,9 @@ impl DragTrial {
     fn judge(&self, patience: Duration) -> Result<(), String> {
         let DragTrial { lines, experience, headline, has_fault } = self;
         let harm = Harm::of(experience, patience);
-        let objections = objections(headline, experience, &harm, *has_fault);
+        // A limiter is there to reject requests.
+        let is_limited = lines.contains("pattern rate-limiter") && !has_fault;
+        let objections = objections(headline, experience, &harm, (*has_fault, is_limited));
 
         let report = format!(
             "{lines:?}\n  {harm:?}\n  {:?}, {:?}: {headline}",

@@ -100,7 +100,7 @@ fn a_run_in_a_terminal_is_its_numbered_list_and_the_headline_of_check() {
     let told = in_terminal(&["run", link.trim()]);
     let checked = in_terminal(&["check", link.trim()]);
     assert!(told.contains(checked.lines().nth(1).unwrap()), "{told}");
-    assert!(told.contains(" n1 crashes.\n") && told.contains("✗ election-safety"), "{told}");
+    assert!(told.contains(" n1 crashes") && told.contains("✗ election-safety"), "{told}");
     assert!(!in_terminal(&["run", link.trim(), "--until=0.35s"]).contains("crashes"));
 
     let events = out(&["run", link.trim(), "--until=1ms"], "");
@@ -135,7 +135,7 @@ fn a_recovery_is_told_when_it_happens_however_long_the_run_is() {
         in_terminal(&["run", out(&["link", "-"], &design).trim()])
     };
     let recoveries = |text: String| {
-        let endings = ["s  The success rate recovers.", "s  New requests are no longer delayed."];
+        let endings = ["api restarts, and then requests succeed again."];
         let lines = text.lines().filter(|line| endings.iter().any(|ending| line.ends_with(ending)));
         Vec::from_iter(lines.map(|line| line[5..].trim().to_string()))
     };
@@ -147,8 +147,5 @@ fn a_recovery_is_told_when_it_happens_however_long_the_run_is() {
     assert_eq!(recoveries(told("open 10/s", "at 2s input api errors 50%", "9s")), [""; 0]);
 
     let late = told("closed 3", outage, "45s");
-    assert!(
-        late.contains("32.100 s  The success rate recovers") && late.contains(", now over"),
-        "{late}"
-    );
+    assert!(late.contains("s  Requests succeed again") && late.contains(", now over"), "{late}");
 }

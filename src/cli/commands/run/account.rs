@@ -4,7 +4,9 @@ use std::io::{self, Write};
 use std::rc::Rc;
 
 use console::Style;
+use export::list::Account;
 use kernel::time::Time;
+use observer::{Headline, Story};
 use operations::verdicts::{self, Wording};
 use run::Sim;
 use run::assessment::PropertyResult;
@@ -38,7 +40,9 @@ pub fn print(
         },
     );
     let explained = replay.as_deref().unwrap_or(sim);
-    let events = export::list::of_run(scenario, explained).list.events;
+    let story = Story::tested(explained, &explained.assess());
+    let Account { list, reason } = export::list::of_story(scenario, explained, &story);
+    let events = list.events;
 
     print_heading(scenario, layout, out)?;
     let width = text::clock(sim.now()).chars().count();
@@ -60,7 +64,19 @@ pub fn print(
     notes.try_for_each(|(at, words)| print_line("", at, &words, Style::new().italic()))?;
     print_line("", sim.now(), &text::capital(&format!("{last_step}.")), Style::new())?;
     writeln!(out)?;
-    print_outcome(scenario, sim, layout, out)?;
+    // The headline of `check` has no result of the pattern's own, and no cause.
+    let is_current = explained.now() == sim.now();
+    if is_current && story.result.is_some() {
+        let Headline { title, tone, .. } = story.headline(explained, sim.labels());
+        layout.hanging(
+            "  ",
+            &layout.styled(&shown(&title.sentence), verdict::style(tone).bold()),
+            out,
+        )?;
+    }
+    let cause = reason.filter(|_| is_current && !story.attribution.faults.is_empty());
+    let cause = cause.map(|cause| shown(&sim.labels().sentence(&cause)).to_string());
+    print_outcome(scenario, sim, cause, layout, out)?;
 
     let mut hints = Vec::new();
     if explained.now() < sim.now() {
@@ -88,7 +104,7 @@ fn print_heading(scenario: &Scenario, layout: Layout, out: &mut dyn Write) -> io
 
 fn style(kind: Kind) -> Style {
     match kind {
-        Kind::Failure => Style::new().red(),
+        Kind::Failure | Kind::Harm => Style::new().red(),
         Kind::Fault => Style::new().yellow(),
         Kind::Repair => Style::new().green(),
         Kind::Protocol => Style::new(),
@@ -121,6 +137,7 @@ fn notes(scenario: &Scenario, sim: &dyn Sim) -> Vec<(Time, String)> {
 fn print_outcome(
     scenario: &Scenario,
     sim: &dyn Sim,
+    cause: Option<String>,
     layout: Layout,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -130,6 +147,7 @@ fn print_outcome(
     let mut headline = verdicts::headline(scenario, sim, &results, observer::observe(sim).as_ref());
     [&mut headline.lead, &mut headline.detail].into_iter().for_each(relabel);
     verdict::print_headline(&headline, layout, out)?;
+    cause.iter().try_for_each(|cause| layout.hanging("  ", cause, out))?;
 
     for property in &results {
         if property.result.is_broken() || property.result == PropertyResult::Pending {

@@ -48,6 +48,10 @@ impl Tally {
         }
     }
 
+    pub fn total(&self) -> u64 {
+        self.0.iter().map(|count| count.total).sum()
+    }
+
     fn total_of(&mut self, new: Count) -> &mut u64 {
         let known =
             self.0.iter().position(|count| (count.kind, count.block) == (new.kind, new.block));

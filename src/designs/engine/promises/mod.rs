@@ -27,7 +27,7 @@ use kernel::time::Time;
 use kernel::verdicts::Verdict;
 use pattern::declare::{Check, Cluster, Property};
 use pattern::scope::Scope;
-use pattern::statistics::{Damage, Statistics};
+use pattern::statistics::{self, Counted, Damage, Statistics};
 use pattern::telemetry::{self, Event, Witness};
 use pattern::tracing::Tracer;
 
@@ -331,6 +331,11 @@ impl Audit {
             self.broken.iter().map(|broken| &self.monitors[broken.index].tally.0),
             parts,
         );
+        for Broken { index, .. } in &self.broken {
+            let total = self.monitors[*index].tally.0.total();
+            // The first property is the recovery, which no monitor checks.
+            statistics::count(&mut parts[0], Counted::Violations(index + 1), total);
+        }
     }
 
     /// Collects what an event has done. The facts of a commit become facts like any other.

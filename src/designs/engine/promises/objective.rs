@@ -142,6 +142,7 @@ impl ErrorBudget {
             (Some(within), false) => format!("timed out or took longer than {within}"),
             (None, _) => "did not succeed".into(),
         };
+        let [misses, requests] = [misses, requests].map(kernel::prose::number);
         format!("{misses} of {requests} requests from {load}{window} {what}")
     }
 

@@ -1,14 +1,14 @@
-//! The account of a pane's run at its cursor: the headline, and the observer's report behind it.
+//! The account of a pane's run at its cursor: its story, the headline, and the observer's report behind them.
 //!
-//! It is renewed with the panels. The observer reads the whole history, so while the cursor moves it gets only a share of
-//! the time, and the headline uses its last report. At rest the account is exact.
+//! It is renewed with the panels. The observer reads the whole history and reruns it, so while the cursor moves it gets only a
+//! share of the time, and the story keeps its last report and cause. At rest the account is exact.
 
 #[cfg(test)]
 mod tests;
 mod update;
 
 use kernel::time::Time;
-use observer::Report;
+use observer::{Report, Reruns, Story};
 use pattern::ledger::Series;
 
 pub use observer::{Headline, Title, Tone};
@@ -17,12 +17,17 @@ pub use observer::{Headline, Title, Tone};
 #[derive(Default)]
 pub struct Account {
     /// `None` while the cursor is on its way to a distant time.
+    pub story: Option<Story>,
     pub headline: Option<Headline>,
     pub report: Option<Report>,
     /// What has become of the requests, over time. It is as old as the report.
     pub requests: Series,
-    /// Where the report was made.
+    /// Where the story and the report were made.
+    told: Option<Cursor>,
     observed: Option<Cursor>,
+    reruns: Reruns,
+    /// Whether the reruns have reached the cursor of the report.
+    is_tested: bool,
     /// The wall time before which a moving cursor gets no new report.
     next_report_ms: f64,
 }

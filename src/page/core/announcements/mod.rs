@@ -13,4 +13,6 @@ pub struct Announced {
     pub at_ms: f64,
     /// Its text.
     pub words: String,
+    /// The last story whose headline was announced.
+    pub story: Option<observer::Story>,
 }

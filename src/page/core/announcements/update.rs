@@ -1,6 +1,7 @@
 //! Announces interesting moments to screen readers while the run plays.
 
 use crate::model::Model;
+use observer::Tone;
 use view::narration::Narrator;
 use view::summary::is_announced;
 use view::{text, timeline};
@@ -28,6 +29,9 @@ impl Model {
             return false;
         }
         announced.position = position;
+        if self.announce_result(stamp_ms) {
+            return true;
+        }
         let moments = self.panes.active().timeline.moments();
         let since = moments.partition_point(|it| it.record < from);
         let until = moments.partition_point(|it| it.record < position);
@@ -60,5 +64,22 @@ impl Model {
             format!("{}: {before}{}", text::clock(last.at), texts.join("; "));
         self.panels.announced.at_ms = stamp_ms;
         true
+    }
+
+    /// Reads out the headline when a fault has given the run a new result, but not when only its numbers change.
+    fn announce_result(&mut self, stamp_ms: f64) -> bool {
+        let (account, announced) = (&self.panes.active().account, &mut self.panels.announced);
+        let Some((story, headline)) = account.story.as_ref().zip(account.headline.as_ref()) else {
+            return false;
+        };
+        let has_news = !story.attribution.faults.is_empty()
+            && (story.result.is_some() || story.tone < Tone::Neutral)
+            && announced.story.as_ref().is_none_or(|known| !known.is_like(story));
+        if has_news {
+            announced.story = Some(story.clone());
+            announced.words = format!("{}: {}", text::clock(story.now), headline.title.sentence);
+            announced.at_ms = stamp_ms;
+        }
+        has_news
     }
 }

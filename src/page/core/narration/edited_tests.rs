@@ -178,10 +178,7 @@ fn the_users_own_run_is_narrated() {
 
     let slides = slides(&mut model);
     assert!(slides.iter().any(|slide| slide.ends_with(". Participant 1 is cut off")), "{slides:?}");
-    assert!(
-        slides.last().unwrap().starts_with("Participant 1 can neither commit nor abort"),
-        "{slides:?}"
-    );
+    assert!(slides.last().unwrap().starts_with("Because participant 1 is cut off"), "{slides:?}");
 }
 
 #[test]

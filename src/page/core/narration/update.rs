@@ -17,7 +17,9 @@ impl Model {
     /// Updates the captions; true if the page has to be rendered.
     pub fn narrate(&mut self) -> bool {
         let playing_ms = self.playback.playing.then_some(self.framed_ms);
-        let mut changed = self.follow_race();
+        let mut changed = self.has_stale_account();
+        self.ensure_accounts();
+        changed |= self.follow_race();
         if changed {
             self.panes.iter_mut().for_each(Pane::follow);
         }
@@ -106,7 +108,10 @@ impl Pane {
         }
         if caption.source == Source::Live {
             caption.text = self.tested_reason().unwrap_or_else(|| {
-                self.narration.live.sentence(&mut self.session, playing_ms).into()
+                self.narration
+                    .live
+                    .sentence(&mut self.session, self.account.story.as_ref(), playing_ms)
+                    .into()
             });
         } else {
             self.narration.live = Live::default();
@@ -127,7 +132,8 @@ impl Pane {
         let chain = self.chain.as_ref().filter(|chain| !chain.cause.is_empty())?;
         let result = self.session.assessments().get(chain.property)?.result;
         let steps: Vec<Time> = chain.steps.iter().map(|step| step.at).collect();
-        result.is_broken().then(|| tested_reason(self.session.sim(), &chain.cause, &steps))
+        let story = self.account.story.as_ref()?;
+        result.is_broken().then(|| tested_reason(story, self.session.run(), &chain.cause, &steps))
     }
 
     /// The caption without a live sentence; `None` if no story is told at the cursor.

@@ -78,7 +78,8 @@ impl Pane {
         let of_selected = of_selected.map(|role| machine_of(sim.info(), *role));
         let wanted = chosen.into_iter().chain(of_selected).find(|role| roles.contains(role));
         wanted.or_else(|| {
-            focus::machine(sim, &self.session.scenario().notes, &self.session.verdicts())
+            let story = self.account.story.as_ref()?;
+            focus::machine(sim, &self.session.scenario().notes, &self.session.verdicts(), story)
         })
     }
 

@@ -1,11 +1,12 @@
 //! The slides of a run that no story tells: its numbered list, and then the sentence that says how it has ended.
 
+use export::list::Account;
 use kernel::time::{Duration, Time};
+use observer::Story;
 use review::why::Chain;
 use run::Sim;
 use scenario::{Note, Scenario};
-use view::explanation::{Cache, Explanation, explain};
-use view::narration;
+use view::explanation::Explanation;
 
 /// The most records that are computed beyond the cursor, because that blocks the page.
 const RECORDS: u32 = 262_144;
@@ -36,18 +37,7 @@ pub(crate) fn ending(
     let mut copy = sim.fork();
     let _ = copy.seek_bounded(scenario.until - Duration::millis(1), RECORDS);
 
-    let (sim, results) = (&*copy, copy.assess());
-    let design = scenario.architecture();
-    let (figure, attribution) = (sim.figure(), observer::attribute(scenario, sim));
-    let reason = narration::reason(
-        scenario,
-        sim,
-        &results,
-        figure.as_ref(),
-        design.as_ref(),
-        attribution.as_ref(),
-    );
-    let last = reason.map(|text| Note { at: sim.now(), node: None, text });
-    let listed = || explain(scenario, sim, &results, &mut Cache::default());
-    (chain.map_or_else(listed, export::list::of_chain), last)
+    let story = Story::tested(&*copy, &copy.assess());
+    let Account { list, reason } = export::list::with_chain(scenario, &*copy, &story, chain);
+    (list, reason.map(|text| Note { at: copy.now(), node: None, text }))
 }

@@ -64,10 +64,10 @@ struct List {
 
 impl MemoView for List {
     fn view(&self) -> Html {
-        let item = |(index, Event { at, kind, sentence, .. }): (usize, &Event)| {
+        let item = |(index, event @ Event { at, sentence, .. }): (usize, &Event)| {
             let onclick = self.run.reform(move |_| Command::Stage(StageCommand::VisitEvent(index)));
             html! {
-                <li class={classes!(kind.colour().name(), (index >= self.reached).then_some("upcoming"))}>
+                <li class={classes!(event.colour().name(), (index >= self.reached).then_some("upcoming"))}>
                     <button type="button" title={format!("Go to {}", clock(*at))} {onclick}>
                         <b>{ for self.is_numbered.then_some(index + 1) }</b>{ " " }<span>{ sentence }</span>
                     </button>

@@ -63,10 +63,12 @@ pub enum Subject {
 pub struct Step {
     /// When it began.
     pub at: Time,
-    /// The index of its block.
-    pub block: usize,
+    /// The index of its block, if it names one.
+    pub block: Option<usize>,
     /// The index of its edge.
     pub edge: Option<usize>,
+    /// The node that it is about, which matters where a block has several cards.
+    pub node: Option<NodeId>,
 }
 
 /// What a diagram shows besides the metrics.
@@ -372,6 +374,15 @@ impl Scene<'_> {
     }
 
     /// A block that is in several regions has its marks on its first card.
+    fn card_of(&self, step: &Step) -> Option<usize> {
+        let cards = || self.plan.cards.iter();
+        let of_node =
+            step.node.and_then(|node| cards().position(|card| card.nodes.contains(&node)));
+        of_node.or_else(|| {
+            cards().position(|card| step.block.is_some_and(|block| card.blocks.contains(&block)))
+        })
+    }
+
     fn is_first_card(&self, card: usize, block: usize) -> bool {
         self.plan.cards.iter().position(|card| card.blocks.contains(&block)) == Some(card)
     }
@@ -399,7 +410,7 @@ impl Scene<'_> {
         }
         // The room of one badge keeps two series from reading as one.
         let mut gap = if steps.is_empty() { 0.0 } else { Series::Steps.width(1) };
-        for (number, _) in self.steps().filter(|(_, step)| self.is_first_card(card, step.block)) {
+        for (number, _) in self.steps().filter(|(_, step)| self.card_of(step) == Some(card)) {
             add(
                 Series::Causes,
                 number,

@@ -76,7 +76,7 @@ pub fn place(layout: &Layout, events: &[Event], reserved: &[Rect]) -> Vec<Mark> 
         let mut add = |spots: Vec<Point>, arrow, taken: &mut Vec<Rect>| {
             let Some(disc) = least_covered(&spots, stage, taken, &marks) else { return };
             taken.push(disc.grown(1.0));
-            marks.push(Mark { number, colour: event.kind.colour(), disc, arrow, name: None });
+            marks.push(Mark { number, colour: event.colour(), disc, arrow, name: None });
         };
         match &event.place {
             Place::Arrows(arrows) => {
@@ -100,7 +100,7 @@ pub fn place(layout: &Layout, events: &[Event], reserved: &[Rect]) -> Vec<Mark> 
                 None,
                 &mut taken,
             ),
-            Place::Block(..) | Place::Nowhere => {}
+            Place::Block { .. } | Place::Nowhere => {}
         }
     }
 

@@ -48,7 +48,11 @@ pub fn line(Mark { arrow, colour, .. }: &Mark) -> Vec<Layer> {
         shaft.push(head.filled(*colour).stroked(*colour, 1.0).into());
     }
     let mut layers = vec![Layer::new("shaft", shaft)];
-    layers.extend(arrow.loss.map(|_| Layer::path("cross-mark", cross()).turned(end, 0.0)));
+    // The cross of a loss whose fault is over fades with its line.
+    let class = if *colour == Colour::Quiet { "cross-mark past" } else { "cross-mark" };
+    layers.extend(
+        arrow.loss.map(|_| Layer::path(class, cross().stroked(*colour, 2.0)).turned(end, 0.0)),
+    );
     layers
 }
 

@@ -8,16 +8,17 @@ use crate::stage::verdict::Verdict;
 use kernel::ids::NodeId;
 use kernel::record::{EventKind, Record};
 use kernel::time::Time;
+use observer::Story;
 use pattern::declare::{Outline, Tone};
 use run::Sim;
-use run::faults::{self, Episode, Target};
+use run::faults::{Episode, Target};
 use scenario::Note;
 
 /// The reaction to a fault is looked for in this many records, which bounds the work for each picture.
 const REACTION_RECORDS: usize = 50_000;
 
 /// The machine to show at the cursor. Notes are in the order of their times, and the most serious verdict is first.
-pub fn machine(sim: &dyn Sim, notes: &[Note], verdicts: &[Verdict]) -> Option<u8> {
+pub fn machine(sim: &dyn Sim, notes: &[Note], verdicts: &[Verdict], story: &Story) -> Option<u8> {
     let all = machines(sim);
     let telling: Vec<u8> = all.iter().copied().filter(|role| !only_waits(sim, *role)).collect();
     if telling.len() < 2 {
@@ -32,8 +33,10 @@ pub fn machine(sim: &dyn Sim, notes: &[Note], verdicts: &[Verdict]) -> Option<u8
     let harmed =
         verdicts.iter().find_map(|verdict| Some((verdict.at, focus.of_any(&verdict.nodes)?)));
     // While a story is being told, its notes say which faults matter.
-    let fault = coming.is_empty().then(|| faults::of(sim).pop()).flatten();
-    let struck = fault.and_then(|fault| Some((fault.from, focus.of_fault(&fault)?)));
+    let fault = story.faults().last().and_then(|fault| fault.episodes.last());
+    let struck = fault.and_then(|fault| Some((fault.from, focus.of_fault(fault)?)));
+    let decided = story.subject(sim).and_then(|(at, node)| Some((at, focus.of_node(node)?)));
+    let struck = decided.or(struck).filter(|_| coming.is_empty());
 
     let latest = [struck, harmed, noted].into_iter().flatten().max_by_key(|(at, _)| *at);
     let step = latest.or_else(|| coming.iter().find_map(of_note));

@@ -1,7 +1,9 @@
 //! The part of a role's state diagram that the settings of a run allow.
 
+use kernel::action::{Action, Timed};
 use pattern::declare::{Diagram, Edge, State};
 use run::Sim;
+use scenario::sandbox::Declaration;
 
 /// The states and transitions that are drawn. States keep the indexes of their declaration, which records have too.
 #[derive(Clone, Debug)]
@@ -13,7 +15,22 @@ pub struct Graph {
 
 impl Graph {
     pub fn of(sim: &dyn Sim, role: u8) -> Graph {
-        Graph::new(&sim.info().roles[usize::from(role)].diagram, sim.transitions(role))
+        // The parameters cannot rule out a transition of a lone node, if an input can remove the others.
+        let declaration = Declaration::in_document(sim.info().doc);
+        let needs_lone_node = |edge: &Edge| {
+            let mut lines =
+                declaration.lines("alone").filter_map(|line| line.split_once(" after "));
+            let Some((_, input)) = lines.find(|(label, _)| *label == edge.label) else {
+                return false;
+            };
+            let is_it = |timed: &Timed| matches!(&timed.action, Action::Input(_, text) if text.starts_with(input));
+            !sim.actions().iter().any(is_it)
+        };
+        let mut edges = sim.transitions(role);
+        if sim.roles().iter().filter(|other| **other == role).count() > 1 {
+            edges.retain(|edge| !needs_lone_node(edge));
+        }
+        Graph::new(&sim.info().roles[usize::from(role)].diagram, edges)
     }
 
     /// Some transitions of a diagram, without the states that have lost all of theirs.

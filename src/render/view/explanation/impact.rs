@@ -9,10 +9,9 @@ use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::architecture::{Architecture, Edge, Kind as BlockKind};
-use pattern::statistics::{Counted, Counter, DamageClass, counters};
-use pattern::telemetry::Reason;
+use pattern::statistics::Counted;
 use run::Sim;
-use run::faults::{Episode, Kind, Target};
+use run::faults::{Episode, Target};
 use run::monitor::{self, Window};
 
 /// Calls that a fault has hit can end this much later than the fault.
@@ -43,18 +42,14 @@ enum Effect {
     LostMajority,
 }
 
-pub(crate) struct Impact {
+pub(super) struct Impact {
     /// All faults that strike the edge at that time.
     pub faults: Vec<Episode>,
     pub(super) edge: usize,
     effect: Effect,
     calls: Window,
-    /// Whether the callee had other nodes than the struck ones.
-    has_alternative: bool,
     /// Whether calls to the caller have failed meanwhile.
     has_spread: bool,
-    /// Whether calls were retried, and the callee has repeated an effect.
-    has_duplicates: bool,
 }
 
 impl Impact {
@@ -113,7 +108,7 @@ impl Impact {
         let p99 = |window: &Window| monitor::quantile(window, 990);
         let is_slower = p99(&calls)
             > p99(&before(part)).map(|usual| usual + Duration(usual.0 / 2).max(DELAY_MIN));
-        let is_out = |node: NodeId| faults.iter().any(|fault| is_taken_out(sim, fault, node));
+        let is_out = |node: NodeId| faults.iter().any(|fault| fault.takes_out(sim, node));
         let nodes = || design.blocks[callee].ids();
         let has_alternative = nodes().any(is_out) && !nodes().all(is_out);
 
@@ -142,14 +137,11 @@ impl Impact {
             (0..design.edges.len()).filter(|other| design.edges[*other].to == caller);
         let has_spread =
             incoming.any(|other| has_risen(design.part_of_edge(other), Window::failures));
-        let is_duplicate = |counter: &Counter| matches!(counter.subject, Counted::Damage(_, damage) if damage.class == DamageClass::Duplicated);
-        let has_duplicates = has_risen(part, Window::retries)
-            && counters(&sim.statistics()[callee]).iter().any(is_duplicate);
-        Some(Impact { faults, edge, effect, calls, has_alternative, has_spread, has_duplicates })
+        Some(Impact { faults, edge, effect, calls, has_spread })
     }
 
     /// Whether the caller's own requests fail, whatever becomes of its calls.
-    pub(crate) fn fails_requests(&self) -> bool {
+    fn fails_requests(&self) -> bool {
         self.effect >= Effect::Failed
             || self.has_spread && matches!(self.effect, Effect::Delayed | Effect::Retried)
     }
@@ -157,10 +149,6 @@ impl Impact {
     /// Whether the caller has coped with its failing attempts, by retrying or by doing without.
     pub(super) fn is_handled(&self) -> bool {
         matches!(self.effect, Effect::Retried | Effect::Absorbed)
-    }
-
-    pub(super) fn queues_events(&self, design: &Architecture) -> bool {
-        self.effect == Effect::Delayed && is_delivery(design, self.edge)
     }
 
     pub(super) fn fails_for_lack_of_majority(&self) -> bool {
@@ -172,75 +160,15 @@ impl Impact {
         let [from, to] = self.ends(design);
         match self.effect {
             Effect::Rerouted => format!("{to} serves the calls from {from} as before"),
-            Effect::Queued => format!("{to} takes no events from {from}"),
-            Effect::Delayed if self.queues_events(design) => format!("events queue up in {from}"),
+            Effect::Queued => format!("{to} stops consuming from {from}"),
+            Effect::Delayed if is_delivery(design, self.edge) => {
+                format!("events queue up in {from}")
+            }
             Effect::Delayed => format!("calls from {from} to {to} take longer"),
             Effect::Retried => format!("{from} retries its calls to {to}"),
             Effect::Absorbed => format!("{from} carries on without {to}"),
             Effect::LostMajority => format!("{to} loses its majority"),
             Effect::Failed => format!("calls from {from} to {to} fail"),
-        }
-    }
-
-    /// The faults, which are given as a clause, and their effect.
-    pub fn reason(&self, design: &Architecture, faults: &str) -> String {
-        let [from, to] = self.ends(design);
-        let is_lasting = self.faults.iter().all(|fault| fault.until.is_none());
-        let tense = |present, past| if is_lasting { present } else { past };
-        let calls = format!("calls from {from} to {to}");
-        let fail = match self.calls.errors.iter().max_by_key(|(_, count)| *count) {
-            Some((reason, _)) if *reason == Reason::Timeout.word() => {
-                tense("time out", "timed out")
-            }
-            _ => tense("fail", "failed"),
-        };
-
-        match self.effect {
-            Effect::Rerouted => {
-                format!("{faults}, but {calls} {} not need every node", tense("do", "did"))
-            }
-            Effect::Retried | Effect::Absorbed | Effect::Failed | Effect::LostMajority
-                if self.has_duplicates =>
-            {
-                format!(
-                    "{faults}, so {from} {} calls that {to} {} already executed",
-                    tense("retries", "retried"),
-                    tense("has", "had")
-                )
-            }
-            Effect::Queued | Effect::Delayed if is_delivery(design, self.edge) => {
-                format!("{faults}, so events {} up in {from}", tense("queue", "queued"))
-            }
-            Effect::Delayed | Effect::Retried if self.has_spread => format!(
-                "{faults}; {from} {} for {to}, while its own callers {} up",
-                tense("waits", "waited"),
-                tense("give", "gave")
-            ),
-            Effect::Queued | Effect::Delayed => {
-                format!("{faults}, so {calls} {} to wait", tense("have", "had"))
-            }
-            Effect::Retried => {
-                format!("{faults}, so {from} {} to retry its calls to {to}", tense("has", "had"))
-            }
-            Effect::Absorbed => {
-                format!(
-                    "{faults}; {calls} {fail}, but {from} {}",
-                    tense("carries on", "carried on")
-                )
-            }
-            Effect::LostMajority => {
-                format!("{faults}, so {to} {} no majority, and {calls} {fail}", tense("has", "had"))
-            }
-            Effect::Failed if self.calls.retries() > 0 => {
-                format!("{faults}, so {calls} {fail}, even with retries")
-            }
-            Effect::Failed if self.has_alternative => {
-                format!(
-                    "{faults}, so some {calls} {fail}, and {} not retried",
-                    tense("are", "were")
-                )
-            }
-            Effect::Failed => format!("{faults}, so {calls} {fail}"),
         }
     }
 
@@ -260,11 +188,6 @@ fn lacked_majority(sim: &dyn Sim, store: usize, span: &Range<Time>) -> bool {
         .filter(|sample| span.start < sample.to && sample.to <= span.end)
         .flat_map(|sample| monitor::counters(sample, store))
         .any(|counter| counter.subject == Counted::ShardsWithoutMajority)
-}
-
-fn is_taken_out(sim: &dyn Sim, fault: &Episode, node: NodeId) -> bool {
-    matches!(fault.kind, Kind::Down | Kind::Paused) && fault.target == Target::Node(node)
-        || fault.cut_off(sim).contains(&node)
 }
 
 /// The edges whose calls go to a struck node, or cross a struck link or a partition.

@@ -102,7 +102,8 @@ impl Thumbnail {
         let stage = (2.0 * size.0, 2.0 * size.1);
         let layout =
             Layout::labelled(info, &frame.labels, self.sim.roles(), &frame.partition, stage, &[]);
-        let explanation = explanation::of_pattern(&*self.sim, &results, &mut Cache::default());
+        let story = observer::Story::of(&*self.sim, &results, None);
+        let explanation = explanation::of_pattern(&*self.sim, &story, &mut Cache::default());
         let picture =
             cluster::svg::picture(&*self.sim, &layout, (&frame, &verdicts), &explanation, palette);
         framed(&picture, stage, size, palette)

@@ -3,7 +3,6 @@
 //! The caption line, slides and exports share these sentences. They have the names of nodes, such as `p1 is cut off`,
 //! which callers replace by labels.
 
-mod attribution;
 mod reason;
 
 use kernel::action::{Action, Link, LinkChange, Order, Timed};
@@ -109,6 +108,12 @@ impl<'a> Narrator<'a> {
         actions.chunk_by(are_one_action).map(|batch| self.batch(batch)).collect()
     }
 
+    /// Some nodes with the verb that agrees with them, such as `n0 is`.
+    pub(crate) fn are(&self, nodes: &[NodeId]) -> String {
+        let terms = self.sides.terms(nodes, self.names);
+        format!("{} {}", list_at_most(&terms, LISTED_MAX), prose::agree(terms.len(), "is", "are"))
+    }
+
     /// An action as a clause: `n0 and n1 crash`.
     pub fn action(&self, Timed { at, action }: &Timed) -> String {
         match action {
@@ -119,7 +124,11 @@ impl<'a> Narrator<'a> {
             Action::Wipe(nodes) => self.clause(nodes, "loses its", "lose their") + " data on disk",
             Action::Slow(nodes, Duration(0)) => self.clause(nodes, "is", "are") + " no longer slow",
             Action::Slow(nodes, by) => {
-                format!("{} down to {by} per event", self.clause(nodes, "slows", "slow"))
+                format!(
+                    "{} down to {} per event",
+                    self.clause(nodes, "slows", "slow"),
+                    prose::exact_duration(*by)
+                )
             }
             Action::Partition(sides) => self.partition(*at, sides),
             Action::Cut(links) => self.links(links, "is cut", "are cut"),
@@ -127,7 +136,9 @@ impl<'a> Narrator<'a> {
             Action::Heal(links) => self.links(links, "is restored", "are restored"),
             Action::Shape(link, change) => self.shape(&[*link], change),
             Action::Drop(id) => format!("{} is dropped", self.message(id)),
-            Action::Delay(id, by) => format!("{} is delayed by {by}", self.message(id)),
+            Action::Delay(id, by) => {
+                format!("{} is delayed by {}", self.message(id), prose::exact_duration(*by))
+            }
             Action::Duplicate(id) => format!("{} is duplicated", self.message(id)),
             Action::Deliver(id) => format!("{} is delivered immediately", self.message(id)),
             Action::Input(node, text) => self.input(&[*node], text),
@@ -263,7 +274,9 @@ impl<'a> Narrator<'a> {
             };
         }
         let settings = [
-            change.latency.map(|latency| format!("a latency of {latency}")),
+            change
+                .latency
+                .map(|latency| format!("a latency of {}", faults::latency_in_words(latency))),
             change.loss.map(|share| format!("{share} loss")),
             change.duplication.map(|share| format!("{share} duplication")),
             change.order.map(|order| match order {
@@ -375,7 +388,7 @@ mod tests {
              cut n0>n1 => the link from n0 to n1 is cut
              cut n0-n1 n2>n3 => the links between n0 and n1 and from n2 to n3 are cut
              link n0-n1 loss=5% => the link between n0 and n1 starts losing 5% of messages
-             slow n0 by 10ms => n0 slows down to 10ms per event",
+             slow n0 by 10ms => n0 slows down to 10 ms per event",
         );
     }
 
@@ -394,7 +407,7 @@ mod tests {
              partition api pay0 | users pay1 => api and pay0 are cut off from the others
              input pay latency 2s => pay now takes 2s per step
              input pay errors 50% on charge => pay now fails 50% of the requests for charge
-             link api>pay latency=1s => the links from api to pay now have a latency of 1s",
+             link api>pay latency=1s => the links from api to pay now have a latency of 1 s",
         );
     }
 }

@@ -15,8 +15,8 @@ pub mod story;
 use crate::stage::verdict::Severity;
 pub use gather::Evidence;
 use kernel::time::Time;
+pub(crate) use outcomes::FAILING_BELOW;
 pub use outcomes::Outcomes;
-pub(crate) use outcomes::{FAILING_BELOW, of_samples};
 
 /// What a step is about, the least important first. The more important one gives the step its sign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -43,7 +43,7 @@ pub use handlers::{
     accepted, allow, backlog, close, close_for, close_operation, enqueue, immediate, internal,
     open, open_another, processed, survive_crashes, time_out,
 };
-pub use leadership::{HANDOVER, LeaderTimes, Leadership, Tenure};
+pub use leadership::{HANDOVER, LeaderTimes, Leadership};
 pub use requests::{Ledger, OVERDUE_MIN, Waiting};
 pub use series::{Series, Slot};
 pub use work::{Backlog, REPLICA_UPDATE, replica_lane};
@@ -127,6 +127,10 @@ impl Outcomes {
 pub struct Failures {
     /// When the request that failed first was wanted.
     pub first_wanted: Time,
+    /// Its client, its outcome, and the event that has ended it.
+    pub first_client: NodeId,
+    pub first_outcome: Outcome,
+    pub first_event: Event,
     pub first: Time,
     pub last: Time,
 }

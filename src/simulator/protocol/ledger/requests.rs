@@ -125,6 +125,7 @@ pub struct Ledger {
 
     outcomes: Outcomes,
     failures: Option<Failures>,
+    first_success: Option<Event>,
     latency: Histogram,
     last_slow_success: Option<Time>,
     allowed_latency: Duration,
@@ -149,6 +150,7 @@ impl Default for Ledger {
             forgotten: 0,
             outcomes: Outcomes::default(),
             failures: None,
+            first_success: None,
             latency: Histogram::default(),
             last_slow_success: None,
             allowed_latency: Duration::ZERO,
@@ -170,6 +172,11 @@ impl Ledger {
 
     pub fn failures(&self) -> Option<Failures> {
         self.failures
+    }
+
+    /// The event in which a request was first served.
+    pub fn first_success(&self) -> Option<Event> {
+        self.first_success
     }
 
     /// When a request was last served after more than [`OVERDUE_MIN`].
@@ -471,11 +478,19 @@ impl Ledger {
         if outcome.is_served() {
             let latency = now.since(request.since);
             self.latency.record(latency);
+            self.first_success.get_or_insert(self.event);
             self.last_slow_success =
                 (latency > OVERDUE_MIN).then_some(now).or(self.last_slow_success);
         }
         if !matches!(outcome, Outcome::Succeeded | Outcome::Declined) {
-            let first = Failures { first_wanted: request.since, first: now, last: now };
+            let first = Failures {
+                first_wanted: request.since,
+                first_client: request.client,
+                first_outcome: outcome,
+                first_event: self.event,
+                first: now,
+                last: now,
+            };
             self.failures.get_or_insert(first).last = now;
         }
         for gaps in self.gaps_with(request.class) {

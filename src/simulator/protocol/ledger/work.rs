@@ -49,6 +49,8 @@ pub struct Backlog {
     pub progressed_at: Time,
     /// The start and the end of the longest time that it has stood still before it shrank again.
     pub longest_stall: (Time, Time),
+    /// The same for the longest time after which it was empty again.
+    pub longest_spell: (Time, Time),
     lanes: VecMap<u32, Lane>,
     grew_at: Time,
     empty_at: Time,
@@ -67,6 +69,7 @@ impl Backlog {
             size: 0,
             progressed_at: Time::ZERO,
             longest_stall: (Time::ZERO, Time::ZERO),
+            longest_spell: (Time::ZERO, Time::ZERO),
             lanes: VecMap::default(),
             grew_at: Time::ZERO,
             empty_at: Time::ZERO,
@@ -146,6 +149,10 @@ impl Backlog {
         let (from, to) = self.longest_stall;
         if size < self.size && now.since(self.progressed_at) > to.since(from) {
             self.longest_stall = (self.progressed_at, now);
+        }
+        let (from, to) = self.longest_spell;
+        if size == 0 && now.since(self.empty_at) > to.since(from) {
+            self.longest_spell = (self.empty_at, now);
         }
         if self.size == 0 || size < self.size {
             self.progressed_at = now;

@@ -34,35 +34,17 @@ pub struct Fault {
     kept_by: Vec<usize>,
 }
 
-/// What reruns have shown of the faults of a harmed run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Attribution {
-    pub faults: Vec<Fault>,
-    pub cause: Cause,
-    /// The faults without all of which the run has the same harms.
-    pub harmless: Vec<Fault>,
-    /// Whether those harms then have exactly the same size.
-    pub is_exact: bool,
-    /// The faults that add nothing only because of the cause. Without that, they would do such harm themselves.
-    pub masked: Vec<Fault>,
-}
-
-/// The cause of the gravest harm.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Cause {
-    /// The reruns are not in yet, are too long, or single out no fault.
-    Unknown,
-    /// Without any one of these, it is gone or smaller.
-    Needs(Vec<Fault>),
-    /// Each of these causes it alone.
-    AnyOf(Vec<Fault>),
-    /// It is there without any fault.
-    NoFault,
-}
-
 impl Fault {
     pub fn from(&self) -> Time {
         self.episodes[0].from
+    }
+
+    /// The nodes that it strikes; see [`Episode::struck`].
+    pub fn struck(&self, sim: &dyn Sim) -> Vec<NodeId> {
+        match self.episodes[0].target {
+            Target::Network => self.cut_off.clone(),
+            _ => self.episodes.iter().flat_map(|episode| episode.struck(sim)).collect(),
+        }
     }
 
     /// Goes on in the partition that replaces its own, as far as that has its nodes.
@@ -192,7 +174,17 @@ pub fn describe(sim: &dyn Sim, faults: &[Fault], is_dated: &dyn Fn(&Fault) -> bo
         let sides = Sides::of(sim.labels());
         let words = Words { names: sim.names(), sides, actions: sim.actions(), tense };
 
+        // A second fault of the same node does not name it again.
+        let node = first.struck(sim);
+        let is_again = groups.len() == 2
+            && std::ptr::eq(group, &groups[1])
+            && groups.iter().all(|group| group.len() == 1 && group[0].struck(sim) == node)
+            && node.len() == 1
+            && groups[0][0].episodes[0].kind.adjective().is_some();
         let text = match first.episodes[0].kind {
+            kind if is_again && let Some(adjective) = kind.adjective() => {
+                format!("{} also {adjective}", if is_past { "was" } else { "is" })
+            }
             Kind::Partition { is_partial } if !first.cut_off.is_empty() => {
                 let is_cut_off =
                     |node: &NodeId| group.iter().any(|fault| fault.cut_off.contains(node));

@@ -27,6 +27,7 @@ use pattern::sides::Sides;
 
 use crate::Sim;
 pub use fold::episodes;
+pub use words::latency_in_words;
 use words::{Tense, Words};
 
 /// How many kinds of lasting faults a clause names.
@@ -57,12 +58,19 @@ impl Episode {
         }
     }
 
-    /// Whether it replaces an earlier partition with one that cuts off the same nodes and more.
-    fn widens(&self, earlier: &Episode, sim: &dyn Sim) -> bool {
-        let (before, after) = (earlier.cut_off(sim), self.cut_off(sim));
-        earlier.until == Some(self.from)
-            && (1..after.len()).contains(&before.len())
-            && before.iter().all(|node| after.contains(node))
+    /// Whether it has a node down, paused or cut off.
+    pub fn takes_out(&self, sim: &dyn Sim, node: NodeId) -> bool {
+        matches!(self.kind, Kind::Down | Kind::Paused | Kind::Partition { .. })
+            && self.struck(sim).contains(&node)
+    }
+
+    /// Its node, the ends of its link, or the nodes that it cuts off.
+    pub fn struck(&self, sim: &dyn Sim) -> Vec<NodeId> {
+        match self.target {
+            Target::Node(node) => vec![node],
+            Target::Link(from, to) => vec![from, to],
+            Target::Network => self.cut_off(sim),
+        }
     }
 }
 
@@ -150,17 +158,6 @@ pub fn in_force(sim: &dyn Sim) -> Option<String> {
 /// The same for those that lasted at an earlier time: `n0 was down`.
 pub fn in_force_at(sim: &dyn Sim, at: Time) -> Option<String> {
     clause(sim, of(sim).into_iter().filter(|episode| episode.lasts_at(at)), Tense::Past)
-}
-
-/// Some episodes as a clause, which is in the present tense if they all last.
-pub fn in_words(sim: &dyn Sim, episodes: &[Episode]) -> Option<String> {
-    // Nodes that are dragged away one after the other make a single partition for a reader.
-    let told = episodes
-        .iter()
-        .copied()
-        .filter(|episode| !episodes.iter().any(|later| later.widens(episode, sim)));
-    let are_lasting = told.clone().all(|episode| episode.until.is_none());
-    clause(sim, told, if are_lasting { Tense::Present } else { Tense::Past })
 }
 
 /// The time of the first failure, if there are faults in force, and no request has failed or hung since they began.

@@ -1,9 +1,10 @@
 //! Puts episodes into words, in the present or the past tense. A clause stays short however many nodes it is about.
 
 use kernel::action::{Action, LinkChange, Timed};
+use kernel::dist::Latency;
 use kernel::ids::{Names, NodeId};
 use kernel::order::by_key;
-use kernel::prose::{agree, count, list};
+use kernel::prose::{agree, count, exact_duration, list};
 use kernel::time::Time;
 use pattern::sides::Sides;
 
@@ -47,7 +48,29 @@ pub(crate) fn grouped(
     groups
 }
 
+/// `150 ms`, `10 ms to 20 ms` or `about 50 ms`.
+pub fn latency_in_words(latency: Latency) -> String {
+    match latency {
+        Latency::Fixed(length) => exact_duration(length),
+        Latency::Uniform(low, high) => {
+            format!("{} to {}", exact_duration(low), exact_duration(high))
+        }
+        Latency::LongTail(median) => format!("about {}", exact_duration(median)),
+    }
+}
+
 impl Kind {
+    /// What a node with such a fault is, if one word or two say that.
+    pub(super) fn adjective(self) -> Option<&'static str> {
+        Some(match self {
+            Kind::Partition { is_partial: false } => "cut off",
+            Kind::Down => "down",
+            Kind::Paused => "paused",
+            Kind::Slow => "slow",
+            _ => return None,
+        })
+    }
+
     /// What one such fault is called, if it has a common name.
     pub fn noun(self) -> Option<&'static str> {
         Some(match self {
@@ -94,7 +117,7 @@ impl Words<'_> {
                     Action::Shape(_, LinkChange { latency: Some(latency), .. })
                         if group.iter().all(|episode| episode.action == group[0].action) =>
                     {
-                        format!("a latency of {latency}")
+                        format!("a latency of {}", latency_in_words(*latency))
                     }
                     _ => "a different latency".into(),
                 };

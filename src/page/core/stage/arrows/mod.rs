@@ -23,6 +23,8 @@ pub struct Arrows {
     run: (u32, u32),
     /// The position and the time of the cursor then.
     cursor: Option<(u32, Time)>,
+    /// Whether the cursor was at rest, when the story is exact.
+    is_exact: bool,
     /// The time to which a press has led.
     visited: Option<Time>,
     /// Whether it is the list of the whole run, which slides go through.

@@ -23,6 +23,7 @@ impl Model {
     /// Brings the lists up to date, just before the page is rendered.
     pub(crate) fn follow_arrows(&mut self) {
         let is_moving = self.playback.playing || self.until.is_searching();
+        self.ensure_accounts();
         for pane in self.panes.iter_mut() {
             let is_own_run =
                 || captions::own_run_from(pane.session.scenario()) <= pane.session.now();
@@ -55,7 +56,9 @@ impl Model {
                 }
             }
             Place::Nodes(nodes) => (event.at, Selection::Node(nodes[0])),
-            Place::Partition | Place::Block(..) | Place::Nowhere => (event.at, Selection::Nothing),
+            Place::Partition | Place::Block { .. } | Place::Nowhere => {
+                (event.at, Selection::Nothing)
+            }
         };
 
         self.set_playing(false);
@@ -82,16 +85,16 @@ impl Pane {
         let cursor = (sim.position(), sim.now());
         let began_ms = clock();
         let may_lag = is_moving && began_ms < arrows.renew_ms;
-        if is_on_its_way
-            || arrows.cursor.is_some_and(|known| known == cursor || may_lag && known < cursor)
-        {
+        let suffices =
+            |known| known == cursor && (is_moving || arrows.is_exact) || may_lag && known < cursor;
+        if is_on_its_way || arrows.cursor.is_some_and(suffices) {
             return;
         }
 
-        let explanation =
-            explain(self.session.scenario(), sim, self.session.assessments(), &mut arrows.cache);
+        let Some(story) = &self.account.story else { return };
+        let explanation = explain(self.session.scenario(), sim, story, &mut arrows.cache);
         arrows.show(explanation);
-        arrows.cursor = Some(cursor);
+        (arrows.cursor, arrows.is_exact) = (Some(cursor), !is_moving);
         arrows.renew_ms = began_ms + READING_MS.max((clock() - began_ms) * REST_FACTOR);
     }
 

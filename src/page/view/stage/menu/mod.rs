@@ -37,6 +37,8 @@ pub struct Menu<'a> {
     pub frame: &'a Frame,
     pub now: Time,
     pub names: &'a Names,
+    /// What the pattern needs the node for, if it is one.
+    pub purpose: Option<String>,
     /// The element whose menu it is.
     pub of: Selection,
     /// The description of the message, if it is one.

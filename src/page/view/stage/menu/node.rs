@@ -44,6 +44,9 @@ pub fn body(menu: &Menu, node: &NodeFrame) -> Html {
     html! {
         <div class="menu">
             <h2>{ menu.frame.labels.of(node.id) }<span class="sub">{ about }</span></h2>
+            if let Some(purpose) = &menu.purpose {
+                <p class="help">{ text::capital(purpose) }{ "." }</p>
+            }
             { main_verbs(node, run) }
             <div class="row rare">
                 { act("Wipe disk", Action::Wipe(vec![node.id]), run) }

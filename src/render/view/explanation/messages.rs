@@ -1,59 +1,22 @@
-//! Makes events of the best items of a thread. A broadcast is one event, and so are the equal responses to it.
+//! Makes events of messages and turning points. A broadcast is one event, and so are the equal responses to it.
 
-use super::past::{Message, Past};
-use super::sentences::{Clause, Sentences, listed};
 use super::texts::Texts;
-use super::thread::Item;
-use super::{Arrow, EVENTS_MAX, Event, Kind, Place};
+use super::{Arrow, Event, Kind, Place};
 use kernel::ids::{NodeId, RecordId};
 use kernel::order::by_key;
 use kernel::prose::agree;
 use kernel::record::Loss;
-use kernel::time::Duration;
+use kernel::time::{Duration, Time};
+use observer::story::past::{Message, Past};
+use observer::story::sentences::{Clause, Sentences, listed};
+use observer::story::{Step, StepKind};
 use run::Sim;
-
-/// Enough items to fill the list, although some turn out to be the same event.
-const ITEMS_MAX: usize = 2 * EVENTS_MAX;
 
 /// Nodes that change alike within this time do so together. It covers the jitter of a broadcast in the default network.
 const TOGETHER: Duration = Duration::millis(30);
 
 /// Responses to one broadcast are one event only if they are sent within this time.
 const RESPONSES_SPAN: Duration = Duration::millis(150);
-
-/// At most `room` events for the first of these items, each after the record that orders it.
-pub(super) fn events(
-    sim: &dyn Sim,
-    sentences: &Sentences,
-    items: &[Item],
-    room: usize,
-    texts: &mut Texts,
-) -> Vec<(RecordId, Event)> {
-    let past = Past::of(sim);
-    let items = &items[..items.len().min(ITEMS_MAX)];
-    let companions_of = |item: &Item| match item {
-        Item::Message(message) => companions(past, *message),
-        Item::Change(_) => Vec::new(),
-    };
-    let companions: Vec<Vec<Message>> = items.iter().map(companions_of).collect();
-    texts.read(sim, companions.iter().flatten().map(|message| message.end).collect());
-
-    let wording = Wording { sim, sentences, texts, past };
-    let mut events: Vec<(RecordId, Event)> = Vec::new();
-    for (item, companions) in items.iter().zip(companions) {
-        let worded = match item {
-            Item::Message(message) => wording.message(*message, companions),
-            Item::Change(record) => wording.change(*record),
-        };
-        let is_new = |(_, event): &(RecordId, Event)| {
-            events.iter().all(|(_, known)| known.sentence != event.sentence)
-        };
-        if let Some(event) = worded.filter(is_new).filter(|_| events.len() < room) {
-            events.push(event);
-        }
-    }
-    events
-}
 
 /// A message with the rest of its broadcast, or else with the other responses to the broadcast that it answers.
 fn companions(past: Past, message: Message) -> Vec<Message> {
@@ -89,21 +52,38 @@ fn companions(past: Past, message: Message) -> Vec<Message> {
     alike
 }
 
-struct Wording<'a> {
-    sim: &'a dyn Sim,
+pub(super) struct Wording<'a> {
+    pub sim: &'a dyn Sim,
+    pub past: Past<'a>,
     sentences: &'a Sentences,
     texts: &'a Texts,
-    past: Past<'a>,
 }
 
-impl Wording<'_> {
+impl<'a> Wording<'a> {
+    /// Reads the texts of the messages among some steps.
+    pub fn new(
+        sim: &'a dyn Sim,
+        sentences: &'a Sentences,
+        steps: &[Step],
+        texts: &'a mut Texts,
+    ) -> Wording<'a> {
+        let past = Past::of(sim);
+        let messages = steps.iter().flat_map(|step| match step.kind {
+            StepKind::Message(message) => companions(past, message),
+            _ => Vec::new(),
+        });
+        texts.read(sim, messages.map(|message| message.end).collect());
+        Wording { sim, past, sentences, texts }
+    }
+
     fn clause(&self, message: Message) -> Option<Clause> {
         self.sentences
             .of_message(self.sim.names().of(message.course.from), self.texts.get(message.end)?)
     }
 
-    /// The event of a message and of the companions that say the same, after the record that orders it.
-    fn message(&self, message: Message, mut all: Vec<Message>) -> Option<(RecordId, Event)> {
+    /// The event of a message and of the companions that say the same.
+    pub fn message(&self, message: Message, at: Time) -> Option<Event> {
+        let mut all = companions(self.past, message);
         let clause = self.clause(message);
         let has_plural = clause.as_ref().is_some_and(|clause| self.sentences.has_plural(clause));
         all.retain(|other| {
@@ -139,24 +119,18 @@ impl Wording<'_> {
             Some(Loss::Chance | Loss::Cut) => format!(", but {messages} lost"),
         };
 
-        // A message that is lost in flight must come after the fault, although it was sent before.
-        let record = if message.is_lost() { message.end } else { self.past.sending(message)? };
         let arrow = |other: &Message| {
             let id = self.past.get(other.end)?.message()?;
             let sent_at = self.past.get(self.past.sending(*other).unwrap_or(other.end))?.at;
             Some(Arrow { id, kind, loss: other.course.loss, sent_at, end: other.end })
         };
-        let event = Event {
-            at: self.past.get(record)?.at,
-            kind: if record == message.end { Kind::Failure } else { Kind::Protocol },
-            sentence,
-            place: Place::Arrows(all.iter().filter_map(arrow).collect()),
-        };
-        Some((record, event))
+        let has_arrived = !message.is_lost() && self.past.sending(message) != Some(message.end);
+        let kind = if has_arrived { Kind::Protocol } else { Kind::Failure };
+        Some(Event::new(at, kind, sentence, Place::Arrows(all.iter().filter_map(arrow).collect())))
     }
 
     /// The event of a turning point, with the nodes that reach the same one at about the same time.
-    fn change(&self, id: RecordId) -> Option<(RecordId, Event)> {
+    pub fn change(&self, id: RecordId) -> Option<Event> {
         let record = self.past.get(id)?;
         let clause = self.sentences.of_change(self.sim, record)?;
         let mut nodes = vec![record.node];
@@ -176,8 +150,6 @@ impl Wording<'_> {
         }
 
         let sentence = self.sentences.say(&clause, self.sim, &nodes, &[]);
-        let kind =
-            if self.sentences.is_giving_up(&clause) { Kind::Failure } else { Kind::Protocol };
-        Some((id, Event { at: record.at, kind, sentence, place: Place::Nodes(nodes) }))
+        Some(Event::new(record.at, Kind::Protocol, sentence, Place::Nodes(nodes)))
     }
 }

@@ -16,7 +16,7 @@ const BROADCAST_MAX: usize = 16;
 
 /// A message that has arrived, was lost, or waits for a paused node.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) struct Message {
+pub struct Message {
     pub course: Course,
     /// The record of its delivery or loss, or else of its sending.
     pub end: RecordId,
@@ -24,7 +24,7 @@ pub(super) struct Message {
 
 /// What the repeats of a message have in common.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) struct Course {
+pub struct Course {
     pub from: NodeId,
     pub to: NodeId,
     pub kind: u8,
@@ -54,7 +54,7 @@ impl Message {
 
 /// The records before the cursor. A run may know later ones too.
 #[derive(Clone, Copy)]
-pub(super) struct Past<'a> {
+pub struct Past<'a> {
     records: &'a Records,
     pub end: u32,
 }
@@ -91,6 +91,11 @@ impl<'a> Past<'a> {
         (start..range.end).map(RecordId).filter_map(move |id| Some((id, self.get(id)?)))
     }
 
+    /// At most `most` records before one, backwards.
+    pub fn before(self, id: RecordId, most: u32) -> impl Iterator<Item = &'a Record> {
+        (id.0.saturating_sub(most)..id.0).rev().map_while(move |id| self.get(RecordId(id)))
+    }
+
     /// The range of one search that begins at an index.
     pub fn onwards(self, start: u32) -> Range<u32> {
         start..start.saturating_add(SEARCH_MAX).min(self.end)
@@ -99,16 +104,6 @@ impl<'a> Past<'a> {
     /// The messages that end in the last records of a range.
     pub fn messages(self, range: Range<u32>) -> impl DoubleEndedIterator<Item = Message> {
         self.latest(range).filter_map(|(id, record)| Message::of(id, record))
-    }
-
-    /// The messages that are sent to a node in a range, whether or not it has received them.
-    pub fn sent_to(self, node: NodeId, range: Range<u32>) -> impl Iterator<Item = Message> {
-        self.latest(range).filter_map(move |(end, record)| match record.what {
-            EventKind::Sent { to, kind, .. } if to == node && record.node != node => {
-                Some(Message { course: Course { from: record.node, to, kind, loss: None }, end })
-            }
-            _ => None,
-        })
     }
 
     /// The record of a message's sending.
@@ -137,16 +132,6 @@ impl<'a> Past<'a> {
         later
             .take_while(move |(_, record)| Some(record.at) == at)
             .filter(move |(_, record)| record.cause == event)
-    }
-
-    /// The first expiry of a timer that the handler of an event has set.
-    pub fn timeout_of(self, event: RecordId) -> Option<RecordId> {
-        let is_expiry = |record: &Record| {
-            record.cause == event && matches!(record.what, EventKind::Expired { .. })
-        };
-        self.latest(self.onwards(event.0 + 1))
-            .find(|(_, record)| is_expiry(record))
-            .map(|(id, _)| id)
     }
 
     /// The messages that the handler of an event has sent, as far as they have ended.

@@ -1,0 +1,347 @@
+//! The story of a run: what came of it, which faults that needs, and how it came about.
+//!
+//! A [`Story`] is the one place where that is decided. It has no sentences: the headline, the line below it, the numbered
+//! list and its marks only print it. For a primary that is cut off while a replica crashes, it has:
+//!
+//! | part | example | from |
+//! |---|---|---|
+//! | `outcomes` | 8 acknowledged writes are lost; no request succeeded for 1 s | the ledger, the history and the properties |
+//! | `result` | n1 took over after 1 s, if nothing graver has happened | the pattern's declarations (`results`) |
+//! | `attribution` | the loss needs the cut, and the crash made no difference | `reruns` without each fault |
+//! | [`Story::steps`] | the cut, the lost copy, the promotion, the loss, the heal | the records, back from the deciding one |
+
+mod outcomes;
+pub mod past;
+mod price;
+mod reruns;
+mod results;
+pub mod sentences;
+mod steps;
+
+use std::cmp::Reverse;
+use std::mem::discriminant;
+
+use kernel::action::Action;
+use kernel::host::Status;
+use kernel::ids::{NodeId, RecordId};
+use kernel::time::Time;
+use pattern::clients::obstacle_in;
+use pattern::ledger::{self, Ledger};
+use pattern::statistics::{Counted, Statistics, counters};
+use run::Sim;
+use run::assessment::{Assessment, PropertyResult};
+use run::faults::injected::{Fault, injected};
+use run::faults::{self, Episode};
+use run::frame::PropertyStatus;
+
+use crate::{Count, Harm, Report, Service};
+pub(crate) use outcomes::{Fact, Outcome, Purpose};
+pub use outcomes::{Kind, Tone};
+pub(crate) use price::Price;
+pub use reruns::{Attribution, Cause, Reruns};
+pub use results::{Declared, Shown, Trigger, declared_results};
+pub use steps::{CHAIN_MAX, STEPS_MAX, Step, StepKind};
+
+/// A run up to its cursor.
+#[derive(Clone)]
+pub struct Story {
+    pub now: Time,
+    /// What the users got, the gravest first. There is at least one.
+    pub(crate) outcomes: Vec<Outcome>,
+    /// The result that the pattern exists to show, unless data was harmed or a promise is broken.
+    pub result: Option<Shown>,
+    pub tone: Tone,
+    /// The gravest broken property.
+    pub broken: Option<Broken>,
+    pub attribution: Attribution,
+    /// What the pattern has found to keep requests from being served now.
+    pub obstacle: Option<&'static str>,
+    pub(crate) service: Service,
+    /// The metrics of the blocks of a design.
+    pub(crate) parts: Vec<Statistics>,
+    pub(crate) durability: Durability,
+    /// What the faults have cost the requests that succeeded.
+    pub(crate) price: Option<Price>,
+    /// Whether a request was served under all faults in force, or there are no requests.
+    pub(crate) is_withstood: bool,
+}
+
+#[derive(Clone)]
+pub struct Broken {
+    /// Its index among the assessments of which the story was made.
+    pub index: usize,
+    pub assessment: Assessment,
+    /// The nodes that its violation names. If those all lead, any further leaders follow them.
+    pub nodes: Vec<NodeId>,
+    /// How often it was broken, if it is a promise of a design about data.
+    pub times: u64,
+    /// Whether it is a limitation that has ended.
+    pub is_past: bool,
+}
+
+/// What is known about acknowledged data, apart from counted losses.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Durability {
+    /// All of it was found.
+    NothingLost,
+    /// Some of it could not be read, or nothing checks what a lost disk held.
+    Unknown,
+    NoClaim,
+}
+
+/// What a story is made from.
+struct Evidence<'a> {
+    sim: &'a dyn Sim,
+    assessments: &'a [Assessment],
+    report: Option<&'a Report>,
+    ledger: &'a Ledger,
+    service: &'a Service,
+    parts: &'a [Statistics],
+    episodes: &'a [Episode],
+    broken: Option<&'a Broken>,
+}
+
+impl Story {
+    /// The story at the cursor with its cause, for a caller that can wait for the reruns.
+    pub fn tested(sim: &dyn Sim, assessments: &[Assessment]) -> Story {
+        let mut story = Story::of(sim, assessments, report_of(sim).as_ref());
+        Reruns::default().test(&mut story, sim, u32::MAX);
+        story
+    }
+
+    /// The story before any rerun, which blames no fault. Only the counts of harms are taken from `report`, because they
+    /// are expensive; while a run plays it may be a little older.
+    pub fn of(sim: &dyn Sim, assessments: &[Assessment], report: Option<&Report>) -> Story {
+        let testimony = sim.testimony();
+        let ledger = ledger::of(&testimony);
+        let service = Service::of(sim, ledger);
+        let parts = sim.statistics();
+        let episodes = faults::of(sim);
+        let broken = Broken::gravest(sim, assessments, &parts, ledger);
+        let evidence = Evidence {
+            sim,
+            assessments,
+            report,
+            ledger,
+            service: &service,
+            parts: &parts,
+            episodes: &episodes,
+            broken: broken.as_ref(),
+        };
+
+        let declared = declared_results(sim.info());
+        let outcomes = outcomes::of(&evidence, testimony.detection, &declared);
+        let result = results::shown(&evidence, &outcomes, declared);
+        let durability = evidence.durability();
+        Story {
+            now: sim.now(),
+            tone: evidence.tone(&outcomes, result.as_ref(), durability),
+            price: Price::of(&evidence),
+            is_withstood: evidence.is_served_under_faults() || service.requests == 0,
+            attribution: Attribution::unknown(injected(sim)),
+            obstacle: obstacle_in(&testimony),
+            outcomes,
+            result,
+            broken,
+            service,
+            parts,
+            durability,
+        }
+    }
+
+    /// The kind of the gravest outcome.
+    pub fn kind(&self) -> Kind {
+        self.outcomes[0].kind
+    }
+
+    /// The outcomes that the title states: one beside a result, and else up to two.
+    pub(crate) fn stated(&self) -> Vec<&Outcome> {
+        let mut outcomes = self.outcomes.iter();
+        if let Some(result) = &self.result {
+            return Vec::from_iter(outcomes.find(|outcome| result.is_sized_by(outcome)));
+        }
+
+        let first = &self.outcomes[0];
+        // Callers that retry forever have few failures to count.
+        let outnumbers = |next: &&Outcome| {
+            matches!((&first.fact, &next.fact), (Fact::Failures, Fact::Waiting { .. }))
+                && next.size > first.size
+        };
+        let is_grave = |next: &&Outcome| {
+            let is_stall = first.kind == Kind::Well && matches!(next.fact, Fact::Stall { .. });
+            (next.kind <= Kind::Outage || is_stall)
+                && next.tone <= Tone::Warning
+                && !matches!(next.fact, Fact::Broken)
+        };
+        let second = outcomes.clone().skip(1).find(is_grave).or_else(|| outcomes.find(outnumbers));
+        [first].into_iter().chain(second).collect()
+    }
+
+    /// Whether both state the same things under the same faults, apart from numbers and tense.
+    pub fn is_like(&self, other: &Story) -> bool {
+        let facts = |story: &Story| {
+            Vec::from_iter(story.stated().into_iter().map(|outcome| discriminant(&outcome.fact)))
+        };
+        let result =
+            |story: &Story| story.result.as_ref().map(|result| result.declared.trigger.clone());
+        let property = |story: &Story| story.broken.as_ref().map(|broken| broken.index);
+        self.attribution.faults == other.attribution.faults
+            && (result(self), property(self)) == (result(other), property(other))
+            && facts(self) == facts(other)
+    }
+
+    /// The faults that it is about: those that its result needs, or else all.
+    pub fn faults(&self) -> &[Fault] {
+        match &self.attribution.cause {
+            Cause::Needs(faults) | Cause::AnyOf(faults) => faults,
+            Cause::NoFault => &[],
+            Cause::Unknown => &self.attribution.faults,
+        }
+    }
+
+    /// Whether it has faults, and all of them and their harm have ended.
+    pub fn is_over(&self) -> bool {
+        let faults = self.faults();
+        let is_repaired = |fault: &Fault| fault.until.is_some_and(|until| until > fault.from());
+        !faults.is_empty()
+            && faults.iter().all(is_repaired)
+            && !self.outcomes.iter().any(|outcome| outcome.is_ongoing())
+            && self.result.as_ref().is_none_or(|result| !result.is_current)
+    }
+
+    /// Whether some requests are not being served now.
+    pub fn is_unserved(&self) -> bool {
+        self.outcomes.iter().any(Outcome::is_unserved)
+    }
+
+    /// The broken property, if that is what it is about.
+    pub fn violated(&self) -> Option<&Broken> {
+        let is_subject = match &self.result {
+            Some(result) => result.declared.trigger.is_property(),
+            // A counted harm has no record of its own, but the property that denies it has.
+            None => self.kind() <= Kind::Anomaly || matches!(self.outcomes[0].fact, Fact::Broken),
+        };
+        self.broken.as_ref().filter(|_| is_subject)
+    }
+
+    /// The node at which its result came about, and when.
+    pub fn subject(&self, sim: &dyn Sim) -> Option<(Time, NodeId)> {
+        let record = sim.records().get(self.result.as_ref()?.record?.index())?;
+        Some((record.at, record.node))
+    }
+}
+
+/// What clients have seen. A design counts its damage itself.
+fn report_of(sim: &dyn Sim) -> Option<Report> {
+    if sim.language().is_some() { None } else { crate::observe(sim) }
+}
+
+impl Broken {
+    /// The broken property with the gravest result. Of those, one that has harmed data comes first, and then the earliest.
+    fn gravest(
+        sim: &dyn Sim,
+        assessments: &[Assessment],
+        parts: &[Statistics],
+        ledger: &Ledger,
+    ) -> Option<Broken> {
+        let broken = assessments.iter().enumerate().filter(|(_, found)| found.result.is_broken());
+        let (index, assessment) = broken.min_by_key(|(_, found)| {
+            let spares_data = times_broken(sim, parts, found) == 0;
+            (Reverse(found.result), has_ended(found), spares_data, found.broken_at())
+        })?;
+
+        let mut nodes =
+            assessment.violation.as_ref().map_or(Vec::new(), |found| found.nodes.clone());
+        let leaders = ledger.leadership().leaders();
+        if nodes.len() > 1 && nodes.iter().all(|node| leaders.contains(node)) {
+            let others = leaders.iter().filter(|leader| !nodes.contains(leader));
+            nodes.extend(Vec::from_iter(others));
+        }
+
+        let times = times_broken(sim, parts, assessment);
+        Some(Broken {
+            index,
+            assessment: assessment.clone(),
+            nodes,
+            times,
+            is_past: has_ended(assessment),
+        })
+    }
+
+    pub fn record(&self) -> Option<RecordId> {
+        match &self.assessment.property.status {
+            PropertyStatus::Violated(violation) => Some(violation.record),
+            _ => None,
+        }
+    }
+}
+
+/// Whether a property is a known limitation that no longer shows.
+fn has_ended(assessment: &Assessment) -> bool {
+    assessment.result == PropertyResult::Limitation && assessment.property.over
+}
+
+/// How often a design has broken a promise about its data.
+fn times_broken(sim: &dyn Sim, parts: &[Statistics], promise: &Assessment) -> u64 {
+    let Some(first) = parts.first() else { return 0 };
+    let index = sim.properties().iter().position(|property| property.id == promise.property.id);
+    let mut all = counters(first).iter();
+    let own = all.find(|counter| Some(counter.subject) == index.map(Counted::Violations));
+    own.map_or(0, |counter| counter.total)
+}
+
+impl Evidence<'_> {
+    fn lasting(&self) -> impl Iterator<Item = &Episode> + Clone {
+        self.episodes.iter().filter(|episode| episode.until.is_none())
+    }
+
+    fn has_lasting_fault(&self) -> bool {
+        self.lasting().next().is_some()
+    }
+
+    fn has_wipe(&self) -> bool {
+        let is_wipe = |episode: &Episode| {
+            matches!(self.sim.actions()[episode.action].action, Action::Wipe(_))
+        };
+        self.episodes.iter().any(is_wipe)
+    }
+
+    /// Whether a request has been served that was wanted after all faults in force had begun.
+    fn is_served_under_faults(&self) -> bool {
+        let latest = self.lasting().map(|episode| episode.from).max();
+        let mut slots = self.ledger.series().slots();
+        latest.is_some_and(|from| slots.any(|(at, slot)| at >= from && slot.served > 0))
+    }
+
+    fn durability(&self) -> Durability {
+        let counts = self.report.map_or(&[][..], |report| &report.counts);
+        let losses = || counts.iter().filter(|count| count.harm == Harm::Lost);
+        // The page makes no report for a design, whose requests are in the ledger all the same.
+        let has_users = self.report.is_some() || self.service.requests > 0;
+        let is_unchecked = self.has_wipe() && has_users && losses().next().is_none();
+        if is_unchecked || losses().any(|count| count.is_partial) {
+            Durability::Unknown
+        } else if losses().next().is_some() && losses().all(Count::is_none_seen) {
+            Durability::NothingLost
+        } else {
+            Durability::NoClaim
+        }
+    }
+
+    fn tone(&self, outcomes: &[Outcome], result: Option<&Shown>, durability: Durability) -> Tone {
+        let gravest = outcomes.iter().map(|outcome| outcome.tone).min().unwrap_or(Tone::Neutral);
+
+        // Nothing shows that the system still works if nobody asks any longer, or if nothing has been served under the
+        // faults and a request already waits longer than any before.
+        let Service { requests, longest_open_wait, longest_wait, .. } = *self.service;
+        let is_stalling = requests > 0
+            && !self.is_served_under_faults()
+            && longest_open_wait > longest_wait.max(ledger::OVERDUE_MIN.0);
+        let is_deserted =
+            self.ledger.clients().all(|client| self.sim.node(client).status != Status::Up);
+        let is_in_doubt = self.has_lasting_fault() && (is_stalling || is_deserted)
+            || durability == Durability::Unknown
+            || result.is_some_and(|result| result.is_current && result.declared.trigger.is_state());
+        if is_in_doubt { gravest.min(Tone::Neutral) } else { gravest }
+    }
+}

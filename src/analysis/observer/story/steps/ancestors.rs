@@ -1,0 +1,339 @@
+//! Finds the ancestors of a record, and chooses those that get a step.
+//!
+//! The walk follows the cause of each record backwards. A timeout has no message as its cause, so there it takes the lost
+//! message that the timer has waited for.
+
+use std::ops::Range;
+
+use kernel::ids::{NodeId, RecordId};
+use kernel::order::by_key;
+use kernel::record::{EventKind, Loss, Record};
+use kernel::time::Time;
+use pattern::declare::Outline;
+use pattern::ledger::Ledger;
+use run::Sim;
+use run::faults::injected::Fault;
+use run::faults::{self, Episode};
+
+use super::{Step, StepKind};
+use crate::story::past::{Course, Message, Past};
+use crate::story::sentences::Sentences;
+use crate::story::{Story, Trigger};
+
+/// The most records in one walk. A periodic timer makes long ones.
+const CAUSES_MAX: usize = 256;
+
+/// How far an ancestor is from the result. The nearest ones fill the room that the faults leave.
+type Distance = u32;
+/// What passing a message or a timer adds.
+pub(super) const HOP: Distance = 2;
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Ancestor {
+    Message(Message),
+    Change(RecordId),
+}
+
+pub(super) struct Chain<'a> {
+    pub story: &'a Story,
+    pub sim: &'a dyn Sim,
+    pub past: Past<'a>,
+    pub ledger: &'a Ledger,
+    pub sentences: &'a Sentences,
+    /// When the first of the story's faults began.
+    pub onset: Option<Time>,
+    pub ancestors: Vec<(Distance, Ancestor)>,
+    /// The nodes whose events the walks have passed.
+    pub passed: Vec<NodeId>,
+}
+
+impl Chain<'_> {
+    pub(super) fn trigger(&self) -> Option<&Trigger> {
+        self.story.result.as_ref().map(|result| &result.declared.trigger)
+    }
+
+    /// The last turning point that the handler of an event has reached at a node.
+    pub(super) fn last_change(&self, event: RecordId, node: NodeId) -> Option<StepKind> {
+        let made = self.past.made_by(event).filter(|(_, record)| record.node == node);
+        let (id, _) = made
+            .filter(|(_, record)| self.sentences.of_change(self.sim, record).is_some())
+            .last()?;
+        Some(StepKind::Change(id))
+    }
+
+    /// Follows the causes of a record back to a time, or until they repeat themselves, as those of a closed loop do.
+    pub(super) fn walk(&mut self, mut id: RecordId, mut distance: Distance, horizon: Time) {
+        let violation = self.story.violated().and_then(|broken| self.past.get(broken.record()?));
+        let violated_in = violation.map(|record| record.cause);
+        let mut courses: Vec<Course> = Vec::new();
+        for _ in 0..CAUSES_MAX {
+            let Some(record) = self.past.get(id).filter(|record| record.at >= horizon) else {
+                return;
+            };
+            if !self.passed.contains(&record.node) {
+                self.passed.push(record.node);
+            }
+            if let Some(message) = Message::of(id, record) {
+                if courses.contains(&message.course) {
+                    return;
+                }
+                courses.push(message.course);
+                // A turning point says more than the message that has brought it about.
+                let has_turned = self.add_changes(id, distance);
+                self.add(
+                    Ancestor::Message(message),
+                    distance + 1 + if has_turned { HOP } else { 0 },
+                );
+            } else if let EventKind::Expired { .. } = record.what {
+                self.add_changes(id, distance);
+                if let Some(missed) = self.missed_by(id, record) {
+                    self.add(Ancestor::Message(missed), 0);
+                    // What came before the loss is routine, unless the timer follows an earlier timeout.
+                    if !self
+                        .past
+                        .get(record.cause)
+                        .is_some_and(|setter| Some(setter.at) > self.onset)
+                    {
+                        return;
+                    }
+                }
+            } else {
+                id = record.cause;
+                continue;
+            }
+
+            // A handler on the way to a violation may have acknowledged a write, and sent a copy that was lost.
+            if violated_in.is_some_and(|handler| id.0 < handler.0) {
+                for sent in self.past.sent_by(id) {
+                    if sent.is_lost() || self.is_client(sent.course.to) {
+                        self.add(Ancestor::Message(sent), distance + 1);
+                    }
+                }
+            }
+            distance += HOP;
+            id = record.cause;
+        }
+    }
+
+    /// The message that a timer has waited for: one on behalf of the handler that set it, or else any for its node.
+    pub(super) fn missed_by(&self, id: RecordId, expiry: &Record) -> Option<Message> {
+        let setter = self.past.get(expiry.cause)?;
+        let period = || self.hits(expiry.cause.0..id.0);
+        let is_setter = |record: &Record| std::ptr::eq(record, setter);
+        let to_node = || period().find(|lost| lost.course.to == expiry.node);
+        // Each heartbeat of a node descends from the timer of the one before, which waits for none of them.
+        let is_awaited = |lost: &Message| match lost.is_heartbeat(self.sim.info()) {
+            true => self.past.handler_of(*lost) == Some(expiry.cause),
+            false => self.descends(*lost, &is_setter),
+        };
+        period().find(is_awaited).or_else(to_node)
+    }
+
+    /// Whether a message follows from some record by a line of causes.
+    pub(super) fn descends(&self, message: Message, is_origin: &dyn Fn(&Record) -> bool) -> bool {
+        let causes =
+            std::iter::successors(self.past.get(message.end), |record| self.past.get(record.cause));
+        causes.skip(1).take(CAUSES_MAX).any(is_origin)
+    }
+
+    /// The messages of a range that a fault has lost, or has kept waiting for a paused node.
+    pub(super) fn hits(&self, range: Range<u32>) -> impl Iterator<Item = Message> {
+        let episodes = self.story.faults().iter().flat_map(|fault| &fault.episodes);
+        let pauses: Vec<&Episode> =
+            episodes.filter(|episode| episode.kind == faults::Kind::Paused).collect();
+        let is_held = move |to: NodeId, at: Time| {
+            pauses
+                .iter()
+                .any(|pause| pause.target == faults::Target::Node(to) && pause.lasts_at(at))
+        };
+
+        let start = range.start.max(self.onset.map_or(0, |onset| self.past.index_at(onset)));
+        let records = self.past.latest(start..range.end.min(self.past.onwards(start).end));
+        let hit = move |(end, record): (RecordId, &Record)| match record.what {
+            EventKind::Sent { to, kind, .. } if to != record.node && is_held(to, record.at) => {
+                Some(Message { course: Course { from: record.node, to, kind, loss: None }, end })
+            }
+            _ => Message::of(end, record).filter(Message::is_lost),
+        };
+        records.filter_map(hit).filter(|message| self.onset.is_none() || self.is_exposed(*message))
+    }
+
+    /// Whether a message has an end or a link that one of the story's faults strikes.
+    pub(super) fn is_exposed(&self, message: Message) -> bool {
+        self.story.faults().iter().any(|fault| strikes(fault, self.sim, message))
+    }
+
+    /// Ties the result to the faults, if no walk has: by the first message that they have hit before a record, on its way
+    /// to or from a node that has led to the result.
+    pub(super) fn ensure_loss(&mut self, until: u32) {
+        if self.onset.is_some() && !self.has_loss() {
+            let is_near = |message: &Message| {
+                self.passed.is_empty()
+                    || self.passed.contains(&message.course.to)
+                    || self.passed.contains(&message.course.from)
+            };
+            // What is sent to a leader that is gone does not lead to its replacement.
+            let is_takeover = matches!(self.trigger(), Some(Trigger::Takeover(..)));
+            let is_in_vain = |message: &Message| {
+                is_takeover
+                    && message.course.loss == Some(Loss::Down)
+                    && self.is_beside_the_point(*message)
+            };
+            let first = self
+                .hits(0..until)
+                .filter(|message| is_near(message) && !is_in_vain(message))
+                .min_by_key(|message| self.is_beside_the_point(*message));
+            first.into_iter().for_each(|message| self.add(Ancestor::Message(message), 0));
+        }
+    }
+
+    /// A lost heartbeat explains how a fault was noticed, and any other message what it has done to a request.
+    pub(super) fn is_beside_the_point(&self, message: Message) -> bool {
+        let is_about_noticing = matches!(
+            self.trigger(),
+            Some(Trigger::Takeover(..) | Trigger::Broken(_) | Trigger::Fell(_))
+        );
+        message.is_heartbeat(self.sim.info()) != is_about_noticing
+    }
+
+    pub(super) fn has_loss(&self) -> bool {
+        self.messages().any(|message| self.is_hit(message))
+    }
+
+    pub(super) fn is_hit(&self, message: Message) -> bool {
+        message.is_lost() || self.past.sending(message) == Some(message.end)
+    }
+
+    /// Adds the turning points that the handler of an event has reached; false if there are none.
+    pub(super) fn add_changes(&mut self, event: RecordId, distance: Distance) -> bool {
+        let mut made: Vec<_> = self.past.made_by(event).collect();
+        made.retain(|(_, record)| self.sentences.of_change(self.sim, record).is_some());
+        made.iter().for_each(|(id, _)| self.add(Ancestor::Change(*id), distance));
+        !made.is_empty()
+    }
+
+    pub(super) fn add(&mut self, ancestor: Ancestor, distance: Distance) {
+        match self.ancestors.iter_mut().find(|(_, known)| *known == ancestor) {
+            Some((nearest, _)) => *nearest = distance.min(*nearest),
+            None => self.ancestors.push((distance, ancestor)),
+        }
+    }
+
+    pub(super) fn messages(&self) -> impl Iterator<Item = Message> {
+        self.ancestors.iter().filter_map(|(_, ancestor)| match ancestor {
+            Ancestor::Message(message) => Some(*message),
+            Ancestor::Change(_) => None,
+        })
+    }
+
+    /// Whether a node begins to lead with a record, or stops; `None` if neither.
+    pub(super) fn leadership_change(&self, record: &Record) -> Option<bool> {
+        let EventKind::Moved { from, to } = record.what else { return None };
+        let leads = |state| {
+            self.sim.info().leading.contains(&(self.sim.roles()[record.node.index()], state))
+        };
+        (leads(from) != leads(to)).then(|| leads(to))
+    }
+
+    pub(super) fn is_client(&self, node: NodeId) -> bool {
+        let role = self.sim.roles()[node.index()];
+        self.sim.info().roles[usize::from(role)].outline == Outline::Square
+    }
+
+    /// The ancestors that get a step, each after the record that orders it.
+    pub(super) fn nearest(&self, room: usize, ending: Option<&Step>) -> Vec<(u32, Step)> {
+        let is_violation = self.story.violated().is_some();
+        let is_news = is_violation && self.story.result.is_none();
+        // The first loss shows how the fault has struck. A later one only repeats that, unless it has lost data.
+        let hits = self.messages().filter(|message| self.is_hit(*message));
+        let first_hit =
+            hits.min_by_key(|message| (self.is_beside_the_point(*message), message.end.0));
+        let changes =
+            self.ancestors.iter().filter(|(_, ancestor)| matches!(ancestor, Ancestor::Change(_)));
+        let is_appointed =
+            matches!(self.trigger(), Some(Trigger::Takeover(..))) && changes.count() <= 1;
+        let mut ranked = self.ancestors.clone();
+        ranked.retain(|(_, ancestor)| match ancestor {
+            Ancestor::Message(message) if self.is_hit(*message) => Some(*message) == first_hit,
+            // Where a loss explains the result, the messages that arrived are filler.
+            Ancestor::Message(message) if is_violation => !message.is_heartbeat(self.sim.info()),
+            Ancestor::Message(message) if first_hit.is_none() => {
+                self.onset.is_none() || self.is_exposed(*message)
+            }
+            // A successor that was appointed has no turning point of its own to show how.
+            Ancestor::Message(message) => is_appointed && self.messages().next() == Some(*message),
+            Ancestor::Change(_) => true,
+        });
+        by_key(&mut ranked, |(distance, ancestor)| {
+            match ancestor {
+                // Beside a violation, a missed heartbeat and the turning point that it restates say least.
+                Ancestor::Message(message)
+                    if is_news && self.is_hit(*message) && self.is_beside_the_point(*message) =>
+                {
+                    u64::from(3 * HOP)
+                }
+                Ancestor::Change(id)
+                    if is_news
+                        && self.past.get(*id).map(|record| record.at)
+                            == ending.map(|step| step.at) =>
+                {
+                    u64::from(2 * HOP)
+                }
+                Ancestor::Message(message) if Some(*message) == first_hit => 0,
+                _ => u64::from(*distance) + 1,
+            }
+        });
+
+        let result = ending.and_then(|step| match step.kind {
+            StepKind::Change(record) => Some(Ancestor::Change(record)),
+            _ => None,
+        });
+        let mut chosen = Vec::from_iter(result);
+        for (_, ancestor) in ranked {
+            if !chosen.iter().any(|known| self.is_repeat(*known, ancestor)) {
+                chosen.push(ancestor);
+            }
+        }
+
+        let step = |ancestor: Ancestor| {
+            let (id, kind) = match ancestor {
+                Ancestor::Change(id) => (id, StepKind::Change(id)),
+                Ancestor::Message(message) => {
+                    // A message that is lost in flight comes after the fault, although it was sent before.
+                    let sending = self.past.sending(message)?;
+                    let is_overtaken = message.is_lost()
+                        && self.onset.is_some_and(|onset| sending.0 < self.past.action_at(onset).0);
+                    (if is_overtaken { message.end } else { sending }, StepKind::Message(message))
+                }
+            };
+            let at = self.past.get(id)?.at;
+            ending.is_none_or(|ending| at <= ending.at).then_some((id.0, Step { at, kind }))
+        };
+        chosen.into_iter().skip(usize::from(result.is_some())).filter_map(step).take(room).collect()
+    }
+
+    /// Whether two ancestors would make about the same sentence. The two parties of a race do not.
+    pub(super) fn is_repeat(&self, known: Ancestor, other: Ancestor) -> bool {
+        let rule = |id| Some(self.sentences.of_change(self.sim, self.past.get(id)?)?.rule);
+        match (known, other) {
+            (Ancestor::Message(a), Ancestor::Message(b)) => {
+                let is_broadcast = a.course.kind == b.course.kind
+                    && self.past.handler_of(a) == self.past.handler_of(b);
+                a.course == b.course || is_broadcast && a.is_lost() == b.is_lost()
+            }
+            (Ancestor::Change(a), Ancestor::Change(b)) => rule(a) == rule(b),
+            _ => false,
+        }
+    }
+}
+
+/// Whether a fault strikes an end of a message, or its link.
+pub(super) fn strikes(fault: &Fault, sim: &dyn Sim, message: Message) -> bool {
+    let Course { from, to, loss, .. } = message.course;
+    let has_end = fault.struck(sim).iter().any(|node| [from, to].contains(node));
+    fault.episodes.iter().any(|episode| match episode.target {
+        faults::Target::Node(_) => has_end,
+        faults::Target::Link(sender, receiver) => (sender, receiver) == (from, to),
+        faults::Target::Network => loss == Some(Loss::Cut) && (has_end || fault.cut_off.is_empty()),
+    })
+}

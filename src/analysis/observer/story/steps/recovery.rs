@@ -1,0 +1,103 @@
+//! The last step: the repairs after a result, and what shows the system to work again.
+
+use kernel::ids::RecordId;
+use kernel::record::Record;
+use kernel::time::{Duration, Time};
+use pattern::ledger::{self, Class};
+
+use super::ancestors::Chain;
+use super::{Step, StepKind};
+use crate::story::Fact;
+use crate::story::outcomes::{OUTAGE_MIN, stall_of};
+
+/// What happens longer than this after a repair is not a part of the recovery.
+const RECOVERY_SPAN: Duration = Duration::secs(5);
+
+impl Chain<'_> {
+    pub(super) fn recovery(&self, mut repairs: Vec<Step>, told: &[Step]) -> Option<Step> {
+        // A system can stay down long after a repair, and break a promise meanwhile.
+        if repairs.is_empty() {
+            let repaired = self
+                .story
+                .faults()
+                .iter()
+                .map(|fault| fault.until)
+                .collect::<Option<Vec<Time>>>()?;
+            let served = self.service_after(repaired.into_iter().max()?)?;
+            let is_last = told.iter().all(|step| step.at < served.at);
+            return is_last.then(|| Step { at: served.at, kind: StepKind::Recovery(vec![served]) });
+        }
+        repairs.drain(..repairs.len().saturating_sub(2));
+        let (at, repaired) = (repairs.first()?.at, repairs.last()?.at);
+        repairs.extend(
+            self.turning_point_after(repaired, told).or_else(|| self.service_after(repaired)),
+        );
+        Some(Step { at, kind: StepKind::Recovery(repairs) })
+    }
+
+    /// The last kind of turning point that a repair has brought about: one that was not reached before it.
+    fn turning_point_after(&self, repaired: Time, told: &[Step]) -> Option<Step> {
+        if self.sim.language().is_some() || self.story.is_unserved() {
+            return None;
+        }
+        let rule = |record: &Record| Some(self.sentences.of_change(self.sim, record)?.rule);
+        let start = self.past.index_at(repaired);
+        let mut known: Vec<usize> =
+            self.past.latest(0..start).filter_map(|(_, record)| rule(record)).collect();
+        let is_told = |id: RecordId| {
+            told.iter().any(|step| matches!(step.kind, StepKind::Change(record) if record == id))
+        };
+
+        let end = self.past.index_at(repaired + RECOVERY_SPAN).min(self.past.onwards(start).end);
+        let is_vacant =
+            self.story.outcomes.iter().any(|outcome| matches!(outcome.fact, Fact::Vacancy { .. }));
+        let mut last = None;
+        for (id, record) in self.past.latest(start..end) {
+            // A leader after a time without any is the recovery, however routine elections are.
+            if is_vacant && self.leadership_change(record) == Some(true) {
+                return Some(Step {
+                    at: record.at,
+                    kind: self.last_change(record.cause, record.node)?,
+                });
+            }
+            if let Some(rule) = rule(record).filter(|rule| !known.contains(rule) && !is_told(id)) {
+                known.push(rule);
+                last = Some(Step { at: record.at, kind: StepKind::Change(id) });
+            }
+        }
+        last
+    }
+
+    /// The end of an outage or of a stall that has lasted until a repair.
+    fn service_after(&self, repaired: Time) -> Option<Step> {
+        let ledger = self.ledger;
+        let is_ended_by_repair = |from: Time, to: Time| {
+            from < repaired && repaired <= to + Duration(to.since(from).0 / 4)
+        };
+        let gaps = Class::ALL.iter().filter_map(|class| ledger.gaps(*class).longest);
+        let outages = gaps.filter(|gap| {
+            (gap.has_failure || gap.length() > ledger.overdue_after())
+                && is_ended_by_repair(gap.from, gap.to)
+        });
+        let last = ledger.series().slots().filter(|(_, slot)| slot.served + slot.failed > 0).last();
+        let is_healthy = last.is_some_and(|(at, slot)| at >= repaired && slot.failed == 0);
+
+        // A request that is declined or gets a fallback ends an outage too.
+        let do_succeed = ledger.outcomes().served() == ledger.outcomes().succeeded;
+        let served = outages.map(|gap| gap.to.max(repaired)).max().filter(|_| is_healthy);
+        let served = served.map(|at| Step { at, kind: StepKind::ServedAgain { do_succeed } });
+        served.or_else(|| {
+            let (backlog, to) = ledger.backlogs().iter().find_map(|backlog| {
+                let (from, to) = stall_of(backlog);
+                (from < repaired && repaired <= to && to.since(from) >= OUTAGE_MIN)
+                    .then_some((backlog, to))
+            })?;
+            let kind = if backlog.noun == ledger::REPLICA_UPDATE {
+                StepKind::CaughtUp
+            } else {
+                StepKind::Drained
+            };
+            Some(Step { at: to, kind })
+        })
+    }
+}

@@ -1,0 +1,399 @@
+//! Every story is true of its run: live runs and the gallery's designs, with one to three random faults and changed settings.
+//!
+//! The checks share no code with the story. They rerun by deleting lines of text, and find ancestors by Lamport's happens-before.
+
+use faultline::catalogue::ALL;
+use kernel::ids::{NodeId, Seed};
+use kernel::record::{EventKind, Record};
+use kernel::rng::{Purpose, Rng};
+use kernel::time::Time;
+use observer::story::sentences::Sentences;
+use observer::story::{Cause, Step, StepKind, declared_results};
+use observer::{Headline, Kind, Story, Tone};
+use pattern::ledger;
+use run::Sim;
+use run::entry::Entry;
+use run::faults::injected::Fault;
+use run::frame::PropertyStatus;
+use scenario::Scenario;
+use scenario::sandbox::{Declaration, Mode};
+use view::explanation::{Cache, Event, Place, explain};
+
+use crate::common::{scenario, seeds};
+use crate::is_tested;
+
+/// A scenario whose faults can be deleted one by one.
+struct Case {
+    base: Scenario,
+    /// The lines of each fault and its repair, after its time.
+    faults: Vec<(Time, String)>,
+}
+
+/// A run at its end.
+struct Told {
+    scenario: Scenario,
+    sim: Box<dyn Sim>,
+    story: Story,
+    headline: Headline,
+}
+
+impl Case {
+    fn random(entry: &'static Entry, seed: u64, rng: &mut Rng) -> Case {
+        let mut base =
+            Mode::Live.text(entry).map_or_else(|| Scenario::new(entry), |text| scenario(&text));
+        (base.until, base.setup.seed) = (Time(8_000_000), Seed(seed));
+        let base = with_changed_setting(base, rng);
+
+        // The faults strike different nodes, and at most one is a partition.
+        let names = base.names().unwrap();
+        let mut spared: Vec<&str> = names.ids().map(|node| names.of(node)).collect();
+        let mut faults = Vec::new();
+        for nth in 0..(1 + rng.below(3)).min(spared.len() as u64) {
+            let node = spared.swap_remove(rng.below(spared.len() as u64) as usize);
+            let others = Vec::from_iter(
+                names.ids().map(|other| names.of(other)).filter(|other| *other != node),
+            );
+            let [fault, repair] = match rng.below(if nth == 0 { 4 } else { 2 }) {
+                0 => ["crash", "restart"].map(|verb| format!("{verb} {node}")),
+                1 => ["pause", "resume"].map(|verb| format!("{verb} {node}")),
+                _ => [format!("partition {} | {node}", others.join(" ")), "heal".into()],
+            };
+            let millis = 2_000 + 700 * nth + rng.below(600);
+            let mut lines = format!("at {millis}ms {fault}\n");
+            if rng.below(2) == 0 {
+                lines += &format!("at {}ms {repair}\n", millis + 1 + rng.below(3_000));
+            }
+            faults.push((Time(millis * 1_000), lines));
+        }
+        Case { base, faults }
+    }
+
+    fn without(&self, removed: &[Fault]) -> Told {
+        let kept =
+            self.faults.iter().filter(|(at, _)| removed.iter().all(|gone| gone.from() != *at));
+        let lines: String = kept.map(|(_, lines)| lines.as_str()).collect();
+        let text = self.base.to_text().replace("\nuntil ", &format!("\n{lines}until "));
+        Told::of(Scenario::parse(&text, ALL).unwrap())
+    }
+}
+
+/// A third of the runs lack a safeguard, and another third has one of the values that the page offers for a setting.
+fn with_changed_setting(base: Scenario, rng: &mut Rng) -> Scenario {
+    let safeguards = (base.pattern.safeguards)();
+    let declaration = Declaration::of(base.pattern);
+    let settings = declaration.lines("setting").filter_map(|line| line.split_once(' '));
+    let choices = Vec::from_iter(
+        settings.flat_map(|(key, values)| values.split(' ').map(move |value| (key, value))),
+    );
+    let mut changed = base.clone();
+    let mut pattern = format!("pattern {}", base.info().id);
+    match rng.below(3) {
+        0 if !safeguards.is_empty() => {
+            changed.setup.without.push(safeguards[rng.below(safeguards.len() as u64) as usize].id)
+        }
+        1 if !choices.is_empty() => {
+            let (key, value) = choices[rng.below(choices.len() as u64) as usize];
+            changed.setup.params.retain(|(other, _)| *other != key);
+            pattern += &format!(" {key}={value}");
+        }
+        _ => {}
+    }
+    // A change can remove a node that the live run names.
+    let text = changed.to_text().replacen(&format!("pattern {}", base.info().id), &pattern, 1);
+    Scenario::parse(&text, ALL).ok().filter(|changed| changed.start().is_ok()).unwrap_or(base)
+}
+
+impl Told {
+    fn of(scenario: Scenario) -> Told {
+        let mut sim = scenario.start().unwrap();
+        sim.monitor().unwrap();
+        sim.seek(scenario.until).unwrap();
+        let story = Story::tested(&*sim, &sim.assess());
+        let headline = story.headline(&*sim, sim.labels());
+        Told { scenario, sim, story, headline }
+    }
+
+    fn events(&self) -> Vec<Event> {
+        explain(&self.scenario, &*self.sim, &self.story, &mut Cache::default()).events
+    }
+
+    fn unserved(&self) -> u64 {
+        let outcomes = ledger::of(&self.sim.testimony()).outcomes();
+        outcomes.failed + outcomes.rejected + outcomes.degraded
+    }
+
+    fn record(&self, index: usize) -> &Record {
+        self.sim.records().get(index).unwrap()
+    }
+
+    /// For each node, its last record that happens before one of some records.
+    fn causal_past(&self, anchors: &[(NodeId, usize)]) -> Vec<Option<usize>> {
+        let mut last = vec![None; self.sim.roles().len()];
+        anchors
+            .iter()
+            .for_each(|(node, index)| last[node.index()] = last[node.index()].max(Some(*index)));
+        for index in (0..=anchors.iter().map(|(_, index)| *index).max().unwrap()).rev() {
+            let record = self.record(index);
+            if let EventKind::Delivered { from, .. } = record.what
+                && last[record.node.index()] >= Some(index)
+            {
+                last[from.index()] = last[from.index()].max(Some(record.cause.index()));
+            }
+        }
+        last
+    }
+
+    /// Whether a record happens after what a node has done at some time.
+    fn follows(&self, index: usize, node: NodeId, since: Time) -> bool {
+        let before = self.causal_past(&[(self.record(index).node, index)])[node.index()];
+        before.is_some_and(|last| self.record(last).at >= since)
+    }
+
+    /// The records that decide the result of a step. There are none if it is a state, such as a backlog.
+    fn deciding(&self, step: &Step) -> Vec<(NodeId, usize)> {
+        let at = |index: usize| (self.record(index).node, index);
+        let last = self.sim.records().partition_point(|record| record.at <= step.at) - 1;
+        if let Some(PropertyStatus::Violated(violation)) =
+            self.story.violated().map(|broken| &broken.assessment.property.status)
+        {
+            // A check sees all nodes, so what it blames need not be connected by messages.
+            let blamed = violation
+                .blame
+                .iter()
+                .map(|blamed| (self.record(blamed.index()).node, violation.record.index()));
+            return blamed.chain([at(violation.record.index())]).collect();
+        }
+        match step.kind {
+            StepKind::Change(record) | StepKind::Result(record) => vec![at(record.index())],
+            StepKind::FirstFailure(failures) => {
+                vec![(failures.first_client, last), (failures.first_event.node, last)]
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// A step that is neither a fault, an ancestor of the result, nor the recovery.
+    fn stray_step(&self) -> Option<Time> {
+        let steps = self.story.steps(&*self.sim, &Sentences::of(self.sim.info()));
+        let is_injected = |step: &&Step| {
+            matches!(step.kind, StepKind::Faults(..) | StepKind::Repairs(_) | StepKind::Recovery(_))
+        };
+        // A fault after the result has a step of its own, which is about the count.
+        let mut chain: Vec<&Step> = steps.iter().filter(|step| !is_injected(step)).collect();
+        let last_fault = self.story.faults().last()?.from();
+        if chain.len() > 1
+            && chain[chain.len() - 2].at < last_fault
+            && matches!(chain[chain.len() - 1].kind, StepKind::Unserved | StepKind::Message(_))
+        {
+            chain.pop();
+        }
+        let anchors = chain.last().map_or(Vec::new(), |last| self.deciding(last));
+        if anchors.is_empty() {
+            return None;
+        }
+
+        let past = self.causal_past(&anchors);
+        let is_before = |index: usize| past[self.record(index).node.index()] >= Some(index);
+        // A lost message is an ancestor of those who have waited for it: its receiver, or whoever has asked for it.
+        let onset = self.story.faults()[0].from();
+        let waits =
+            |node: NodeId| past[node.index()].is_some_and(|last| self.record(last).at >= onset);
+        let is_ancestor = |step: &Step| match step.kind {
+            StepKind::Change(record) => is_before(self.record(record.index()).cause.index()),
+            StepKind::Message(message) => {
+                let end = self.record(message.end.index());
+                let is_held = matches!(end.what, EventKind::Sent { .. });
+                let sending = if is_held { message.end.index() } else { end.cause.index() };
+                let is_asked = self
+                    .sim
+                    .names()
+                    .ids()
+                    .any(|node| waits(node) && self.follows(sending, node, Time::ZERO));
+                is_before(self.record(sending).cause.index())
+                    || (is_held || message.is_lost()) && (waits(message.course.to) || is_asked)
+            }
+            _ => false,
+        };
+        chain[..chain.len() - 1].iter().find(|step| !is_ancestor(step)).map(|step| step.at)
+    }
+
+    /// The sentence of an event whose number sits on a node that it does not name.
+    fn misplaced_mark(&self) -> Option<String> {
+        let is_named = |event: &Event, node: &NodeId| {
+            let sentence = event.sentence.to_lowercase();
+            sentence.contains(&self.sim.labels().of(*node).to_lowercase())
+                || sentence.contains(" others")
+                || sentence.contains(" more")
+        };
+        let is_right = |event: &Event| match &event.place {
+            Place::Nodes(nodes) => nodes.iter().all(|node| is_named(event, node)),
+            Place::Arrows(arrows) => arrows
+                .iter()
+                .all(|arrow| is_named(event, &arrow.id.from) || is_named(event, &arrow.id.to)),
+            Place::Block { block, .. } => {
+                let design = self.scenario.architecture().unwrap();
+                event.sentence.contains(&design.blocks[*block].label)
+            }
+            Place::Partition | Place::Nowhere => true,
+        };
+        self.events().into_iter().find(|event| !is_right(event)).map(|event| event.sentence)
+    }
+
+    /// Whether the title's `4 of 16 requests …` and `12 requests succeeded` are the ledger's numbers.
+    fn has_true_counts(&self) -> bool {
+        let outcomes = ledger::of(&self.sim.testimony()).outcomes();
+        let title = self.headline.title.sentence.replace(',', "");
+        let words: Vec<&str> = title.split([' ', ';']).collect();
+        let number = |word: &str| word.parse::<u64>().ok();
+        let shares = words.windows(6).all(|window| match window {
+            [part, "of", all, "requests", verb, next]
+                if number(part).is_some() && *verb != "from" =>
+            {
+                let expected = match (*verb, *next) {
+                    ("failed", "or") => outcomes.failed + outcomes.rejected,
+                    ("failed", _) => outcomes.failed,
+                    ("got", _) => outcomes.degraded,
+                    _ => outcomes.rejected,
+                };
+                (number(part), number(all)) == (Some(expected), Some(outcomes.requests))
+            }
+            _ => true,
+        });
+        let ends_with_failures =
+            |count| title.ends_with(&format!("{count} of {} requests failed", outcomes.requests));
+        let successes = words.windows(3).all(|window| match window {
+            [count, "requests" | "request", "succeeded"] => {
+                number(count).is_none_or(|count| count == outcomes.succeeded)
+            }
+            _ => true,
+        });
+        shares
+            && successes
+            && (!title.ends_with("requests failed") || ends_with_failures(outcomes.failed))
+    }
+}
+
+/// What is untrue in the story of a case, and whether it has blamed and excused any fault.
+fn untruths(case: &Case) -> (Vec<String>, [bool; 2]) {
+    let told = case.without(&[]);
+    let found = &told.story.attribution;
+    let mut wrong = Vec::new();
+
+    let is_blamed = matches!(found.cause, Cause::Needs(_) | Cause::AnyOf(_));
+    if is_blamed {
+        let calmer = case.without(told.story.faults());
+        let is_the_same = calmer.headline.title == told.headline.title;
+        let are_only_failures = told.story.result.is_none()
+            && told.unserved() > 0
+            && told.headline.detail.is_empty()
+            && told.headline.kind == Kind::Failures;
+        if is_the_same || are_only_failures && calmer.unserved() >= told.unserved() {
+            wrong.push(format!("without the cause: {}", calmer.headline.title.sentence));
+        }
+    }
+    let removed = if found.cause == Cause::NoFault { &found.faults } else { &found.harmless };
+    if !removed.is_empty() {
+        let rerun = case.without(removed);
+        let trigger =
+            |told: &Told| told.story.result.as_ref().map(|result| result.declared.trigger.clone());
+        let has_result =
+            trigger(&rerun) == trigger(&told) && rerun.headline.kind == told.headline.kind;
+        let has_size = !found.is_exact || rerun.unserved() == told.unserved();
+        if found.cause != Cause::NoFault && !(has_result && has_size)
+            || rerun.headline.tone == Tone::Good && told.headline.tone <= Tone::Warning
+        {
+            wrong.push(format!("without what is harmless: {}", rerun.headline.title.sentence));
+        }
+    }
+
+    wrong.extend(told.stray_step().map(|at| format!("the step at {at} is no ancestor")));
+    wrong.extend(told.misplaced_mark().map(|sentence| format!("a misplaced mark: {sentence}")));
+    wrong.extend((!told.has_true_counts()).then(|| "a wrong count".into()));
+
+    let list = Vec::from_iter(told.events().into_iter().map(|event| event.sentence)).join(" ");
+    let context = format!("{}{}\n{list}", told.scenario.to_text(), told.headline.title.sentence);
+    (
+        wrong.into_iter().map(|what| format!("{context}\n=> {what}\n")).collect(),
+        [is_blamed, !removed.is_empty()],
+    )
+}
+
+#[test]
+fn causes_steps_counts_and_marks_are_true() {
+    let (mut wrong, mut blamed, mut excused) = (Vec::new(), 0, 0);
+    for (index, entry) in (0..).zip(ALL.iter().filter(|entry| is_tested(entry))) {
+        for seed in 0..seeds(60) {
+            let mut rng = Rng::stream(Seed(seed * 1_000 + index), Purpose::Faults);
+            let (untruths, [has_blamed, has_excused]) =
+                untruths(&Case::random(entry, seed, &mut rng));
+            wrong.extend(untruths);
+            blamed += usize::from(has_blamed);
+            excused += usize::from(has_excused);
+        }
+    }
+    assert!(wrong.is_empty(), "{} of {blamed} and {excused}:\n{}", wrong.len(), wrong.join("\n"));
+    assert!(
+        std::env::var_os("PATTERN").is_some() || blamed > 60 && excused > 10,
+        "{blamed}, {excused}"
+    );
+}
+
+#[test]
+fn every_pattern_declares_results_that_name_its_own_states_and_properties() {
+    for entry in ALL.iter().filter(|entry| entry.editor.is_none()) {
+        let results = declared_results(entry.info);
+        assert!(!results.is_empty(), "{}", entry.info.id);
+        assert_eq!(
+            results.len(),
+            Declaration::of(entry).lines("result").count(),
+            "{}",
+            entry.info.id
+        );
+
+        let properties = Scenario::new(entry).start().unwrap().properties();
+        for line in Declaration::of(entry).lines("result") {
+            let words: Vec<&str> = line.split(' ').collect();
+            let is_about_property = ["broken", "violated", "expected"].contains(&words[0]);
+            assert!(
+                !is_about_property || properties.iter().any(|property| property.id == words[1]),
+                "{}: {line}",
+                entry.info.id
+            );
+        }
+    }
+}
+
+#[test]
+fn a_heal_adds_a_step_and_removes_none() {
+    for (id, node) in [
+        ("raft", "n0"),
+        ("bully", "n2"),
+        ("crdt", "n2"),
+        ("circuit-breaker", "d0"),
+        ("saga-orchestration", "s2"),
+        ("outbox", "b0"),
+        ("service-discovery", "i0"),
+    ] {
+        let entry = ALL.iter().find(|entry| entry.info.id == id).unwrap();
+        let live = Mode::Live.text(entry).unwrap();
+        let names = scenario(&live).names().unwrap();
+        let others =
+            Vec::from_iter(names.ids().map(|other| names.of(other)).filter(|other| *other != node));
+        let events = |end: &str| {
+            let text = live.replace(
+                "until 10s",
+                &format!("at 3.13s partition {} | {node}\n{end}", others.join(" ")),
+            );
+            Told::of(scenario(&text)).events()
+        };
+
+        let (broken, healed) = (events("until 7s"), events("at 7s heal\nuntil 12s"));
+        let sentences =
+            |events: &[Event]| Vec::from_iter(events.iter().map(|event| event.sentence.clone()));
+        assert_eq!(sentences(&healed[..healed.len() - 1]), sentences(&broken), "{id}");
+        assert!(
+            healed.iter().all(|event| event.is_past) && !broken.iter().any(|event| event.is_past),
+            "{id}"
+        );
+    }
+}

@@ -54,7 +54,7 @@ fn the_needed_fault_is_named_whichever_came_first() {
             ),
             (
                 "2s crash r0; 5s crash s0",
-                "Because the router is down. Even without that there would be harm, since shard 0 is down",
+                "Because the router is down. Without that, there would still be harm because shard 0 is down",
             ),
             (
                 "1s pause k0; 2s resume k0; 3s crash r0; 6s restart r0",

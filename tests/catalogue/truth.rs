@@ -53,14 +53,19 @@ impl Case {
             let others = Vec::from_iter(
                 names.ids().map(|other| names.of(other)).filter(|other| *other != node),
             );
-            let [fault, repair] = match rng.below(if nth == 0 { 4 } else { 2 }) {
+            let [fault, repair] = match rng.below(if nth == 0 { 5 } else { 3 }) {
                 0 => ["crash", "restart"].map(|verb| format!("{verb} {node}")),
                 1 => ["pause", "resume"].map(|verb| format!("{verb} {node}")),
+                2 => {
+                    let other = others[rng.below(others.len() as u64) as usize];
+                    // It has no repair, because the usual latency differs between the live runs.
+                    [format!("link {node}>{other} latency=300ms"), String::new()]
+                }
                 _ => [format!("partition {} | {node}", others.join(" ")), "heal".into()],
             };
             let millis = 2_000 + 700 * nth + rng.below(600);
             let mut lines = format!("at {millis}ms {fault}\n");
-            if rng.below(2) == 0 {
+            if rng.below(2) == 0 && !repair.is_empty() {
                 lines += &format!("at {}ms {repair}\n", millis + 1 + rng.below(3_000));
             }
             faults.push((Time(millis * 1_000), lines));
@@ -194,23 +199,34 @@ impl Told {
 
         let past = self.causal_past(&anchors);
         let is_before = |index: usize| past[self.record(index).node.index()] >= Some(index);
-        // A lost message is an ancestor of those who have waited for it: its receiver, or whoever has asked for it.
+        // A lost or late message is an ancestor of those who have waited for it: its receiver, or whoever has asked for it.
         let onset = self.story.faults()[0].from();
         let waits =
             |node: NodeId| past[node.index()].is_some_and(|last| self.record(last).at >= onset);
         let is_ancestor = |step: &Step| match step.kind {
-            StepKind::Change(record) => is_before(self.record(record.index()).cause.index()),
+            // What a struck node does meanwhile, such as giving up its lease, is the safeguard's part.
+            StepKind::Change(record) => {
+                let record = self.record(record.index());
+                is_before(record.cause.index())
+                    || self
+                        .story
+                        .faults()
+                        .iter()
+                        .any(|fault| fault.struck(&*self.sim).contains(&record.node))
+            }
             StepKind::Message(message) => {
                 let end = self.record(message.end.index());
                 let is_held = matches!(end.what, EventKind::Sent { .. });
                 let sending = if is_held { message.end.index() } else { end.cause.index() };
+                let is_slow = end.at.since(self.record(sending).at).0 >= 300_000;
                 let is_asked = self
                     .sim
                     .names()
                     .ids()
                     .any(|node| waits(node) && self.follows(sending, node, Time::ZERO));
                 is_before(self.record(sending).cause.index())
-                    || (is_held || message.is_lost()) && (waits(message.course.to) || is_asked)
+                    || (is_held || is_slow || message.is_lost())
+                        && (waits(message.course.to) || is_asked)
             }
             _ => false,
         };

@@ -11,8 +11,8 @@ test.use({
 /** The card, the node to drag, a node that stays, and what the headline has to say. */
 const VISIT = [
 	["two-phase-commit", "k0", "p0", /requests failed/],
-	["bully", "n2", "n0", /both lead/],
-	["outbox", "b0", "d0", /unrelayed events/],
+	["bully", "n2", "n0", /lead at the same time/],
+	["outbox", "b0", "d0", /waiting to be delivered/],
 ];
 
 test("each card plays, and the invited drag shows its consequence", async ({

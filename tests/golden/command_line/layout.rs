@@ -100,8 +100,11 @@ fn a_run_in_a_terminal_is_its_numbered_list_and_the_headline_of_check() {
     let told = in_terminal(&["run", link.trim()]);
     let checked = in_terminal(&["check", link.trim()]);
     assert!(told.contains(checked.lines().nth(1).unwrap()), "{told}");
-    assert!(told.contains(" n1 crashes") && told.contains("✗ election-safety"), "{told}");
-    assert!(!in_terminal(&["run", link.trim(), "--until=0.35s"]).contains("crashes"));
+    assert!(
+        told.contains(" n1 is down for 100 ms.") && told.contains("✗ election-safety"),
+        "{told}"
+    );
+    assert!(!in_terminal(&["run", link.trim(), "--until=0.35s"]).contains("n1 is down"));
 
     let events = out(&["run", link.trim(), "--until=1ms"], "");
     let (events, _) = events.split_once("\n\n").unwrap();

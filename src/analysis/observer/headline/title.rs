@@ -35,7 +35,7 @@ impl Writer<'_> {
         let story = self.story;
         let stated = story.stated();
         let mut verdict = self.verdict();
-        let mut aside = None;
+        let mut aside = story.unstated();
         let sentence = match (&story.result, &stated[..]) {
             (Some(result), _) => {
                 let mut said = self.declared(result, result.is_current);
@@ -45,16 +45,6 @@ impl Writer<'_> {
                     said += &format!(" for {}", roughly(result.time));
                 }
                 let is_served = story.is_withstood && story.service.served() > 0;
-                // An outage that goes on must not look like a few failures.
-                let outage = story
-                    .outcomes
-                    .iter()
-                    .find(|outcome| outcome.kind == Kind::Outage && outcome.is_ongoing());
-                let is_stated = |outage: &&Outcome| {
-                    result.declared.trigger == Trigger::Outage
-                        || stated.iter().any(|size| std::ptr::eq(*size, *outage))
-                };
-                aside = outage.filter(|outage| !is_stated(outage)).map(|outage| self.brief(outage));
                 match stated.first() {
                     Some(size) if matches!(size.kind, Kind::Outage | Kind::Well) => {
                         format!("{said}; {}", self.brief(size))
@@ -66,20 +56,17 @@ impl Writer<'_> {
             }
             // The message of a property has clauses of its own, which another one would blur.
             (None, [first, second]) if self.is_message(first) => {
-                aside = Some(self.brief(second));
+                aside = Some(second);
                 self.brief(first)
             }
             // A promise about requests counts them only up to its violation, so their total takes its place.
             (None, [first, second])
                 if matches!(first.fact, Fact::Broken) && self.times_broken() == 0 =>
             {
-                let outage = story
-                    .outcomes
-                    .iter()
-                    .find(|next| next.kind == Kind::Outage && second.kind == Kind::Failures);
                 self.brief(second)
-                    + &outage
-                        .map(|outage| format!(", and {}", self.brief(outage)))
+                    + &aside
+                        .take()
+                        .map(|next| format!(", and {}", self.brief(next)))
                         .unwrap_or_default()
             }
             (None, [first, second]) if first.kind != Kind::Well => {
@@ -94,7 +81,8 @@ impl Writer<'_> {
                 story.result.as_ref().is_some_and(|result| result.declared.trigger.is_property())
                     || story.result.is_none() && self.is_message(stated[0]);
             let is_alarm = |outcome: &Outcome| {
-                matches!(outcome.fact, Fact::Broken) && outcome.tone <= Tone::Warning
+                matches!(outcome.fact, Fact::Broken)
+                    && (outcome.tone <= Tone::Warning || broken.is_past)
             };
             verdict = match () {
                 _ if is_quoted => verdict,
@@ -103,7 +91,7 @@ impl Writer<'_> {
                 _ => format!("“{}” {verdict}", broken.assessment.property.name),
             };
         }
-        if let Some(aside) = aside {
+        if let Some(aside) = aside.map(|outcome| self.brief(outcome)) {
             verdict += &if verdict.is_empty() { aside } else { format!("; {aside}") };
         }
         let sentence = self.labels.sentence(&prose::sentence_case(&sentence, self.sim.names()));

@@ -177,6 +177,20 @@ impl Story {
         [first].into_iter().chain(second).collect()
     }
 
+    /// The gravest harm to users that the title has no room for.
+    pub(crate) fn unstated(&self) -> Option<&Outcome> {
+        let stated = self.stated();
+        self.outcomes.iter().find(|outcome| {
+            matches!(
+                outcome.kind,
+                Kind::Data | Kind::Anomaly | Kind::Failures | Kind::Outage | Kind::Backlog
+            ) && outcome.tone <= Tone::Warning
+                && !matches!(outcome.fact, Fact::Backlog(_, true) | Fact::Damaged(_))
+                && self.result.as_ref().is_none_or(|result| result.is_sized_by(outcome))
+                && !stated.iter().any(|other| std::ptr::eq(*other, *outcome))
+        })
+    }
+
     /// Whether both state the same things under the same faults, apart from numbers and tense.
     pub fn is_like(&self, other: &Story) -> bool {
         let facts = |story: &Story| {

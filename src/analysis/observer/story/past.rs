@@ -4,9 +4,11 @@ use std::ops::Range;
 
 use kernel::ids::{NodeId, RecordId};
 use kernel::record::{EventKind, Loss, Record, Records};
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use pattern::declare::{Glyph, Info};
 use run::Sim;
+use run::faults::injected::Fault;
+use run::faults::{Kind, Target};
 
 /// The most records that one search reads. A small cluster makes this many in about ten seconds.
 const SEARCH_MAX: u32 = 8_192;
@@ -117,6 +119,21 @@ impl<'a> Past<'a> {
             return Some(end.cause);
         }
         self.latest(0..message.end.0).rfind(|(_, record)| is_sending(record)).map(|(id, _)| id)
+    }
+
+    /// How long a message has taken that has arrived over a link whose latency one of some faults had changed.
+    pub fn delay(self, message: Message, faults: &[Fault]) -> Option<Duration> {
+        let link = Target::Link(message.course.from, message.course.to);
+        let episodes = faults.iter().flat_map(|fault| &fault.episodes);
+        let mut changes = episodes
+            .filter(|episode| (episode.kind, episode.target) == (Kind::Latency, link))
+            .peekable();
+        changes.peek()?;
+
+        let end =
+            self.get(message.end).filter(|end| matches!(end.what, EventKind::Delivered { .. }))?;
+        let sent_at = self.get(self.sending(message)?)?.at;
+        changes.any(|change| change.lasts_at(sent_at)).then(|| end.at.since(sent_at))
     }
 
     /// The event whose handler has sent a message.

@@ -89,7 +89,8 @@ impl Evidence<'_> {
                 .any(|(at, slot)| episode.lasts_at(at) && slot.served > 0),
         };
         let episodes: Vec<&Episode> = self.episodes.iter().filter(is_withstood).collect();
-        let (first, last) = (episodes.first()?, episodes.last()?);
-        Some(Price::Nothing((first.action == last.action).then_some(first.kind), episodes.len()))
+        let first = episodes.first()?;
+        let is_only = self.episodes.iter().all(|other| other.action == first.action);
+        Some(Price::Nothing(is_only.then_some(first.kind), episodes.len()))
     }
 }

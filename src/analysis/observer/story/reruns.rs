@@ -16,7 +16,7 @@ use pattern::telemetry::Reason;
 use run::Sim;
 use run::faults::injected::{self, Fault};
 
-use super::outcomes::stall_of;
+use super::outcomes::{OUTAGE_MIN, stall_of};
 use super::{Fact, Kind, Outcome, Story, Trigger, report_of, times_broken};
 
 /// The most records in all reruns that an answer may need. It bounds the work that the page does for one sentence.
@@ -71,7 +71,7 @@ impl Attribution {
 struct Sizes {
     /// Of its result, and of the harms that its title states.
     stated: Vec<u64>,
-    /// Of all its outcomes.
+    /// Of all its outcomes, and of the longest stall of accepted work, which is one only in a run without graver ones.
     all: Vec<u64>,
     /// The run's own result, and the kinds of its own outcomes.
     kinds: (Option<Trigger>, Vec<Kind>),
@@ -84,7 +84,7 @@ impl Story {
         let harms = self.stated().into_iter().filter(|outcome| outcome.kind < Kind::Undecided);
         Sizes {
             stated: self.result_in(other, sim).into_iter().chain(harms.map(size)).collect(),
-            all: self.outcomes.iter().map(size).collect(),
+            all: self.outcomes.iter().map(size).chain([longest_stall(sim)]).collect(),
             kinds: (
                 other.result.as_ref().map(|result| result.declared.trigger.clone()),
                 other.outcomes.iter().map(|outcome| outcome.kind).collect(),
@@ -101,14 +101,6 @@ impl Story {
         };
         match &result.declared.trigger {
             trigger if trigger.is_property() => Some(self.violations_in(other, sim)),
-            // The title gives the length of an outage only once it has ended.
-            Trigger::Outage if result.is_current => Some(
-                other
-                    .outcomes
-                    .iter()
-                    .any(|outcome| outcome.kind == Kind::Outage && outcome.is_ongoing())
-                    .into(),
-            ),
             Trigger::Outage => size(|fact| matches!(fact, Fact::Outage(_))),
             Trigger::Backlog => size(|fact| matches!(fact, Fact::Backlog(..) | Fact::Stall { .. })),
             Trigger::Breaker(edge) => {
@@ -161,10 +153,7 @@ impl Story {
             }
             Fact::Slow { .. } => service.longest_wait,
             Fact::Vacancy { .. } => ledger.leadership().up_to(sim.now()).none.0,
-            Fact::Stall { .. } => {
-                let stalls = ledger.backlogs().iter().map(stall_of);
-                stalls.map(|(from, to)| to.since(from).0).max().unwrap_or(0)
-            }
+            Fact::Stall { .. } => longest_stall(sim),
             Fact::Blocked(own) => {
                 let is_blocked = |found: &run::assessment::Assessment| {
                     found.property.id == own.property.id && found.blocked_since.is_some()
@@ -182,6 +171,17 @@ impl Story {
             }
         }
     }
+}
+
+/// In microseconds, or 0 if it is too short to notice.
+fn longest_stall(sim: &dyn Sim) -> u64 {
+    let testimony = sim.testimony();
+    let stalls = ledger::of(&testimony).backlogs().iter().map(stall_of);
+    stalls
+        .map(|(from, to)| to.since(from))
+        .filter(|length| *length >= OUTAGE_MIN)
+        .max()
+        .map_or(0, |length| length.0)
 }
 
 /// The reruns of one run, which are kept for the next question.

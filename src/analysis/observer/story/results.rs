@@ -184,7 +184,8 @@ impl Shown {
     pub(super) fn is_sized_by(&self, outcome: &Outcome) -> bool {
         match (&self.declared.trigger, &outcome.fact) {
             (_, Fact::Broken | Fact::Kept { .. } | Fact::InFlight | Fact::Blocked(_)) => false,
-            (Trigger::Outage, Fact::Outage(_)) | (Trigger::Backlog, Fact::Backlog(..)) => false,
+            (Trigger::Outage, Fact::Outage(_))
+            | (Trigger::Backlog, Fact::Backlog(..) | Fact::Stall { .. }) => false,
             (_, Fact::Backlog(_, true)) => false,
             (Trigger::Takeover(..), Fact::Vacancy { since: None, .. }) => false,
             _ => true,
@@ -233,7 +234,9 @@ pub(super) fn shown(
     let oldest = run.lasting().map(|episode| episode.from).min();
     let is_fresh = |result: &Shown| match result.declared.trigger {
         Trigger::Expected(_) => false,
-        Trigger::Violated(_) => oldest.is_some_and(|from| from <= result.since),
+        Trigger::Broken(_) | Trigger::Violated(_) if !result.is_current => {
+            oldest.is_some_and(|from| from <= result.since)
+        }
         _ => {
             result.is_current
                 || result.record.is_some() && oldest.is_some_and(|from| from <= result.since)

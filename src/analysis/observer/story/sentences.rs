@@ -74,21 +74,13 @@ impl Sentences {
         self.0[clause.rule].template.contains("{to}")
     }
 
-    /// A clause in words, with the names of nodes.
-    pub fn say(
-        &self,
-        clause: &Clause,
-        sim: &dyn Sim,
-        subjects: &[NodeId],
-        to: &[NodeId],
-    ) -> String {
-        fill(&self.0[clause.rule].template, subjects.len(), &|field| {
-            let value =
-                clause.values.iter().find(|(name, _)| name == field).map(|(_, value)| value);
-            match field {
-                "from" | "node" => Some(listed(sim, subjects)),
-                "to" => Some(listed(sim, to)),
-                _ => value.cloned(),
+    /// A clause in words, given its subjects with their number, and its receivers.
+    pub fn say(&self, clause: &Clause, (subjects, count): (&str, usize), to: &str) -> String {
+        fill(&self.0[clause.rule].template, count, &|field| match field {
+            "from" | "node" => Some(subjects.into()),
+            "to" => Some(to.into()),
+            _ => {
+                clause.values.iter().find(|(name, _)| name == field).map(|(_, value)| value.clone())
             }
         })
     }

@@ -6,7 +6,7 @@ use crate::architecture::scene::Step;
 use crate::steps::FAILING_BELOW;
 use crate::timeline::metrics::success_rate;
 use kernel::order::by_key;
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use observer::Story;
 use observer::story::{CHAIN_MAX, Trigger};
 use pattern::architecture::Architecture;
@@ -14,6 +14,9 @@ use pattern::telemetry::Reason;
 use run::Sim;
 use run::faults::{Episode, Target};
 use run::monitor::Sample;
+
+/// Metrics show that calls get no response up to this much later.
+const SAMPLE_LAG: Duration = Duration::secs(1);
 
 /// Adds what became of calls to the events of a story's steps, and moves their numbers from nodes to blocks.
 pub(super) fn with_calls(
@@ -61,15 +64,16 @@ pub(super) fn with_calls(
     });
 
     // A sample ends a little after the calls that it counts, but these come before the request that they fail.
-    let outcome_after_fault = |at: Time| {
+    let next_after_fault = |at: Time| {
         let fault = events
             .iter()
             .rposition(|event| event.kind == Kind::Fault && event.at <= at)
             .unwrap_or(0);
-        events[fault..]
-            .iter()
-            .find(|event| !matches!(event.kind, Kind::Fault | Kind::Repair))
-            .map(|event| event.at)
+        // Calls that fail long after a repair are not the fault's own.
+        let is_next = |event: &&Event| {
+            event.kind != Kind::Fault && (event.kind != Kind::Repair || at <= event.at + SAMPLE_LAG)
+        };
+        events[fault..].iter().find(is_next).map(|event| event.at)
     };
     // If there is room for only one, a lost majority says more than the calls that fail for it.
     let (majority, coping): (Vec<_>, Vec<_>) =
@@ -79,7 +83,7 @@ pub(super) fn with_calls(
     let causes =
         majority.chain(failing).chain(coping).chain(first_new(&|sample| overflow(design, sample)));
     let causes = Vec::from_iter(causes.map(|event| Event {
-        at: event.at.min(outcome_after_fault(event.at).unwrap_or(Time::NEVER)),
+        at: event.at.min(next_after_fault(event.at).unwrap_or(Time::NEVER)),
         ..event
     }));
 

@@ -4,13 +4,14 @@ use super::texts::Texts;
 use super::{Arrow, Event, Kind, Place};
 use kernel::ids::{NodeId, RecordId};
 use kernel::order::by_key;
-use kernel::prose::agree;
+use kernel::prose::{agree, duration};
 use kernel::record::Loss;
 use kernel::time::{Duration, Time};
 use observer::story::past::{Message, Past};
 use observer::story::sentences::{Clause, Sentences, listed};
 use observer::story::{Step, StepKind};
 use run::Sim;
+use run::faults::injected::Fault;
 
 /// Nodes that change alike within this time do so together. It covers the jitter of a broadcast in the default network.
 const TOGETHER: Duration = Duration::millis(30);
@@ -82,7 +83,7 @@ impl<'a> Wording<'a> {
     }
 
     /// The event of a message and of the companions that say the same.
-    pub fn message(&self, message: Message, at: Time) -> Option<Event> {
+    pub fn message(&self, message: Message, at: Time, faults: &[Fault]) -> Option<Event> {
         let mut all = companions(self.past, message);
         let clause = self.clause(message);
         let has_plural = clause.as_ref().is_some_and(|clause| self.sentences.has_plural(clause));
@@ -101,17 +102,38 @@ impl<'a> Wording<'a> {
         let kind = self.sim.info().messages[usize::from(message.course.kind)].name;
         let to = listed(self.sim, &receivers);
         let mut sentence = match &clause {
-            Some(clause) => self.sentences.say(clause, self.sim, &senders, &receivers),
+            Some(clause) => {
+                self.sentences.say(clause, (&listed(self.sim, &senders), senders.len()), &to)
+            }
             None => format!("{} sends {kind} to {to}", listed(self.sim, &senders)),
         };
         let names_receivers =
             clause.as_ref().is_none_or(|clause| self.sentences.names_receivers(clause));
+        let (sending, end) = (self.past.sending(message)?.0, message.end.0);
+        let is_overtaken = faults
+            .iter()
+            .any(|fault| (sending..end).contains(&self.past.action_at(fault.from()).0));
         let messages = agree(all.len(), "the message is", "the messages are");
         sentence += &match message.course.loss {
             None if self.past.sending(message) == Some(message.end) => {
                 format!(", but {to} is paused")
             }
-            None => String::new(),
+            None => match self.past.delay(message, faults) {
+                Some(delay) if all.len() == 1 => {
+                    format!(", and the message takes {}", duration(delay))
+                }
+                Some(delay) => {
+                    let [from, to] = [message.course.from, message.course.to]
+                        .map(|node| self.sim.names().of(node));
+                    format!(", and the message from {from} to {to} takes {}", duration(delay))
+                }
+                None => String::new(),
+            },
+            // The fault that will lose it comes later in the list.
+            Some(Loss::Down | Loss::Cut) if is_overtaken => format!(
+                ", but {}",
+                agree(all.len(), "the message never arrives", "the messages never arrive")
+            ),
             Some(Loss::Down) if receivers.len() == 1 => format!(", but {to} is down"),
             Some(Loss::Down) if names_receivers => ", but they are down".into(),
             Some(Loss::Down) => format!(", but {to} are down"),
@@ -129,8 +151,9 @@ impl<'a> Wording<'a> {
         Some(Event::new(at, kind, sentence, Place::Arrows(all.iter().filter_map(arrow).collect())))
     }
 
-    /// The event of a turning point, with the nodes that reach the same one at about the same time.
-    pub fn change(&self, id: RecordId) -> Option<Event> {
+    /// The event of a turning point, with the nodes that reach the same one at about the same time. A node that has just
+    /// been `named` is “it”.
+    pub fn change(&self, id: RecordId, named: Option<NodeId>) -> Option<Event> {
         let record = self.past.get(id)?;
         let clause = self.sentences.of_change(self.sim, record)?;
         let mut nodes = vec![record.node];
@@ -149,7 +172,12 @@ impl<'a> Wording<'a> {
             nodes.dedup();
         }
 
-        let sentence = self.sentences.say(&clause, self.sim, &nodes, &[]);
+        let subject = if named.is_some_and(|named| nodes == [named]) {
+            "it".into()
+        } else {
+            listed(self.sim, &nodes)
+        };
+        let sentence = self.sentences.say(&clause, (&subject, nodes.len()), "");
         Some(Event::new(record.at, Kind::Protocol, sentence, Place::Nodes(nodes)))
     }
 }

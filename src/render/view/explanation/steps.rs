@@ -32,18 +32,17 @@ impl Teller<'_> {
         let at_node = |node: NodeId| Place::Nodes(vec![node]);
         match &step.kind {
             StepKind::Faults(begun, length) => {
-                let repair = length.map(|length| match (begun[0].kind, prose::duration(length)) {
-                    (faults::Kind::Down, length) => format!(
-                        ", and {} {length} later",
-                        prose::agree(begun.len(), "restarts", "restart")
-                    ),
-                    (_, length) => format!(" for {length}"),
-                });
-                event(
-                    Kind::Fault,
-                    self.actions(step, begun) + &repair.unwrap_or_default(),
-                    self.place(begun),
-                )
+                let nodes = Vec::from_iter(begun.iter().flat_map(|episode| episode.struck(sim)));
+                let sentence = match length.map(prose::duration) {
+                    None => self.actions(step, begun),
+                    Some(length)
+                        if begun.iter().all(|episode| episode.kind == faults::Kind::Down) =>
+                    {
+                        format!("{} down for {length}", self.narrator.are(&nodes))
+                    }
+                    Some(length) => format!("{} for {length}", self.actions(step, begun)),
+                };
+                event(Kind::Fault, sentence, self.place(begun))
             }
             StepKind::Repairs(ended) => {
                 // “The network heals” names no node.
@@ -54,8 +53,8 @@ impl Teller<'_> {
                 };
                 event(Kind::Repair, self.actions(step, ended), place)
             }
-            StepKind::Message(message) => self.wording.message(*message, step.at),
-            StepKind::Change(record) => self.wording.change(*record),
+            StepKind::Message(message) => self.wording.message(*message, step.at, story.faults()),
+            StepKind::Change(record) => self.wording.change(*record, None),
             StepKind::Result(record) => event(
                 Kind::Protocol,
                 story.result_step(sim),
@@ -93,7 +92,7 @@ impl Teller<'_> {
             }
             StepKind::Hanging(client) => event(
                 Kind::Failure,
-                format!("{} gets no response", self.request(*client)),
+                format!("{} is overdue", self.request(*client)),
                 at_node(*client),
             ),
             StepKind::Unserved => {
@@ -137,8 +136,19 @@ impl Teller<'_> {
 
     /// `n0 restarts, and 2 s later requests succeed again`.
     fn recovery(&self, parts: &[Step]) -> Option<Event> {
-        let mut events = parts.iter().filter_map(|part| self.event(part));
-        let mut whole = events.next()?;
+        let mut whole = self.event(&parts[0])?;
+        let named = match (&whole.place, parts) {
+            (Place::Nodes(nodes), [_, Step { kind: StepKind::Change(_), .. }, ..])
+                if nodes.len() == 1 =>
+            {
+                Some(nodes[0])
+            }
+            _ => None,
+        };
+        let events = parts[1..].iter().filter_map(|part| match part.kind {
+            StepKind::Change(record) => self.wording.change(record, named),
+            _ => self.event(part),
+        });
         let mut previous = whole.at;
         for (later, is_last) in events.zip((2..).map(|count| count == parts.len())) {
             let pause = later.at.since(std::mem::replace(&mut previous, later.at));

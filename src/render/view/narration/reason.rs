@@ -77,7 +77,8 @@ fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<Strin
         ),
     }];
     if !masked.is_empty() {
-        sentences.push(format!("even without that there would be harm, since {}", clause(masked)));
+        sentences
+            .push(format!("without that, there would still be harm because {}", clause(masked)));
     }
 
     let fits = |sentences: &[String], next: &str| {
@@ -96,6 +97,13 @@ fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<Strin
                 prose::noun(harmless.len(), "fault")
             ),
         });
+    }
+
+    // A fault that is neither needed nor harmless has changed something else.
+    let mut rest = faults.clone();
+    rest.retain(|fault| ![blamed, masked, harmless].iter().any(|told| told.contains(fault)));
+    if !rest.is_empty() && *cause != Cause::NoFault {
+        sentences.push(format!("in addition, {}", clause(&rest)));
     }
 
     // What the state of the run adds: how its violation came about, or that a leader does not know that it was replaced.

@@ -23,6 +23,11 @@ use crate::story::{Story, Trigger};
 /// The most records in one walk. A periodic timer makes long ones.
 const CAUSES_MAX: usize = 256;
 
+/// A turning point that was reached this often before a fault is routine, such as taking a lock.
+const ROUTINE: usize = 3;
+/// More would crowd out the messages.
+pub(super) const DEVELOPMENTS_MAX: usize = 2;
+
 /// How far an ancestor is from the result. The nearest ones fill the room that the faults leave.
 type Distance = u32;
 /// What passing a message or a timer adds.
@@ -43,8 +48,8 @@ pub(super) struct Chain<'a> {
     /// When the first of the story's faults began.
     pub onset: Option<Time>,
     pub ancestors: Vec<(Distance, Ancestor)>,
-    /// The nodes whose events the walks have passed.
-    pub passed: Vec<NodeId>,
+    /// The nodes whose events the walks have passed, each with the index of such a record.
+    pub passed: Vec<(NodeId, u32)>,
 }
 
 impl Chain<'_> {
@@ -70,9 +75,7 @@ impl Chain<'_> {
             let Some(record) = self.past.get(id).filter(|record| record.at >= horizon) else {
                 return;
             };
-            if !self.passed.contains(&record.node) {
-                self.passed.push(record.node);
-            }
+            self.passed.push((record.node, id.0));
             if let Some(message) = Message::of(id, record) {
                 if courses.contains(&message.course) {
                     return;
@@ -105,13 +108,53 @@ impl Chain<'_> {
             // A handler on the way to a violation may have acknowledged a write, and sent a copy that was lost.
             if violated_in.is_some_and(|handler| id.0 < handler.0) {
                 for sent in self.past.sent_by(id) {
-                    if sent.is_lost() || self.is_client(sent.course.to) {
+                    let is_ours = self.onset.is_none() || self.is_exposed(sent);
+                    if sent.is_lost() && is_ours
+                        || !sent.is_lost() && self.is_client(sent.course.to)
+                    {
                         self.add(Ancestor::Message(sent), distance + 1);
                     }
                 }
             }
             distance += HOP;
             id = record.cause;
+        }
+    }
+
+    /// The turning points between the first fault and a record, the latest first: the first of each kind, unless it was routine before.
+    pub(super) fn developments(&self, until: u32) -> Vec<(RecordId, &Record)> {
+        let Some(start) = self.onset.map(|onset| self.past.index_at(onset)) else {
+            return Vec::new();
+        };
+        let rule = |record: &Record| Some(self.sentences.of_change(self.sim, record)?.rule);
+        let before: Vec<usize> =
+            self.past.latest(0..start).filter_map(|(_, record)| rule(record)).collect();
+
+        let mut found: Vec<(RecordId, &Record)> = Vec::new();
+        for (id, record) in self.past.latest(start..until.min(self.past.onwards(start).end)) {
+            let Some(own) = rule(record) else { continue };
+            let is_routine = before.iter().filter(|earlier| **earlier == own).count() >= ROUTINE;
+            if !is_routine && found.iter().all(|(_, known)| rule(known) != Some(own)) {
+                found.insert(0, (id, record));
+            }
+        }
+        found
+    }
+
+    /// Causes do not follow what acts through a node's state, such as a promotion long before a wrong write. So this adds the
+    /// developments that happen before the result at the nodes that have been passed, and those at the struck nodes.
+    pub(super) fn add_developments(&mut self, ending: Time) {
+        let struck = self.story.faults().iter().flat_map(|fault| fault.struck(self.sim));
+        let struck: Vec<NodeId> = struck.collect();
+        let until = self.past.index_at(ending);
+        let matters = |id: RecordId, node: NodeId| {
+            struck.contains(&node)
+                || self.passed.iter().any(|(passed, last)| *passed == node && id.0 < *last)
+        };
+        let found =
+            self.developments(until).into_iter().filter(|(id, record)| matters(*id, record.node));
+        for id in Vec::from_iter(found.map(|(id, _)| id).take(DEVELOPMENTS_MAX)) {
+            self.add(Ancestor::Change(id), 1);
         }
     }
 
@@ -136,7 +179,7 @@ impl Chain<'_> {
         causes.skip(1).take(CAUSES_MAX).any(is_origin)
     }
 
-    /// The messages of a range that a fault has lost, or has kept waiting for a paused node.
+    /// The messages of a range that a fault has lost or slowed, or has kept waiting for a paused node.
     pub(super) fn hits(&self, range: Range<u32>) -> impl Iterator<Item = Message> {
         let episodes = self.story.faults().iter().flat_map(|fault| &fault.episodes);
         let pauses: Vec<&Episode> =
@@ -153,7 +196,8 @@ impl Chain<'_> {
             EventKind::Sent { to, kind, .. } if to != record.node && is_held(to, record.at) => {
                 Some(Message { course: Course { from: record.node, to, kind, loss: None }, end })
             }
-            _ => Message::of(end, record).filter(Message::is_lost),
+            _ => Message::of(end, record)
+                .filter(|message| message.is_lost() || self.is_slowed(*message)),
         };
         records.filter_map(hit).filter(|message| self.onset.is_none() || self.is_exposed(*message))
     }
@@ -169,8 +213,10 @@ impl Chain<'_> {
         if self.onset.is_some() && !self.has_loss() {
             let is_near = |message: &Message| {
                 self.passed.is_empty()
-                    || self.passed.contains(&message.course.to)
-                    || self.passed.contains(&message.course.from)
+                    || self
+                        .passed
+                        .iter()
+                        .any(|(node, _)| [message.course.from, message.course.to].contains(node))
             };
             // What is sent to a leader that is gone does not lead to its replacement.
             let is_takeover = matches!(self.trigger(), Some(Trigger::Takeover(..)));
@@ -201,7 +247,13 @@ impl Chain<'_> {
     }
 
     pub(super) fn is_hit(&self, message: Message) -> bool {
-        message.is_lost() || self.past.sending(message) == Some(message.end)
+        message.is_lost()
+            || self.past.sending(message) == Some(message.end)
+            || self.is_slowed(message)
+    }
+
+    fn is_slowed(&self, message: Message) -> bool {
+        self.past.delay(message, self.story.faults()).is_some()
     }
 
     /// Adds the turning points that the handler of an event has reached; false if there are none.
@@ -299,11 +351,7 @@ impl Chain<'_> {
             let (id, kind) = match ancestor {
                 Ancestor::Change(id) => (id, StepKind::Change(id)),
                 Ancestor::Message(message) => {
-                    // A message that is lost in flight comes after the fault, although it was sent before.
-                    let sending = self.past.sending(message)?;
-                    let is_overtaken = message.is_lost()
-                        && self.onset.is_some_and(|onset| sending.0 < self.past.action_at(onset).0);
-                    (if is_overtaken { message.end } else { sending }, StepKind::Message(message))
+                    (self.past.sending(message)?, StepKind::Message(message))
                 }
             };
             let at = self.past.get(id)?.at;

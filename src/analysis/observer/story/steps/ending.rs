@@ -7,7 +7,7 @@ use kernel::verdicts::ViolationEvent;
 use pattern::ledger;
 use run::frame::PropertyStatus;
 
-use super::ancestors::{Ancestor, Chain, HOP, strikes};
+use super::ancestors::{Ancestor, Chain, DEVELOPMENTS_MAX, HOP, strikes};
 use super::{CHAIN_MAX, Step, StepKind};
 use crate::story::outcomes::OUTAGE_MIN;
 use crate::story::past::{Course, Message};
@@ -150,7 +150,7 @@ impl Chain<'_> {
         let is_event = |record: &Record| record.at == failed.at && record.node == failed.node;
         let event = Some(failed.record).filter(|event| self.past.get(*event).is_some_and(is_event));
         event.into_iter().for_each(|event| self.walk(event, 0, wanted));
-        self.passed.push(client);
+        self.passed.push((client, self.past.index_at(failed.at)));
         if !self.has_loss() {
             let period = self.past.index_at(wanted)..self.past.index_at(failed.at + Duration(1));
             let is_own = |record: &Record| record.node == client && record.at >= wanted;
@@ -290,7 +290,18 @@ impl Chain<'_> {
                     .map(|record| record.at)
                     .max();
                 let latest = self.story.faults().last()?;
-                let after = hit.unwrap_or_default().max(latest.from());
+                // What has saved the system, such as the fencing of a broker, comes before that too.
+                let until = latest.until.map_or(self.past.end, |until| self.past.index_at(until));
+                let saving = Vec::from_iter(
+                    self.developments(until)
+                        .into_iter()
+                        .rev()
+                        .take(DEVELOPMENTS_MAX)
+                        .map(|(id, record)| (id, record.at)),
+                );
+                saving.iter().for_each(|(id, _)| self.add(Ancestor::Change(*id), 1));
+                let after =
+                    saving.iter().map(|(_, at)| *at).chain(hit).fold(latest.from(), Time::max);
                 let (at, _) = self
                     .ledger
                     .series()

@@ -91,6 +91,7 @@ impl Story {
             passed: Vec::new(),
         };
         let ending = chain.follow();
+        ending.iter().for_each(|ending| chain.add_developments(ending.at));
         // A fault that comes after the result is needed for its count, so the list goes on to that.
         let last_onset = faults
             .last()

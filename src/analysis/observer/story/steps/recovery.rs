@@ -1,6 +1,7 @@
 //! The last step: the repairs after a result, and what shows the system to work again.
 
 use kernel::ids::RecordId;
+use kernel::order::by_key;
 use kernel::record::Record;
 use kernel::time::{Duration, Time};
 use pattern::ledger::{self, Class};
@@ -29,9 +30,18 @@ impl Chain<'_> {
         }
         repairs.drain(..repairs.len().saturating_sub(2));
         let (at, repaired) = (repairs.first()?.at, repairs.last()?.at);
-        repairs.extend(
-            self.turning_point_after(repaired, told).or_else(|| self.service_after(repaired)),
-        );
+        let turning_point = self.turning_point_after(repaired, told);
+
+        // A client's own turning point says that it is served again. Otherwise the end of an outage is told too.
+        let is_of_client = |step: &Step| matches!(step.kind, StepKind::Change(id) if self.past.get(id).is_some_and(|record| self.is_client(record.node)));
+        let has_outage =
+            self.story.outcomes.iter().any(|outcome| matches!(outcome.fact, Fact::Outage(_)));
+        let wants_service = turning_point
+            .as_ref()
+            .is_none_or(|step| has_outage && repairs.len() == 1 && !is_of_client(step));
+        let served = self.service_after(repaired).or_else(|| self.service_after(at));
+        repairs.extend(turning_point.into_iter().chain(served.filter(|_| wants_service)));
+        by_key(&mut repairs, |step| step.at.0);
         Some(Step { at, kind: StepKind::Recovery(repairs) })
     }
 
@@ -86,10 +96,15 @@ impl Chain<'_> {
         let do_succeed = ledger.outcomes().served() == ledger.outcomes().succeeded;
         let served = outages.map(|gap| gap.to.max(repaired)).max().filter(|_| is_healthy);
         let served = served.map(|at| Step { at, kind: StepKind::ServedAgain { do_succeed } });
+        let has_stall = self
+            .story
+            .outcomes
+            .iter()
+            .any(|outcome| matches!(outcome.fact, Fact::Stall { .. } | Fact::Backlog(..)));
         served.or_else(|| {
             let (backlog, to) = ledger.backlogs().iter().find_map(|backlog| {
                 let (from, to) = stall_of(backlog);
-                (from < repaired && repaired <= to && to.since(from) >= OUTAGE_MIN)
+                (has_stall && from < repaired && repaired <= to && to.since(from) >= OUTAGE_MIN)
                     .then_some((backlog, to))
             })?;
             let kind = if backlog.noun == ledger::REPLICA_UPDATE {

@@ -38,7 +38,7 @@ fn check(header: &str, cases: &[(&str, &str)]) {
 #[test]
 fn the_needed_fault_is_named_whichever_came_first() {
     let expected =
-        "Because the router is down. So far it makes no difference that the controller is down";
+        "Because the router is down. It makes no difference to this that the controller is down";
     check(
         SHARDS,
         &[
@@ -46,7 +46,7 @@ fn the_needed_fault_is_named_whichever_came_first() {
             ("2s crash k0; 2.2s crash r0", expected),
             (
                 "2s crash r0; 3s link k0-s0 latency=150ms; 4s link k0-s0 latency=10ms; 5s restart r0",
-                "Because the router was down for 3 s. The other fault made no difference",
+                "Because the router was down for 3 s. The other fault made no difference to this",
             ),
             (
                 "2s partition c0 c1 k0 s0 s1 | r0; 2.1s crash r0",
@@ -58,11 +58,11 @@ fn the_needed_fault_is_named_whichever_came_first() {
             ),
             (
                 "1s pause k0; 2s resume k0; 3s crash r0; 6s restart r0",
-                "Because the router was down for 3 s. It made no difference that the controller was paused for 1 s",
+                "Because the router was down for 3 s. It made no difference to this that the controller was paused for 1 s",
             ),
             (
                 "1.001s pause r0; 1.002s resume r0; 3s pause r0; 6s resume r0",
-                "Because the router was paused at 3.00 s. It made no difference that the router was paused at 1.00 s",
+                "Because the router was paused at 3.00 s. It made no difference to this that the router was paused at 1.00 s",
             ),
         ],
     );
@@ -75,7 +75,7 @@ fn a_second_drag_is_a_fault_of_its_own() {
         &[
             (
                 "2s isolate idle; 3s partition users api ads stock | idle | orders",
-                "Because orders is cut off. So far it makes no difference that idle is cut off",
+                "Because orders is cut off. It makes no difference to this that idle is cut off",
             ),
             (
                 "2s crash stock; 2s crash orders",

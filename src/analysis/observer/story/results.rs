@@ -182,14 +182,21 @@ impl Trigger {
 impl Shown {
     /// Whether an outcome gives it a size, and does not only repeat it.
     pub(super) fn is_sized_by(&self, outcome: &Outcome) -> bool {
-        match (&self.declared.trigger, &outcome.fact) {
-            (_, Fact::Broken | Fact::Kept { .. } | Fact::InFlight | Fact::Blocked(_)) => false,
+        let has_no_size = matches!(
+            outcome.fact,
+            Fact::Broken
+                | Fact::Kept { .. }
+                | Fact::InFlight
+                | Fact::Blocked(_)
+                | Fact::Backlog(_, true)
+        );
+        let repeats = matches!(
+            (&self.declared.trigger, &outcome.fact),
             (Trigger::Outage, Fact::Outage(_))
-            | (Trigger::Backlog, Fact::Backlog(..) | Fact::Stall { .. }) => false,
-            (_, Fact::Backlog(_, true)) => false,
-            (Trigger::Takeover(..), Fact::Vacancy { since: None, .. }) => false,
-            _ => true,
-        }
+                | (Trigger::Backlog, Fact::Backlog(..) | Fact::Stall { .. })
+                | (Trigger::Takeover(..), Fact::Vacancy { since: None, .. })
+        );
+        !has_no_size && !repeats
     }
 }
 

@@ -1,7 +1,7 @@
 //! The line below a headline, which says what reruns have shown of a story's faults.
 //!
 //! ```text
-//! Because the router is down. It made no difference that the controller was paused for 2 s
+//! Because the router is down. It made no difference to this that the controller was paused for 2 s
 //! ```
 //!
 //! Until the reruns are in, it only states the faults. A run without any gets the sentence of its figure.
@@ -86,14 +86,14 @@ fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<Strin
     };
     if !harmless.is_empty() && *cause != Cause::NoFault {
         let lasts = harmless.iter().any(|fault| fault.until.is_none());
-        let makes = if lasts { "so far it makes" } else { "it made" };
+        let makes = if lasts { "makes" } else { "made" };
         let amount = if *is_exact { "no" } else { "little" };
-        let named = format!("{makes} {amount} difference that {}", clause(harmless));
+        let named = format!("it {makes} {amount} difference to this that {}", clause(harmless));
         let are_all_others = blamed.len() + masked.len() + harmless.len() == faults.len();
         sentences.push(match fits(&sentences, &named) || !are_all_others {
             true => named,
             false => format!(
-                "the other {} made {amount} difference",
+                "the other {} made {amount} difference to this",
                 prose::noun(harmless.len(), "fault")
             ),
         });
@@ -103,7 +103,7 @@ fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<Strin
     let mut rest = faults.clone();
     rest.retain(|fault| ![blamed, masked, harmless].iter().any(|told| told.contains(fault)));
     if !rest.is_empty() && *cause != Cause::NoFault {
-        sentences.push(format!("in addition, {}", clause(&rest)));
+        sentences.push(format!("meanwhile {}, but that is not the cause", clause(&rest)));
     }
 
     // What the state of the run adds: how its violation came about, or that a leader does not know that it was replaced.

@@ -92,10 +92,10 @@ impl Chain<'_> {
                 if let Some(missed) = self.missed_by(id, record) {
                     self.add(Ancestor::Message(missed), 0);
                     // What came before the loss is routine, unless the timer follows an earlier timeout.
-                    if !self
+                    if self
                         .past
                         .get(record.cause)
-                        .is_some_and(|setter| Some(setter.at) > self.onset)
+                        .is_none_or(|setter| Some(setter.at) <= self.onset)
                     {
                         return;
                     }
@@ -112,7 +112,7 @@ impl Chain<'_> {
                     if sent.is_lost() && is_ours
                         || !sent.is_lost() && self.is_client(sent.course.to)
                     {
-                        self.add(Ancestor::Message(sent), distance + 1);
+                        self.add(Ancestor::Message(sent), distance.min(HOP) / HOP);
                     }
                 }
             }
@@ -151,8 +151,15 @@ impl Chain<'_> {
             struck.contains(&node)
                 || self.passed.iter().any(|(passed, last)| *passed == node && id.0 < *last)
         };
-        let found =
-            self.developments(until).into_iter().filter(|(id, record)| matters(*id, record.node));
+        // How the node that has done the harm got there is in its own causes.
+        let culprit = self
+            .story
+            .violated()
+            .and_then(|broken| self.past.get(broken.record()?))
+            .map(|record| record.node);
+        let found = self.developments(until).into_iter().filter(|(id, record)| {
+            matters(*id, record.node) && (Some(record.node) != culprit || self.is_promotion(record))
+        });
         for id in Vec::from_iter(found.map(|(id, _)| id).take(DEVELOPMENTS_MAX)) {
             self.add(Ancestor::Change(id), 1);
         }
@@ -163,13 +170,20 @@ impl Chain<'_> {
         let setter = self.past.get(expiry.cause)?;
         let period = || self.hits(expiry.cause.0..id.0);
         let is_setter = |record: &Record| std::ptr::eq(record, setter);
-        let to_node = || period().find(|lost| lost.course.to == expiry.node);
+        let to_node = || {
+            period()
+                .filter(|lost| lost.course.to == expiry.node)
+                .min_by_key(|lost| self.is_overtaken(*lost))
+        };
         // Each heartbeat of a node descends from the timer of the one before, which waits for none of them.
         let is_awaited = |lost: &Message| match lost.is_heartbeat(self.sim.info()) {
             true => self.past.handler_of(*lost) == Some(expiry.cause),
             false => self.descends(*lost, &is_setter),
         };
-        period().find(is_awaited).or_else(to_node)
+        // A timer that a heartbeat has set waits for the next one, and not for anything that it has sent in response.
+        let is_watchdog = Message::of(expiry.cause, setter)
+            .is_some_and(|message| message.is_heartbeat(self.sim.info()));
+        if is_watchdog { to_node() } else { period().find(is_awaited).or_else(to_node) }
     }
 
     /// Whether a message follows from some record by a line of causes.
@@ -190,7 +204,7 @@ impl Chain<'_> {
                 .any(|pause| pause.target == faults::Target::Node(to) && pause.lasts_at(at))
         };
 
-        let start = range.start.max(self.onset.map_or(0, |onset| self.past.index_at(onset)));
+        let start = range.start.max(self.onset.map_or(0, |onset| self.past.action_at(onset).0));
         let records = self.past.latest(start..range.end.min(self.past.onwards(start).end));
         let hit = move |(end, record): (RecordId, &Record)| match record.what {
             EventKind::Sent { to, kind, .. } if to != record.node && is_held(to, record.at) => {
@@ -228,7 +242,9 @@ impl Chain<'_> {
             let first = self
                 .hits(0..until)
                 .filter(|message| is_near(message) && !is_in_vain(message))
-                .min_by_key(|message| self.is_beside_the_point(*message));
+                .min_by_key(|message| {
+                    (self.is_beside_the_point(*message), self.is_overtaken(*message))
+                });
             first.into_iter().for_each(|message| self.add(Ancestor::Message(message), 0));
         }
     }
@@ -240,6 +256,12 @@ impl Chain<'_> {
             Some(Trigger::Takeover(..) | Trigger::Broken(_) | Trigger::Fell(_))
         );
         message.is_heartbeat(self.sim.info()) != is_about_noticing
+    }
+
+    /// Whether a message was in flight when the first fault struck. A later one shows the same, and can follow the fault in the list.
+    fn is_overtaken(&self, message: Message) -> bool {
+        let sending = self.past.sending(message).unwrap_or(message.end);
+        self.onset.is_some_and(|onset| sending.0 < self.past.action_at(onset).0)
     }
 
     pub(super) fn has_loss(&self) -> bool {
@@ -285,6 +307,11 @@ impl Chain<'_> {
             self.sim.info().leading.contains(&(self.sim.roles()[record.node.index()], state))
         };
         (leads(from) != leads(to)).then(|| leads(to))
+    }
+
+    /// Whether the handler of a record has made its node a leader.
+    fn is_promotion(&self, record: &Record) -> bool {
+        self.past.made_by(record.cause).any(|(_, made)| self.leadership_change(made) == Some(true))
     }
 
     pub(super) fn is_client(&self, node: NodeId) -> bool {

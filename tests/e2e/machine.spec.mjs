@@ -26,8 +26,8 @@ test("a press on a transition goes to its next occurrence, or says that there is
 	await page.keyboard.press("Enter");
 	await expect(machine(page).locator("svg")).toContainText(/n\d: Candidate → Leader at 0\.\d+ s/);
 
-	await transition(page, "Follower to Leader").press("Space");
-	await expect(page.getByText("No server goes from “follower” to “leader” in this run").first()).toBeVisible();
+	await transition(page, "Leader to Follower").press("Space");
+	await expect(page.getByText("No server goes from “leader” to “follower” in this run").first()).toBeVisible();
 });
 
 test("the list and the selection choose whose machine it is", async ({ page }) => {

@@ -103,14 +103,16 @@ impl Declaration {
         Declaration::in_document(entry.info.doc)
     }
 
+    /// The block with which nearly all documents end. This needs no Markdown parser, which is slow for several calls in a
+    /// frame, and too large for the page's first download.
+    pub fn at_end_of(document: &str) -> Option<Declaration> {
+        let (_, text) = document.trim_end().strip_suffix("\n```")?.rsplit_once("\n```sandbox\n")?;
+        (!text.contains("```")).then(|| Declaration(text.into()))
+    }
+
     pub fn in_document(document: &str) -> Declaration {
-        // The page asks several times in a frame, and nearly all documents simply end with the block.
-        let last = document
-            .trim_end()
-            .strip_suffix("\n```")
-            .and_then(|rest| rest.rsplit_once("\n```sandbox\n"));
-        if let Some((_, text)) = last.filter(|(_, text)| !text.contains("```")) {
-            return Declaration(text.into());
+        if let Some(declaration) = Declaration::at_end_of(document) {
+            return declaration;
         }
         let mut fences = commonmark::fences(document).into_iter();
         Declaration(

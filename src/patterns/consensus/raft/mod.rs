@@ -440,6 +440,7 @@ impl Pattern for Raft {
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; SERVER in server::State {
             PreCandidate: self.pre_vote == Switch::On && self.asks_first;
+            Follower -> Leader: self.nodes == 1 || self.voters == 1;
         })
     }
 

@@ -1,6 +1,6 @@
 //! The part of a role's state diagram that the settings of a run allow.
 
-use kernel::action::{Action, Timed};
+use kernel::action::Action;
 use pattern::declare::{Diagram, Edge, State};
 use run::Sim;
 use scenario::sandbox::Declaration;
@@ -15,22 +15,24 @@ pub struct Graph {
 
 impl Graph {
     pub fn of(sim: &dyn Sim, role: u8) -> Graph {
-        // The parameters cannot rule out a transition of a lone node, if an input can remove the others.
-        let declaration = Declaration::in_document(sim.info().doc);
-        let needs_lone_node = |edge: &Edge| {
-            let mut lines =
-                declaration.lines("alone").filter_map(|line| line.split_once(" after "));
-            let Some((_, input)) = lines.find(|(label, _)| *label == edge.label) else {
-                return false;
-            };
-            let is_it = |timed: &Timed| matches!(&timed.action, Action::Input(_, text) if text.starts_with(input));
-            !sim.actions().iter().any(is_it)
+        // An input can make possible what the parameters rule out, such as an election without any other member.
+        let declaration = Declaration::at_end_of(sim.info().doc).unwrap_or_default();
+        let has_input = |word: &str| {
+            sim.actions().iter().any(
+                |timed| matches!(&timed.action, Action::Input(_, text) if text.starts_with(word)),
+            )
         };
-        let mut edges = sim.transitions(role);
-        if sim.roles().iter().filter(|other| **other == role).count() > 1 {
-            edges.retain(|edge| !needs_lone_node(edge));
-        }
-        Graph::new(&sim.info().roles[usize::from(role)].diagram, edges)
+        let lines = declaration.lines("after").filter_map(|line| line.split_once(": "));
+        let enabled: Vec<&str> =
+            lines.filter(|(input, _)| has_input(input)).map(|(_, label)| label).collect();
+
+        let (diagram, allowed) =
+            (&sim.info().roles[usize::from(role)].diagram, sim.transitions(role));
+        let is_drawn = |edge: &&Edge| {
+            allowed.iter().any(|other| (other.from, other.to) == (edge.from, edge.to))
+                || enabled.contains(&edge.label)
+        };
+        Graph::new(diagram, diagram.edges.iter().filter(is_drawn).collect())
     }
 
     /// Some transitions of a diagram, without the states that have lost all of theirs.

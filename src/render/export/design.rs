@@ -234,12 +234,18 @@ impl<'a> Document<'a> {
         let verdicts = for_drawing(&verdicts);
         let overlay = Overlay { verdicts: &verdicts, steps: &steps, ..Overlay::default() };
         let readings = Readings::of(&self.architecture, sim, &frame);
+        let of_chain = self
+            .chain
+            .as_ref()
+            .map(|chain| super::list::of_chain(chain, Some(&self.architecture), sim));
+        let step_nodes =
+            explanation::design::step_nodes(of_chain.as_ref().unwrap_or(&self.explanation));
         let mut items = draw(
             &self.plan,
             &readings,
             &self.details,
             &overlay,
-            &Marks { has_run_list: self.chain.is_none(), ..Marks::default() },
+            &Marks { has_run_list: self.chain.is_none(), step_nodes, ..Marks::default() },
         );
         if let Some(harmed) = &self.harmed {
             let made = calls_of(harmed, frame.now);
@@ -304,7 +310,7 @@ impl<'a> Document<'a> {
 
 /// The steps of a chain, for a diagram.
 pub fn steps(chain: &Chain) -> Vec<Step> {
-    explanation::design::steps(&super::list::of_chain(chain))
+    chain.steps.iter().map(|it| Step { at: it.at, block: it.block, edge: it.edge }).collect()
 }
 
 /// The calls that a request has made by a time, for a diagram. Of too many, the last successful ones are left out.

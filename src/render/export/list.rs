@@ -1,6 +1,7 @@
 //! The numbered list of a run. For a design with a broken promise it is the chain of causes, which `view` cannot compute.
 
 use observer::Story;
+use pattern::architecture::Architecture;
 use review::why::{self, Chain};
 use run::Sim;
 use scenario::Scenario;
@@ -39,7 +40,7 @@ pub fn with_chain(
         let ended = chain.steps.last().map(|step| step.at);
         let recovery =
             list.events.pop().filter(|event| event.kind == Kind::Repair && Some(event.at) > ended);
-        list = of_chain(chain);
+        list = of_chain(chain, scenario.architecture().as_ref(), sim);
         list.events.extend(recovery);
 
         let steps: Vec<_> = chain.steps.iter().map(|step| step.at).collect();
@@ -50,14 +51,27 @@ pub fn with_chain(
     Account { list, reason: line }
 }
 
-pub fn of_chain(chain: &Chain) -> Explanation {
+pub fn of_chain(chain: &Chain, design: Option<&Architecture>, sim: &dyn Sim) -> Explanation {
+    // A released step has no field for its node. That is the first that it names, or else the one that its fault strikes.
+    let episodes = run::faults::of(sim);
+    let node = |step: &why::Step| {
+        let own = Vec::from_iter(design?.blocks[step.block].ids());
+        let struck = episodes
+            .iter()
+            .filter(|episode| episode.from == step.at)
+            .flat_map(|episode| episode.struck(sim));
+        let words = step.text.split([' ', ',', '.']);
+        let named = words
+            .filter_map(|word| own.iter().copied().find(|node| sim.labels().of(*node) == word));
+        named.chain(struck).find(|node| own.contains(node))
+    };
     let event = |step: &why::Step| {
         let sentence = kernel::prose::with_full_stop(&step.text);
         Event::new(
             step.at,
             Kind::Failure,
             sentence,
-            Place::Block { block: step.block, edge: step.edge, node: step.node },
+            Place::Block { block: step.block, edge: step.edge, node: node(step) },
         )
     };
     Explanation { events: chain.steps.iter().map(event).collect(), bystanders: Vec::new() }

@@ -119,7 +119,12 @@ fn diagram(
         &Readings::of(design, sim, &frame),
         &details,
         &overlay,
-        &Marks { has_run_list: true, places, ..Marks::default() },
+        &Marks {
+            has_run_list: true,
+            step_nodes: explanation::design::step_nodes(explanation),
+            places,
+            ..Marks::default()
+        },
     );
     let body: String = items.iter().map(|item| elements(&item.elements, palette)).collect();
     format!(

@@ -22,7 +22,6 @@ const FAULTS: usize = 2;
 struct Draft {
     at: Time,
     site: Site,
-    node: Option<kernel::ids::NodeId>,
     phrase: Phrase,
     is_cause: bool,
 }
@@ -79,11 +78,10 @@ pub fn explanation(case: &Case, diagnosis: &Diagnosis, test: Option<Test>) -> Ex
         said.extend(phrase.notes.iter().map(|note| note.sentence()));
     }
 
-    let steps = drafts.iter().map(|Draft { at, site, node, phrase, .. }| Step {
+    let steps = drafts.iter().map(|Draft { at, site, phrase, .. }| Step {
         at: *at,
         block: site.block,
         edge: site.edge.and_then(|edge| case.system.architecture.edge_between(edge.from, edge.to)),
-        node: node.filter(|node| case.system.block_of(*node) == site.block),
         text: phrase.text(),
         detail: phrase.details(),
     });
@@ -158,7 +156,6 @@ fn faults(case: &Case, diagnosis: &Diagnosis) -> Vec<Draft> {
         Draft {
             at: fault.at,
             site: Site { mechanism: Mechanism::Fault, block, edge },
-            node: nodes.iter().copied().find(|node| system.block_of(*node) == block),
             phrase,
             is_cause,
         }
@@ -197,13 +194,7 @@ fn findings(
         // The chain begins with the fault, unless something before that is needed to understand it.
         let at = if evidence.lasts() { (*at).max(calm) } else { *at };
         let is_needed = at >= calm || ranking.rank(evidence) > Rank::Symptom;
-        is_needed.then(|| Draft {
-            at,
-            site: evidence.site(&case.system),
-            node: evidence.node(),
-            phrase,
-            is_cause,
-        })
+        is_needed.then(|| Draft { at, site: evidence.site(&case.system), phrase, is_cause })
     };
     ranking.select(room, cause).into_iter().filter_map(draft).collect()
 }
@@ -218,7 +209,6 @@ fn violation(case: &Case, diagnosis: &Diagnosis) -> Draft {
     Draft {
         at: case.symptom.at,
         site: Site { mechanism: Mechanism::Violation, block: victim(case), edge: None },
-        node: case.symptom.node,
         phrase: writer.violation(case, diagnosis.has_witness, remark),
         is_cause: false,
     }

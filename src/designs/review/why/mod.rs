@@ -73,8 +73,6 @@ pub struct Step {
     pub block: usize,
     /// The index of the edge that it is about, if any.
     pub edge: Option<usize>,
-    /// The node of that block that it is about, if it names one.
-    pub node: Option<kernel::ids::NodeId>,
     /// What happened, with its figure, in one sentence.
     pub text: String,
     /// A second sentence with what made it possible; it may be empty.

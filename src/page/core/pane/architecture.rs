@@ -123,7 +123,12 @@ impl Pane {
             &readings,
             &diagram.details,
             &overlay,
-            &Marks { has_run_list: self.chain.is_none(), places, ..self.marks.clone() },
+            &Marks {
+                has_run_list: self.chain.is_none(),
+                step_nodes: design::step_nodes(&self.arrows.explanation),
+                places,
+                ..self.marks.clone()
+            },
             path.as_ref(),
         );
         if let Some(path) = &path {

@@ -16,8 +16,7 @@ use crate::workers::pool::Job;
 const UNREADABLE: &str = "The page and a worker could not read each other’s messages.";
 
 /// A chain as plain values: its property, its cause, and its steps.
-pub type FlatChain = (usize, String, Vec<FlatStep>);
-type FlatStep = (u64, usize, Option<usize>, Option<u16>, String, String);
+pub type FlatChain = (usize, String, Vec<(u64, usize, Option<usize>, String, String)>);
 
 /// The request that has a worker carry out a trial of a job.
 pub fn request(job: Job, trial: &Trial<impl Serialize>) -> Request {
@@ -57,22 +56,13 @@ pub fn explain(scenario: &Scenario, wanted: Option<usize>) -> Result<Option<Flat
 }
 
 fn flatten(chain: Chain) -> FlatChain {
-    let steps = chain.steps.into_iter().map(|step| {
-        (step.at.0, step.block, step.edge, step.node.map(|node| node.0), step.text, step.detail)
-    });
+    let steps = chain.steps.into_iter().map(|it| (it.at.0, it.block, it.edge, it.text, it.detail));
     (chain.property, chain.cause, steps.collect())
 }
 
 /// The chain that has travelled.
 pub fn unflatten((property, cause, steps): FlatChain) -> Chain {
-    let step = |(at, block, edge, node, text, detail): FlatStep| Step {
-        at: Time(at),
-        block,
-        edge,
-        node: node.map(kernel::ids::NodeId),
-        text,
-        detail,
-    };
+    let step = |(at, block, edge, text, detail)| Step { at: Time(at), block, edge, text, detail };
     Chain { property, cause, steps: steps.into_iter().map(step).collect() }
 }
 

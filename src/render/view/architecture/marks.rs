@@ -17,6 +17,8 @@ pub struct Marks {
     pub findings: Vec<Badge>,
     /// Whether the numbered steps are a run's list, which need not end with a violation as a chain of causes does.
     pub has_run_list: bool,
+    /// The node that each numbered step is about, which matters where a block has several cards.
+    pub step_nodes: Vec<Option<kernel::ids::NodeId>>,
     /// The block that limits the capacity.
     pub bottleneck: Option<usize>,
     /// The edges that it asks about. Their assumptions are spelled out however many there are.

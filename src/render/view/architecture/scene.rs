@@ -63,12 +63,10 @@ pub enum Subject {
 pub struct Step {
     /// When it began.
     pub at: Time,
-    /// The index of its block, if it names one.
-    pub block: Option<usize>,
+    /// The index of its block.
+    pub block: usize,
     /// The index of its edge.
     pub edge: Option<usize>,
-    /// The node that it is about, which matters where a block has several cards.
-    pub node: Option<NodeId>,
 }
 
 /// What a diagram shows besides the metrics.
@@ -374,13 +372,12 @@ impl Scene<'_> {
     }
 
     /// A block that is in several regions has its marks on its first card.
-    fn card_of(&self, step: &Step) -> Option<usize> {
+    /// The card of a step's node, or else the first one of its block.
+    fn card_of(&self, number: usize, step: &Step) -> Option<usize> {
         let cards = || self.plan.cards.iter();
-        let of_node =
-            step.node.and_then(|node| cards().position(|card| card.nodes.contains(&node)));
-        of_node.or_else(|| {
-            cards().position(|card| step.block.is_some_and(|block| card.blocks.contains(&block)))
-        })
+        let node = self.marks.step_nodes.get(number - 1).copied().flatten();
+        let of_node = node.and_then(|node| cards().position(|card| card.nodes.contains(&node)));
+        of_node.or_else(|| cards().position(|card| card.blocks.contains(&step.block)))
     }
 
     fn is_first_card(&self, card: usize, block: usize) -> bool {
@@ -410,7 +407,9 @@ impl Scene<'_> {
         }
         // The room of one badge keeps two series from reading as one.
         let mut gap = if steps.is_empty() { 0.0 } else { Series::Steps.width(1) };
-        for (number, _) in self.steps().filter(|(_, step)| self.card_of(step) == Some(card)) {
+        for (number, _) in
+            self.steps().filter(|(number, step)| self.card_of(*number, step) == Some(card))
+        {
             add(
                 Series::Causes,
                 number,

@@ -5,6 +5,7 @@ use super::{Event, Explanation, Kind, Place};
 use crate::architecture::scene::Step;
 use crate::steps::FAILING_BELOW;
 use crate::timeline::metrics::success_rate;
+use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use observer::Story;
@@ -152,10 +153,18 @@ fn last_edge(design: &Architecture, has_trouble: impl Fn(usize) -> bool) -> Opti
 /// The numbers of a design's list, for its diagram.
 pub fn steps(explanation: &Explanation) -> Vec<Step> {
     let step = |event: &Event| match event.place {
-        Place::Block { block, edge, node } => Step { at: event.at, block: Some(block), edge, node },
-        _ => Step { at: event.at, block: None, edge: None, node: None },
+        Place::Block { block, edge, .. } => Step { at: event.at, block, edge },
+        // It keeps its number, but no card has it.
+        _ => Step { at: event.at, block: usize::MAX, edge: None },
     };
     explanation.events.iter().map(step).collect()
+}
+
+/// The node that each of those steps is about.
+pub fn step_nodes(explanation: &Explanation) -> Vec<Option<NodeId>> {
+    let node =
+        |event: &Event| if let Place::Block { node, .. } = event.place { node } else { None };
+    explanation.events.iter().map(node).collect()
 }
 
 /// The block that a fault has struck: for a partition, the first one of its smallest side.

@@ -76,20 +76,6 @@ impl Evidence {
         }
     }
 
-    /// The replica that it is about. Those of one store can stand far apart in a diagram.
-    pub fn node(&self) -> Option<kernel::ids::NodeId> {
-        match self {
-            Evidence::Data(
-                Data::TakesOver { node, .. }
-                | Data::OldLeader { node, .. }
-                | Data::Lagging { node, .. },
-            )
-            | Evidence::Data(Data::Lost { new: node, .. })
-            | Evidence::Calls(Calls::Replication { node, .. }) => Some(*node),
-            _ => None,
-        }
-    }
-
     pub fn site(&self, system: &System) -> Site {
         match self {
             Evidence::Calls(calls) => of_calls(calls, system),

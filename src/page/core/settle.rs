@@ -82,6 +82,7 @@ impl Model {
 
     /// Computes what only the views need, so that they can be pure functions of the model.
     fn prepare_render(&mut self) {
+        self.ensure_accounts();
         self.panes.iter_mut().for_each(Pane::allow_all_figures);
         self.panes.iter_mut().for_each(Pane::allow_machine);
         self.panes.iter_mut().for_each(Pane::follow_steps);

@@ -27,6 +27,8 @@ pub struct Evidence<'a> {
     pub moments: &'a [Moment],
     pub properties: &'a [PropertyFrame],
     pub outcomes: &'a Outcomes,
+    /// When the run's result came about, and that as a clause.
+    pub result: Option<(Time, &'a str)>,
     /// The beats of the story that come before `changed_at`.
     pub beats: &'a [Beat],
     /// From this time on, no story tells the run.
@@ -47,6 +49,11 @@ impl Evidence<'_> {
         });
         all.extend_from_slice(&self.outcomes.requests);
         all.extend(self.harms());
+        // Where a caption tells the run, it says the result too.
+        if let Some((at, words)) = self.result.filter(|(at, _)| *at >= changed_at) {
+            all.retain(|step| step.at != at || step.kind > StepKind::Milestone);
+            all.push(RunStep::new(at, StepKind::Milestone, words));
+        }
 
         for beat in beats {
             let (kind, words) = match beat.note {

@@ -17,6 +17,8 @@ pub struct StepState {
     /// How many of them the cursor had reached when the page was rendered.
     pub reached: usize,
     outcomes: outcomes::Lookahead,
+    /// The run's edition, and the time and the words of its story's result.
+    result: Option<(u32, Time, String)>,
     /// The run's edition and end, and the numbers of moments, samples, beats and actions without effect.
     inputs: Option<(u32, Time, [usize; 4])>,
 }
@@ -24,6 +26,6 @@ pub struct StepState {
 impl Default for StepState {
     fn default() -> StepState {
         let shown = ByAddress::new(Steps::default());
-        StepState { shown, reached: 0, outcomes: Default::default(), inputs: None }
+        StepState { shown, reached: 0, outcomes: Default::default(), result: None, inputs: None }
     }
 }

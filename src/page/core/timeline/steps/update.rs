@@ -16,7 +16,18 @@ impl Pane {
             session.run().misses().len(),
         ];
         let inputs = Some((session.edition(), session.scenario().until, counts));
-        if self.steps.outcomes.follow(session) || self.steps.inputs != inputs {
+
+        // The result stays on the timeline when the cursor goes back before it.
+        self.steps.result.take_if(|(edition, ..)| *edition != session.edition());
+        let story = self.account.story.as_ref();
+        let decided = story.and_then(|story| Some((story, story.subject(session.run())?.0)));
+        let news = decided
+            .filter(|(_, at)| self.steps.result.as_ref().is_none_or(|(_, known, _)| known != at));
+        if let Some((story, at)) = news {
+            self.steps.result = Some((session.edition(), at, story.result_step(session.run())));
+        }
+
+        if self.steps.outcomes.follow(session) || self.steps.inputs != inputs || news.is_some() {
             let steps = self.gather_steps();
             if steps != *self.steps.shown {
                 self.steps.shown = ByAddress::new(steps);
@@ -35,6 +46,7 @@ impl Pane {
             moments: self.timeline.moments(),
             properties: &self.session.frame().properties,
             outcomes: &self.steps.outcomes.known,
+            result: self.steps.result.as_ref().map(|(_, at, words)| (*at, words.as_str())),
             beats: script.map_or(&[], |script| script.trusted()),
             changed_at: script.map_or(Time::ZERO, |script| script.changed_at),
             is_own_note: &|index| self.narration.is_own_note(index),

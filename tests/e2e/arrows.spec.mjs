@@ -28,17 +28,17 @@ until 1s
 
 test.beforeEach(async ({ page }) => {
   await open(page, `${written(CUT)}&t=0.1s`);
-  await expect(sentences(page).last()).toHaveText(/^5 .* to commit T1, but the messages are lost/);
+  await expect(sentences(page).last()).toHaveText(/^2 .* to commit T1, but the messages are lost/);
 });
 
 test("a press or Enter goes to an event's moment and selects its message, and the list stays", async ({ page }) => {
-  await number(page, 5).click({ force: true });
-  await expect.poll(() => time(page)).toBe(34_999);
+  await number(page, 2).click({ force: true });
+  await expect.poll(() => time(page)).toBe(30_000);
 
   await sentences(page).first().press("Enter");
-  await expect.poll(() => time(page)).toBeLessThan(25_000);
+  await expect.poll(() => time(page)).toBe(25_000);
   await expect(sentences(page).first()).toBeFocused();
-  await expect(page.locator(".explanation .upcoming")).toHaveCount(4);
+  await expect(page.locator(".explanation .upcoming")).toHaveCount(1);
 
   await sentences(page).last().click();
   await page.getByRole("button", { name: "Details" }).click();
@@ -47,9 +47,9 @@ test("a press or Enter goes to an event's moment and selects its message, and th
 });
 
 test("a drag from a number is not a press", async ({ page }) => {
-  await number(page, 5).hover({ force: true });
+  await number(page, 2).hover({ force: true });
   await page.mouse.down();
-  await number(page, 5).hover({ position: { x: 0, y: 0 }, force: true });
+  await number(page, 2).hover({ position: { x: 0, y: 0 }, force: true });
   await page.mouse.up();
   await expect(page.locator(".explanation .upcoming")).toHaveCount(0);
   expect(await time(page)).toBe(100_000);

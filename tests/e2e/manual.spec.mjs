@@ -179,7 +179,7 @@ test("the animation shows a drag, its harm and the cause", async ({ page }) => {
 
   const headline = page.locator(".verdict").first();
   let shotAt = 0;
-  while (!/acknowledged writes? lost/.test(await headline.textContent())) {
+  while (!/acknowledged writes? (was|were) lost/.test(await headline.textContent())) {
     await page.keyboard.press(".");
     const { now } = await moment(page);
     expect(now, "a write is lost before the end").toBeLessThan(3e6);

@@ -62,7 +62,7 @@ test("a lost record leads the headline, also on a phone", async ({ page }) => {
   await page.keyboard.press("End");
 
   const headline = page.locator(".verdict.violated");
-  await expect(headline.locator("strong")).toContainText("1 acknowledged record lost");
+  await expect(headline.locator("strong")).toContainText("1 acknowledged record was lost");
   await expect(headline).toContainText("as acks=1 allows");
   await expect(page.getByRole("region", { name: "In words" })).toContainText("1 acknowledged record lost");
 

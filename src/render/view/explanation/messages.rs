@@ -143,8 +143,7 @@ impl<'a> Wording<'a> {
 
         let arrow = |other: &Message| {
             let id = self.past.get(other.end)?.message()?;
-            let sent_at = self.past.get(self.past.sending(*other).unwrap_or(other.end))?.at;
-            Some(Arrow { id, kind, loss: other.course.loss, sent_at, end: other.end })
+            Some(Arrow { id, kind, loss: other.course.loss, end: other.end })
         };
         let has_arrived = !message.is_lost() && self.past.sending(message) != Some(message.end);
         let kind = if has_arrived { Kind::Protocol } else { Kind::Failure };

@@ -92,7 +92,6 @@ pub struct Arrow {
     pub id: MessageId,
     pub kind: &'static str,
     pub loss: Option<Loss>,
-    pub sent_at: Time,
     /// The record of its delivery or loss, or of its sending if a paused node has not received it.
     pub end: RecordId,
 }

@@ -232,12 +232,13 @@ impl Chain<'_> {
                         .iter()
                         .any(|(node, _)| [message.course.from, message.course.to].contains(node))
             };
-            // What is sent to a leader that is gone does not lead to its replacement.
+            // What is sent to a leader that is gone does not lead to its replacement, unless it is a probe.
             let is_takeover = matches!(self.trigger(), Some(Trigger::Takeover(..)));
             let is_in_vain = |message: &Message| {
-                is_takeover
-                    && message.course.loss == Some(Loss::Down)
-                    && self.is_beside_the_point(*message)
+                let handler = self.past.handler_of(*message).and_then(|event| self.past.get(event));
+                let is_probe = !self.is_beside_the_point(*message)
+                    && handler.is_some_and(|event| event.message().is_none());
+                is_takeover && message.course.loss == Some(Loss::Down) && !is_probe
             };
             let first = self
                 .hits(0..until)

@@ -48,7 +48,7 @@ impl Arrows {
 
     /// How many events have happened by a time. After a press on one, the later ones lie ahead of the cursor.
     pub fn reached(&self, now: Time) -> usize {
-        self.explanation.events.partition_point(|event| event.at <= now + kernel::time::Duration(1))
+        self.explanation.events.partition_point(|event| event.at <= now)
     }
 
     /// The index of the event on which a pointer is released.

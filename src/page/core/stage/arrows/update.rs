@@ -6,7 +6,6 @@ use crate::pane::Pane;
 use crate::present::own_run;
 use crate::shared::ByAddress;
 use crate::stage::arrows::Arrows;
-use kernel::time::Duration;
 use scenario::captions;
 use std::rc::Rc;
 use view::arrows::place;
@@ -23,13 +22,13 @@ impl Model {
     /// Brings the lists up to date, just before the page is rendered.
     pub(crate) fn follow_arrows(&mut self) {
         let is_moving = self.playback.playing || self.until.is_searching();
-        self.ensure_accounts();
         for pane in self.panes.iter_mut() {
             let is_own_run =
                 || captions::own_run_from(pane.session.scenario()) <= pane.session.now();
             if let Some(chain) = &pane.chain {
                 // The list of a broken promise is its chain. Forgetting the cursor brings the other list back later.
-                pane.arrows.show(export::list::of_chain(chain));
+                let design = pane.session.architecture().map(|design| &**design);
+                pane.arrows.show(export::list::of_chain(chain, design, pane.session.run()));
                 (pane.arrows.cursor, pane.arrows.visited, pane.arrows.is_whole) =
                     (None, None, false);
             } else if self.present.is_some() && is_own_run() {
@@ -46,15 +45,8 @@ impl Model {
         let pane = self.panes.active();
         let Some(event) = pane.arrows.explanation.events.get(index) else { return };
         let (at, selection) = match &event.place {
-            Place::Arrows(arrows) => {
-                // A message can be inspected only in flight, which a lost one is until just before its event.
-                let flying =
-                    if arrows[0].loss.is_some() { event.at - Duration(1) } else { event.at };
-                match arrows[0].sent_at <= flying {
-                    true => (flying, Selection::Message(arrows[0].id)),
-                    false => (event.at, Selection::Node(arrows[0].id.from)),
-                }
-            }
+            // An event has the time of the sending, from which on its message can be inspected.
+            Place::Arrows(arrows) => (event.at, Selection::Message(arrows[0].id)),
             Place::Nodes(nodes) => (event.at, Selection::Node(nodes[0])),
             Place::Partition | Place::Block { .. } | Place::Nowhere => {
                 (event.at, Selection::Nothing)

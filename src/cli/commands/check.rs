@@ -86,7 +86,9 @@ The result is holds, not exercised, not applicable, pending, known limitation, o
 model, stuck or violated."#;
 
 pub fn check(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let with_story = !args.json && !matches!(cx.layout, Layout::Plain);
     let options = Options {
+        with_story,
         live: args.live,
         strict: args.strict,
         until: args.until.as_deref(),
@@ -179,6 +181,7 @@ fn print_for_terminal(
 ) -> io::Result<()> {
     writeln!(out, "{}", layout.bold(name))?;
     verdict::print_headline(&report.headline, layout, out)?;
+    report.sentences.story.iter().try_for_each(|story| layout.hanging("  ", story, out))?;
     before_verdicts(report).iter().try_for_each(|line| layout.hanging("  ", line, out))?;
 
     for property in &report.properties {

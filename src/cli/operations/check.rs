@@ -35,6 +35,8 @@ pub struct Options<'a> {
     pub until: Option<&'a str>,
     /// Replaces the default limit of records.
     pub records: Option<u32>,
+    /// Also finds the pattern's own result and its cause, which takes a replay and reruns.
+    pub with_story: bool,
 }
 
 /// Why a run has no report.
@@ -113,6 +115,8 @@ pub struct Property {
 
 /// What there is to say about a run besides the result of each property.
 pub struct Sentences {
+    /// The pattern's own result and the faults that it needs, if [`Options::with_story`] asks for them.
+    pub story: Option<String>,
     /// Whether the condition that should end it became true.
     pub ending: Option<String>,
     /// Adjusted parameters, or warnings about a design.
@@ -221,12 +225,29 @@ impl FinishedRun<'_> {
                 .collect(),
             stopped: self.ending.as_ref().err().cloned(),
             sentences: Sentences {
+                story: request.options.with_story.then(|| self.story()).flatten(),
                 ending: ending.and_then(|ending| verdicts::ending(scenario, &end, ending)),
                 remarks: verdicts::remarks(sim, scenario).collect(),
                 idle: verdicts::idle(sim, scenario),
                 summary: (!fails).then(|| verdicts::summary(&self.assessments, sim.now())),
             },
         }
+    }
+
+    /// The run has discarded the records that a story needs, so a short one with faults is replayed.
+    fn story(&self) -> Option<String> {
+        const RECORDS_MAX: u32 = 200_000;
+        if self.sim.position() > RECORDS_MAX || run::faults::of(self.sim).is_empty() {
+            return None;
+        }
+        let mut replay = self.scenario.start().ok()?;
+        replay.seek(self.sim.now()).ok()?;
+        let story = observer::Story::tested(&*replay, &replay.assess());
+
+        let result =
+            story.result.as_ref().map(|_| story.headline(&*replay, replay.labels()).title.sentence);
+        let cause = view::narration::reason(&story, &*replay, None);
+        Some(Vec::from_iter(result.into_iter().chain(cause)).join(". "))
     }
 
     fn fails(&self) -> bool {

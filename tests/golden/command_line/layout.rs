@@ -104,6 +104,9 @@ fn a_run_in_a_terminal_is_its_numbered_list_and_the_headline_of_check() {
         told.contains(" n1 is down for 100 ms.") && told.contains("✗ election-safety"),
         "{told}"
     );
+    for text in [&told, &checked] {
+        assert!(text.contains("  Because the link between n0 and n2 is cut"), "{text}");
+    }
     assert!(!in_terminal(&["run", link.trim(), "--until=0.35s"]).contains("n1 is down"));
 
     let events = out(&["run", link.trim(), "--until=1ms"], "");

@@ -64,7 +64,7 @@ pub fn print(
     notes.try_for_each(|(at, words)| print_line("", at, &words, Style::new().italic()))?;
     print_line("", sim.now(), &text::capital(&format!("{last_step}.")), Style::new())?;
     writeln!(out)?;
-    // The headline of `check` has no result of the pattern's own, and no cause.
+    // The line with all outcomes has no result of the pattern's own, and no cause.
     let is_current = explained.now() == sim.now();
     if is_current && story.result.is_some() {
         let Headline { title, tone, .. } = story.headline(explained, sim.labels());

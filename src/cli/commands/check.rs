@@ -54,9 +54,10 @@ each property that applies and does not hold, and then how many there are of eac
 property whose subject never occurred is not exercised, and does not count as holding. If a
 promise's deadline is still open at the end, the run goes on without new requests to decide it.
 
-The first line is the headline: what the users got, led by the worst harm. Lines that begin with
-`clients:` count the requests that failed or still wait, and the operations that were lost,
-duplicated, reordered or stale, whether or not the pattern promises otherwise.
+The first line is the headline: what the users got, led by the worst harm. After faults, `story:`
+says what the system did, and which faults that needs; it is left out beyond 200,000 records.
+Lines that begin with `clients:` count the requests that failed or still wait, and the operations
+that were lost, duplicated, reordered or stale, whether or not the pattern promises otherwise.
 
 In a Markdown document, it checks every faultline fence, or the one that FILE#NAME selects. A fence
 with the attribute expect=violation or expect=ID,ID passes only if that violation occurs.";
@@ -70,7 +71,7 @@ JSON output:
     {"type":"check","file","branch":name or null,"passed","at","records","engine","digest",
      "awaited":condition or null,"reached":id or null,"remarks":[text],
      "idle":[{"at","action","why"}],
-     "headline":{"kind","tone","size","lead","detail"},
+     "headline":{"kind","tone","size","lead","detail"},"story":text or null,
      "clients":{"requests","succeeded","declined","degraded","rejected","failed","waiting",
                 "overdue","longest_wait","longest_open_wait",
                 "backlogs":[{"noun","size","growing","stalled_for"}],
@@ -86,9 +87,8 @@ The result is holds, not exercised, not applicable, pending, known limitation, o
 model, stuck or violated."#;
 
 pub fn check(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
-    let with_story = !args.json && !matches!(cx.layout, Layout::Plain);
     let options = Options {
-        with_story,
+        with_story: true,
         live: args.live,
         strict: args.strict,
         until: args.until.as_deref(),
@@ -168,6 +168,7 @@ pub fn lines(report: &Report) -> Vec<String> {
             lines.push(format!("{mark}{}", property.sentence));
         }
     }
+    lines.extend(report.story.iter().map(|story| format!("story: {story}")));
     lines.extend(after_verdicts(report).cloned());
     lines
 }
@@ -181,7 +182,7 @@ fn print_for_terminal(
 ) -> io::Result<()> {
     writeln!(out, "{}", layout.bold(name))?;
     verdict::print_headline(&report.headline, layout, out)?;
-    report.sentences.story.iter().try_for_each(|story| layout.hanging("  ", story, out))?;
+    report.story.iter().try_for_each(|story| layout.hanging("  ", story, out))?;
     before_verdicts(report).iter().try_for_each(|line| layout.hanging("  ", line, out))?;
 
     for property in &report.properties {

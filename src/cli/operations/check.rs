@@ -70,6 +70,8 @@ pub struct Report {
     remarks: Vec<String>,
     idle: Vec<IdleRow>,
     pub headline: observer::Headline,
+    /// The pattern's own result and the faults that it needs, if [`Options::with_story`] asks for them.
+    pub story: Option<String>,
     /// What its clients have seen, if it has any.
     pub clients: Option<observer::Report>,
     /// All its properties.
@@ -115,8 +117,6 @@ pub struct Property {
 
 /// What there is to say about a run besides the result of each property.
 pub struct Sentences {
-    /// The pattern's own result and the faults that it needs, if [`Options::with_story`] asks for them.
-    pub story: Option<String>,
     /// Whether the condition that should end it became true.
     pub ending: Option<String>,
     /// Adjusted parameters, or warnings about a design.
@@ -217,6 +217,7 @@ impl FinishedRun<'_> {
             remarks: [sim.remarks(), &verdicts::caveats(sim, scenario)].concat(),
             idle: IdleRow::all(sim, scenario),
             headline: verdicts::headline(scenario, sim, &self.assessments, clients.as_ref()),
+            story: request.options.with_story.then(|| self.story()).flatten(),
             clients,
             properties: self
                 .assessments
@@ -225,7 +226,6 @@ impl FinishedRun<'_> {
                 .collect(),
             stopped: self.ending.as_ref().err().cloned(),
             sentences: Sentences {
-                story: request.options.with_story.then(|| self.story()).flatten(),
                 ending: ending.and_then(|ending| verdicts::ending(scenario, &end, ending)),
                 remarks: verdicts::remarks(sim, scenario).collect(),
                 idle: verdicts::idle(sim, scenario),

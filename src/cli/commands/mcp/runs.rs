@@ -28,7 +28,7 @@ pub fn check(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
         names.map(|(block, place)| format!("{} at {place}", block.name)).collect();
 
     let sources: Vec<_> = sources.into_iter().map(Ok).collect();
-    let options = check::Options { live: true, ..Default::default() };
+    let options = check::Options { live: true, with_story: true, ..Default::default() };
     let mut reports = Vec::new();
     let result = check_sources(&sources, branch, options, cx, &mut |name, report, _| {
         reports.push((name.to_string(), report));

@@ -20,8 +20,12 @@ pub fn title(scenario: &Scenario, is_edited: bool) -> String {
             sim.actions().iter().filter(|timed| is_fault(timed, &model)).cloned().collect();
         faults.first()?;
         let clauses = Narrator::of(scenario, sim.names()).clauses(&faults);
-        let sentence =
-            prose::sentence_case(&prose::list_at_most(&clauses, FAULTS_MAX), sim.names());
+        // A clause can have a list of its own, so a comma separates two.
+        let listed = match &clauses[..] {
+            [first, second] => format!("{first}, and {second}"),
+            _ => prose::list_at_most(&clauses, FAULTS_MAX),
+        };
+        let sentence = prose::sentence_case(&listed, sim.names());
         Some(sim.labels().sentence(&sentence))
     };
     let named =

@@ -101,7 +101,8 @@ impl Harms {
     }
 
     /// Adds what the protocol costs in a run without faults. The first quarter is left out, because it has the first election.
-    pub fn add_price(&mut self, healthy: &dyn Sim) {
+    /// `correction` is added to the latency, in microseconds.
+    pub fn add_price(&mut self, healthy: &dyn Sim, correction: i64) {
         let from = Time(healthy.now().0 / 4);
         let testimony = healthy.testimony();
         let mean_since = |from: Time| {
@@ -111,6 +112,7 @@ impl Harms {
         };
         // A story may make all its requests at the start.
         if let Some(mean) = mean_since(from).or_else(|| mean_since(Time::ZERO)) {
+            let mean = mean.saturating_add_signed(correction);
             let clause = format!("a request takes {}", prose::duration(Duration(mean)));
             self.add(Metric::Latency, Gravity::Price, mean, "healthy latency", clause);
         }

@@ -26,8 +26,8 @@ pub enum ChangeKind {
     Removal,
     Mode,
     Rival {
-        /// Whether its requests take the same hops before the protocol begins, so that latencies compare.
-        has_same_path: bool,
+        /// What makes its latency comparable, in microseconds: the mean round trip of a client that only one of the two has.
+        client_round_trip: i64,
         /// Whether it also gets the requests that cannot reach the servers, so that failures compare.
         has_same_requests: bool,
     },
@@ -38,6 +38,13 @@ pub enum ChangeKind {
 }
 
 impl ChangeKind {
+    pub(super) fn client_round_trip(self) -> i64 {
+        match self {
+            ChangeKind::Rival { client_round_trip, .. } => client_round_trip,
+            _ => 0,
+        }
+    }
+
     pub(super) fn is_moment(self) -> bool {
         matches!(self, ChangeKind::Moment(_))
     }

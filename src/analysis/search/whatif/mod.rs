@@ -256,10 +256,9 @@ impl Study {
                     let own = self.own.seeds[index].readings.iter();
                     harms.readings.extend(own.filter(|own| own.gravity == Gravity::Price).cloned());
                 }
-                ChangeKind::Rival { has_same_path: false, .. } => {}
                 _ => {
                     let healthy = self.without_faults(&*ended, seeded())?;
-                    harms.add_price(&*healthy);
+                    harms.add_price(&*healthy, change.kind.client_round_trip());
                     if index == 0 {
                         trial.healthy = Harms::of(&*healthy);
                     }

@@ -4,6 +4,7 @@
 
 use kernel::action::{Action, Timed};
 use kernel::demand::Demand;
+use kernel::dist::{LONG_TAIL, Latency};
 use kernel::ids::{Names, NodeId};
 use kernel::time::Duration;
 use observer::harms::{Harms, Metric};
@@ -136,7 +137,8 @@ fn change(subject: &Scenario, own: &Side, rival: Side) -> Option<Change> {
     if !is_complete(own) || !is_complete(&rival) {
         return None;
     }
-    let has_same_path = own.client.is_some() == rival.client.is_some();
+    let missing_clients = i64::from(own.client.is_some()) - i64::from(rival.client.is_some());
+    let client_round_trip = missing_clients * 2 * mean(subject.setup.network.latency).0 as i64;
     let mut scenario = Scenario { until: subject.until, ..rival.live };
     scenario.setup.actions = actions;
     scenario.setup.network = subject.setup.network;
@@ -150,8 +152,20 @@ fn change(subject: &Scenario, own: &Side, rival: Side) -> Option<Change> {
         _ => {}
     }
     let name = scenario.pattern.info.name;
-    let kind = ChangeKind::Rival { has_same_path, has_same_requests };
+    let kind = ChangeKind::Rival { client_round_trip, has_same_requests };
     Some(Change { kind, label: name.into(), opening: format!("With “{name}”"), scenario })
+}
+
+fn mean(latency: Latency) -> Duration {
+    match latency {
+        Latency::Fixed(time) => time,
+        Latency::Uniform(low, high) => Duration((low.0 + high.0) / 2),
+        Latency::LongTail(median) => {
+            // Between two quantiles, the values are evenly spread.
+            let sums = LONG_TAIL.windows(2).map(|ends| ends[0] + ends[1]);
+            Duration(median.0 * sums.sum::<u64>() / (2_000 * (LONG_TAIL.len() as u64 - 1)))
+        }
+    }
 }
 
 /// Whether an action puts the client and the coordinator on different sides.

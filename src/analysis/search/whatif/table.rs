@@ -80,7 +80,7 @@ impl Table {
             rows: shown.iter().map(|trial| row(trial, &columns)).collect(),
             others: others.iter().map(|trial| row(trial, &[])).collect(),
             offer: offer::best(own, &shown),
-            method: omissions(tried) + &method(own.change.scenario.until, untried),
+            method: caveats(tried) + &method(own.change.scenario.until, untried),
         }
     }
 
@@ -166,13 +166,25 @@ pub(super) fn text(metric: Metric, value: u64) -> String {
     }
 }
 
-/// A sentence for each reason for which changes could not be compared.
-fn omissions(tried: &[Trial]) -> String {
+/// A sentence for each corrected latency, and for each reason for which changes could not be compared.
+fn caveats(tried: &[Trial]) -> String {
     let reasons = [
         (Obstacle::OtherLeader, "another node leads when the fault strikes"),
         (Obstacle::Failure, "the run cannot be completed"),
     ];
     let mut sentences = String::new();
+    for trial in tried {
+        let (label, round_trip) = (&trial.change.label, trial.change.kind.client_round_trip());
+        let time = prose::duration(Duration(round_trip.unsigned_abs()));
+        if round_trip > 0 {
+            sentences += &format!(
+                "“{label}” has no client node, so a round trip of {time} is added to its latency. "
+            );
+        } else if round_trip < 0 {
+            sentences +=
+                &format!("The latency of “{label}” leaves out its client's round trip of {time}. ");
+        }
+    }
     for (obstacle, reason) in reasons {
         let omitted = tried.iter().filter(|trial| trial.obstacle == Some(obstacle));
         let labels = Vec::from_iter(omitted.map(|trial| format!("“{}”", trial.change.label)));

@@ -146,6 +146,20 @@ fn the_steps_of_the_two_sagas_take_equally_long() {
 }
 
 #[test]
+fn the_third_phase_costs_one_round_trip_from_either_side() {
+    let latency = |row: &Row| row.cells.last().and_then(|cell| cell.value).expect("a price");
+    for (own, rival, sign) in [
+        ("two-phase-commit", "Three-phase commit", 1),
+        ("three-phase-commit", "Two-phase commit", -1),
+    ] {
+        let table = table_of(&live(own, "at 3s crash p1\nat 4s restart p1"));
+        let extra = sign * (latency(row(&table, rival)) as i64 - latency(&table.rows[0]) as i64);
+        assert!((10_000..50_000).contains(&extra), "{own}: {extra} µs");
+        assert!(table.method.contains("round trip"), "{}", table.method);
+    }
+}
+
+#[test]
 fn a_rival_that_cannot_get_the_same_fault_is_no_row() {
     for fault in ["at 3s crash c0", "at 3s input p0 refuse"] {
         let table = table_of(&live("two-phase-commit", fault));

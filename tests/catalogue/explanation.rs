@@ -398,3 +398,32 @@ at 0s input c1 demand every=800ms deadline=1s: write\nat 5s crash k0\nuntil 14s"
         "{list:?}"
     );
 }
+
+#[test]
+fn the_figure_keeps_the_transaction_of_the_list_after_the_repair() {
+    for (id, node) in [("two-phase-commit", "k0"), ("tcc", "s1"), ("saga-orchestration", "s2")] {
+        let entry = ALL.iter().find(|entry| entry.info.id == id).unwrap();
+        let live = scenario::sandbox::Mode::Live.text(entry).unwrap();
+        let mut followed = 0;
+        for crash in (3_000..3_500).step_by(25) {
+            let text = format!("{live}at {crash}ms crash {node}\nat 6s restart {node}\n");
+            let scenario = Scenario::parse(&text, ALL).unwrap();
+            let mut sim = scenario.start().unwrap();
+            sim.illustrate().unwrap();
+            sim.seek(Time(20_000_000)).unwrap();
+            let story = Story::tested(&*sim, &sim.assess());
+            if story.figure_subject(&*sim).is_none() {
+                continue;
+            }
+
+            let figure = story.figure(&*sim).unwrap();
+            let subject = figure.panels[0].title.rsplit(' ').next().unwrap();
+            let list = events(&scenario, &*sim);
+            let names_it =
+                |event: &Event| event.sentence.split([' ', '.', ',']).any(|word| word == subject);
+            assert!(list.iter().any(names_it), "{id} at {crash} ms: {subject} is not in {list:?}");
+            followed += 1;
+        }
+        assert!(followed > 0, "{id} has no result");
+    }
+}

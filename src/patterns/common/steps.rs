@@ -7,12 +7,23 @@ use pattern::figure::steps::Steps;
 use pattern::figure::{Chip, Content, Figure, Fill, Hue};
 use pattern::prelude::*;
 
-/// How many transactions are remembered.
-const REMEMBERED: usize = 16;
+/// How many of the latest transactions are remembered.
+const LATEST: usize = 16;
+/// How many earlier ones are remembered too: those that took longest, because a fault has held them up.
+const LONGEST: usize = 4;
 
 /// The latest transactions in the order in which they began, each with what is remembered of it.
 #[derive(Clone)]
-pub struct Recent<K, T>(pub Vec<(K, T)>);
+pub struct Recent<K, T>(Vec<Transaction<K, T>>);
+
+#[derive(Clone)]
+struct Transaction<K, T> {
+    key: K,
+    past: T,
+    began: Time,
+    /// [`Time::NEVER`] while it is open.
+    ended: Time,
+}
 
 /// The picture of one transaction.
 pub struct Picture {
@@ -31,46 +42,68 @@ impl<K, T> Default for Recent<K, T> {
 }
 
 impl<K: Copy + PartialEq + Display, T: Default> Recent<K, T> {
-    /// Adds a transaction, and forgets the oldest one that is not open.
-    pub fn begin(&mut self, key: K, past: T, is_open: &dyn Fn(K, &T) -> bool) {
-        self.0.retain(|it| it.0 != key);
-        if self.0.len() == REMEMBERED {
-            let ended = self.0.iter().position(|(key, past)| !is_open(*key, past));
-            self.0.remove(ended.unwrap_or(REMEMBERED / 2));
+    /// Adds a transaction, and makes room by forgetting an old one.
+    pub fn begin(&mut self, key: K, past: T, now: Time) {
+        self.0.retain(|known| known.key != key);
+        if self.0.len() == LATEST + LONGEST {
+            let ended = self.0.iter().enumerate().filter(|(_, known)| known.ended != Time::NEVER);
+            let shortest =
+                ended.take(LONGEST + 1).min_by_key(|(_, known)| known.ended.since(known.began));
+            self.0.remove(shortest.map_or(LATEST / 2, |(index, _)| index));
         }
-        self.0.push((key, past));
+        self.0.push(Transaction { key, past, began: now, ended: Time::NEVER });
     }
 
-    /// The latest transaction with this key.
+    /// Notes which transactions have ended. An illustrator calls this first at each step.
+    pub fn note_ends(&mut self, now: Time, is_open: &dyn Fn(K, &T) -> bool) {
+        for known in &mut self.0 {
+            if known.ended == Time::NEVER && !is_open(known.key, &known.past) {
+                known.ended = now;
+            }
+        }
+    }
+
+    pub fn iter_mut(&mut self) -> impl DoubleEndedIterator<Item = (K, &mut T)> {
+        self.0.iter_mut().map(|known| (known.key, &mut known.past))
+    }
+
+    /// A transaction that has news, which may open it again: a vote can come after the coordinator has crashed.
     pub fn get_mut(&mut self, key: K) -> Option<&mut T> {
-        self.0.iter_mut().rev().find(|it| it.0 == key).map(|it| &mut it.1)
+        let known = self.0.iter_mut().rfind(|known| known.key == key)?;
+        known.ended = Time::NEVER;
+        Some(&mut known.past)
     }
 
     /// The figure of the transaction that matters most. Before any has begun, it is that of `first`.
-    /// `stalled` is the sentence while nothing happens because a client cannot begin a transaction.
+    /// `subject` is [`Cluster::subject`]. `stalled` is the sentence while a client cannot begin a transaction.
     pub fn show(
         &self,
         title: &str,
         first: K,
+        subject: Option<Time>,
         stalled: Option<String>,
         draw: &dyn Fn(K, &T) -> Picture,
     ) -> Figure {
-        let mut pictures = collect(self.0.iter().map(|(key, past)| draw(*key, past)));
-        let (key, picture) = match most_important(&pictures) {
-            Some(index) => (self.0[index].0, pictures.swap_remove(index)),
+        let mut pictures = collect(self.0.iter().map(|known| draw(known.key, &known.past)));
+        let (key, picture) = match self.most_important(&pictures, subject) {
+            Some(index) => (self.0[index].key, pictures.swap_remove(index)),
             None => (first, draw(first, &T::default())),
         };
         let is_over = !picture.is_open && picture.steps.remark.hue != Hue::Violation;
         let sentence = stalled.filter(|_| is_over).unwrap_or(picture.sentence);
         Figure::new(&format!("{title} {key}"), Content::Steps(picture.steps), sentence)
     }
-}
 
-/// The first violation, which the headline is about too, or else the oldest open transaction, or else the latest one.
-fn most_important(all: &[Picture]) -> Option<usize> {
-    let is_broken = |it: &Picture| it.steps.remark.hue == Hue::Violation;
-    let open = all.iter().position(|it| it.is_open);
-    all.iter().position(is_broken).or(open).or(all.len().checked_sub(1))
+    /// The first violation, or else the oldest transaction that was open when the story's result came about, or else the
+    /// oldest that is open now, or else the latest.
+    fn most_important(&self, pictures: &[Picture], subject: Option<Time>) -> Option<usize> {
+        let broken = pictures.iter().position(|picture| picture.steps.remark.hue == Hue::Violation);
+        let told = subject.and_then(|at| {
+            self.0.iter().position(|known| (known.began..known.ended).contains(&at))
+        });
+        let open = pictures.iter().position(|picture| picture.is_open);
+        broken.or(told).or(open).or(pictures.len().checked_sub(1))
+    }
 }
 
 /// The state of a step that has not happened.
@@ -137,17 +170,32 @@ pub fn subject(names: &[&str], one: &str, several: &str) -> String {
 mod tests {
     use super::*;
 
-    /// The transaction that is shown of some that have ended (`.`), are open (`o`) or ended broken (`x`).
-    fn shown(all: &str) -> String {
+    /// The transaction that is shown of some that have ended (`.`), took three times as long (`-`), are open (`o`) or
+    /// ended broken (`x`). One begins every 10 µs.
+    fn shown_about(all: &str, subject: Option<Time>) -> String {
         let mut recent = Recent::default();
         for (key, kind) in all.chars().enumerate() {
-            recent.begin(key, kind, &|_, kind| *kind == 'o');
+            let began = 10 * key as u64;
+            recent.begin(key, kind, Time(began));
+            let took = if kind == '-' { 9 } else { 3 };
+            recent.note_ends(Time(began + took), &|_, kind| *kind == 'o');
         }
         let draw = |key: usize, kind: &char| {
             let steps = Steps::new(&[], 1, if *kind == 'x' { broken("") } else { idle("") });
             Picture { steps, sentence: key.to_string(), is_open: *kind == 'o' }
         };
-        recent.show("", 99, None, &draw).sentence
+        recent.show("", 99, subject, None, &draw).sentence
+    }
+
+    fn shown(all: &str) -> String {
+        shown_about(all, None)
+    }
+
+    #[test]
+    fn the_subject_of_a_story_stays_after_many_later_transactions() {
+        let all = format!("..-{}o", ".".repeat(50));
+        assert_eq!(shown_about(&all, Some(Time(25))), "2");
+        assert_eq!(shown(&all), "53");
     }
 
     #[test]

@@ -363,7 +363,7 @@ fn last_moment(
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
     let explanation = explain(excerpt.scenario, sim, story, &mut Cache::default());
     let mut out =
-        svg::stage(excerpt, &explanation, sim.figure(), svg::stage_below(sheet::HEAD), &[]);
+        svg::stage(excerpt, &explanation, story.figure(sim), svg::stage_below(sheet::HEAD), &[]);
     out.extend(machine.layers(sim, palette));
     let (x, now) = (STAGE.0 - 24, clock(excerpt.to()));
     let _ = writeln!(out, r#"<text x="{x}" y="32" font-size="15" text-anchor="end">{now}</text>"#);

@@ -72,7 +72,7 @@ pub fn with_chain(
     chain: Option<&Chain>,
 ) -> Account {
     let mut list = explain(scenario, sim, story, &mut Cache::default());
-    let mut line = reason(story, sim, sim.figure().as_ref());
+    let mut line = reason(story, sim, story.figure(sim).as_ref());
     if let Some(chain) = chain {
         // A chain ends with the violation, so a later recovery is the story's.
         let ended = chain.steps.last().map(|step| step.at);

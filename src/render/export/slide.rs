@@ -53,7 +53,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         None => svg::stage(
             excerpt,
             &explanation,
-            sim.figure().map(|figure| without_cause(&figure).into_owned()),
+            story.figure(sim).map(|figure| without_cause(&figure).into_owned()),
             area,
             &[],
         ),

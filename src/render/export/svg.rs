@@ -78,8 +78,13 @@ pub(crate) fn still(
     };
     let head = sheet::head(excerpt, title, Some(whole).filter(|_| whole.headline != headline));
     let banner = sheet::headline(&headline, head.bottom);
-    let stage =
-        stage(excerpt, &explanation, sim.figure(), stage_below(banner.bottom), &axes.figure_tops);
+    let stage = stage(
+        excerpt,
+        &explanation,
+        story.figure(sim),
+        stage_below(banner.bottom),
+        &axes.figure_tops,
+    );
 
     let records = sim.records().range(0..sim.position() as usize);
     let machine = MachineCard::of(excerpt, &story, banner.bottom + STAGE.1);

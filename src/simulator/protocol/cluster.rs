@@ -94,6 +94,7 @@ pub struct Cluster<'a, P: Pattern> {
     pub(crate) cut_off: &'a [bool],
     trigger: Trigger,
     pub(crate) requests: Requests,
+    pub(crate) subject: Option<Time>,
     /// The record of the checked event.
     pub record: RecordId,
     /// Its time.
@@ -132,7 +133,17 @@ impl<'a, P: Pattern> Cluster<'a, P> {
         let changed = (id, nodes.node(id), nodes.disk(id));
         let trigger = nodes.cause().map_or(Trigger::Other, |cause| cause.trigger);
         let (world, requests) = (None, Requests::default());
-        Cluster { nodes, changed, world, cut_off: &[], trigger, requests, record, now }
+        Cluster {
+            nodes,
+            changed,
+            world,
+            cut_off: &[],
+            trigger,
+            requests,
+            subject: None,
+            record,
+            now,
+        }
     }
 
     /// The same in a world.
@@ -147,12 +158,19 @@ impl<'a, P: Pattern> Cluster<'a, P> {
         nodes: &dyn Nodes<Q>,
         check: impl FnOnce(&Cluster<Q>) -> T,
     ) -> T {
-        let Cluster { changed, world, cut_off, trigger, record, now, .. } = *self;
+        let Cluster { changed, world, cut_off, trigger, subject, record, now, .. } = *self;
         let requests = Requests::default();
-        let lent = Cluster { nodes, changed, world, cut_off, trigger, requests, record, now };
+        let lent =
+            Cluster { nodes, changed, world, cut_off, trigger, requests, subject, record, now };
         let result = check(&lent);
         self.requests.extend(lent.requests);
         result
+    }
+
+    /// For a figure: when the result came about that the run's story tells in the past tense.
+    #[doc(hidden)]
+    pub fn subject(&self) -> Option<Time> {
+        self.subject
     }
 
     /// The volatile state of a node; `None` while it is down.

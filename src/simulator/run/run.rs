@@ -314,7 +314,11 @@ impl Sim for Run {
     }
 
     fn figure(&self) -> Option<Figure> {
-        self.here.protocol.figure(&self.here.world, self.cursor)
+        self.figure_about(None)
+    }
+
+    fn figure_about(&self, subject: Option<Time>) -> Option<Figure> {
+        self.here.protocol.figure_about(&self.here.world, self.cursor, subject)
     }
 
     fn samples(&self) -> &[Rc<Sample>] {

@@ -155,6 +155,11 @@ pub trait Sim {
     fn figure(&self) -> Option<Figure> {
         None
     }
+    /// The same, but a figure of one request at a time shows the one that was open at `subject`.
+    #[doc(hidden)]
+    fn figure_about(&self, _subject: Option<Time>) -> Option<Figure> {
+        self.figure()
+    }
     /// A sentence for each parameter that does not run as it is written.
     fn remarks(&self) -> &[String] {
         &[]

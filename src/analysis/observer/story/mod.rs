@@ -28,6 +28,7 @@ use kernel::ids::{NodeId, RecordId};
 use kernel::time::Time;
 use pattern::clients::obstacle_in;
 use pattern::declare::Outline;
+use pattern::figure::Figure;
 use pattern::ledger::{self, Ledger};
 use pattern::statistics::{Counted, Counter, Statistics, counters};
 use run::Sim;
@@ -247,6 +248,19 @@ impl Story {
     pub fn subject(&self, sim: &dyn Sim) -> Option<(Time, NodeId)> {
         let record = sim.records().get(self.result.as_ref()?.record?.index())?;
         Some((record.at, record.node))
+    }
+
+    /// The time whose request the figure keeps on screen. A result that holds now needs none, because its request is open.
+    pub fn figure_subject(&self, sim: &dyn Sim) -> Option<Time> {
+        if self.faults().is_empty() || self.result.as_ref()?.is_current {
+            return None;
+        }
+        self.subject(sim).map(|(at, _)| at)
+    }
+
+    /// The pattern's figure at the cursor, with the request that this story follows.
+    pub fn figure(&self, sim: &dyn Sim) -> Option<Figure> {
+        sim.figure_about(self.figure_subject(sim))
     }
 }
 

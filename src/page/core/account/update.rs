@@ -109,6 +109,9 @@ impl Pane {
             story.attribution = known.attribution;
         }
         account.headline = Some(story.headline(sim, sim.labels()));
+        if self.session.follow_subject_of(&story) {
+            self.figure = None;
+        }
         (account.story, account.told, account.frame) = (Some(story), Some(cursor), frame);
     }
 

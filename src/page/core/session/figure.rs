@@ -2,6 +2,7 @@
 
 use super::Session;
 use kernel::time::Time;
+use observer::Story;
 use pattern::figure::Figure;
 use std::rc::Rc;
 use view::figure::scales;
@@ -13,6 +14,7 @@ struct Moment {
     records: u32,
     now: Time,
     end: Time,
+    subject: Option<Time>,
 }
 
 pub(super) struct CachedFigure {
@@ -21,15 +23,23 @@ pub(super) struct CachedFigure {
 }
 
 impl Session {
+    /// Makes the figure show the request that a story follows. Returns whether that is another one.
+    pub(crate) fn follow_subject_of(&mut self, story: &Story) -> bool {
+        let subject = story.figure_subject(&*self.sim);
+        std::mem::replace(&mut self.figure_subject, subject) != subject
+    }
+
     /// The figure at the cursor, if the pattern has one. The `Rc` stays the same until the cursor moves or the run changes.
     pub fn figure(&self) -> Option<Rc<Figure>> {
         // A run is extended as soon as it reaches its end, which must not rescale the last picture of a story.
         let (now, planned) = (self.now(), self.opened().until.min(self.shown.until));
         let end = if now <= planned { planned } else { self.shown.until };
-        let moment = Moment { edition: self.edition, records: self.sim.position(), now, end };
+        let subject = self.figure_subject;
+        let moment =
+            Moment { edition: self.edition, records: self.sim.position(), now, end, subject };
 
         let derive = || {
-            let mut figure = self.sim.figure()?;
+            let mut figure = self.sim.figure_about(subject)?;
             scales::end_at(&mut figure, end);
             Some(Rc::new(figure))
         };

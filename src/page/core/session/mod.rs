@@ -70,6 +70,7 @@ pub struct Session {
     /// The results of the properties in that frame.
     assessments: Rc<[Assessment]>,
     figure: RefCell<Option<figure::CachedFigure>>,
+    figure_subject: Option<Time>,
     /// The nodes in node groups for which frames contain details.
     detailed: Vec<NodeId>,
     /// Counts changes of the run or of the branches. Whatever was computed for an earlier edition
@@ -132,6 +133,7 @@ impl Session {
             frame,
             assessments,
             figure: RefCell::default(),
+            figure_subject: None,
             detailed: Vec::new(),
             edition: 0,
             known_until: Time::ZERO,

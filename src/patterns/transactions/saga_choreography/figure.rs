@@ -22,10 +22,11 @@ struct Trace {
 
 impl Illustrator<SagaChoreography> for Sagas {
     fn observe(&mut self, it: &SagaChoreography, all: &All, step: &Step<SagaChoreography>) {
+        self.0.note_ends(all.now, &|_, trace| trace.past.ended.is_none());
         match step.received().map(|it| *it.1) {
             Some(Message::Publish(event)) => self.note(event.id, &|it| it.latest = Some(event)),
             Some(Message::Progress(saga, steps)) => {
-                if let Some((_, trace)) = self.0.0.iter_mut().rfind(|it| it.0.saga == saga) {
+                if let Some((_, trace)) = self.0.iter_mut().rfind(|it| it.0.saga == saga) {
                     trace.past.see(step.node, steps, it.services.into());
                 }
             }
@@ -40,12 +41,12 @@ impl Illustrator<SagaChoreography> for Sagas {
             let ended = disk.sagas.get(&id.saga).and_then(|it| it.1);
             self.note(id, &|it| it.past.ended = if is_retried { Some(false) } else { ended });
             if is_retried {
-                self.begin(next);
+                self.begin(next, all.now);
             }
         }
         if let Some((id, undoes)) = service.work() {
             if step.node == it.service(0) && disk.effects.get(&id).is_none() {
-                self.begin(id);
+                self.begin(id, all.now);
             }
             let is_duplicate = !undoes && it.idempotence && disk.effects.get(&id).is_some();
             self.note(id, &|it| {
@@ -58,17 +59,21 @@ impl Illustrator<SagaChoreography> for Sagas {
     fn figure(&self, it: &SagaChoreography, all: &All) -> Figure {
         let first = Id { saga: 1, attempt: 1 };
         let clients = (0..it.clients).map(|index| (NodeId(index), it.service(0)));
-        self.0.show("Steps and compensations of", first, stalled(all, clients), &|id, trace| {
-            trace.draw(it, all, id)
-        })
+        self.0.show(
+            "Steps and compensations of",
+            first,
+            all.subject(),
+            stalled(all, clients),
+            &|id, trace| trace.draw(it, all, id),
+        )
     }
 }
 
 impl Sagas {
-    fn begin(&mut self, id: Id) {
+    fn begin(&mut self, id: Id, now: Time) {
         if self.0.get_mut(id).is_none() {
             let past = Past { has_begun: true, requested: [1, 0], ..Past::default() };
-            self.0.begin(id, Trace { past, latest: None }, &|_, it| it.past.ended.is_none());
+            self.0.begin(id, Trace { past, latest: None }, now);
         }
     }
 

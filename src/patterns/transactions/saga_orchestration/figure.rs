@@ -30,6 +30,7 @@ struct Trace {
 
 impl Illustrator<SagaOrchestration> for Sagas {
     fn observe(&mut self, it: &SagaOrchestration, all: &All, step: &Step<SagaOrchestration>) {
+        self.0.note_ends(all.now, &|_, trace| trace.past.ended.is_none());
         let Some(node) = all.node(step.node).filter(|_| step.event.is_some()) else { return };
         let it = it.with(all.options());
         self.1.observe(it, all, step);
@@ -38,9 +39,7 @@ impl Illustrator<SagaOrchestration> for Sagas {
             match *done {
                 properties::Step::Began(saga, _) => {
                     let past = Past { has_begun: true, ..Past::default() };
-                    self.0.begin(saga, Trace { past, ..Trace::default() }, &|_, it| {
-                        it.past.ended.is_none()
-                    });
+                    self.0.begin(saga, Trace { past, ..Trace::default() }, all.now);
                 }
                 properties::Step::Ended(saga, completed) => {
                     self.note(saga, &|it| it.past.ended = Some(completed));
@@ -87,8 +86,13 @@ impl Illustrator<SagaOrchestration> for Sagas {
         let it = it.with(all.options());
         let clients = all.ids().skip(1 + usize::from(it.length())).map(|id| (id, THE_ORCHESTRATOR));
         let draw = |saga, trace: &Trace| trace.draw(it, all, saga);
-        let steps =
-            self.0.show("Steps and compensations of", Saga(1), stalled(all, clients), &draw);
+        let steps = self.0.show(
+            "Steps and compensations of",
+            Saga(1),
+            all.subject(),
+            stalled(all, clients),
+            &draw,
+        );
         if it.has_outages() { self.1.figure(it, all, steps) } else { steps }
     }
 }

@@ -38,10 +38,11 @@ struct Past {
 
 impl Illustrator<Tcc> for Reservations {
     fn observe(&mut self, it: &Tcc, all: &All, step: &Step<Tcc>) {
+        self.trips.note_ends(all.now, &|tid, _| is_open(it, all, tid));
         let (id, sent) = (step.node, step.sent().next().map(|it| *it.1));
         if let Some(Message::Try(tid)) = sent {
             let past = Past { has_begun: true, ..Past::default() };
-            self.trips.begin(tid, past, &|tid, _| is_open(it, all, tid));
+            self.trips.begin(tid, past, all.now);
         }
         if let Some((message, past)) = sent.and_then(|it| Some((it, self.trips.get_mut(it.tid())?)))
         {
@@ -69,10 +70,13 @@ impl Illustrator<Tcc> for Reservations {
         let timeline = self.timeline.show(lanes, (it.hold * 2).min(it.timeout * 8));
         let stopped = (0..it.coordinators).map(NodeId).find_map(|id| obstacle(all, id, id));
         let stalled = stopped.map(|it| format!("{it}, but none of its reservations is open"));
-        let figure =
-            self.trips.show("Try, then Confirm or Cancel:", Tid(1), stalled, &|tid, past| {
-                past.draw(it, all, tid)
-            });
+        let figure = self.trips.show(
+            "Try, then Confirm or Cancel:",
+            Tid(1),
+            all.subject(),
+            stalled,
+            &|tid, past| past.draw(it, all, tid),
+        );
         figure.and("Reservations over time", timeline)
     }
 }

@@ -33,19 +33,16 @@ struct Past {
 
 impl Illustrator<ThreePhaseCommit> for Phases {
     fn observe(&mut self, it: &ThreePhaseCommit, all: &All, step: &Step<ThreePhaseCommit>) {
+        // A split decision never ends, so that the figure stays with it.
+        let has_decided =
+            |tid, commits| all.ids().any(|id| decision(all, id, tid) == Some(commits));
+        self.0.note_ends(all.now, &|tid, _| {
+            !undecided(all, tid).is_empty() || has_decided(tid, true) && has_decided(tid, false)
+        });
         let Some(process) = all.node(step.node).filter(|_| step.event.is_some()) else { return };
         let id = step.node;
         match step.sent().next().map(|it| *it.1) {
-            Some(Message::CanCommit(tid, _)) => {
-                // A split decision is never forgotten, so that the figure stays with it.
-                let has_decided =
-                    |tid, commits| all.ids().any(|id| decision(all, id, tid) == Some(commits));
-                let matters = |tid, _: &Past| {
-                    !undecided(all, tid).is_empty()
-                        || has_decided(tid, true) && has_decided(tid, false)
-                };
-                self.0.begin(tid, Past::default(), &matters);
-            }
+            Some(Message::CanCommit(tid, _)) => self.0.begin(tid, Past::default(), all.now),
             Some(Message::No(tid)) => self.note(tid, &|past| past.no.insert(id)),
             Some(Message::StateRequest(tid, _)) => self.note(tid, &|past| past.leaders.insert(id)),
             _ => {}
@@ -68,7 +65,9 @@ impl Illustrator<ThreePhaseCommit> for Phases {
     }
 
     fn figure(&self, it: &ThreePhaseCommit, all: &All) -> Figure {
-        self.0.show("The three phases of", Tid(1), None, &|tid, past| past.draw(it, all, tid))
+        self.0.show("The three phases of", Tid(1), all.subject(), None, &|tid, past| {
+            past.draw(it, all, tid)
+        })
     }
 }
 

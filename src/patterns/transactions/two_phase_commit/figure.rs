@@ -46,6 +46,7 @@ struct Past {
 
 impl Illustrator<TwoPhaseCommit> for Votes {
     fn observe(&mut self, it: &TwoPhaseCommit, all: &All, step: &Step<TwoPhaseCommit>) {
+        self.0.note_ends(all.now, &|tid, past| past.is_open(it, all, tid));
         let Some(node) = all.node(step.node).filter(|_| step.event.is_some()) else { return };
         let own = it.participant_index(step.node);
         let sender = step.received().and_then(|(from, _)| it.participant_index(from));
@@ -57,15 +58,15 @@ impl Illustrator<TwoPhaseCommit> for Votes {
         for done in node.steps() {
             match *done {
                 properties::Step::Booted => {
-                    for (tid, past) in &mut self.0.0 {
-                        past.has_restarted |= it.coordinator(*tid) == step.node;
+                    for (tid, past) in self.0.iter_mut() {
+                        past.has_restarted |= it.coordinator(tid) == step.node;
                     }
                 }
                 properties::Step::Began(tid, members, request) => {
                     let request = Some(request);
-                    let twin = self.0.0.iter().find(|it| it.1.request == request).map(|it| it.0);
+                    let twin = self.0.iter_mut().find(|it| it.1.request == request).map(|it| it.0);
                     let past = Past { members, request, twin, ..Past::default() };
-                    self.0.begin(tid, past, &|tid, past| past.is_open(it, all, tid));
+                    self.0.begin(tid, past, all.now);
                 }
                 properties::Step::Voted(tid, is_yes) => {
                     let (Some(past), Some(index)) = (self.0.get_mut(tid), own) else { continue };
@@ -98,9 +99,13 @@ impl Illustrator<TwoPhaseCommit> for Votes {
         let first = it.coordinators + it.participants;
         let clients =
             (0..it.clients).map(|index| (NodeId(first + index), NodeId(index % it.coordinators)));
-        self.0.show("Votes and decision on", Tid(1), stalled(all, clients), &|tid, past| {
-            past.draw(it, all, tid)
-        })
+        self.0.show(
+            "Votes and decision on",
+            Tid(1),
+            all.subject(),
+            stalled(all, clients),
+            &|tid, past| past.draw(it, all, tid),
+        )
     }
 }
 

@@ -106,6 +106,11 @@ pub trait ErasedPattern: Protocol {
     fn figure(&self, _world: &World, _now: Time) -> Option<Figure> {
         None
     }
+    /// The same with a [`Cluster::subject`].
+    #[doc(hidden)]
+    fn figure_about(&self, world: &World, now: Time, _subject: Option<Time>) -> Option<Figure> {
+        self.figure(world, now)
+    }
     /// Checks an input; the error says what is wrong.
     fn check_input(&self, text: &str) -> Result<(), String>;
     /// A copy with the same memory.
@@ -345,7 +350,13 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
     }
 
     fn figure(&self, world: &World, now: Time) -> Option<Figure> {
-        Some(self.illustrated.as_ref()?.figure(&self.pattern, &self.members.at(world, now)))
+        self.figure_about(world, now, None)
+    }
+
+    fn figure_about(&self, world: &World, now: Time, subject: Option<Time>) -> Option<Figure> {
+        let mut cluster = self.members.at(world, now);
+        cluster.subject = subject;
+        Some(self.illustrated.as_ref()?.figure(&self.pattern, &cluster))
     }
 
     fn check_input(&self, text: &str) -> Result<(), String> {

@@ -52,7 +52,7 @@ fn folder(entry: &Entry) -> PathBuf {
     let parents = families
         .flatten()
         .map(|family| family.path())
-        .chain([sources.join("designs/engine/gallery")]);
+        .chain([sources.join("designs/design/gallery")]);
 
     let mut folders = parents.map(|parent| parent.join(entry.info.id.replace('-', "_")));
     folders

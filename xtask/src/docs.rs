@@ -25,7 +25,7 @@ pub fn collect(folder: &Path) -> Result<()> {
 /// The folder with the `doc.md` of each entry of the catalogue.
 pub fn folders() -> Result<Vec<PathBuf>> {
     let mut parents = sh::subfolders(&sh::root().join("src/patterns"))?;
-    parents.push(sh::root().join("src/designs/engine/gallery"));
+    parents.push(sh::root().join("src/designs/design/gallery"));
 
     let mut folders = Vec::new();
     for parent in parents {

@@ -76,7 +76,7 @@ pub fn document_link(id: &str) -> String {
     let families = fs::read_dir(path("src/patterns")).expect("a folder").flatten();
     let parents = families.map(|family| format!("src/patterns/{}", family.file_name().display()));
     let mut files = parents
-        .chain(["src/designs/engine/gallery".into()])
+        .chain(["src/designs/design/gallery".into()])
         .map(|parent| format!("{parent}/{}/doc.md", id.replace('-', "_")));
     format!("../../{}", files.find(|file| path(file).is_file()).expect(id))
 }

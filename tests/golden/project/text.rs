@@ -175,7 +175,7 @@ fn pictures_write_their_own_decimals() {
 #[test]
 fn documentation_is_taken_in_by_its_macro() {
     let mut complaints = Vec::new();
-    for file in files(&["src/patterns", "src/designs/engine/gallery"], &[".rs"]) {
+    for file in files(&["src/patterns", "src/designs/design/gallery"], &[".rs"]) {
         // The lists of phrases are in the gallery's chunk.
         let is_list =
             |line: &str| file.path.starts_with("src/patterns/names/") && line.contains(".txt\"");

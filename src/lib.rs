@@ -125,8 +125,11 @@ pub mod prelude {
         NodeId, NodeView, Outline, ParamSpec, Pattern, Ppm, Property, RecordId, Role, Room,
         Safeguard, Scope, StoryPanel, Time, Tone, Unused, Verdict, charts, choices, collect,
         inputs, join, kinds, longer, messages, metrics, ms, params, percent, properties, roles,
-        secs, states, timers,
+        secs, states, timers, wiring,
     };
+
+    #[doc(inline)]
+    pub use pattern::context::Context;
 }
 
 /// The tests that every pattern must pass, and the bugs to plant for them.

@@ -129,6 +129,7 @@ pub mod macros {
     pub use ::pattern::macros::{
         charts, choices, counts, help, inputs, keys, kinds, messages, metrics, ms, params,
         patience, percent, properties, ranges, roles, secs, spans, states, timers, unknown_input,
+        wiring,
     };
     pub mod support {
         pub use ::pattern::macros::support::{
@@ -154,7 +155,7 @@ pub mod prelude {
         InputKind, InputSpec, MessageView, Network, NodeId, NodeView, Outline, ParamSpec, Pattern,
         Ppm, Property, RecordId, Role, Room, Safeguard, Scope, Span, StoryPanel, Telling, Time,
         Tone, Verdict, charts, choices, collect, gathered, inputs, join, joined, kinds, longer,
-        messages, metrics, ms, params, percent, properties, roles, secs, states, timers,
+        messages, metrics, ms, params, percent, properties, roles, secs, states, timers, wiring,
     };
 }
 pub mod scope {

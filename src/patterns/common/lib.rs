@@ -2,7 +2,6 @@
 //!
 //! | Part | What it is for |
 //! |---|---|
-//! | [`context`] | the handler context: parameters, disk and effects |
 //! | [`client`] | requests of a client, one at a time, and the workload that makes them |
 //! | [`spans`] | the trace of a call: attempts and waits, and the server's work below them |
 //! | [`queue`] | a queue |
@@ -44,7 +43,6 @@ pub mod broker;
 pub mod budget;
 pub mod checked;
 pub mod client;
-pub mod context;
 pub mod disk;
 mod edition;
 mod entry;
@@ -69,6 +67,8 @@ pub mod truetime;
 pub mod unhashed;
 pub mod voting;
 pub mod window;
+
+pub use pattern::context;
 
 #[cfg(test)]
 mod tests;

@@ -25,7 +25,7 @@
 //!
 //! - **The digest hashes the records' numbers**, with the same widths on all machines. A new kind of record would
 //!   change the digests of existing links, so an action without effect is listed beside the records. It also hashes the
-//!   texts of log messages and the names of spans, so a log message is reworded with `Cx::note_reworded`.
+//!   texts of log messages and the names of spans, so a reworded log message needs a row in `pattern::rewordings`.
 //! - **A cut loses the messages that cross its middle.** This is exact, needs no extra event, and is what the picture
 //!   shows. Events that wait at a slow, paused or held node keep their order, and none is lost.
 //! - **A node has one entry in the event queue for all its timers**, never later than the earliest. Protocols reset

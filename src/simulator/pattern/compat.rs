@@ -5,9 +5,10 @@
 
 use std::fmt::Display;
 
-use crate::Pattern;
 use crate::declare::Cluster;
 use crate::labels::Labels;
+use crate::{Cx, Pattern};
+use kernel::effect::REWORDED;
 use kernel::ids::RecordId;
 use kernel::verdicts::Verdict;
 
@@ -21,6 +22,14 @@ pub fn gathered<T>(items: impl IntoIterator<Item = T>) -> Vec<T> {
 #[deprecated(note = "use `join`")]
 pub fn joined(values: impl IntoIterator<Item = impl Display>, between: &str) -> String {
     crate::view::join(values, between)
+}
+
+impl<P: Pattern> Cx<'_, P> {
+    /// Like [`Cx::note`], but the digest gets the text `released`.
+    #[doc(hidden)]
+    pub fn note_reworded(&mut self, text: impl Display, released: impl Display) {
+        self.note(format_args!("{text}{REWORDED}{released}"));
+    }
 }
 
 impl Labels {

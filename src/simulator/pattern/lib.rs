@@ -21,9 +21,6 @@
 //!   `Pattern::UNUSED` lists the settings that a mode does not use.
 //! - **A violation takes node names from `Cluster::name`**, which records the node, so its message and the marks on the
 //!   stage agree.
-//! - **A released pattern's types are frozen**. A pattern with a `WithOptions` has further parameters, messages, timers
-//!   and inputs beside those types (`pattern::extension`). One with a `Current` has two editions that share generic
-//!   handlers (`common::edition!`).
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod adjacency;
@@ -38,6 +35,7 @@ pub mod clients;
 mod cluster;
 mod compat;
 pub mod config;
+pub mod context;
 pub mod declare;
 pub mod doc;
 pub mod dyn_pattern;
@@ -65,6 +63,7 @@ pub mod odds;
 #[allow(clippy::module_inception, reason = "the file is named for the trait in it")]
 mod pattern;
 pub mod prelude;
+mod rewordings;
 pub mod scope;
 #[doc(hidden)]
 pub mod sides;

@@ -20,6 +20,7 @@ use crate::extension::Host;
 use crate::figure::Illustration;
 use crate::inputs::InputKind;
 use crate::language::Language;
+use crate::rewordings;
 use crate::scope::Scope;
 use crate::statistics::Statistics;
 use crate::unused::Unused;
@@ -28,7 +29,7 @@ use kernel::action::{Action, Timed};
 use kernel::clock::Clock;
 use kernel::config::{Config, PropertyInfo};
 use kernel::digest::Digest;
-use kernel::effect::{Effect, Effects, REWORDED, Report};
+use kernel::effect::{Effect, Effects, Report};
 use kernel::geography::Geography;
 use kernel::history::{Call, Outcome};
 use kernel::ids::{NodeId, Numbers, OpId, SpanId};
@@ -430,13 +431,11 @@ impl<'a, P: Pattern> Cx<'a, P> {
     pub fn note(&mut self, text: impl Display) {
         let config = self.config;
         self.effects().note(config, &text);
-    }
 
-    /// The same for a text that was released in other words. Digests include the texts of notes, so they keep the
-    /// released one, and published links still give the same run.
-    #[doc(hidden)]
-    pub fn note_reworded(&mut self, text: impl Display, released: impl Display) {
-        self.note(format_args!("{text}{REWORDED}{released}"));
+        let rewordings = const { rewordings::of(P::INFO.id) };
+        if !rewordings.is_empty() {
+            rewordings::apply(rewordings, self.effects.reports.last_mut());
+        }
     }
 
     /// Reports a broken internal invariant: a state that the pattern's code rules out under any fault and

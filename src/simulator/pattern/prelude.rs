@@ -12,7 +12,7 @@ pub use crate::fault::Fault;
 pub use crate::figure::Illustration;
 pub use crate::macros::{
     charts, choices, inputs, kinds, messages, metrics, ms, only_if, params, percent, properties,
-    roles, secs, states, timers,
+    roles, secs, states, timers, wiring,
 };
 pub use crate::scope::{Network, Scope, longer};
 pub use crate::unused::Unused;

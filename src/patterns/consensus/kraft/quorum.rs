@@ -79,10 +79,7 @@ impl Replica {
                 log.truncate(keep as usize);
                 self.high_watermark = self.high_watermark.min(keep);
                 let removed = after.1 - keep;
-                ctx.cx.note_reworded(
-                    format_args!("truncates its log by {removed} to match the leader"),
-                    format_args!("removes {removed} records that the leader does not have"),
-                );
+                ctx.cx.note(format_args!("truncates its log by {removed} to match the leader"));
             }
             Message::NotLeader { leader, .. } => {
                 self.leader = leader.filter(|it| *it != ctx.cx.me());

@@ -104,9 +104,7 @@ impl Client {
             Input::Put(key, value) => self.issue(ctx, Op::Put(key, value)),
             Input::Get(key) => self.issue(ctx, Op::Get(key)),
             Input::Timeout => ctx.cx.note("a client has no election timeout"),
-            Input::Transfer(_) | Input::Reconfigure(_) => {
-                ctx.cx.note_reworded("a client is not a leader", "a client leads nobody")
-            }
+            Input::Transfer(_) | Input::Reconfigure(_) => ctx.cx.note("a client is not a leader"),
         }
     }
 

@@ -45,10 +45,7 @@ impl Server {
         self.role = Role::Candidate(votes, by_transfer);
         self.restart_election_timeout(ctx);
         let (term, last) = (ctx.disk.term, ctx.disk.log.last());
-        ctx.cx.note_reworded(
-            format_args!("starts an election for term {term}"),
-            format_args!("stands for term {term}"),
-        );
+        ctx.cx.note(format_args!("starts an election for term {term}"));
         for peer in self.peers(me) {
             let by_transfer = Extension(by_transfer.then(|| Box::new(true)));
             ctx.cx.send(peer, Message::RequestVote { term, last, by_transfer });

@@ -33,10 +33,7 @@ impl Server {
         let hands_over = self.leading().is_some_and(|leader| leader.transferee.is_some());
         let Some(leader) = self.leader(me).filter(|_| !hands_over) else {
             let reason = if hands_over { "hands over its leadership" } else { "knows no leader" };
-            ctx.cx.note_reworded(
-                format_args!("{reason}: {op} rejected"),
-                format_args!("{reason}: {op} refused"),
-            );
+            ctx.cx.note(format_args!("{reason}: {op} rejected"));
             ledger::close_operation(ctx.cx, id, ledger::Outcome::Rejected);
             return ctx.cx.complete(id, Outcome::Failed);
         };
@@ -84,10 +81,7 @@ impl Server {
     pub(super) fn give_up(&mut self, ctx: &mut Context, session: u32) {
         if let Some(proposal) = self.proposals.get(&session) {
             let op = proposal.command.op;
-            ctx.cx.note_reworded(
-                format_args!("no response to {op}: its outcome is unknown"),
-                format_args!("no answer to {op}: nobody knows whether it took effect"),
-            );
+            ctx.cx.note(format_args!("no response to {op}: its outcome is unknown"));
         }
         self.complete_proposal(ctx, session, Outcome::Unknown);
     }

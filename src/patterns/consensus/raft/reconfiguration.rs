@@ -44,10 +44,7 @@ impl Server {
             };
         }
         if self.config.is_joint() || self.config_index > self.commit {
-            return ctx.cx.note_reworded(
-                "rejected: another membership change is in progress",
-                "one change of the members at a time: refused",
-            );
+            return ctx.cx.note("rejected: another membership change is in progress");
         }
         if members == self.config.members {
             return ctx.cx.note("these are the members already");
@@ -102,10 +99,7 @@ impl Server {
     /// Steps down if a committed configuration has removed this server.
     pub(super) fn step_down_if_removed(&mut self, ctx: &mut Context) {
         if self.leads() && !self.is_promotable(ctx.cx.me()) {
-            ctx.cx.note_reworded(
-                "steps down: is no longer a member",
-                "steps down: is no member any more",
-            );
+            ctx.cx.note("steps down: is no longer a member");
             self.step_down(ctx);
         }
     }

@@ -245,10 +245,7 @@ impl Server {
             Input::Put(key, value) => self.propose(ctx, Op::Put(key, value)),
             Input::Get(key) => self.propose(ctx, Op::Get(key)),
             Input::Timeout if self.leads() => {
-                ctx.cx.note_reworded(
-                    "is the leader, and has no election timeout",
-                    "leads: it waits for no election timeout",
-                );
+                ctx.cx.note("is the leader, and has no election timeout");
             }
             Input::Timeout => self.campaign(ctx),
             Input::Transfer(to) => self.transfer_leadership(ctx, to),
@@ -279,10 +276,7 @@ impl Server {
     /// are switched off and its term has another leader.
     pub(super) fn become_follower(&mut self, ctx: &mut Context, leader: NodeId) {
         if self.leads() {
-            ctx.cx.note_reworded(
-                "steps down: its term has another leader",
-                "gives way to another leader of its own term",
-            );
+            ctx.cx.note("steps down: its term has another leader");
             cancel_timers(ctx);
             self.on_deposed(ctx);
         }

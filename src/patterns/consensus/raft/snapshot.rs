@@ -53,10 +53,7 @@ impl Server {
     /// snapshot at that index.
     fn install(&mut self, ctx: &mut Context, snapshot: Box<Snapshot>) {
         let Snapshot { base, machine, .. } = snapshot.as_ref();
-        ctx.cx.note_reworded(
-            format_args!("installs a snapshot up to index {}", base.index),
-            format_args!("takes over a snapshot up to index {}", base.index),
-        );
+        ctx.cx.note(format_args!("installs a snapshot up to index {}", base.index));
         self.machine.clone_from(machine);
         self.applied = base.index;
         self.commit = base.index;

@@ -12,18 +12,12 @@ impl Server {
     pub(super) fn transfer_leadership(&mut self, ctx: &mut Context, to: NodeId) {
         let name = ctx.rules.name(to);
         let Role::Leader(leader) = &mut self.role else {
-            return ctx.cx.note_reworded(
-                "is not the leader, so it has nothing to transfer",
-                "does not lead: it has nothing to hand over",
-            );
+            return ctx.cx.note("is not the leader, so it has nothing to transfer");
         };
         if to == ctx.cx.me() || !self.config.voters().contains(to) {
             return ctx.cx.note(format_args!("cannot hand over to {name}"));
         }
-        ctx.cx.note_reworded(
-            format_args!("hands over to {name}, and accepts no more commands"),
-            format_args!("hands over to {name}, and takes no more commands"),
-        );
+        ctx.cx.note(format_args!("hands over to {name}, and accepts no more commands"));
         leader.transferee = Some(to);
         // Its followers are free to vote for the successor whatever they have promised.
         leader.has_handed_over = true;
@@ -49,10 +43,7 @@ impl Server {
             && let Some(to) = leader.transferee.take()
         {
             let name = ctx.rules.name(to);
-            ctx.cx.note_reworded(
-                format_args!("remains the leader: {name} has not taken over"),
-                format_args!("leads on: {name} has not taken over"),
-            );
+            ctx.cx.note(format_args!("remains the leader: {name} has not taken over"));
             self.step_down_if_removed(ctx);
         }
     }

@@ -337,10 +337,7 @@ impl Pattern for Cap {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Cap>) {
         match node {
             Node::Client(client) => client.ask(&mut Context::new(self, disk, cx), *input),
-            Node::Replica(_) => cx.note_reworded(
-                "ignores the input: only clients make requests",
-                "asks for nothing: clients do",
-            ),
+            Node::Replica(_) => cx.note("ignores the input: only clients make requests"),
         }
     }
 

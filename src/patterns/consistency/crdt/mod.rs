@@ -285,10 +285,7 @@ impl Pattern for Crdt {
             (Type::Rga, Input::Type(letter)) => contents.type_letter(self, me, letter),
             (Type::Rga, Input::Erase) => contents.erase(),
             (kind, input) => {
-                return cx.note_reworded(
-                    format_args!("cannot {input}: its data type is {}", kind.word()),
-                    format_args!("cannot {input}: it has a {}", kind.word()),
-                );
+                return cx.note(format_args!("cannot {input}: its data type is {}", kind.word()));
             }
         }
         contents.known.increment(me);

@@ -283,10 +283,7 @@ impl Pattern for Strong {
                 client.begin(&mut Context::new(self, disk, cx), *order);
             }
             (Node::Client(_), _) => cx.note("is busy with another transfer"),
-            (Node::Account(_), _) => cx.note_reworded(
-                "ignores the input: only clients make transfers",
-                "moves no money: clients do",
-            ),
+            (Node::Account(_), _) => cx.note("ignores the input: only clients make transfers"),
         }
     }
 

@@ -235,8 +235,7 @@ impl Pattern for Bully {
     fn on_timer(&self, node: &mut Node, _: &mut Disk, timer: Timer, cx: &mut Cx<Bully>) {
         match timer {
             Timer::Leader => {
-                // The second text is the one that the digests of released links have hashed.
-                cx.note_reworded("suspects that its leader has failed", "misses its leader");
+                cx.note("suspects that its leader has failed");
                 self.start_election(node, cx);
             }
             Timer::Coordinator => self.start_election(node, cx),

@@ -521,10 +521,7 @@ impl Fencing {
             (Stage::Writing(token, number), Message::Rejected(t, n))
                 if (t, n) == (token, number) =>
             {
-                cx.note_reworded(
-                    "is fenced off: a later holder has written",
-                    "is refused: a later holder has written",
-                );
+                cx.note("is fenced off: a later holder has written");
                 ledger::close(cx, disk.attempts, ledger::Outcome::Failed);
                 stop(stage, cx);
             }

@@ -129,10 +129,7 @@ impl Server {
             }
             Timer::Replicate => self.replicate(ctx),
             Timer::Silence => {
-                ctx.cx.note_reworded(
-                    "takes over: the master is silent",
-                    "takes over: it does not hear from the master",
-                );
+                ctx.cx.note("takes over: the master is silent");
                 ctx.disk.epoch += 1;
                 self.skip_tokens(ctx, UNHEARD);
                 self.lead(ctx);

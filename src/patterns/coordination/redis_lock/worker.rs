@@ -247,10 +247,7 @@ impl Worker {
         ledger::close(ctx.cx, INCREMENT, outcome);
         ctx.cx.measure(Metric::Inside, 0);
         if how == Tone::Bad {
-            ctx.cx.note_reworded(
-                "is fenced off: another worker has held the lock since",
-                "is refused: somebody has had the lock since",
-            );
+            ctx.cx.note("is fenced off: another worker has held the lock since");
         }
         self.request(ctx);
     }

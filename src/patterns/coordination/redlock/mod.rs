@@ -311,10 +311,7 @@ impl Pattern for Redlock {
                 if let Stage::Holder(until, _) = *stage
                     && until <= cx.monotonic()
                 {
-                    cx.note_reworded(
-                        "stops: its validity time is over",
-                        "stops: its lock is not valid any more",
-                    );
+                    cx.note("stops: its validity time is over");
                     ledger::close(cx, WORK, Outcome::Failed);
                 } else {
                     ledger::close(cx, WORK, Outcome::Succeeded);
@@ -489,10 +486,7 @@ impl Redlock {
         let now = cx.monotonic();
         let until = if self.validity { since } else { now } + self.ttl - self.margin();
         if until <= now {
-            cx.note_reworded(
-                "gives up: the responses came too late",
-                "gives up: the answers have taken too long",
-            );
+            cx.note("gives up: the responses came too late");
             return self.fail(stage, attempts, cx);
         }
         *stage = Stage::Holder(until, agreed);

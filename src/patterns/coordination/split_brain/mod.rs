@@ -247,10 +247,7 @@ impl Pattern for SplitBrain {
                 let beaten = |(pending, _): &mut (Write, _)| pending.version <= other.version;
                 if let Some((write, _)) = node.pending.take_if(beaten) {
                     ledger::close(cx, write.value, Outcome::Failed);
-                    cx.note_reworded(
-                        format_args!("gives up: another primary has written {other}"),
-                        format_args!("gives up: somebody has written {other}"),
-                    );
+                    cx.note(format_args!("gives up: another primary has written {other}"));
                 }
                 disk.stored.version = disk.stored.version.max(other.version);
             }

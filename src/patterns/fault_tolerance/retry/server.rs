@@ -151,7 +151,7 @@ impl Server {
         self.begin_event();
         match input {
             Input::Restart if self.state == State::Restarting => {
-                ctx.cx.note_reworded("is already restarting", "is restarting already");
+                ctx.cx.note("is already restarting");
             }
             Input::Restart => self.restart(ctx),
             Input::Call | Input::CallInvalid => ctx.cx.note("a server makes no calls"),

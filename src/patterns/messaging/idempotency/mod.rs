@@ -424,16 +424,10 @@ impl Pattern for Idempotency {
             (Node::Client(it), Input::PayAmount(payment, amount)) => it.pay(ctx, payment, amount),
             (Node::Server(it), Input::Fail) => it.failing = true,
             (Node::Client(_) | Node::Store(_), Input::Fail) => {
-                ctx.cx.note_reworded(
-                    "ignores the input: only a server can fail a request",
-                    "works on no requests: only a server can fail at one",
-                );
+                ctx.cx.note("ignores the input: only a server can fail a request");
             }
             (Node::Server(_) | Node::Store(_), Input::Pay(_) | Input::PayAmount(..)) => {
-                ctx.cx.note_reworded(
-                    "ignores the input: only clients make payments",
-                    "makes no payments: ask a client",
-                );
+                ctx.cx.note("ignores the input: only clients make payments");
             }
         }
     }

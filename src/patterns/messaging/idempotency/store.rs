@@ -202,10 +202,7 @@ fn claim(ctx: &mut Context, query: Query) -> Reply {
         if !open || holds {
             return Reply::Refused(Some(record));
         }
-        ctx.cx.note_reworded(
-            format_args!("reassigns key {}: its claim has expired", query.payment),
-            format_args!("gives key {} to another: its claim has run out", query.payment),
-        );
+        ctx.cx.note(format_args!("reassigns key {}: its claim has expired", query.payment));
     }
     put(ctx, query, Progress::InProgress);
     Reply::Claimed
@@ -232,10 +229,7 @@ fn charge(ctx: &mut Context, query: Query, condition: Condition) -> Reply {
         Condition::Claimed => {
             let record = books.keys.get(&payment).copied();
             let Some(record) = record.filter(|record| record.is_of(token)) else {
-                ctx.cx.note_reworded(
-                    format_args!("rejects a charge: the claim on key {payment} is gone"),
-                    format_args!("refuses a charge: key {payment} is another's"),
-                );
+                ctx.cx.note(format_args!("rejects a charge: the claim on key {payment} is gone"));
                 return Reply::Refused(record);
             };
             if let Progress::Settled(Settled::Paid(number)) = record.progress {

@@ -39,7 +39,7 @@ impl Instance {
         let state = match (input, self.state) {
             (Input::Stop, Phase::Serving) => Phase::Draining,
             (Input::Start, Phase::Draining | Phase::Stopped) => Phase::Serving,
-            _ => return ctx.cx.note_reworded("is already in that state", "does that already"),
+            _ => return ctx.cx.note("is already in that state"),
         };
         *self = Instance { state, drain: None };
         ctx.cx.cancel_timer(Timer::Drain);

@@ -487,10 +487,7 @@ impl Pattern for ServiceDiscovery {
             Node::Instance(instance) => instance.on_input(ctx, *input),
             Node::Client(Calling::Waiting, it) => {
                 it.called = Default::default();
-                ctx.cx.note_reworded(
-                    "is still waiting for the response to its last call",
-                    "waits for the answer to its last call",
-                );
+                ctx.cx.note("is still waiting for the response to its last call");
             }
             Node::Client(state, it) => {
                 it.expire_cache(ctx);

@@ -70,10 +70,7 @@ impl Controller {
     fn start_next(&mut self, ctx: &mut Context) {
         while let Some(change) = ctx.disk.changes.pop() {
             match ctx.disk.map.changed(ctx.rules, change) {
-                Err(reason) => ctx.cx.note_reworded(
-                    format_args!("cannot {change}: {reason}"),
-                    format_args!("does not {change}: {reason}"),
-                ),
+                Err(reason) => ctx.cx.note(format_args!("cannot {change}: {reason}")),
                 Ok(next) => {
                     let before = ctx.disk.map.placed(ctx.rules, ctx.cx.options(), ctx.cx.me());
                     let moving =

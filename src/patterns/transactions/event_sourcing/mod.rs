@@ -394,10 +394,7 @@ impl Pattern for EventSourcing {
                 | Input::Charge(order)
                 | Input::Balance(order),
             ) => service.handle(ctx, *order),
-            (Node::Store, _) => ctx.cx.note_reworded(
-                "ignores the input: only services handle commands",
-                "only stores events: services handle commands",
-            ),
+            (Node::Store, _) => ctx.cx.note("ignores the input: only services handle commands"),
         }
     }
 

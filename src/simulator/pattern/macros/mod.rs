@@ -19,12 +19,14 @@
 //! | [`charts!`] | a list of charts, by the names of kinds and metrics |
 //! | [`properties!`] | a list of properties, and `SCOPES` |
 //! | [`inputs!`] | an enum of inputs; if all are words, how they are read |
+//! | [`wiring!`] | the items of the trait `Pattern` that only point to the pattern's other files |
 //!
 //! `src/patterns/coordination/bully` uses most of them. Knows no pattern.
 
 mod observability;
 mod params;
 mod protocol;
+mod wiring;
 
 use std::hash::{Hash, Hasher};
 use std::ops::RangeInclusive;
@@ -121,5 +123,5 @@ pub fn unknown_input(text: &str, known: &[support::InputSpec]) -> String {
 // Re-exported, so that patterns can import everything for their declaration from here.
 pub use crate::{
     charts, choices, inputs, kinds, messages, metrics, only_if, params, properties, roles, states,
-    timers,
+    timers, wiring,
 };

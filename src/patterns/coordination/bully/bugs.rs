@@ -1,6 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::{Bully, Message, State, Timer};
+use super::{Bully, Context, Message, State, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -10,9 +10,9 @@ impl Planted for Bully {
             property: "gives-way",
             what: "A leader discards the heartbeats of other leaders.",
             scenario: "pattern bully\nat 1s partition n0 n1 n2 | n3 n4\nat 3s heal\nuntil 5s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if (node.state, message) != (State::Leader, Message::Heartbeat) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -20,9 +20,9 @@ impl Planted for Bully {
             property: "highest-leads",
             what: "A candidate that gets no answer starts over instead of leading.",
             scenario: "pattern bully\nat 1s crash n4\nuntil 6s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| match timer {
-                Timer::Answer => it.start_election(node, cx),
-                _ => it.on_timer(node, disk, timer, cx),
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| match timer {
+                Timer::Answer => node.start_election(&mut Context::new(params, disk, cx)),
+                _ => params.on_timer(node, disk, timer, cx),
             }),
         },
     ];

@@ -1,6 +1,7 @@
 //! The figure of the bully election: who has led when, and whom each node has asked and follows.
 
-use super::{Bully, Message, State, leads};
+use super::properties::leads;
+use super::{Bully, Message, State};
 use common::logs::talk;
 use common::pool_figure::axis;
 use common::quorum::NodeSet;
@@ -21,13 +22,16 @@ pub(super) struct Elections {
 
 impl Illustrator<Bully> for Elections {
     fn observe(&mut self, _: &Bully, cluster: &Cluster<Bully>, step: &Step<Bully>) {
-        let (here, is_leader) = ((step.node, cluster.now), leads(cluster, step.node));
+        let here = (step.node, cluster.now);
+        let is_leader = leads(cluster, step.node);
         if !is_leader && step.event.is_some() && self.tenures.holders.contains(&step.node) {
             self.tenures.mark(here, "steps down", Hue::Good);
         }
         self.tenures.believe(TERMS, here, is_leader.then(|| "leader".into()), None);
-        let elections = step.sent().filter(|it| *it.1 == Message::Election);
-        let asked: NodeSet = elections.map(|it| it.0).collect();
+
+        // A new election or a crash starts the node's row afresh.
+        let elections = step.sent().filter(|(_, message)| **message == Message::Election);
+        let asked: NodeSet = elections.map(|(to, _)| to).collect();
         if !asked.is_empty() || cluster.node(step.node).is_none() {
             self.asked.insert(step.node, (asked, NodeSet::default()));
         } else if let Some((from, Message::Answer)) = step.received()
@@ -81,7 +85,7 @@ impl Elections {
         };
         let status = cluster.node(id).map(|node| match node.state {
             State::Follower => ("follower".into(), Hue::Quiet),
-            State::Standing => ("candidate".into(), Hue::Trying),
+            State::Candidate => ("candidate".into(), Hue::Trying),
             State::Waiting => ("waiting".into(), Hue::Quiet),
             State::Leader => ("leader".into(), Hue::Leading),
         });
@@ -98,11 +102,10 @@ fn sentence(cluster: &Cluster<Bully>, leaders: &[NodeId]) -> String {
     let candidate = cluster
         .ids()
         .filter(|id| !cluster.is_paused(*id))
-        .rfind(|id| cluster.node(*id).is_some_and(|it| it.state == State::Standing));
+        .rfind(|id| cluster.node(*id).is_some_and(|node| node.state == State::Candidate));
     let orphan = cluster.ids().find_map(|id| {
-        follows(cluster, id)
-            .filter(|it| !talk(cluster, id, *it) && !cluster.is_paused(id))
-            .map(|it| (id, it))
+        let leader = follows(cluster, id)?;
+        (!talk(cluster, id, leader) && !cluster.is_paused(id)).then_some((id, leader))
     });
     match (leaders, candidate, orphan) {
         ([higher, lower, ..], ..) => {

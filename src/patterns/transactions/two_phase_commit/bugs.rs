@@ -1,16 +1,22 @@
 //! Planted bugs, which the properties must catch.
+//!
+//! Each bug changes a handler, and has a scenario in which that breaks the named property. `Mutation::Message` replaces
+//! the handler of messages, and `Mutation::After` runs after every event.
 
 use super::message::Message;
+use super::protocol::RoleState;
 use super::{Decision, Timer, TwoPhaseCommit};
 use kernel::vec_map::VecMap;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
+/// One transaction, which commits.
 const COMMIT: &str = "\
 pattern two-phase-commit request_every=0ms
 at 0.1s input c0 begin a b c
 until 3s";
 
+/// Two transactions on the same rows. p1 votes No on the first.
 const REFUSAL: &str = "\
 pattern two-phase-commit request_every=0ms
 at 0.05s input p1 refuse
@@ -18,13 +24,15 @@ at 0.1s input c0 begin a b c
 at 0.5s input c0 begin a b c
 until 3s";
 
-/// One participant takes a commit for an abort.
+/// Participant p1 takes a commit for an abort.
 const MISREAD: Mutation<TwoPhaseCommit> =
-    Mutation::Message(|it, node, disk, (from, mut message), cx| {
-        if let (Message::Decision(_, decision), 1) = (&mut message, cx.index()) {
+    Mutation::Message(|params, node, disk, (from, mut message), cx| {
+        if let Message::Decision(_, decision) = &mut message
+            && cx.index() == 1
+        {
             *decision = Decision::Abort;
         }
-        it.on_message(node, disk, from, message, cx);
+        params.on_message(node, disk, from, message, cx);
     });
 
 impl Planted for TwoPhaseCommit {
@@ -39,11 +47,11 @@ impl Planted for TwoPhaseCommit {
             property: "ac2-commit-validity",
             what: "The coordinator counts every vote as Yes.",
             scenario: REFUSAL,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
-                if let Message::Vote(_, yes) = &mut message {
-                    *yes = true;
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
+                if let Message::Vote(_, is_yes) = &mut message {
+                    *is_yes = true;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -61,8 +69,8 @@ at 0.1s input c0 begin a b c
 at 0.5s crash p1
 at 0.6s restart p1
 until 3s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
-                it.on_message(node, disk, from, message, cx);
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                params.on_message(node, disk, from, message, cx);
                 disk.log.truncate(1);
             }),
         },
@@ -70,9 +78,9 @@ until 3s",
             property: "decided",
             what: "Participants ignore aborts.",
             scenario: REFUSAL,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if !matches!(message, Message::Decision(_, Decision::Abort)) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -85,14 +93,16 @@ network latency=10ms
 at 0.1s input c0 begin a b c
 at 0.105s duplicate c0>k0#1
 until 3s",
-            mutation: Mutation::<Self>::After(|_, _, disk, (), _| disk.served = VecMap::default()),
+            mutation: Mutation::<Self>::After(|_, _, disk, (), _| {
+                disk.latest_requests = VecMap::default();
+            }),
         },
         Bug {
             property: "durable",
             what: "Participants commit without writing their rows.",
             scenario: COMMIT,
             mutation: Mutation::<Self>::After(|_, node, _, (), _| {
-                if let super::RoleState::Participant(participant) = &mut node.role {
+                if let RoleState::Participant(participant) = &mut node.role {
                     participant.values.fill(0);
                 }
             }),
@@ -101,23 +111,23 @@ until 3s",
             property: "reported",
             what: "The client hears of a commit whatever was decided.",
             scenario: REFUSAL,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Outcome(_, decision) = &mut message {
                     *decision = Decision::Commit;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "progress",
             what: "The coordinator gives up on votes immediately.",
             scenario: "pattern two-phase-commit clients=1\nuntil 8s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
-                    Message::Vote(tid, _) => it.on_timer(node, disk, Timer::Vote(tid), cx),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
+                    Message::Vote(tid, _) => params.on_timer(node, disk, Timer::Vote(tid), cx),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
     ];
 }

@@ -1,61 +1,26 @@
-//! Two-phase commit: a transaction that changes rows in several places happens in all of them or
-//! in none.
-//!
-//! After J. Gray, *Notes on Data Base Operating Systems* (1978); P. Bernstein, V. Hadzilacos and
-//! N. Goodman, *Concurrency Control and Recovery in Database Systems* (1987), chapter 7, cited as
-//! (7.4); and, for presumed abort, C. Mohan, B. Lindsay and R. Obermarck, *Transaction Management
-//! in the R\* Distributed Database Management System* (1986).
-//!
-//! # How it works
-//!
-//! A **client** sends a transaction to its [`coordinator`]. In the first phase the coordinator
-//! asks every [`participant`] that holds one of its rows to prepare. A participant locks the rows,
-//! forces a prepared record to its write-ahead log ([`wal`]), and votes Yes; from then on it is
-//! *in doubt*: it must be able to commit, and must be able to abort, and may do neither by itself.
-//! In the second phase the coordinator decides. If all voted Yes it forces a commit record, which
-//! is the moment at which the transaction is committed, and tells everybody until everybody has
-//! acknowledged it. Otherwise it aborts, and forgets.
-//!
-//! **Presumed abort**: aborts are neither logged by the coordinator nor acknowledged. Who asks for
-//! a transaction that the coordinator does not know gets the answer that it was aborted.
-//!
-//! **Termination**: a participant that is in doubt for too long asks the coordinator, and if that
-//! does not answer the other participants. One that has decided says how; one that has not voted
-//! aborts, and says so. If all are in doubt, all wait with their rows locked: the protocol is
-//! blocking.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Two-phase commit, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
-pub mod coordinator;
 mod figure;
-pub mod message;
 mod options;
-pub mod participant;
 pub mod properties;
-pub mod sets;
+mod protocol;
 mod testimony;
-pub mod wal;
+mod view;
 
-use client::Client;
-use coordinator::Coordinator;
-use message::{Kind, Message};
-use participant::Participant;
-use properties::Step;
-use sets::{Members, Rows};
-use wal::Record;
+pub use options::WithOptions;
+pub use protocol::{Decision, Disk, Node, Timer};
+pub use protocol::{client, coordinator, message, participant, sets, wal};
+pub use view::{draw_log, show_log};
 
-use common::client::Workload;
 use common::transaction::Tid;
-use kernel::vec_map::VecMap;
-use pattern::clients::{Evidence, Testimony};
+use message::{Kind, Message};
 use pattern::prelude::*;
+use properties::Audit;
+use sets::Rows;
 
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<TwoPhaseCommit>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, TwoPhaseCommit>;
 
 params! {
     /// The parameters of two-phase commit.
@@ -80,6 +45,7 @@ params! {
         /// The probability that a participant votes No for a reason of its own.
         no_votes: Ppm = percent(0), "No votes";
     }
+    // Switches that are on by default: the field, its key, its label, and the property that breaks without it.
     safeguards {
         /// A participant that crashes after voting Yes forgets its vote, and cannot commit with the others.
         force_vote = "force-vote", "Prepared record forced before the vote", breaks "ac1-agreement";
@@ -100,23 +66,6 @@ params! {
         inquiry = "inquiry", "In-doubt participants ask for the decision", breaks "decided";
         /// A coordinator that forgets its requests in a crash begins a second transaction when a duplicate arrives.
         keep_requests = "keep-requests", "Request ids on disk", breaks "begun-once";
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// A coordinator has not received all votes.
-        Vote(Tid) = "vote timeout", ring;
-        /// A participant is in doubt.
-        Decision(Tid) = "decision timeout", ring;
-        /// A participant's transaction waits for a row.
-        Lock(Tid) = "lock timeout";
-        /// A coordinator has not received all acknowledgements.
-        Ack(Tid) = "acknowledgement timeout";
-        /// A client has had no response to the request with this number.
-        Request(u32) = "request timeout";
-        /// A client's next automatic transaction is due.
-        Workload = "next transaction";
     }
 }
 
@@ -169,7 +118,7 @@ const INFO: Info = Info {
     terms: "2PC, XA, atomic commit, distributed transaction, in-doubt transaction, prepared transaction, blocking, deadlock, coordinator crashed, locks held, stuck transaction, heuristic decision, presumed abort, write-ahead log, JTA, MSDTC",
     doc: pattern::doc!("doc.md"),
     trial: "pattern two-phase-commit no_votes=10% request_every=150ms",
-    // A copy of a request has to be on its way for longer than a crash takes.
+    // A duplicate request must stay in flight while its coordinator crashes and restarts.
     trials: &[(
         "keep-requests",
         "pattern two-phase-commit request_every=150ms\nnetwork latency=10..400ms duplication=50%",
@@ -206,129 +155,22 @@ at 1s input c0 begin a b",
     ..Info::EMPTY
 };
 
-/// How a transaction ends: it takes place everywhere or nowhere.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Decision {
-    Commit,
-    Abort,
-}
-
-impl Decision {
-    /// The decision as a verb: `commit`.
-    fn verb(self) -> &'static str {
-        match self {
-            Decision::Commit => "commit",
-            Decision::Abort => "abort",
-        }
-    }
-
-    fn tone(self) -> Tone {
-        match self {
-            Decision::Commit => Tone::Good,
-            Decision::Abort => Tone::Bad,
-        }
-    }
-}
-
-/// The volatile state of a running machine.
-#[derive(Clone, Debug, Hash)]
-pub struct Node {
-    role: RoleState,
-}
-
-impl Node {
-    /// What its last event did, for the checks.
-    fn steps(&self) -> &[Step] {
-        match &self.role {
-            RoleState::Coordinator(it) => &it.steps.0,
-            RoleState::Participant(it) => &it.steps.0,
-            RoleState::Client(it) => &it.steps.0,
-        }
-    }
-
-    fn steps_mut(&mut self) -> &mut Vec<Step> {
-        match &mut self.role {
-            RoleState::Coordinator(it) => &mut it.steps.0,
-            RoleState::Participant(it) => &mut it.steps.0,
-            RoleState::Client(it) => &mut it.steps.0,
-        }
-    }
-
-    /// The tail of its log that is not on disk yet.
-    fn unforced(&self) -> &[Record] {
-        match &self.role {
-            RoleState::Coordinator(it) => &it.unforced,
-            RoleState::Participant(it) => &it.unforced,
-            RoleState::Client(_) => &[],
-        }
-    }
-}
-
-/// The role of a machine, with its state.
-#[derive(Clone, Debug, Hash)]
-enum RoleState {
-    Coordinator(Coordinator),
-    Participant(Participant),
-    Client(Client),
-}
-
-/// What survives a crash.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The write-ahead log, up to the last record that was forced.
-    log: Vec<Record>,
-    /// How many transactions a coordinator has begun, or a client has asked for.
-    serial: u32,
-    /// A coordinator's: for each client the latest request that it has taken up.
-    served: VecMap<NodeId, u32>,
-}
-
-type Context<'a, 'w> = common::context::Context<'a, 'w, TwoPhaseCommit>;
-
-impl TwoPhaseCommit {
-    /// The participant with an index.
-    fn participant(&self, index: u8) -> NodeId {
-        NodeId(self.coordinators + u16::from(index))
-    }
-
-    /// The index of a participant; `None` for other nodes.
-    fn participant_index(&self, node: NodeId) -> Option<u8> {
-        let index = node.0.checked_sub(self.coordinators)?;
-        (index < self.participants).then_some(index as u8)
-    }
-
-    /// The coordinator that gave a transaction its number.
-    fn coordinator(&self, tid: Tid) -> NodeId {
-        NodeId(tid.coordinator(self.coordinators))
-    }
-
-    /// Participants in a list: `p0 p2`.
-    fn names(&self, members: Members) -> String {
-        join(members.iter().map(|index| self.name(self.participant(index))), " ")
-    }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.request_every }
-    }
-}
-
 common::entry!(WithOptions);
 
 impl Pattern for TwoPhaseCommit {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<TwoPhaseCommit>] = TwoPhaseCommit::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<TwoPhaseCommit>] = TwoPhaseCommit::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<TwoPhaseCommit>] = properties::ALL;
-    const SCOPES: &'static [Scope<TwoPhaseCommit>] = TwoPhaseCommit::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<TwoPhaseCommit>> = Illustration::by::<figure::Votes>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
+    wiring! {
+        handlers: Node,
+        info: common::without_options!(INFO),
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Votes,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
 
     fn topology(&self) -> Vec<u16> {
         vec![self.coordinators, self.participants, self.clients]
@@ -349,131 +191,52 @@ impl Pattern for TwoPhaseCommit {
         }
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<TwoPhaseCommit>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        let role = match ctx.cx.role() {
-            COORDINATOR => RoleState::Coordinator(Coordinator::boot(ctx)),
-            PARTICIPANT => RoleState::Participant(Participant::boot(ctx)),
-            _ => RoleState::Client(Client::boot(ctx)),
-        };
-        let mut node = Node { role };
-        node.steps_mut().push(Step::Booted);
-        node
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<TwoPhaseCommit>,
-    ) {
-        node.steps_mut().clear();
-        let ctx = &mut Context::new(self, disk, cx);
-        match &mut node.role {
-            RoleState::Coordinator(it) => it.on_message(ctx, from, message),
-            RoleState::Participant(it) => it.on_message(ctx, from, message),
-            RoleState::Client(it) => it.on_message(ctx, message),
-        }
-    }
-
-    fn on_timer(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        timer: Timer,
-        cx: &mut Cx<TwoPhaseCommit>,
-    ) {
-        node.steps_mut().clear();
-        let ctx = &mut Context::new(self, disk, cx);
-        match (&mut node.role, timer) {
-            (RoleState::Coordinator(it), Timer::Vote(tid)) => it.give_up(ctx, tid),
-            (RoleState::Coordinator(it), Timer::Ack(tid)) => it.send_commit(ctx, tid),
-            (RoleState::Participant(it), Timer::Lock(tid)) => it.give_up(ctx, tid),
-            (RoleState::Participant(it), Timer::Decision(tid)) => it.inquire(ctx, tid),
-            (RoleState::Client(it), Timer::Request(serial)) => it.give_up(ctx, serial),
-            (RoleState::Client(it), Timer::Workload) => it.on_workload(ctx),
-            (RoleState::Coordinator(_) | RoleState::Participant(_) | RoleState::Client(_), _) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
-    }
-
-    fn on_input(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        input: &Input,
-        cx: &mut Cx<TwoPhaseCommit>,
-    ) {
-        node.steps_mut().clear();
-        let ctx = &mut Context::new(self, disk, cx);
-        match (&mut node.role, *input) {
-            (RoleState::Client(it), Input::Begin(rows)) => it.ask(ctx, rows),
-            (RoleState::Participant(it), Input::Refuse) => it.refuses = true,
-            (RoleState::Coordinator(_) | RoleState::Participant(_), Input::Begin(_)) => {
-                ctx.cx.note("begins no transactions: clients do");
-            }
-            (RoleState::Coordinator(_) | RoleState::Client(_), Input::Refuse) => {
-                ctx.cx.note("has no vote");
-            }
-        }
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<TwoPhaseCommit>, id: NodeId) {
-        audit.observe(self, cluster, id);
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match &node.role {
-            RoleState::Coordinator(it) => it.state() as u8,
-            RoleState::Participant(it) => it.state() as u8,
-            RoleState::Client(it) => it.state() as u8,
-        }
-    }
-
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; PARTICIPANT in participant::State {
             Blocked: self.patience;
         })
     }
+}
 
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
+/// Nodes are numbered in the order of the topology. An index counts only the nodes of one role.
+impl TwoPhaseCommit {
+    fn participant(&self, index: u8) -> NodeId {
+        NodeId(self.coordinators + u16::from(index))
     }
 
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match &node.role {
-            RoleState::Coordinator(it) => {
-                wal::show(&disk.log, &it.unforced, &mut view);
-                wal::draw(&disk.log, &it.unforced, &mut view);
-                it.show(self, &mut view);
-            }
-            RoleState::Participant(it) => {
-                wal::show(&disk.log, &it.unforced, &mut view);
-                it.show(self, &mut view);
-            }
-            RoleState::Client(it) => it.show(disk, &mut view),
-        }
-        common::facts::or(view, "nothing open")
+    /// `None` if the node is not a participant.
+    fn participant_index(&self, node: NodeId) -> Option<u8> {
+        let index = node.0.checked_sub(self.coordinators)?;
+        (index < self.participants).then_some(index as u8)
     }
 
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        wal::show(&disk.log, &[], &mut view);
-        if let Some((name, tid)) = disk.log.last().map(Record::words) {
-            common::fact!(view, "{name} {tid}");
-        }
-        // Only coordinators have room for their log.
-        if matches!(disk.log.first(), Some(Record::Commit(..))) {
-            wal::draw(&disk.log, &[], &mut view);
-        }
-        view
+    fn client(&self, index: u16) -> NodeId {
+        NodeId(self.coordinators + self.participants + index)
     }
 
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe(self)
+    /// The coordinator that began a transaction.
+    fn coordinator(&self, tid: Tid) -> NodeId {
+        NodeId(tid.coordinator(self.coordinators))
+    }
+
+    /// The coordinator to which a client sends all its requests.
+    fn coordinator_of_client(&self, index: u16) -> NodeId {
+        NodeId(index % self.coordinators)
+    }
+}
+
+impl Rows {
+    /// Reads `a b c`; the error lists the existing rows.
+    pub fn parse(text: &str, params: &TwoPhaseCommit) -> Result<Rows, String> {
+        let count = params.participants * params.rows;
+        let mut rows = Rows::default();
+        for word in text.split(' ') {
+            let Some(row) = (0..count).map(Rows::nth).find(|row| row.to_string() == word) else {
+                let last = Rows::nth(count - 1);
+                return Err(format!("“{word}” is not a row: there are a to {last}"));
+            };
+            rows = rows.with(row);
+        }
+        Ok(rows)
     }
 }

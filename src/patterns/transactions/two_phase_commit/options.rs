@@ -1,9 +1,14 @@
-//! A further safeguard of two-phase commit.
+//! A safeguard that is declared apart from the others, because the released struct [`TwoPhaseCommit`] cannot gain a
+//! field. The coordinator reads it from `cx.options()`.
 
 use std::convert::Infallible;
 
 use super::TwoPhaseCommit;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<TwoPhaseCommit>;
 
 params! {
     /// The further parameters.

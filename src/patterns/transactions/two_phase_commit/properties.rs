@@ -1,40 +1,31 @@
-//! What two-phase commit guarantees: atomic commitment as Babaoglu and Toueg define it (*Understanding
-//! Non-Blocking Atomic Commitment*, 1993), AC1 to AC4; that everything is decided once what failed
-//! is repaired; and AC5, which it does not guarantee. Bernstein et al. (7.3) have the same conditions
-//! in another order.
+//! What two-phase commit guarantees, and that it blocks.
 //!
-//! The checks of what was done read the steps that a node leaves behind after its event.
+//! AC1 to AC5 are the conditions of atomic commitment in Babaoglu and Toueg, *Understanding Non-Blocking Atomic
+//! Commitment* (1993). Bernstein et al. (7.3) number theirs differently. Two-phase commit meets AC1 to AC4. In place of
+//! AC5, it only promises a decision once all failures are repaired.
+//!
+//! Handlers record what they do as [`Step`]s. After each event, the [`Audit`] takes in the steps of the node that has
+//! handled it, and then each safety check compares that node, `id`, with the audit.
 
 use super::message::Kind;
-use super::participant::{Participant, Stage};
+use super::participant::{Job, Participant, Stage};
+use super::protocol::RoleState;
 use super::sets::{Members, Rows};
 use super::wal::Record;
-use super::{Decision, RoleState, Tid, Timer, TwoPhaseCommit};
+use super::{Decision, Node, Timer, TwoPhaseCommit};
 use common::row_locks::Rows as _;
-use kernel::ids::RecordId;
+use common::transaction::Tid;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, TwoPhaseCommit>;
 
-/// What an event did.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Step {
-    /// The machine started, or started again.
-    Booted,
-    /// A coordinator began a transaction with these participants, for a client's request of a number.
-    Began(Tid, Members, (NodeId, u32)),
-    /// A participant voted: true is Yes.
-    Voted(Tid, bool),
-    /// A coordinator did not get all votes in time.
-    GaveUp(Tid),
-    /// A machine decided.
-    Decided(Tid, Decision),
-}
-
 const NO_DECISION: &str = "no participant has decided";
 const NO_COMMIT: &str = "no participant has committed";
 
+// `always` takes a safety check. `eventually` and `each` take what is outstanding, its sentence, how long it may take,
+// and how much longer if messages get lost. `.subject` gives the reason why a property is not exercised, until its test
+// is true once. `Scope` explains the other clauses with a dot.
 properties! {
     pub const ALL: [Property<TwoPhaseCommit>];
 
@@ -55,14 +46,12 @@ properties! {
         always(stability).subject(NO_DECISION, has_decided);
 
     /// Termination: once all failures are repaired, every transaction is decided
-    "decided" from "Bernstein et al. 1987, 7.3, AC5": each(undecided, awaited, within, inquiries);
+    "decided" from "Bernstein et al. 1987, 7.3, AC5": each(undecided, awaited_decision, time_to_decide, time_to_ask_again);
 
     /// Non-blocking (AC5): a running participant decides even if others have failed
     "ac5-non-blocking" from "Babaoglu and Toueg 1993, AC5; Skeen 1981":
         always(non_blocking)
-        .subject("no participant has had to ask for a decision", |_, _, cluster, _| {
-            cluster.expired(Timer::Decision(Tid(0)))
-        }),
+        .subject("no participant has had to ask for a decision", is_decision_overdue),
         limitation "two-phase commit blocks: a participant that has voted Yes can neither commit nor abort until it learns the decision",
         until non_blocking;
 
@@ -73,7 +62,7 @@ properties! {
 
     /// Durability: each row has the value of the last transaction that committed it
     "durable" from "Gray 1978": always(durable)
-        .subject(NO_COMMIT, |_, audit, _, _| !audit.rows.is_empty())
+        .subject(NO_COMMIT, has_committed)
         .after_crashes();
 
     /// A client is told what its coordinator has decided
@@ -82,104 +71,55 @@ properties! {
 
     /// Transactions keep committing, unless they wait for locks or get a No vote
     "progress" from "Bernstein et al. 1987, 7.3, AC4":
-        eventually(|_, audit: &Audit, _| audit.failed, awaited_commit, requests, further_requests)
-        .only_if("only with its own workload", |p| p.request_every > Duration::ZERO)
-        .subject(NO_COMMIT, |_, audit, _, _| !audit.rows.is_empty())
-        .assumes(|p, network| network.outlasts("vote_timeout", p.vote_timeout, 1));
+        eventually(last_failure, awaited_commit, time_to_commit, time_to_retry)
+        .only_if("only with its own workload", |params| params.request_every > Duration::ZERO)
+        .subject(NO_COMMIT, has_committed)
+        .assumes(|params, network| network.outlasts("vote_timeout", params.vote_timeout, 1));
 }
 
-/// What the checks remember of the run. A lost disk takes none of it away.
+// What the checks remember.
+
+/// Something that a node did in an event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// The node started or restarted.
+    Booted,
+    /// A coordinator began a transaction with these participants, for this client and request number.
+    Began(Tid, Members, (NodeId, u32)),
+    /// A participant voted: true is Yes.
+    Voted(Tid, bool),
+    /// A coordinator did not get all votes in time.
+    GaveUp(Tid),
+    /// A coordinator or a participant decided.
+    Decided(Tid, Decision),
+}
+
+/// What the checks remember of the run. Handlers never see it, and it outlives crashes and lost disks.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// The first transaction that each client's request has begun, by the request's number.
-    begun: VecMap<(NodeId, u32), (Tid, RecordId)>,
-    /// The first decision on each transaction: of all machines, for AC1, and of each, for AC4.
-    first: VecMap<(Tid, Option<NodeId>), Decided>,
-    /// The participants that have not voted Yes on each transaction, for AC2 and AC3.
-    missing: VecMap<Tid, Members>,
-    /// The transactions without a reason to abort, for AC3: since they began, no participant has
-    /// voted No, voted too late, or crashed.
-    sound: VecMap<Tid, ()>,
-    /// The last committed write to each row, by its participant and slot.
-    rows: VecMap<(NodeId, u16), (u32, RecordId)>,
-    /// The transactions that have waited for a lock, or were refused by chance.
-    hindered: VecMap<Tid, ()>,
-    /// The node at which the last transaction has ended, if it has failed without being hindered.
-    failed: Option<NodeId>,
+    /// The first transaction that each request began, by client and request number.
+    begun: VecMap<(NodeId, u32), Begun>,
+    /// The first decision on each transaction: by any node under `None`, and by each node under its id.
+    first_decisions: VecMap<(Tid, Option<NodeId>), Decided>,
+    /// The participants that have not voted Yes on each transaction.
+    missing_votes: VecMap<Tid, Members>,
+    /// The transactions that have no reason to abort: no No vote, vote timeout or restart since they began.
+    undisturbed: VecMap<Tid, ()>,
+    /// The last committed write to each row, by participant and slot.
+    writes: VecMap<(NodeId, u16), Write>,
+    /// The transactions that may abort without failing `progress`: they waited for a lock, or got a random No.
+    excused: VecMap<Tid, ()>,
+    /// If the last transaction timed out, or aborted without an excuse: the node at which it did.
+    failed_at: Option<NodeId>,
 }
 
-impl Audit {
-    pub(super) fn observe(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, id: NodeId) {
-        for step in steps(cluster, id) {
-            self.count_votes(p, id, *step);
-            match (*step, p.participant_index(id)) {
-                (Step::Began(tid, _, request), _) => {
-                    self.begun.get_or_insert_with(request, || (tid, cluster.record));
-                }
-                (Step::Voted(tid, false), _) if p.no_votes.0 > 0 => {
-                    self.hindered.insert(tid, ());
-                }
-                (Step::Decided(tid, Decision::Commit), Some(index)) => {
-                    self.write(p, cluster, index, tid)
-                }
-                (Step::Decided(tid, decision), None) => {
-                    let is_hindered = self.hindered.remove(&tid).is_some();
-                    self.failed = (decision == Decision::Abort && !is_hindered).then_some(id);
-                }
-                _ => {}
-            }
-        }
-        for (tid, decided) in decisions(cluster, id) {
-            for of in [None, Some(id)] {
-                self.first.get_or_insert_with((tid, of), || decided);
-            }
-        }
-        let jobs = participant(cluster, id).into_iter().flat_map(|it| it.open.iter());
-        for (tid, _) in jobs.filter(|(_, job)| !job.in_doubt()) {
-            self.hindered.insert(*tid, ());
-        }
-        if cluster.expired(Timer::Request(0)) {
-            self.failed = Some(id);
-        }
-    }
-
-    fn count_votes(&mut self, p: &TwoPhaseCommit, id: NodeId, step: Step) {
-        match step {
-            // The crash may have affected every running transaction.
-            Step::Booted => self.sound = VecMap::default(),
-            Step::Began(tid, members, _) => {
-                self.missing.insert(tid, members);
-                self.sound.insert(tid, ());
-            }
-            Step::Voted(tid, true) => {
-                if let (Some(missing), Some(index)) =
-                    (self.missing.get_mut(&tid), p.participant_index(id))
-                {
-                    *missing = missing.without(Members::of(index));
-                }
-            }
-            Step::Voted(tid, false) | Step::GaveUp(tid) => drop(self.sound.remove(&tid)),
-            Step::Decided(..) => {}
-        }
-    }
-
-    /// A participant has committed what it had prepared.
-    fn write(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, index: u8, tid: Tid) {
-        let id = p.participant(index);
-        let unforced = cluster.node(id).into_iter().flat_map(|node| node.unforced());
-        let work =
-            cluster.disk(id).log.iter().chain(unforced).rev().find_map(|record| match record {
-                Record::Prepared(of, work) if *of == tid => Some(*work),
-                _ => None,
-            });
-        let Some(work) = work else { return };
-        for slot in (0..p.rows).filter(|slot| Rows::one(p, index, *slot).meets(work.rows)) {
-            self.rows.insert((id, slot), (work.value, cluster.record));
-        }
-    }
+// Each of these has the `record` of its event in the run, to which a violation can point back.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Begun {
+    tid: Tid,
+    record: RecordId,
 }
 
-/// A decision, the machine that made it, and its record.
 #[derive(Clone, Copy, Debug, Hash)]
 struct Decided {
     decision: Decision,
@@ -187,96 +127,173 @@ struct Decided {
     record: RecordId,
 }
 
-/// The steps of the event.
-fn steps<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Step] {
-    cluster.node(id).map_or(&[], |node| node.steps())
+#[derive(Clone, Copy, Debug, Hash)]
+struct Write {
+    value: u32,
+    record: RecordId,
 }
 
-/// The decisions of the event.
-fn decisions<'a>(cluster: &'a Cluster, id: NodeId) -> impl Iterator<Item = (Tid, Decided)> + 'a {
-    let record = cluster.record;
-    steps(cluster, id).iter().filter_map(move |step| match *step {
-        Step::Decided(tid, decision) => Some((tid, Decided { decision, node: id, record })),
-        Step::Booted | Step::Began(..) | Step::Voted(..) | Step::GaveUp(_) => None,
-    })
+impl Audit {
+    pub(super) fn observe(&mut self, params: &TwoPhaseCommit, cluster: &Cluster, id: NodeId) {
+        for step in steps(cluster, id) {
+            self.observe_step(params, cluster, id, *step);
+        }
+        for (tid, job) in jobs(cluster, id) {
+            if job.stage == Stage::Waiting {
+                self.excused.insert(*tid, ());
+            }
+        }
+        // `expired` compares only the kind of timer, so this is the timeout of any request.
+        if cluster.expired(Timer::Request(0)) {
+            self.failed_at = Some(id);
+        }
+    }
+
+    fn observe_step(&mut self, params: &TwoPhaseCommit, cluster: &Cluster, id: NodeId, step: Step) {
+        let record = cluster.record;
+        match step {
+            // The crash before a restart may have affected any running transaction.
+            Step::Booted => self.undisturbed = VecMap::default(),
+            Step::Began(tid, members, request) => {
+                self.begun.get_or_insert_with(request, || Begun { tid, record });
+                self.missing_votes.insert(tid, members);
+                self.undisturbed.insert(tid, ());
+            }
+            Step::Voted(tid, true) => {
+                if let Some(voter) = params.participant_index(id)
+                    && let Some(missing) = self.missing_votes.get_mut(&tid)
+                {
+                    *missing = missing.without(Members::of(voter));
+                }
+            }
+            Step::Voted(tid, false) => {
+                self.undisturbed.remove(&tid);
+                if params.no_votes > percent(0) {
+                    self.excused.insert(tid, ());
+                }
+            }
+            Step::GaveUp(tid) => _ = self.undisturbed.remove(&tid),
+            Step::Decided(tid, decision) => {
+                let decided = Decided { decision, node: id, record };
+                self.first_decisions.get_or_insert_with((tid, None), || decided);
+                self.first_decisions.get_or_insert_with((tid, Some(id)), || decided);
+
+                if id == params.coordinator(tid) {
+                    let is_excused = self.excused.remove(&tid).is_some();
+                    self.failed_at = (decision == Decision::Abort && !is_excused).then_some(id);
+                } else if decision == Decision::Commit {
+                    self.observe_writes(params, cluster, id, tid);
+                }
+            }
+        }
+    }
+
+    /// A participant has committed. Its prepared record says what it must have written.
+    fn observe_writes(&mut self, params: &TwoPhaseCommit, cluster: &Cluster, id: NodeId, tid: Tid) {
+        let Some(index) = params.participant_index(id) else { return };
+        let prepared = records(cluster, id).rev().find_map(|record| match record {
+            Record::Prepared(logged, work) if *logged == tid => Some(work),
+            _ => None,
+        });
+        let Some(work) = prepared else { return };
+        for slot in 0..params.rows {
+            if Rows::one(params, index, slot).meets(work.rows) {
+                self.writes.insert((id, slot), Write { value: work.value, record: cluster.record });
+            }
+        }
+    }
 }
 
-fn has_decided(p: &TwoPhaseCommit, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
-    p.participant_index(id).is_some() && decisions(cluster, id).next().is_some()
-}
+// Safety.
 
-/// AC1, after an event of a machine: its decisions are the same as those of the others.
+/// AC1: each decision equals the first that any node made on the transaction.
 fn agreement(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    unchanged(audit, cluster, id, None)
-}
-
-/// AC4, after an event of a machine: it has not changed a decision, not even across a restart.
-fn stability(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    unchanged(audit, cluster, id, Some(id))
-}
-
-/// The decisions of the event are the same as the first ones: those of one machine, or of any.
-fn unchanged(audit: &Audit, cluster: &Cluster, id: NodeId, of: Option<NodeId>) -> Verdict {
-    for (tid, now) in decisions(cluster, id) {
-        let first = audit.first.get(&(tid, of)).unwrap_or(&now);
-        if first.decision != now.decision {
+    for (tid, decision) in decisions(cluster, id) {
+        let Some(first) = audit.first_decisions.get(&(tid, None)) else { continue };
+        if decision != first.decision {
             let (name, other) = (cluster.name(id), cluster.name(first.node));
-            let (now, then) = (now.decision.verb(), first.decision.verb());
-            let reason = match of {
-                None => {
-                    format!("{name} decided to {now} {tid}, but {other} had decided to {then} it")
-                }
-                Some(_) => {
-                    format!("{name} decided to {now} {tid} after it had decided to {then} it")
-                }
-            };
+            let (now, then) = (decision.verb(), first.decision.verb());
+            let reason =
+                format!("{name} decided to {now} {tid}, but {other} had decided to {then} it");
             return cluster.violation_since(reason, Some(first.record));
         }
     }
     Ok(())
 }
 
-/// AC2, after an event of a machine: if it has decided to commit, all have voted Yes.
+/// AC2: a node commits only if no Yes vote is missing.
 fn commit_validity(
-    p: &TwoPhaseCommit,
+    params: &TwoPhaseCommit,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let mut commits = decisions(cluster, id).filter(|(_, it)| it.decision == Decision::Commit);
-    let lacking = commits.find_map(|(tid, _)| {
-        let missing = *audit.missing.get(&tid)?;
-        (!missing.is_empty()).then_some((tid, missing))
-    });
-    cluster.violation_if(lacking, |(tid, missing)| {
-        let name = cluster.name(id);
-        let without = join(missing.iter().map(|index| cluster.name(p.participant(index))), " ");
-        format!("{name} committed {tid} without a Yes from {without}")
-    })
+    for (tid, decision) in decisions(cluster, id) {
+        let Some(missing) = audit.missing_votes.get(&tid) else { continue };
+        if decision == Decision::Commit && !missing.is_empty() {
+            let name = cluster.name(id);
+            let voters = missing.iter().map(|index| cluster.name(params.participant(index)));
+            let voters = join(voters, " ");
+            let reason = format!("{name} committed {tid} without a Yes from {voters}");
+            return cluster.violation(reason);
+        }
+    }
+    Ok(())
 }
 
-/// AC3, after an event of a machine: if it has aborted, a participant voted No, voted too late, or
-/// crashed. This is stricter than AC3, which also counts a lost message as a failure.
+/// AC3: a node aborts only if a vote was No, missing or late, or a node crashed. This is stricter than the paper, in
+/// which any lost message also justifies an abort.
 fn abort_validity(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let willing = |tid| {
-        let all = audit.missing.get(&tid).is_some_and(|missing| missing.is_empty());
-        all && audit.sound.get(&tid).is_some()
-    };
-    let mut aborts = decisions(cluster, id).filter(|(_, it)| it.decision == Decision::Abort);
-    let needless = aborts.find(|(tid, _)| willing(*tid));
-    let all_run = || cluster.ids().all(|id| cluster.node(id).is_some());
-    cluster.violation_if(needless.filter(|_| all_run()), |(tid, _)| {
-        let name = cluster.name(id);
-        format!("{name} aborted {tid}, although all voted Yes and none failed")
-    })
+    for (tid, decision) in decisions(cluster, id) {
+        let is_needless = decision == Decision::Abort
+            && audit.missing_votes.get(&tid).is_some_and(|missing| missing.is_empty())
+            && audit.undisturbed.get(&tid).is_some();
+        // The audit learns of a crash only at the restart, so nodes that are still down are looked for here.
+        if is_needless && cluster.ids().all(|node| cluster.node(node).is_some()) {
+            let name = cluster.name(id);
+            let reason = format!("{name} aborted {tid}, although all voted Yes and none failed");
+            return cluster.violation(reason);
+        }
+    }
+    Ok(())
 }
 
-/// After an event of a coordinator: it has begun transactions for new requests only.
+/// AC4: each decision equals the node's own first one, even if it has restarted since.
+fn stability(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    for (tid, decision) in decisions(cluster, id) {
+        let Some(first) = audit.first_decisions.get(&(tid, Some(id))) else { continue };
+        if decision != first.decision {
+            let name = cluster.name(id);
+            let (now, then) = (decision.verb(), first.decision.verb());
+            let reason = format!("{name} decided to {now} {tid} after it had decided to {then} it");
+            return cluster.violation_since(reason, Some(first.record));
+        }
+    }
+    Ok(())
+}
+
+/// AC5: no participant has asked the coordinator and its peers in vain.
+fn non_blocking(params: &TwoPhaseCommit, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    for (tid, job) in jobs(cluster, id) {
+        let Stage::Blocked(peers) = job.stage else { continue };
+        let (name, coordinator) = (cluster.name(id), cluster.name(params.coordinator(*tid)));
+        let rows = job.work.rows;
+        let noun = if rows.count() == 1 { "row" } else { "rows" };
+        let others = if peers.is_empty() { "" } else { ", and no peer knows the decision" };
+        return cluster.violation(format!(
+            "{name} keeps {noun} {rows} locked for {tid}: {coordinator} does not respond{others}"
+        ));
+    }
+    Ok(())
+}
+
+/// A transaction that a coordinator begins is the first for its request.
 fn begun_once(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     for step in steps(cluster, id) {
         let Step::Began(tid, _, (client, request)) = *step else { continue };
-        let Some(&(first, record)) = audit.begun.get(&(client, request)) else { continue };
-        if tid != first {
+        if let Some(&Begun { tid: first, record }) = audit.begun.get(&(client, request))
+            && tid != first
+        {
             let (name, client) = (cluster.name(id), cluster.name(client));
             let reason =
                 format!("{name} runs request {request} of {client} twice, as {first} and as {tid}");
@@ -286,113 +303,176 @@ fn begun_once(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: Node
     Ok(())
 }
 
-/// AC5, after an event of a participant: it has not asked all others in vain.
-fn non_blocking(p: &TwoPhaseCommit, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let open = participant(cluster, id).into_iter().flat_map(|it| it.open.iter());
-    let blocked = open.filter_map(|(tid, job)| match job.stage {
-        Stage::Blocked(undecided) => Some((*tid, job.work.rows, undecided)),
-        Stage::Waiting | Stage::Prepared | Stage::Inquiring | Stage::Asking(_) => None,
-    });
-    cluster.violation_if({ blocked }.next(), |(tid, rows, undecided)| {
-        let (name, coordinator) = (cluster.name(id), cluster.name(p.coordinator(tid)));
-        let others = if undecided.count() > 0 { ", and no peer knows the decision" } else { "" };
-        let rows = format!("{} {rows}", if rows.count() == 1 { "row" } else { "rows" });
-        format!("{name} keeps {rows} locked for {tid}: {coordinator} does not respond{others}")
-    })
-}
-
-/// After an event of a participant: its rows have their committed values, unless a transaction in doubt hides
-/// them. If it is down, it has a log to recover them from.
-fn durable(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some(index) = p.participant_index(id) else { return Ok(()) };
-    for slot in 0..p.rows {
-        let Some(&(value, record)) = audit.rows.get(&(id, slot)) else { continue };
-        let row = Rows::one(p, index, slot);
-        let is_lost = participant(cluster, id).map_or(cluster.disk(id).log.is_empty(), |it| {
-            let is_locked =
-                it.open.iter().any(|(_, job)| job.in_doubt() && job.work.rows.meets(row));
-            it.values[usize::from(slot)] != value && !is_locked
-        });
+/// Each row of a participant has the value that was last committed to it.
+fn durable(params: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(index) = params.participant_index(id) else { return Ok(()) };
+    for slot in 0..params.rows {
+        let Some(&Write { value, record }) = audit.writes.get(&(id, slot)) else { continue };
+        let row = Rows::one(params, index, slot);
+        let is_lost = match participant(cluster, id) {
+            // A locked row is not judged: a crash can put a committed transaction in doubt again, and hide its write.
+            Some(running) => {
+                running.values[usize::from(slot)] != value
+                    && lock_holder(cluster, id, row).is_none()
+            }
+            // A participant that is down needs its log to recover the row.
+            None => cluster.disk(id).log.is_empty(),
+        };
         if is_lost {
             let reason = format!("{} has lost the committed write {row}={value}", cluster.name(id));
-            return cluster
-                .violation_since(reason, Some(record).filter(|it| *it != cluster.record));
+            let earlier = (record != cluster.record).then_some(record);
+            return cluster.violation_since(reason, earlier);
         }
     }
     Ok(())
 }
 
-/// The request whose outcome this event has brought to a client.
-fn outcome(cluster: &Cluster, id: NodeId) -> Option<(u32, Decision)> {
-    let RoleState::Client(client) = &cluster.node(id)?.role else { return None };
-    let is_outcome = cluster.received(Kind::Committed) || cluster.received(Kind::Aborted);
-    let (request, decision) = client.ended.0.filter(|_| is_outcome)?;
-    Some((request, decision?))
-}
-
-/// After an event of a client: what it is told was decided. Without a decision a transaction is presumed aborted.
-fn reported(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+/// The outcome that a client receives is its coordinator's decision, or an abort if there was none.
+fn reported(params: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some((request, told)) = outcome(cluster, id) else { return Ok(()) };
-    let decided = |tid: Tid| audit.first.get(&(tid, Some(p.coordinator(tid))));
-    let first = audit.begun.get(&(id, request)).and_then(|(tid, _)| decided(*tid));
-    if first.map_or(Decision::Abort, |it| it.decision) == told {
+    let decided = audit.begun.get(&(id, request)).and_then(|begun| {
+        audit.first_decisions.get(&(begun.tid, Some(params.coordinator(begun.tid))))
+    });
+    if told == decided.map_or(Decision::Abort, |decided| decided.decision) {
         return Ok(());
     }
-    let (name, told) =
-        (cluster.name(id), if told == Decision::Commit { "committed" } else { "aborted" });
-    let reason = format!("{name} was wrongly told that request {request} is {told}");
-    cluster.violation_since(reason, first.map(|it| it.record))
+    let name = cluster.name(id);
+    let reason = format!("{name} was wrongly told that request {request} is {}", told.participle());
+    cluster.violation_since(reason, decided.map(|decided| decided.record))
 }
 
-/// The transactions that coordinators and participants have not decided.
+// When a property has been exercised.
+
+fn has_decided(params: &TwoPhaseCommit, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    params.participant_index(id).is_some() && decisions(cluster, id).next().is_some()
+}
+
+fn has_committed(_: &TwoPhaseCommit, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
+    !audit.writes.is_empty()
+}
+
+fn is_decision_overdue(_: &TwoPhaseCommit, _: &Audit, cluster: &Cluster, _: NodeId) -> bool {
+    cluster.expired(Timer::Decision(Tid::default()))
+}
+
+// Liveness: every transaction is decided.
+
+/// Each transaction that a running node has yet to decide, with that node.
 fn undecided(_: &TwoPhaseCommit, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Tid)> {
-    let mut all = Vec::new();
+    let mut undecided = Vec::new();
     for id in cluster.ids() {
-        match cluster.node(id).map(|node| &node.role) {
-            Some(RoleState::Coordinator(it)) => all.extend(it.undecided().map(|tid| (id, tid))),
-            Some(RoleState::Participant(it)) => {
-                all.extend(it.open.iter().map(|(tid, _)| (id, *tid)))
-            }
-            Some(RoleState::Client(_)) | None => {}
-        }
+        undecided.extend(undecided_at_coordinator(cluster, id).map(|tid| (id, tid)));
+        undecided.extend(jobs(cluster, id).map(|(tid, _)| (id, *tid)));
     }
-    all
+    undecided
 }
 
-fn awaited(p: &TwoPhaseCommit, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
-    let (name, coordinator) = (cluster.name(id), p.coordinator(tid));
-    match id == coordinator {
-        true => format!("{name} awaits the votes on {tid}"),
-        false => format!("{name} awaits the decision of {} on {tid}", cluster.name(coordinator)),
+fn awaited_decision(
+    params: &TwoPhaseCommit,
+    cluster: &Cluster,
+    (id, tid): (NodeId, Tid),
+) -> String {
+    let name = cluster.name(id);
+    let coordinator = params.coordinator(tid);
+    if id == coordinator {
+        format!("{name} awaits the votes on {tid}")
+    } else {
+        format!("{name} awaits the decision of {} on {tid}", cluster.name(coordinator))
     }
 }
 
-/// How long decisions may take without failures, if all transactions wait for the same row.
-fn within(p: &TwoPhaseCommit) -> Duration {
-    ((p.vote_timeout + p.lock_timeout + p.decision_timeout * 2) * 2).max(ms(200))
+/// How long a decision may take without failures, even if all transactions wait for the same row: twice the timeouts
+/// for the votes, for the locks, and for asking the coordinator and then the peers.
+fn time_to_decide(params: &TwoPhaseCommit) -> Duration {
+    let timeouts = params.vote_timeout + params.lock_timeout + params.decision_timeout * 2;
+    (timeouts * 2).max(ms(200))
 }
 
-fn inquiries(p: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
-    p.decision_timeout * cluster.network().retries(2)
+/// An inquiry needs two messages to arrive: the request and the response.
+fn time_to_ask_again(params: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
+    params.decision_timeout * cluster.network().retries(2)
+}
+
+// Liveness: transactions keep committing.
+
+fn last_failure(_: &TwoPhaseCommit, audit: &Audit, _: &Cluster) -> Option<NodeId> {
+    audit.failed_at
 }
 
 fn awaited_commit(_: &TwoPhaseCommit, cluster: &Cluster, id: NodeId) -> String {
     format!("no transaction commits: the last one was aborted or timed out at {}", cluster.name(id))
 }
 
-/// The request under way may fail, and so may one that a participant is told to refuse.
-fn requests(p: &TwoPhaseCommit) -> Duration {
-    (p.request_every + p.vote_timeout * 2) * 3
+/// The request in flight may fail, and so may one that a participant is told to refuse. The third must commit.
+fn time_to_commit(params: &TwoPhaseCommit) -> Duration {
+    time_per_request(params) * 3
 }
 
-fn further_requests(p: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
-    (p.request_every + p.vote_timeout * 2) * cluster.network().retries(2 * p.participants + 1)
+/// A commit needs Begin to arrive, and a Prepare and a vote for each participant.
+fn time_to_retry(params: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
+    time_per_request(params) * cluster.network().retries(1 + 2 * params.participants)
 }
 
-/// The running participant on this node; `None` if the node is down or has another role.
+/// A client waits for its turn, and then at most for its timeout.
+fn time_per_request(params: &TwoPhaseCommit) -> Duration {
+    params.request_every + params.vote_timeout * 2
+}
+
+// Reading a node. These find nothing in the memory of a node that is down or has another role.
+
+fn steps<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Step] {
+    cluster.node(id).map_or(&[], Node::steps)
+}
+
+/// The decisions that the node made in this event.
+fn decisions(cluster: &Cluster, id: NodeId) -> impl Iterator<Item = (Tid, Decision)> {
+    steps(cluster, id).iter().filter_map(|step| match *step {
+        Step::Decided(tid, decision) => Some((tid, decision)),
+        _ => None,
+    })
+}
+
+/// If this event has brought a client an outcome: the number of the request that ended last, and its decision.
+fn outcome(cluster: &Cluster, id: NodeId) -> Option<(u32, Decision)> {
+    let RoleState::Client(client) = &cluster.node(id)?.role else { return None };
+    if !cluster.received(Kind::Committed) && !cluster.received(Kind::Aborted) {
+        return None;
+    }
+    let ended = client.ended.0?;
+    Some((ended.request, ended.decision?))
+}
+
+pub(super) fn undecided_at_coordinator(cluster: &Cluster, id: NodeId) -> impl Iterator<Item = Tid> {
+    let coordinator = match cluster.node(id).map(|node| &node.role) {
+        Some(RoleState::Coordinator(coordinator)) => Some(coordinator),
+        _ => None,
+    };
+    coordinator.into_iter().flat_map(|coordinator| coordinator.undecided())
+}
+
 pub(super) fn participant<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Participant> {
     match &cluster.node(id)?.role {
         RoleState::Participant(participant) => Some(participant),
         RoleState::Coordinator(_) | RoleState::Client(_) => None,
     }
+}
+
+/// The transactions that a participant has not decided.
+pub(super) fn jobs<'a>(cluster: &'a Cluster, id: NodeId) -> impl Iterator<Item = &'a (Tid, Job)> {
+    participant(cluster, id).into_iter().flat_map(|running| running.open.iter())
+}
+
+/// A transaction that has locked one of these rows at a participant.
+pub(super) fn lock_holder(cluster: &Cluster, id: NodeId, rows: Rows) -> Option<Tid> {
+    let mut in_doubt = jobs(cluster, id).filter(|(_, job)| job.in_doubt());
+    in_doubt.find(|(_, job)| job.work.rows.meets(rows)).map(|(tid, _)| *tid)
+}
+
+/// A participant's whole log: the records on disk, and then those in memory.
+pub(super) fn records<'a>(
+    cluster: &'a Cluster,
+    id: NodeId,
+) -> impl DoubleEndedIterator<Item = &'a Record> {
+    let unforced = participant(cluster, id).into_iter().flat_map(|running| &running.unforced);
+    cluster.disk(id).log.iter().chain(unforced)
 }

@@ -1,18 +1,26 @@
-//! The messages of two-phase commit, with their kinds and descriptions.
+//! The messages of two-phase commit. A [`Tid`] is the id of a transaction.
 
+use super::Decision;
 use super::sets::{Members, Rows};
-use super::{Decision, Tid, TwoPhaseCommit};
 use common::spans::SpanContext;
+use common::transaction::Tid;
 use kernel::ids::OpId;
 use pattern::prelude::*;
 
-/// A message. Its [`Kind`] says who sends it, when and why. A request has the client's number, by
-/// which a second copy is known, and the first of its writes in the history.
+/// A message. Its [`Kind`] says who sends it, when and why.
 #[derive(Clone, Debug, Hash)]
 pub enum Message {
-    Begin { request: u32, op: OpId, rows: Rows, value: u32 },
+    /// `request` is the client's number for the request, by which the coordinator recognises a duplicate.
+    Begin {
+        request: u32,
+        op: OpId,
+        rows: Rows,
+        value: u32,
+    },
+    /// The response to the request with this number.
     Outcome(u32, Decision),
     Prepare(Tid, Work),
+    /// `true` is Yes.
     Vote(Tid, bool),
     Decision(Tid, Decision),
     Ack(Tid),
@@ -20,21 +28,20 @@ pub enum Message {
     Undecided(Tid),
 }
 
-/// A participant's part of a transaction.
+/// A participant's part of a transaction: to write `value` into each of `rows`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Work {
-    /// The first of the client's writes in the clients' history.
-    pub(super) op: OpId,
-    /// The participant's rows to write.
-    pub(super) rows: Rows,
-    /// What to write into all of them.
-    pub(super) value: u32,
-    /// All who take part, whom to ask.
-    pub(super) members: Members,
-    /// The transaction's span.
-    pub(super) root: SpanContext,
+    /// The transaction's first write in the history of the clients' operations.
+    pub(crate) op: OpId,
+    pub(crate) rows: Rows,
+    pub(crate) value: u32,
+    /// All participants of the transaction, so that one that is in doubt can ask the others.
+    pub(crate) members: Members,
+    /// The span of the whole transaction, for tracing.
+    pub(crate) root: SpanContext,
 }
 
+// Each kind has the messages that it matches, its name, and its glyph and tone in the picture.
 kinds! {
     /// The kinds of message.
     pub enum Kind of Message {
@@ -64,44 +71,5 @@ kinds! {
         Message::DecisionRequest(_) => DecisionRequest = "DecisionRequest", Wedge, Trying;
         /// The node that was asked is in doubt too, or is still collecting votes.
         Message::Undecided(_) => Undecided = "Undecided", BarredRing, Quiet;
-    }
-}
-
-impl Message {
-    pub(super) fn describe(&self, rules: &TwoPhaseCommit) -> MessageView {
-        match self {
-            Message::Begin { request, rows, value, .. } => {
-                let label = format_args!("request {request}, writes {value} to {rows}");
-                let mut view = MessageView::labelled(label);
-                view.field("request", request);
-                view.field("rows", rows);
-                view.field("value", value);
-                view
-            }
-            Message::Outcome(request, decision) => {
-                let mut view = MessageView::labelled(format_args!("request {request}"));
-                view.field("request", request);
-                view.field("decision", decision.verb());
-                view
-            }
-            Message::Prepare(tid, Work { rows, value, members, .. }) => {
-                let mut view =
-                    MessageView::labelled(format_args!("{tid}, writes {value} to {rows}"));
-                view.field("transaction", tid);
-                view.field("rows", rows);
-                view.field("value", value);
-                view.field("participants", rules.names(*members));
-                view
-            }
-            Message::Vote(tid, _)
-            | Message::Decision(tid, _)
-            | Message::Ack(tid)
-            | Message::DecisionRequest(tid)
-            | Message::Undecided(tid) => {
-                let mut view = MessageView::labelled(tid);
-                view.field("transaction", tid);
-                view
-            }
-        }
     }
 }

@@ -1,9 +1,9 @@
 //! Planted bugs, which the properties must catch.
 
 use super::log::Log;
-use super::machine::{Command, Op};
+use super::machine::Op;
 use super::message::{Message, Reply};
-use super::server::{Role, reply};
+use super::server::{Role, respond_to_client};
 use super::{Context, Node, Raft, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -33,19 +33,19 @@ impl Planted for Raft {
             property: "election-safety",
             what: "A candidate counts every response as a vote",
             scenario: "pattern raft nodes=3\nat 50ms input n0 timeout\nat 50ms input n1 timeout\nuntil 2s",
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::RequestVoteResponse { granted, .. } = &mut message {
                     *granted = true;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "leader-append-only",
             what: "A leader rolls back what is not committed by its next heartbeat",
             scenario: REPLACED,
-            mutation: Mutation::<Raft>::Timer(|it, node, disk, timer, cx| {
-                it.on_timer(node, disk, timer, cx);
+            mutation: Mutation::<Raft>::Timer(|params, node, disk, timer, cx| {
+                params.on_timer(node, disk, timer, cx);
                 if let (Node::Server(server), Timer::Heartbeat) = (node, timer) {
                     let committed = collect(disk.log.from(1, server.commit as usize).copied());
                     disk.log = Log::default();
@@ -57,21 +57,21 @@ impl Planted for Raft {
             property: "log-matching",
             what: "A follower stores a batch of entries in the wrong order",
             scenario: REPLACED,
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::AppendEntries { entries, .. } = &mut message {
                     entries.reverse();
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "leader-completeness",
             what: "A follower acknowledges entries without storing them",
             scenario: LEADER_CRASHES,
-            mutation: Mutation::<Raft>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Raft>::Message(|params, node, disk, (from, message), cx| {
                 let before =
                     matches!(message, Message::AppendEntries { .. }).then(|| disk.log.clone());
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
                 if let Some(before) = before {
                     disk.log = before;
                 }
@@ -81,33 +81,28 @@ impl Planted for Raft {
             property: "state-machine-safety",
             what: "A follower takes the leader's commit index before the consistency check",
             scenario: REPLACED,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
                 if let (Node::Server(server), Message::AppendEntries { commit, .. }) =
                     (&mut *node, &message)
                 {
-                    server.commit_up_to(&mut Context::new(it, disk, cx), *commit);
+                    server.commit_up_to(*commit, &mut Context::new(params, disk, cx));
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "linearizable",
             what: "Any server responds to a read from its own state machine",
             scenario: REPLACED,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
-                match (&*node, &message) {
-                    (
-                        Node::Server(server),
-                        Message::ClientRequest(read @ Command { op: Op::Get(key), .. }),
-                    ) => {
-                        reply(
-                            &mut Context::new(it, disk, cx),
-                            from,
-                            read,
-                            Reply::Done(server.machine.get(*key)),
-                        );
-                    }
-                    _ => it.on_message(node, disk, from, message, cx),
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
+                if let Node::Server(server) = node
+                    && let Message::ClientRequest(read) = &message
+                    && let Op::Get(key) = read.op
+                {
+                    let reply = Reply::Done(server.machine.get(key));
+                    respond_to_client(from, read, reply, &mut Context::new(params, disk, cx));
+                } else {
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -115,10 +110,10 @@ impl Planted for Raft {
             property: "leader-elected",
             what: "A candidate waits for its votes forever",
             scenario: "pattern raft nodes=3\nat 0s partition n0 | n1 | n2\nat 1s heal\nuntil 6s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if !matches!(node, Node::Server(server) if matches!(server.role, Role::Candidate(..)))
                 {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -126,9 +121,9 @@ impl Planted for Raft {
             property: "commands-answered",
             what: "A client does not retry after a timeout",
             scenario: LEADER_CRASHES,
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if !matches!(timer, Timer::Request(_)) {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -136,11 +131,11 @@ impl Planted for Raft {
             property: "undisturbed",
             what: "A server counts every response as a pre-vote",
             scenario: "pattern raft pre_vote=on\nat 50ms input n0 timeout\nat 1s cut n0>n4\nuntil 3s",
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::PreVoteResponse { granted, .. } = &mut message {
                     *granted = true;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

@@ -1,80 +1,31 @@
-//! Raft: a log that a majority of servers agree on, and a state machine that follows it.
-//!
-//! After D. Ongaro and J. Ousterhout, *In Search of an Understandable Consensus Algorithm*
-//! (2014); sections are cited as (5.4.1). Where the paper is silent, Ongaro's dissertation speaks.
-//!
-//! # How it works
-//!
-//! Time is divided into **terms**, each with at most one leader. A follower that hears nothing
-//! for its election timeout becomes a candidate for the next term; it leads when a majority
-//! votes for it. Servers vote once a term, and only for a log at least as up to date as their
-//! own ([`election`]).
-//!
-//! The **leader** puts commands into its log and sends them to the others. Each message names
-//! the entry before; a follower that does not have it refuses, and the leader steps back until
-//! the logs meet, then overwrites what differs ([`log`], [`leader`]). An entry of the leader's
-//! own term that a majority has stored is **committed**: it and all before it will never be
-//! lost, and are applied to the [`machine`].
-//!
-//! What a server has promised others survives a crash on its [`Disk`]: its term, its vote, its
-//! log. Everything else it learns again.
-//!
-//! **Clients** send commands to the server that they believe to lead, and repeat them under the
-//! same number until they are answered; the state machine remembers the last number of each
-//! ([`client`]). A command can also be given to a server, for stories that need to say exactly
-//! which entries there are ([`proposal`]).
-//!
-//! `doc.md` says where this differs from the paper.
-//!
-//! # What can be added
-//!
-//! The paper's Raft is what runs by default. Parameters add what the dissertation and others propose:
-//! pre-votes ([`election`]), leaders that step down when they hear from no majority ([`leader`]),
-//! [`snapshot`]s, [`reads`] that do not go through the log, election timeouts that follow the network
-//! ([`tuning`]), and quorums in which fast servers weigh more ([`quorum`]). Two inputs hand over the
-//! leadership ([`transfer`]) and change the members ([`reconfiguration`]). With `fsync`, the log
-//! is on a disk that takes time and can fail (the module `storage`).
+//! Raft, as the page and the command line know it. The algorithm is in `protocol/`: start with its `mod.rs`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-mod causes;
-pub mod client;
-pub mod election;
 mod figure;
-pub mod leader;
-pub mod log;
-pub mod machine;
-pub mod message;
 mod options;
 pub mod properties;
-pub mod proposal;
-pub mod quorum;
-pub mod reads;
-pub mod reconfiguration;
-pub mod server;
-pub mod snapshot;
-mod storage;
+mod protocol;
 mod testimony;
-pub mod transfer;
-pub mod tuning;
+mod view;
 
-use client::Client;
-use log::{Log, Term};
-use message::{Kind, Message};
-use reads::Reads;
-use server::Server;
-use snapshot::Snapshot;
+pub use options::WithOptions;
+pub use protocol::extensions::{reads, snapshot, tuning};
+pub use protocol::{Disk, Node, Timer};
+pub use protocol::{client, leader, log, machine, message, proposal, quorum, server};
 
-use common::client::{Workload, numbered, parse_call};
-use common::context;
+use common::client::{numbered, parse_call};
 use common::quorum::NodeSet;
 use kernel::action::Action;
 use kernel::digest::Digest;
 use kernel::history::{Call, Key};
+use message::{Kind, Message};
 use pattern::HasKind;
-use pattern::clients::{Evidence, Testimony};
 use pattern::fault_model::drift_above;
 use pattern::prelude::*;
+use properties::Audit;
+
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Raft>;
 
 /// The most servers there can be.
 pub const MAX_SERVERS: usize = 9;
@@ -121,6 +72,7 @@ params! {
         /// cause stale reads.
         max_drift: Ppm = percent(20), "Maximum clock drift";
     }
+    // Switches that are on by default: the field, its key, its label, and the property that breaks without it.
     safeguards {
         /// With half of the servers as a quorum, both halves elect a leader: two quorums need not have
         /// a server in common.
@@ -163,22 +115,15 @@ choices! {
     }
 }
 
-timers! {
-    pub enum Timer {
-        /// A follower or candidate has heard from no leader.
-        Election = "election timeout", ring;
-        /// A leader has to be heard from again.
-        Heartbeat = "heartbeat";
-        /// The command of this number was not answered.
-        Request(u32) = "request timeout";
-        /// A client's next command of its own is due.
-        Workload = "next command";
-        /// The leader was last heard from so long ago that another may be elected.
-        Silence = "minimum election timeout";
-        /// A leader has to have heard from a majority of its followers.
-        Quorum = "check of the quorum";
-        /// A leader's successor has to have taken over.
-        Transfer = "transfer";
+choices! {
+    /// How reads are answered.
+    pub enum Reads {
+        /// Through the log, like writes.
+        Log = "log";
+        /// The leader asks a majority whether it still leads (dissertation 6.4).
+        ReadIndex = "read-index";
+        /// The leader relies on a majority's promise to elect nobody else (dissertation 6.4.1).
+        Lease = "lease";
     }
 }
 
@@ -220,6 +165,7 @@ const INFO: Info = Info {
             consensus, membership change, snapshot, log compaction, leader flapping, lost write",
     doc: pattern::doc!("doc.md"),
     trial: "pattern raft clients=2 request_every=100ms",
+    // These safeguards only have an effect with another parameter or an input, so searches need other scenarios.
     trials: &[
         ("pre-vote", "pattern raft clients=2 request_every=100ms pre_vote=on"),
         ("read-index", "pattern raft nodes=3 clients=2 request_every=100ms"),
@@ -234,7 +180,7 @@ at 250ms crash n2
 at 400ms restart n2
 at 2s heal",
         ),
-        // Whoever writes on the side that was left behind waits forever, and reads no more.
+        // The workload is off: a client that writes to the deposed leader waits forever, and never reads.
         (
             "drift-margin",
             "\
@@ -262,85 +208,46 @@ at 1s input n1 put x=3",
     ..Info::EMPTY
 };
 
-/// What a running node keeps in memory.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// A server of the cluster.
-    Server(Server),
-    /// A client of it.
-    Client(Client),
-}
-
-/// What survives a crash. A client uses the last field only.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The latest term the server has seen.
-    pub term: Term,
-    /// The candidate it has voted for in that term.
-    pub vote: Option<NodeId>,
-    /// Its log.
-    pub log: Log,
-    /// What the entries have led to that the log has dropped.
-    pub snapshot: Option<Box<Snapshot>>,
-    /// The number of the last command that was issued here.
-    pub serial: u32,
-}
-
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = pattern::extension::Extended<Raft>;
-
-type Context<'a, 'w> = context::Context<'a, 'w, Raft>;
-
-impl Raft {
-    /// Nodes in a list: `n0 n2 n3`.
-    fn names(&self, nodes: impl IntoIterator<Item = NodeId>) -> String {
-        join(nodes.into_iter().map(|node| self.name(node)), " ")
-    }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.request_every }
-    }
-}
-
 common::entry!(WithOptions);
 
 impl Pattern for Raft {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<Raft>] = Raft::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Raft>] = Raft::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: common::without_options!(INFO),
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::AlignedLogs,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::unless("reads", &["lease"]).params(&["max_drift"]).safeguards(&["drift-margin"]),
         Unused::with("pre_vote", &["off"]).safeguards(&["pre-vote"]),
         Unused::ALWAYS.while_on("fsync-before-ack").params(&["sync_every"]),
         Unused::with_zero("clients").params(&["request_every"]),
     ];
-    const PROPERTIES: &'static [Property<Raft>] = properties::ALL;
-    const SCOPES: &'static [Scope<Raft>] = Raft::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Raft>> = Illustration::by::<figure::AlignedLogs>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn adjust(&mut self) -> Vec<String> {
         let Raft { nodes, voters, cabinet, .. } = *self;
-        (self.voters, self.cabinet) = (voters.min(nodes), self.failure_threshold(nodes));
-        let members = self.first_config().members.len();
+        self.voters = voters.min(nodes);
+        self.cabinet = self.failure_threshold(nodes);
+
         let mut remarks = Vec::new();
         if voters > nodes {
             remarks.push(format!(
                 "voters={voters} runs as voters={nodes}, because there are only {nodes} servers"
             ));
         }
-        if cabinet > self.failure_threshold(members) {
-            let spare = self.failure_threshold(members);
+        let members = self.first_config().members.len();
+        let tolerated = self.failure_threshold(members);
+        if cabinet > tolerated {
             remarks.push(format!(
-                "cabinet={cabinet} runs as cabinet={spare} while the number of members is {members}, \
+                "cabinet={cabinet} runs as cabinet={tolerated} while the number of members is {members}, \
                  because only a minority may fail"
             ));
         }
@@ -355,6 +262,7 @@ impl Pattern for Raft {
         Ok(())
     }
 
+    /// Only leases depend on clocks, so only they put a fault of a clock or timer outside the fault model.
     fn excludes(&self, fault: &Action) -> Option<String> {
         let promise = Timer::ALL[usize::from(Timer::Silence.kind())].name;
         match fault {
@@ -391,97 +299,14 @@ impl Pattern for Raft {
         }
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Raft>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        match ctx.cx.role() {
-            SERVER => Node::Server(Server::boot(ctx)),
-            _ => Node::Client(Client::boot(ctx)),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Raft>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Server(it) => it.on_message(ctx, from, message),
-            Node::Client(it) => it.on_message(ctx, from, message),
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Raft>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Server(it) => it.on_timer(ctx, timer),
-            Node::Client(it) => it.on_timer(ctx, timer),
-        }
-    }
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Raft>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Server(it) => it.on_input(ctx, *input),
-            Node::Client(it) => it.on_input(ctx, *input),
-        }
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Server(it) => it.state() as u8,
-            Node::Client(it) => it.state() as u8,
-        }
-    }
-
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; SERVER in server::State {
-            PreCandidate: self.pre_vote == Switch::On && self.asks_first;
+            PreCandidate: self.uses_pre_vote();
             Follower -> Leader: self.nodes == 1 || self.voters == 1;
         })
     }
 
     fn fingerprint(&self, node: &Node, disk: &Disk) -> Option<Digest> {
-        Some(match node {
-            Node::Server(it) => it.fingerprint(disk),
-            Node::Client(_) => Digest::EMPTY,
-        })
-    }
-
-    fn observe(&self, audit: &mut properties::Audit, cluster: &Cluster<Raft>, id: NodeId) {
-        if let Some(Node::Server(server)) = cluster.node(id) {
-            audit.applied.0 = audit.applied.0.max(server.applied);
-        }
-    }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Server(it) => it.show(self, disk, &mut view),
-            Node::Client(it) => it.show(self, disk, &mut view),
-        }
-        view
-    }
-
-    /// A client's disk holds a number and nothing else.
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if disk.term == 0 && disk.log.last().index == 0 {
-            view.field("last number", disk.serial);
-        } else {
-            disk.show(self, 0, &mut view);
-        }
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe(self)
+        Some(properties::fingerprint(node, disk))
     }
 }

@@ -1,13 +1,18 @@
-//! The parameters, timers and inputs of Raft's disks, which [`super::storage`] implements.
+//! The parameters, timers and faults of the servers' disks, which `protocol/extensions/storage.rs` implements.
+//! `Raft` is a released type and cannot gain fields or variants, so `Extensible` adds them from outside.
 
 use std::convert::Infallible;
 
+use super::protocol::extensions::storage;
 use super::{Context, Disk, Node, Raft, SERVER};
 use common::disk::parse_stall;
 use kernel::action::Action;
 use pattern::declare::TimerKind;
-use pattern::extension::Extensible;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Raft>;
 
 params! {
     /// The parameters of the servers' disks.
@@ -65,12 +70,12 @@ impl Extensible for Raft {
         cx: &mut Cx<Raft>,
     ) {
         if let Node::Server(server) = node {
-            server.on_disk_timer(&mut Context::new(self, disk, cx), timer);
+            server.on_disk_timer(timer, &mut Context::new(self, disk, cx));
         }
     }
 
     fn on_added_input(&self, _: &mut Node, disk: &mut Disk, fault: &DiskFault, cx: &mut Cx<Raft>) {
-        super::storage::inject(&mut Context::new(self, disk, cx), *fault);
+        storage::inject(*fault, &mut Context::new(self, disk, cx));
     }
 
     fn added_input_kind(&self, _: NodeId, fault: &DiskFault) -> InputKind {

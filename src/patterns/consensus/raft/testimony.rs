@@ -1,34 +1,29 @@
-//! For the observer: what the store holds, and whether a quorum is connected.
-//!
-//! The store is that of a leader that has applied all committed entries. Without such a leader, the value of a key is
-//! known if all servers that could be elected would come to the same one.
+//! What Raft tells the observer, which judges a run from the clients' side: which values the store holds, so that
+//! it can count lost writes, and whether a quorum is connected, so that it can explain an outage.
 
-use super::figure::server;
 use super::log::Index;
 use super::machine::Machine;
+use super::properties::{last_kept, server};
 use super::{Disk, Raft};
 use common::quorum::{first, is_connected, testify_majority};
 use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Testimony, obstacle};
 use pattern::prelude::*;
 
-pub(super) fn give(rules: &Raft, evidence: &Evidence<Raft>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Raft, evidence: &Evidence<Raft>, testimony: &mut Testimony) {
     let cluster = evidence.cluster;
-    let latest = cluster.ids().map(|id| cluster.disk(id).term).max();
-    let leader = cluster.ids().find_map(|id| {
-        let log = &cluster.disk(id).log;
-        server(cluster, id).filter(|server| server.leads() && log.term(server.applied) == latest)
-    });
-    let (stores, properties): (_, &[&str]) = match leader {
-        Some(leader) => {
-            (vec![leader.machine.clone()], &["leader-completeness", "state-machine-safety"])
-        }
-        // While some server has a copy, a loss violates these properties only when the next leader is elected.
+    let (stores, properties): (_, &[&str]) = match leaders_store(cluster) {
+        Some(store) => (vec![store.clone()], &["leader-completeness", "state-machine-safety"]),
+        // Without such a leader, any electable server's store may prevail. While some server has a copy of a
+        // write, its loss violates no property until the next leader is elected.
         None => {
-            let electable = first(rules.nodes).iter().filter(|id| can_lead(rules, cluster, *id));
-            (collect(electable.map(|id| store_at(cluster, id, evidence.audit.applied.0))), &[])
+            let electable = params.servers().filter(|id| is_electable(params, cluster, *id));
+            let committed = evidence.audit.highest_applied.0;
+            (collect(electable.map(|id| store_at(cluster, id, committed))), &[])
         }
     };
+
+    // The value of a key is only known if all these stores agree on it.
     let held = collect((b'a'..=b'z').map(Key).filter_map(|key| {
         let value = stores.first()?.get(key);
         stores.iter().all(|store| store.get(key) == value).then_some((key, value))
@@ -37,38 +32,42 @@ pub(super) fn give(rules: &Raft, evidence: &Evidence<Raft>, testimony: &mut Test
     // A client that has lost its disk reuses serial numbers. Its write is then in every log, but is taken for a retry.
     testimony.count("write", Rule::LostWrites(held), properties).assumes_disks();
     testimony.count("read", Rule::StaleValues { tombstone: None }, &["linearizable"]);
-    testify_quorum(rules, cluster, testimony);
+    testify_quorum(params, cluster, testimony);
 }
 
-/// The last index that a server has, or will have when it restarts.
-pub(super) fn last_kept(cluster: &Cluster<Raft>, id: NodeId) -> Index {
-    let log = &cluster.disk(id).log;
-    if cluster.node(id).is_some() { log.last_index() } else { log.recoverable() }
+/// The store of a leader that has applied an entry of the latest term, and so all committed entries.
+fn leaders_store<'a>(cluster: &'a Cluster<Raft>) -> Option<&'a Machine> {
+    let latest_term = cluster.ids().map(|id| cluster.disk(id).term).max();
+    cluster.ids().find_map(|id| {
+        let server = server(cluster, id)?;
+        let is_current = cluster.disk(id).log.term(server.applied) == latest_term;
+        (server.leads() && is_current).then_some(&server.machine)
+    })
 }
 
 /// Whether a server would get enough votes if all were running and connected.
-fn can_lead(rules: &Raft, cluster: &Cluster<Raft>, candidate: NodeId) -> bool {
-    let end = |id| {
+fn is_electable(params: &Raft, cluster: &Cluster<Raft>, candidate: NodeId) -> bool {
+    let log_end = |id| {
         let index = last_kept(cluster, id);
         (cluster.disk(id).log.term(index), index)
     };
     let config = match server(cluster, candidate) {
         Some(server) => server.config,
-        None => cluster.disk(candidate).config_at(rules, last_kept(cluster, candidate)).0,
+        None => cluster.disk(candidate).config_at(params, last_kept(cluster, candidate)).0,
     };
-    let grants = |voter: &NodeId| !rules.up_to_date_check || end(*voter) <= end(candidate);
-    config.elects(rules, config.voters().iter().filter(grants).collect())
+    let grants = |voter: &NodeId| !params.up_to_date_check || log_end(*voter) <= log_end(candidate);
+    config.elects(params, config.voters().iter().filter(grants).collect())
 }
 
-/// The store of a server once it has applied what it has of the entries up to an index.
-fn store_at(cluster: &Cluster<Raft>, id: NodeId, index: Index) -> Machine {
+/// The store of a server once it has applied what it has of the entries up to index `last`.
+fn store_at(cluster: &Cluster<Raft>, id: NodeId, last: Index) -> Machine {
     let Disk { log, snapshot, .. } = cluster.disk(id);
     let (mut store, applied) = match (server(cluster, id), snapshot) {
         (Some(server), _) => (server.machine.clone(), server.applied),
         (None, Some(snapshot)) => (snapshot.machine.clone(), snapshot.base.index),
         (None, None) => (Machine::default(), 0),
     };
-    let unapplied = applied + 1..=index.min(last_kept(cluster, id));
+    let unapplied = applied + 1..=last.min(last_kept(cluster, id));
     for entry in unapplied.filter_map(|index| log.entry(index)) {
         store.apply(&entry.command);
     }
@@ -76,19 +75,19 @@ fn store_at(cluster: &Cluster<Raft>, id: NodeId, index: Index) -> Machine {
 }
 
 /// Names the obstacle if no connected servers can elect or commit, by the configuration of any running server.
-fn testify_quorum(rules: &Raft, cluster: &Cluster<Raft>, testimony: &mut Testimony) {
+fn testify_quorum(params: &Raft, cluster: &Cluster<Raft>, testimony: &mut Testimony) {
     let running = || cluster.ids().filter_map(|id| server(cluster, id));
     let is_quorum = |group| {
-        running().any(|server| match server.leading() {
-            Some(leader) => server.config.commits(rules, &leader.ranking, group),
-            None => server.config.elects(rules, group),
+        running().any(|server| match server.as_leader() {
+            Some(leader) => server.config.commits(params, &leader.ranking, group),
+            None => server.config.elects(params, group),
         })
     };
 
-    let initial = rules.first_config();
-    if rules.majority && rules.cabinet == 0 && running().all(|server| server.config == initial) {
+    let initial = params.first_config();
+    if params.majority && params.cabinet == 0 && running().all(|server| server.config == initial) {
         testify_majority(cluster, initial.members, testimony);
-    } else if !is_connected(cluster, first(rules.nodes), is_quorum) {
+    } else if !is_connected(cluster, first(params.nodes), is_quorum) {
         obstacle(testimony, "no quorum is connected");
     }
 }

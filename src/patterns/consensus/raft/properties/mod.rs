@@ -1,55 +1,65 @@
-//! What Raft guarantees: the five properties of the paper's Figure 3, checked after every event, two
-//! about progress, and what the pre-vote is for. A check looks only at the node that changed, and at
-//! what it remembers of the others.
+//! What Raft guarantees: the five safety properties of the paper's Figure 3, linearizability, two liveness
+//! properties, and the promise of PreVote.
 //!
-//! Logs are compared by the fingerprints of their prefixes ([`super::log::Log::chain`]), so that
-//! a check costs a comparison or two unless a log has changed.
+//! A safety check runs after an event, and compares the server that has handled it with what the `Audit` remembers
+//! of the others. Logs are compared by the fingerprints of their prefixes ([`super::log::Log::chain`]), so a check
+//! is cheap unless a log has changed.
 
 mod availability;
+mod completeness;
+mod leaders;
+mod log_matching;
 mod progress;
-mod safety;
+mod state_machine;
 mod undisturbed;
 
-use super::leader::Leader;
+use std::hash::Hash;
+
 use super::log::Index;
+use super::machine::Op;
 use super::message::Kind;
 use super::quorum::Config;
-use super::server::Server;
-use super::{Disk, MAX_SERVERS, Node, Raft, Switch};
+use super::server::{Role, Server};
+use super::{Disk, MAX_SERVERS, Node, Raft, Switch, view};
 use check::online::registers;
 use common::unhashed::Unhashed;
+use kernel::digest::Digest;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Raft>;
+type PerServer<T> = [T; MAX_SERVERS];
 
+// `always` takes a check. `eventually` and `each` take what is missing, its sentence, and how long it may be missing.
+// `.subject` gives the reason why a property is not exercised, until its test is true once. `Scope` explains the other
+// clauses with a dot.
 properties! {
     pub const ALL: [Property<Raft>];
 
     /// Election Safety: at most one leader per term
     "election-safety" from "Ongaro and Ousterhout 2014, 5.2: Election Safety":
-        always(safety::election_safety)
+        always(leaders::election_safety)
         .subject("no leader has been elected", leads);
 
     /// Leader Append-Only: a leader only appends to its log
     "leader-append-only" from "Ongaro and Ousterhout 2014, 5.3: Leader Append-Only":
-        always(safety::leader_append_only)
-        .subject("no leader has had an entry", safety::leads_with_entries);
+        always(leaders::append_only)
+        .subject("no leader has had an entry", leaders::leads_with_entries);
 
     /// Log Matching: logs that share an entry share all earlier ones
     "log-matching" from "Ongaro and Ousterhout 2014, 5.3: Log Matching":
-        always(safety::log_matching)
+        always(log_matching::check)
         .subject("no entry has been replicated", |_, _, cluster, _| cluster.received(Kind::EntriesMatched));
 
     /// Leader Completeness: later leaders have all committed entries
     "leader-completeness" from "Ongaro and Ousterhout 2014, 5.4: Leader Completeness":
-        always(safety::leader_completeness)
-        .subject("no commit was followed by a leader of a later term", safety::leads_after_a_commit)
-        .lost_if(safety::has_no_copy);
+        always(completeness::check)
+        .subject("no commit was followed by a leader of a later term", completeness::leads_after_a_commit)
+        .lost_if(completeness::check_last_copy);
 
     /// State Machine Safety: all servers apply the same commands
     "state-machine-safety" from "Ongaro and Ousterhout 2014, 5.4.3: State Machine Safety":
-        always(safety::state_machine_safety)
-        .subject("no two servers have applied an entry", safety::applies_after_another);
+        always(state_machine::check)
+        .subject("no two servers have applied an entry", state_machine::applies_after_another);
 
     /// Client operations are linearizable
     "linearizable" from "Ongaro 2014, 6.3 and 6.4; Herlihy and Wing 1990": history(registers);
@@ -72,48 +82,97 @@ properties! {
 
     /// PreVote: no election while a majority hears the leader
     "undisturbed" from "Ongaro 2014, 9.6": always(undisturbed::check)
-        .only_if("only with pre_vote=on", |it| it.pre_vote == Switch::On)
-        .subject("no server has asked for pre-votes while a majority heard the leader", undisturbed::is_tempted);
+        .only_if("only with pre_vote=on", |params| params.pre_vote == Switch::On)
+        .subject("no server has asked for pre-votes while a majority heard the leader", undisturbed::is_exercised);
 }
 
-/// What the checks remember of the run.
+/// What the checks remember of the run. Handlers never see it.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    safety: safety::Memory,
-    hearing: undisturbed::Memory,
-    /// The highest index that any server has applied. Unlike the memory of a check, it is kept up after a violation.
-    pub(super) applied: Unhashed<Index>,
+    leaders: leaders::Memory,
+    log_matching: log_matching::Memory,
+    completeness: completeness::Memory,
+    state_machine: state_machine::Memory,
+    undisturbed: undisturbed::Memory,
+    /// The highest index that any server has applied. Unlike the memory of a check, it is updated after a violation.
+    pub(super) highest_applied: Unhashed<Index>,
 }
 
 impl Audit {
-    /// The members by what is committed: any other change of the members may come to nothing.
-    fn members(&self, rules: &Raft) -> Config {
-        self.safety.members.unwrap_or_else(|| rules.first_config())
+    pub(super) fn observe(&mut self, _: &Raft, cluster: &Cluster, id: NodeId) {
+        if let Some(server) = server(cluster, id) {
+            self.highest_applied.0 = self.highest_applied.0.max(server.applied);
+        }
+    }
+
+    /// The last committed configuration. Any later one may still be overwritten.
+    fn committed_config(&self, params: &Raft) -> Config {
+        self.completeness.config.unwrap_or_else(|| params.first_config())
     }
 }
 
-/// Something remembered of each server, by its number.
-type PerServer<T> = [T; MAX_SERVERS];
+/// The server and the event at which something was first seen. A violation points back to it.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Origin {
+    node: NodeId,
+    record: RecordId,
+}
 
-/// The server that an event was for; none if it is a client, or down.
-fn server<'a>(cluster: &'a Cluster, id: NodeId) -> Option<(&'a Server, &'a Disk)> {
-    match cluster.node(id) {
-        Some(Node::Server(server)) => Some((server, cluster.disk(id))),
-        Some(Node::Client(_)) | None => None,
+/// A digest of all that the safety checks read of a node. They are skipped after an event that leaves it unchanged.
+pub(super) fn fingerprint(node: &Node, disk: &Disk) -> Digest {
+    let mut digest = Digest::EMPTY;
+    if let Node::Server(server) = node {
+        // One word holds the followed leader (from bit 8), the role (from bit 1) and `leader_seen` (bit 0).
+        let followed = match server.role {
+            Role::Follower(Some(leader)) => u32::from(leader.0) + 1,
+            _ => 0,
+        };
+        let state = view::server_state(server) as u32;
+        let role = followed << 8 | state << 1 | u32::from(server.leader_seen);
+        (disk.term, disk.log.last_chain(), server.commit, server.applied, role).hash(&mut digest);
+    }
+    digest
+}
+
+impl Raft {
+    /// All servers, running or not.
+    pub(super) fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.nodes).map(NodeId)
     }
 }
 
-/// The same, with what it keeps as a leader; none if it leads nobody.
-fn leader<'a>(cluster: &'a Cluster, id: NodeId) -> Option<(&'a Leader, &'a Server, &'a Disk)> {
-    let (server, disk) = server(cluster, id)?;
-    Some((server.leading()?, server, disk))
+/// The server with this number; none if that node is a client, or down.
+pub(super) fn server<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Server> {
+    match cluster.node(id)? {
+        Node::Server(server) => Some(server),
+        Node::Client(_) => None,
+    }
+}
+
+fn running_servers<'a>(cluster: &'a Cluster) -> impl Iterator<Item = (NodeId, &'a Server)> {
+    cluster.ids().filter_map(|id| Some((id, server(cluster, id)?)))
+}
+
+fn is_leader(cluster: &Cluster, id: NodeId) -> bool {
+    server(cluster, id).is_some_and(Server::leads)
 }
 
 fn leads(_: &Raft, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
-    leader(cluster, id).is_some()
+    is_leader(cluster, id)
 }
 
-/// The running servers.
-fn servers<'a>(cluster: &'a Cluster) -> impl Iterator<Item = (NodeId, &'a Server, &'a Disk)> {
-    cluster.ids().filter_map(|id| server(cluster, id).map(|(server, disk)| (id, server, disk)))
+/// The last index that a server has, or will have when it restarts.
+pub(super) fn last_kept(cluster: &Cluster, id: NodeId) -> Index {
+    let log = &cluster.disk(id).log;
+    if cluster.node(id).is_some() { log.last_index() } else { log.recoverable() }
+}
+
+/// An operation in a sentence: `x=1`, `a read of x`.
+fn in_words(op: Op) -> String {
+    match op {
+        Op::Put(..) => op.to_string(),
+        Op::Get(key) => format!("a read of {key}"),
+        Op::Blank => "a no-op".into(),
+        Op::Reconfigure(_) => "a membership change".into(),
+    }
 }

@@ -1,169 +1,193 @@
-//! What is to happen sooner or later while a majority of servers can talk to each other: a leader
-//! is elected (5.2, 5.6) and every command is answered (8). Until then these say what is missing.
+//! The liveness properties: a leader is elected (5.2, 5.6), and every command gets a response (8).
+//!
+//! Each has three parts: how long it may take, what is still missing, and a sentence that says why.
+//! `availability.rs` has the conditions under which they are promised.
 
-use super::super::leader::{BATCH, Leader};
-use super::super::log::{Index, Term};
-use super::super::machine::Command;
-use super::super::quorum::Config;
-use super::super::server::Role;
-use super::super::{Disk, Node, Raft};
-use super::{Audit, Cluster, Server, leader, servers};
+use super::{Audit, Cluster, running_servers};
+use crate::raft::leader::{BATCH, Leader};
+use crate::raft::log::{Index, Term};
+use crate::raft::machine::{Command, Op};
+use crate::raft::quorum::Config;
+use crate::raft::server::{Role, Server};
+use crate::raft::{Node, Raft};
 use common::quorum::NodeSet;
 use kernel::order::by_key;
 use kernel::prose;
 use pattern::prelude::*;
 
-/// Time for several elections, because votes may be split one time after the other.
-pub fn election_time(rules: &Raft) -> Duration {
-    rules.election_timeout.1 * 10
+/// How many elections it may take to find a leader, because votes can be split several times in a row.
+const ELECTIONS: u64 = 10;
+
+pub fn election_time(params: &Raft) -> Duration {
+    let (_, longest) = params.election_timeout;
+    longest * ELECTIONS
 }
 
-/// Time for an election, and for a client to finish its round of the servers and make another one.
-pub fn response_time(rules: &Raft) -> Duration {
-    election_time(rules) + rules.request_timeout * (2 * u64::from(rules.nodes))
-}
-
-/// Time for the shortest log to catch up with the longest, with a batch in each round trip, and for the disks.
-/// A batch may wait for the running fsync and for its own.
-pub fn catch_up(rules: &Raft, cluster: &Cluster) -> Duration {
-    let lengths = || (0..rules.nodes).map(|id| cluster.disk(NodeId(id)).log.last_index());
-    let lag = lengths().max().unwrap_or(0) - lengths().min().unwrap_or(0);
-    let stall = (0..rules.nodes).filter_map(|id| cluster.disk(NodeId(id)).log.stall()).max();
-    let (batches, fsyncs) = (lag / BATCH as u64, cluster.options().fsync * 2);
-    cluster.network().round_trip() * batches + fsyncs * (batches + 3) + stall.unwrap_or_default()
-}
-
-/// If no leader has a quorum of followers: the highest term of a running member, if there is one.
-pub fn leaderless(rules: &Raft, audit: &Audit, cluster: &Cluster) -> Option<Option<Term>> {
-    let is_followed = |id| {
-        leader(cluster, id).is_some_and(|(leader, server, _)| {
-            server.config.commits(rules, &leader.ranking, followers(cluster, id))
-        })
+/// `Some` while no leader has a quorum of followers, with the highest term of a running member if there is one.
+pub fn leaderless(params: &Raft, audit: &Audit, cluster: &Cluster) -> Option<Option<Term>> {
+    let has_quorum = |acting: ActingLeader| {
+        acting.server.config.commits(params, &acting.leader.ranking, followers(cluster, acting.id))
     };
-    if cluster.ids().any(is_followed) {
+    if acting_leaders(cluster).any(has_quorum) {
         return None;
     }
-    // One that has left the cluster without knowing it may have gone on to any term.
-    let members = audit.members(rules).voters();
-    Some(servers(cluster).filter(|(id, ..)| members.contains(*id)).map(|(.., it)| it.term).max())
+
+    // Only members count: a server that was removed without knowing it may have reached any term.
+    let members = audit.committed_config(params).voters();
+    let running = running_servers(cluster).filter(|(id, _)| members.contains(*id));
+    Some(running.map(|(id, _)| cluster.disk(id).term).max())
 }
 
-/// The servers that are in the term of a leader, and exchange messages with it; it is one of them.
+/// The servers that are in a leader's term and exchange messages with it, including the leader.
 fn followers(cluster: &Cluster, leader: NodeId) -> NodeSet {
-    let term = cluster.disk(leader).term;
-    let is_linked = |id| {
+    let follows = |&id: &NodeId| {
         let is_paused = cluster.is_paused(id) || cluster.is_paused(leader);
-        !is_paused && !cluster.is_cut(id, leader) && !cluster.is_cut(leader, id)
+        let is_cut = cluster.is_cut(id, leader) || cluster.is_cut(leader, id);
+        cluster.disk(id).term == cluster.disk(leader).term && !is_paused && !is_cut
     };
-    servers(cluster)
-        .filter(|(id, _, disk)| disk.term == term && is_linked(*id))
-        .map(|it| it.0)
-        .collect()
+    running_servers(cluster).map(|(id, _)| id).filter(follows).collect()
 }
 
-/// What is missing for a leader.
-pub fn leader_awaited(rules: &Raft, cluster: &Cluster, term: Option<Term>) -> String {
+/// Says why the latest term has no leader with a quorum.
+pub fn leader_awaited(params: &Raft, cluster: &Cluster, term: Option<Term>) -> String {
     let Some(term) = term else { return "no member is up".into() };
-    let contender = |(id, server, _): (NodeId, &Server, &Disk)| match server.role {
+    let obstacle = |(id, server): (NodeId, &Server)| match server.role {
         Role::Candidate(..) if server.config.is_joint() => Some(format!(
             "{} needs the votes of both the old and the new members for term {term}",
             cluster.name(id)
         )),
-        Role::Candidate(votes, _) => {
-            let (name, needed) = (cluster.name(id), server.config.votes_in_words(rules));
-            Some(format!(
-                "{name} has {} of the {needed} votes it needs for term {term}",
-                votes.len()
-            ))
-        }
+        Role::Candidate(votes, _) => Some(format!(
+            "{} has {} of the {} votes it needs for term {term}",
+            cluster.name(id),
+            votes.len(),
+            server.config.votes_in_words(params)
+        )),
         Role::Leader(_) => Some(format!(
             "{} believes it is the leader of term {term}, but is not in touch with a quorum",
             cluster.name(id)
         )),
         Role::Follower(_) | Role::PreCandidate(_) => None,
     };
-    let found = servers(cluster).filter(|(.., disk)| disk.term == term).find_map(contender);
+    let mut in_term = running_servers(cluster).filter(|(id, _)| cluster.disk(*id).term == term);
+    let found = in_term.find_map(obstacle);
     found.unwrap_or_else(|| format!("there is no candidate; the latest term is {term}"))
 }
 
-/// The commands that running nodes wait for, and who waits for each.
+/// Time for an election, and for a client to finish its pass through the servers and make another one.
+pub fn response_time(params: &Raft) -> Duration {
+    election_time(params) + params.request_timeout * (2 * u64::from(params.nodes))
+}
+
+/// Extra time for the shortest log to catch up with the longest, at one batch per round trip, and for the disks.
+pub fn catch_up(params: &Raft, cluster: &Cluster) -> Duration {
+    let logs = || params.servers().map(|id| &cluster.disk(id).log);
+    let lengths = || logs().map(|log| log.last_index());
+    let lag = lengths().max().unwrap_or(0) - lengths().min().unwrap_or(0);
+    let batches = lag / BATCH as u64;
+
+    // A batch may wait for the running fsync and then for its own. Three more such waits are allowed as a margin.
+    let disk_time = cluster.options().fsync * 2 * (batches + 3);
+    let stall = logs().filter_map(|log| log.stall()).max().unwrap_or_default();
+    cluster.network().round_trip() * batches + disk_time + stall
+}
+
+/// The commands that running nodes wait for, each with the node that waits.
 pub fn unanswered(_: &Raft, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Command)> {
-    let mut waiting = Vec::new();
+    let mut commands = Vec::new();
     for id in cluster.ids() {
         match cluster.node(id) {
-            Some(Node::Client(it)) => {
-                waiting.extend(it.requests.waiting().map(|it| (id, it.command)))
+            Some(Node::Client(client)) => {
+                commands.extend(client.requests.waiting().map(|waiting| (id, waiting.command)));
             }
-            Some(Node::Server(it)) => {
-                waiting.extend(it.proposals.iter().map(|it| (id, it.1.command)))
+            Some(Node::Server(server)) => {
+                commands.extend(server.proposals.iter().map(|(_, open)| (id, open.command)));
             }
             None => {}
         }
     }
-    waiting
+    commands
 }
 
-/// How far a command has come that a node waits for.
+/// Says how far an unanswered command has come.
 pub fn answer_awaited(
-    rules: &Raft,
+    params: &Raft,
     cluster: &Cluster,
     (client, command): (NodeId, Command),
 ) -> String {
     let op = command.op;
-    // The leader of the highest term first.
-    let leaders = cluster.ids().filter_map(|id| Some((id, leader(cluster, id)?)));
-    let mut leaders = collect(leaders);
-    by_key(&mut leaders, |(_, (.., disk))| u64::MAX - disk.term);
-    let held = leaders.iter().find_map(|(id, (leader, server, disk))| {
-        let at = disk.log.entries().rposition(|it| it.command == command)?;
-        Some((*id, leader, server, disk.log.base().index + at as Index + 1))
-    });
-    let Some((id, leader, server, index)) = held else {
-        let reads = |leader: &Leader| leader.reads.iter().any(|read| read.command == command);
-        let reader = leaders.iter().find(|(_, (leader, ..))| reads(leader));
-        return match (reader, leaders.first()) {
-            (Some((id, _)), _) => {
-                let name = cluster.name(*id);
-                format!("{name} cannot confirm that it is still the leader, and cannot serve {op}")
-            }
-            (None, Some((id, _))) => {
-                format!("{op} of {} has not reached {}", cluster.name(client), cluster.name(*id))
-            }
-            (None, None) => format!("{op} of {} waits for a leader", cluster.name(client)),
-        };
-    };
-    // The servers of which the leader knows that they store it, of those who have a say.
-    let (config, known) = (server.config, (0..).map(NodeId).zip(&leader.progress));
-    let stored = known.filter(|(_, it)| it.matched >= index).map(|(id, _)| id);
-    let stored = stored.collect::<NodeSet>().and(config.voters());
-    let (name, count) = (cluster.name(id), stored.len());
-    if !config.commits(rules, &leader.ranking, stored) {
-        let missing = list(config.voters().without(stored).iter().map(|id| cluster.name(id)));
-        let needed = acknowledgements(rules, config);
-        format!("{op} has {count} of the {needed} that {name} needs; none from {missing}")
-    } else if index > server.commit {
-        format!("{op} is on {count} servers, but of an earlier term than {name} leads")
+    // The leader of the highest term comes first.
+    let mut leaders = collect(acting_leaders(cluster));
+    by_key(&mut leaders, |acting| u64::MAX - cluster.disk(acting.id).term);
+
+    for acting in &leaders {
+        let log = &cluster.disk(acting.id).log;
+        if let Some(offset) = log.entries().rposition(|entry| entry.command == command) {
+            let index = log.base().index + offset as Index + 1;
+            return acting.replication_awaited(params, cluster, op, index);
+        }
+    }
+
+    let has_read = |leader: &Leader| leader.reads.iter().any(|read| read.command == command);
+    if let Some(reader) = leaders.iter().find(|acting| has_read(acting.leader)) {
+        let name = cluster.name(reader.id);
+        format!("{name} cannot confirm that it is still the leader, and cannot serve {op}")
+    } else if let Some(latest) = leaders.first() {
+        format!("{op} of {} has not reached {}", cluster.name(client), cluster.name(latest.id))
     } else {
-        format!("{name} has committed {op}, and the response has not arrived")
+        format!("{op} of {} waits for a leader", cluster.name(client))
     }
 }
 
-/// How many a leader needs: `3 acknowledgements`.
-fn acknowledgements(rules: &Raft, config: Config) -> String {
-    let [old, new] = [config.members, config.next].map(|half| rules.majority_of(half.len()));
-    match rules.failure_threshold(config.members.len()) {
-        _ if config.is_joint() => {
-            format!("{old} acknowledgements of the old members and {new} of the new")
-        }
-        0 => format!("{old} acknowledgements"),
-        spare => {
-            format!("at least {} acknowledgements, of more than half of the weight", spare + 1)
+/// A server that believes it is the leader.
+struct ActingLeader<'a> {
+    id: NodeId,
+    server: &'a Server,
+    leader: &'a Leader,
+}
+
+fn acting_leaders<'a>(cluster: &'a Cluster) -> impl Iterator<Item = ActingLeader<'a>> {
+    running_servers(cluster)
+        .filter_map(|(id, server)| Some(ActingLeader { id, server, leader: server.as_leader()? }))
+}
+
+impl ActingLeader<'_> {
+    /// Says how far the entry at an index of this leader's log has come.
+    fn replication_awaited(
+        &self,
+        params: &Raft,
+        cluster: &Cluster,
+        op: Op,
+        index: Index,
+    ) -> String {
+        let config = self.server.config;
+        let has_acknowledged = |id: &NodeId| self.leader.progress[id.index()].matched >= index;
+        let holders: NodeSet = config.voters().iter().filter(has_acknowledged).collect();
+        let count = holders.len();
+        let name = cluster.name(self.id);
+
+        if !config.commits(params, &self.leader.ranking, holders) {
+            let silent =
+                collect(config.voters().without(holders).iter().map(|id| cluster.name(id)));
+            let missing = if silent.is_empty() { "nobody".into() } else { prose::list(&silent) };
+            let needed = acknowledgements_needed(params, config);
+            format!("{op} has {count} of the {needed} that {name} needs; none from {missing}")
+        } else if index > self.server.commit {
+            format!("{op} is on {count} servers, but of an earlier term than {name} leads")
+        } else {
+            format!("{name} has committed {op}, and the response has not arrived")
         }
     }
 }
 
-/// Names in a sentence: `n2, n3 and n4`.
-fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    let names = collect(names);
-    if names.is_empty() { "nobody".into() } else { prose::list(&names) }
+/// For example `3 acknowledgements`.
+fn acknowledgements_needed(params: &Raft, config: Config) -> String {
+    let [old, new] = [config.members, config.next].map(|group| params.quorum_size(group.len()));
+    let tolerated = params.failure_threshold(config.members.len());
+    if config.is_joint() {
+        format!("{old} acknowledgements of the old members and {new} of the new")
+    } else if tolerated > 0 {
+        format!("at least {} acknowledgements, of more than half of the weight", tolerated + 1)
+    } else {
+        format!("{old} acknowledgements")
+    }
 }

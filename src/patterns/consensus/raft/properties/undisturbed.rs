@@ -1,110 +1,115 @@
-//! What a pre-vote is for (dissertation 9.6): nobody stands for election, and so nobody raises the
-//! term and deposes a leader, while a majority hears that leader. Without pre-votes Raft does not
-//! promise it.
+//! The promise of PreVote (dissertation 9.6): no server starts an election while a majority hears the leader.
 //!
-//! To be held against a candidate, a majority must have heard one leader within the minimum
-//! election timeout, by their own clocks, from when the candidate first asked for that term until it
-//! stands: the answers that a pre-vote gets are of different moments. It is a majority of the members
-//! that the candidate knows, because those are the ones it asks; and it is judged when the candidate
-//! stands, because members who come later had no say in that. Whoever the leader itself asks to take
-//! over disturbs nobody.
+//! Pre-votes are granted at different moments. So an election only counts as a violation if the same majority has
+//! heard the leader without a break, from the candidate's first request for that term until the election. A follower
+//! "hears" a leader for the minimum election timeout after each message, by its own clock.
+//!
+//! The majority is one of the members that the candidate knows when it starts the election, because those are the
+//! ones that it asks. An election for a leadership transfer is never a violation.
 
-use super::super::Raft;
-use super::super::log::Term;
-use super::super::quorum::Config;
-use super::super::server::Role;
-use super::{Audit, Cluster, PerServer, leader, server};
+use super::{Audit, Cluster, PerServer, server};
+use crate::raft::Raft;
+use crate::raft::log::Term;
+use crate::raft::quorum::Config;
+use crate::raft::server::{Role, Server};
 use common::quorum::NodeSet;
 use pattern::prelude::*;
 
-/// Who hears whom, and who asked when.
 #[derive(Clone, Debug, Default, Hash)]
-pub struct Memory {
-    /// For each server the leader that it hears or is, and its term.
-    hears: PerServer<Option<(NodeId, Term)>>,
-    /// What each server has asked for last.
-    asked: PerServer<Campaign>,
+pub(super) struct Memory {
+    /// The leader that each server hears. A leader hears itself.
+    hears: PerServer<Option<Leadership>>,
+    /// The latest campaign of each server.
+    campaigns: PerServer<Campaign>,
 }
 
-/// A server's wish to lead a term.
+#[derive(Clone, Copy, Debug, PartialEq, Hash)]
+struct Leadership {
+    leader: NodeId,
+    term: Term,
+}
+
+/// A server's attempt to win a term, from its first pre-vote on.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 struct Campaign {
     term: Term,
-    /// The leader that a majority heard when it first asked; none any more once it stands.
+    /// The leader that a majority heard when the campaign began. It is cleared once the election is judged.
     leader: Option<NodeId>,
-    /// Those who have heard that leader ever since.
-    steady: NodeSet,
+    /// The servers that have heard that leader ever since.
+    loyal: NodeSet,
 }
 
-/// After an event of the server: if it stands for election, no majority has heard a leader all the
-/// time since it first asked.
-pub fn check(rules: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let memory = &mut audit.hearing;
-    let Some((server, disk)) = server(cluster, id) else { return Ok(()) };
-    let followed = server.leader(id).filter(|leader| *leader == id || server.leader_seen);
-    let hears = followed.map(|leader| (leader, disk.term));
-    if memory.hears[id.index()] != hears {
-        memory.hears[id.index()] = hears;
-        for asked in &mut memory.asked {
-            asked.steady = asked.steady.without(NodeSet::of(id));
-        }
-    }
-    let (term, stands) = match &server.role {
-        Role::PreCandidate(_) => (disk.term + 1, false),
-        Role::Candidate(_, by_transfer) => (disk.term, !by_transfer),
+pub fn check(params: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let memory = &mut audit.undisturbed;
+    let Some(server) = server(cluster, id) else { return Ok(()) };
+    let current_term = cluster.disk(id).term;
+    memory.update_hearing(id, server, current_term);
+
+    let term = match server.role {
+        Role::PreCandidate(_) => current_term + 1,
+        Role::Candidate(..) => current_term,
         Role::Follower(_) | Role::Leader(_) => return Ok(()),
     };
-    if memory.asked[id.index()].term != term {
-        memory.asked[id.index()] = memory.record_campaign(rules, cluster, server.config, term);
+    if memory.campaigns[id.index()].term != term {
+        memory.campaigns[id.index()] = memory.campaign(params, cluster, server.config, term);
     }
-    if !stands {
-        return Ok(());
+
+    let campaign = &mut memory.campaigns[id.index()];
+    if let Role::Candidate(_, by_transfer) = server.role
+        && !by_transfer
+        && let Some(leader) = campaign.leader.take()
+        && has_quorum(params, cluster, server.config, leader, campaign.loyal)
+    {
+        let [name, leader] = [id, leader].map(|id| cluster.name(id));
+        let loyal = campaign.loyal.len();
+        return cluster.violation(format!(
+            "{name} starts an election for term {term}, though {loyal} servers hear the leader {leader}"
+        ));
     }
-    let Campaign { leader, steady, .. } = &mut memory.asked[id.index()];
-    let (leader, steady) = (leader.take(), *steady);
-    let is_heard = |leader: &NodeId| is_enough(rules, cluster, server.config, *leader, steady);
-    cluster.violation_if(leader.filter(is_heard), |leader| {
-        let (name, others) = (cluster.name(id), steady.iter().count());
-        let leader = cluster.name(leader);
-        format!("{name} starts an election for term {term}, though {others} servers hear the leader {leader}")
-    })
+    Ok(())
 }
 
 /// Whether a server asks for pre-votes while a majority hears a leader.
-pub fn is_tempted(_: &Raft, audit: &Audit, _: &Cluster, id: NodeId) -> bool {
-    audit.hearing.asked.get(id.index()).is_some_and(|asked| asked.leader.is_some())
+pub fn is_exercised(_: &Raft, audit: &Audit, _: &Cluster, id: NodeId) -> bool {
+    audit.undisturbed.campaigns.get(id.index()).is_some_and(|campaign| campaign.leader.is_some())
 }
 
 impl Memory {
-    /// Somebody wants to lead a term: who hears a leader at this moment, if they are a majority.
-    fn record_campaign(
-        &self,
-        rules: &Raft,
-        cluster: &Cluster,
-        config: Config,
-        term: Term,
-    ) -> Campaign {
-        let heard = |leader: NodeId| {
-            let of = self.hears.get(leader.index()).copied().flatten()?;
-            let hears = |id: &NodeId| self.hears.get(id.index()) == Some(&Some(of));
-            let steady: NodeSet = cluster.ids().filter(hears).collect();
-            let enough = is_enough(rules, cluster, config, leader, steady);
-            enough.then_some(Campaign { term, leader: Some(leader), steady })
-        };
-        let nobody = Campaign { term, ..Campaign::default() };
-        cluster.ids().find_map(heard).unwrap_or(nobody)
+    /// A server that loses or changes its leader stops counting against the campaigns that are under way.
+    fn update_hearing(&mut self, id: NodeId, server: &Server, term: Term) {
+        let leader = server.known_leader(id).filter(|leader| *leader == id || server.leader_seen);
+        let hears = leader.map(|leader| Leadership { leader, term });
+        if self.hears[id.index()] != hears {
+            self.hears[id.index()] = hears;
+            for campaign in &mut self.campaigns {
+                campaign.loyal = campaign.loyal.without(NodeSet::of(id));
+            }
+        }
+    }
+
+    /// A new campaign, with the leader that a majority hears at this moment, if there is one.
+    fn campaign(&self, params: &Raft, cluster: &Cluster, config: Config, term: Term) -> Campaign {
+        for leader in params.servers() {
+            let Some(leadership) = self.hears[leader.index()] else { continue };
+            let hears_it = |id: &NodeId| self.hears[id.index()] == Some(leadership);
+            let loyal = params.servers().filter(hears_it).collect();
+            if has_quorum(params, cluster, config, leader, loyal) {
+                return Campaign { term, leader: Some(leader), loyal };
+            }
+        }
+        Campaign { term, ..Campaign::default() }
     }
 }
 
-/// Whether a leader is up, and those of its followers that are make a majority of the members with
-/// it.
-fn is_enough(
-    rules: &Raft,
+/// Whether a server is a running leader, and the running servers among `loyal` are a quorum of this configuration.
+fn has_quorum(
+    params: &Raft,
     cluster: &Cluster,
-    members: Config,
-    id: NodeId,
-    steady: NodeSet,
+    config: Config,
+    leader: NodeId,
+    loyal: NodeSet,
 ) -> bool {
-    let up = steady.iter().filter(|it| server(cluster, *it).is_some()).collect();
-    leader(cluster, id).is_some_and(|(leader, ..)| members.commits(rules, &leader.ranking, up))
+    let Some(leader) = server(cluster, leader).and_then(Server::as_leader) else { return false };
+    let running = loyal.iter().filter(|id| server(cluster, *id).is_some()).collect();
+    config.commits(params, &leader.ranking, running)
 }

@@ -1,14 +1,12 @@
-//! A server's log: its entries, the consistency check, and the repair of what differs. Knows no
-//! roles and sends nothing; it is the part of Raft that can be understood on its own (5.3).
+//! A server's log (5.3): its entries, the consistency check, and the repair of conflicts. It knows no roles and
+//! sends nothing.
 
-use std::fmt;
 use std::hash::{Hash, Hasher};
 
+use super::extensions::storage::Storage;
 use super::machine::Command;
-use super::storage::Storage;
 use kernel::blocks::Blocks;
 use kernel::digest::Digest;
-use pattern::prelude::*;
 
 /// A term's number; 0 is before the first election.
 pub type Term = u64;
@@ -23,48 +21,39 @@ pub struct Position {
     pub term: Term,
 }
 
-/// `2@1`.
-impl fmt::Display for Position {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}@{}", self.index, self.term)
-    }
-}
-
 /// An entry of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Entry {
     /// The term of the leader that created it.
     pub term: Term,
-    /// What it does when it is applied.
+    /// The command for the state machine.
     pub command: Command,
 }
 
-/// `x=1 of term 2`.
-impl fmt::Display for Entry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} of term {}", self.command.op, self.term)
-    }
-}
-
-/// A server's log. A prefix may have been compacted into a snapshot.
+/// A server's log. The entries up to its base have been compacted into a snapshot.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Log {
     base: Base,
-    /// Each entry with a fingerprint of the whole log up to it. The protocol never looks at that;
-    /// the properties compare logs by it without walking them.
-    entries: Blocks<(Entry, u64)>,
-    /// Which entries are on disk; none if all are, always.
-    pub(super) storage: Option<Box<Storage>>,
+    slots: Blocks<Slot>,
+    /// Which entries have reached the disk; none if every write is durable immediately.
+    pub(crate) storage: Option<Box<Storage>>,
+}
+
+#[derive(Clone, Copy, Debug, Hash)]
+struct Slot {
+    entry: Entry,
+    /// A fingerprint of the log up to this entry. Only the properties read it, to compare logs in one step.
+    chain: u64,
 }
 
 /// The last compacted entry; index 0 if there is none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Base {
-    /// Its index.
+    /// The paper's `lastIncludedIndex`.
     pub index: Index,
-    /// Its term.
+    /// The paper's `lastIncludedTerm`.
     pub term: Term,
-    /// The fingerprint of the log up to it.
+    /// The fingerprint of the log up to that entry.
     pub chain: u64,
 }
 
@@ -78,71 +67,14 @@ pub struct Conflict {
     pub first: Index,
 }
 
+/// Replication.
 impl Log {
-    /// The index of the last entry, 0 if there was none.
-    pub fn last_index(&self) -> Index {
-        self.base.index + self.entries.len() as Index
-    }
-
-    /// The last entry; index and term are 0 if there was none.
-    pub fn last(&self) -> Position {
-        let term = self.entries.last().map_or(self.base.term, |(entry, _)| entry.term);
-        Position { index: self.last_index(), term }
-    }
-
-    /// The last entry that is gone.
-    pub fn base(&self) -> Base {
-        self.base
-    }
-
-    /// The entries after [`Log::base`].
-    pub fn entries(&self) -> impl ExactSizeIterator<Item = &Entry> + DoubleEndedIterator {
-        self.entries.iter().map(|(entry, _)| entry)
-    }
-
-    /// The entry at an index; none if it is compacted or past the end.
-    pub fn entry(&self, index: Index) -> Option<&Entry> {
-        self.entries.get(self.slot(index)?).map(|(entry, _)| entry)
-    }
-
-    /// The term at an index; 0 at index 0, none before the base and past the end.
-    pub fn term(&self, index: Index) -> Option<Term> {
-        match self.slot(index) {
-            Some(slot) => self.entries.get(slot).map(|(entry, _)| entry.term),
-            None => (index == self.base.index).then_some(self.base.term),
-        }
-    }
-
-    /// The fingerprint of the log up to an index: equal if and only if the entries are. None before
-    /// the base and past the end.
-    pub fn chain(&self, index: Index) -> Option<u64> {
-        match self.slot(index) {
-            Some(slot) => self.entries.get(slot).map(|(_, chain)| *chain),
-            None => (index == self.base.index).then_some(self.base.chain),
-        }
-    }
-
-    /// The fingerprint of the whole log.
-    pub fn last_chain(&self) -> u64 {
-        self.entries.last().map_or(self.base.chain, |(_, chain)| *chain)
-    }
-
-    /// A limited number of entries from an index on.
-    pub fn from(
-        &self,
-        index: Index,
-        most: usize,
-    ) -> impl ExactSizeIterator<Item = &Entry> + DoubleEndedIterator {
-        let start = self.slot(index).unwrap_or(0);
-        self.entries.range(start..start.saturating_add(most)).map(|(entry, _)| entry)
-    }
-
-    /// Adds an entry at the end and gives its index.
+    /// Appends an entry, and returns its index.
     pub fn push(&mut self, entry: Entry) -> Index {
         let mut chain = Digest::EMPTY;
         chain.word(self.last_chain());
         entry.hash(&mut chain);
-        self.entries.push((entry, chain.finish()));
+        self.slots.push(Slot { entry, chain: chain.finish() });
         self.last_index()
     }
 
@@ -156,35 +88,28 @@ impl Log {
     pub fn conflict(&self, index: Index) -> Conflict {
         match self.term(index) {
             Some(term) => {
-                let first = self.entries.partition_point(|(entry, _)| entry.term < term);
-                Conflict { term: Some(term), first: self.base.index + first as Index + 1 }
+                let earlier = self.slots.partition_point(|slot| slot.entry.term < term);
+                Conflict { term: Some(term), first: self.base.index + earlier as Index + 1 }
             }
             None => Conflict { term: None, first: self.last_index() + 1 },
         }
     }
 
-    /// The last index of a term.
-    pub fn last_of(&self, term: Term) -> Option<Index> {
-        let end = self.entries.partition_point(|(entry, _)| entry.term <= term) as Index;
-        let end = self.base.index + end;
-        (end > 0 && self.term(end) == Some(term)).then_some(end)
-    }
-
-    /// Takes in a leader's entries that follow `prev`. What is there already stays; only a real
-    /// conflict removes anything, because the message may be an old one that arrives late, and
-    /// the entries past it may be committed. Gives the first entry that was removed, and how many
-    /// were.
+    /// Stores the leader's entries that follow index `prev` (Figure 2, AppendEntries, steps 3 and 4). If that
+    /// deletes entries, it returns the first of them and their number.
     pub fn merge(&mut self, prev: Index, entries: &[Entry]) -> Option<(Position, u64)> {
         let mut overwritten = None;
         for (index, entry) in (prev + 1..).zip(entries) {
             match self.term(index) {
-                // It is compacted, so it is committed and equal.
+                // A compacted entry is committed, so it equals the leader's.
                 _ if index <= self.base.index => {}
+                // The log has this entry. What follows must stay too: the message may be a delayed one, and
+                // later entries may be committed.
                 Some(term) if term == entry.term => {}
+                // The terms conflict, so this entry and all that follow it give way to the leader's.
                 Some(term) => {
-                    let count = self.last_index() + 1 - index;
+                    overwritten = Some((Position { index, term }, self.last_index() + 1 - index));
                     self.truncate(index);
-                    overwritten = Some((Position { index, term }, count));
                     self.push(*entry);
                 }
                 None => {
@@ -195,8 +120,8 @@ impl Log {
         overwritten
     }
 
-    /// [`Log::merge`] without the consistency check: it appends the entries that would lie past the end of this
-    /// log, whatever the log holds.
+    /// [`Log::merge`] without the safeguard `log_matching`: it keeps whatever the log holds, and appends the
+    /// entries that lie past its end.
     pub fn merge_unchecked(&mut self, prev: Index, entries: &[Entry]) {
         for (index, entry) in (prev + 1..).zip(entries) {
             if index > self.last_index() {
@@ -205,17 +130,100 @@ impl Log {
         }
     }
 
-    /// Drops everything up to an index; none if there is nothing there to drop.
-    pub fn compact(&mut self, index: Index) -> Option<Base> {
-        let (term, chain) = (self.term(index)?, self.chain(index)?);
-        let gone = self.slot(index)? + 1;
-        self.entries = self.entries.range(gone..usize::MAX).copied().collect();
-        self.set_base(Base { index, term, chain });
-        Some(self.base)
+    /// Deletes the entries from an index on.
+    pub(super) fn truncate(&mut self, from: Index) {
+        self.slots.truncate(self.offset(from).unwrap_or(0));
+        if let Some(storage) = &mut self.storage {
+            storage.file.truncate(from - 1);
+        }
+    }
+}
+
+/// Lookups.
+impl Log {
+    /// The index of the last entry, 0 if there was none.
+    pub fn last_index(&self) -> Index {
+        self.base.index + self.slots.len() as Index
     }
 
-    /// Puts a snapshot in place of everything up to its index. What follows is kept if the log has
-    /// the entry at that index, and dropped otherwise; says whether it was kept.
+    /// The last entry; index and term are 0 if there was none.
+    pub fn last(&self) -> Position {
+        let term = self.slots.last().map_or(self.base.term, |slot| slot.entry.term);
+        Position { index: self.last_index(), term }
+    }
+
+    /// The last index of a term.
+    pub fn last_of(&self, term: Term) -> Option<Index> {
+        let up_to_term = self.slots.partition_point(|slot| slot.entry.term <= term);
+        let last = self.base.index + up_to_term as Index;
+        (last > 0 && self.term(last) == Some(term)).then_some(last)
+    }
+
+    /// The entry at an index; none if it is compacted or past the end.
+    pub fn entry(&self, index: Index) -> Option<&Entry> {
+        self.slots.get(self.offset(index)?).map(|slot| &slot.entry)
+    }
+
+    /// The entries after [`Log::base`].
+    pub fn entries(&self) -> impl ExactSizeIterator<Item = &Entry> + DoubleEndedIterator {
+        self.slots.iter().map(|slot| &slot.entry)
+    }
+
+    /// At most `limit` entries from an index on.
+    pub fn from(
+        &self,
+        index: Index,
+        limit: usize,
+    ) -> impl ExactSizeIterator<Item = &Entry> + DoubleEndedIterator {
+        let start = self.offset(index).unwrap_or(0);
+        self.slots.range(start..start.saturating_add(limit)).map(|slot| &slot.entry)
+    }
+
+    /// The term at an index; 0 at index 0, none before the base and past the end.
+    pub fn term(&self, index: Index) -> Option<Term> {
+        match self.offset(index) {
+            Some(offset) => self.slots.get(offset).map(|slot| slot.entry.term),
+            None => (index == self.base.index).then_some(self.base.term),
+        }
+    }
+
+    /// The fingerprint of the log up to an index; none before the base and past the end.
+    pub fn chain(&self, index: Index) -> Option<u64> {
+        match self.offset(index) {
+            Some(offset) => self.slots.get(offset).map(|slot| slot.chain),
+            None => (index == self.base.index).then_some(self.base.chain),
+        }
+    }
+
+    /// The fingerprint of the whole log.
+    pub fn last_chain(&self) -> u64 {
+        self.slots.last().map_or(self.base.chain, |slot| slot.chain)
+    }
+
+    /// Where an index is in `slots`; none up to the base.
+    fn offset(&self, index: Index) -> Option<usize> {
+        usize::try_from(index.checked_sub(self.base.index + 1)?).ok()
+    }
+}
+
+/// Compaction (section 7).
+impl Log {
+    /// The last compacted entry.
+    pub fn base(&self) -> Base {
+        self.base
+    }
+
+    /// Discards the entries up to an index, and returns the new base; none if the log has no such entry.
+    pub fn compact(&mut self, index: Index) -> Option<Base> {
+        let base = Base { index, term: self.term(index)?, chain: self.chain(index)? };
+        let discarded = self.offset(index)? + 1;
+        self.slots = self.slots.range(discarded..usize::MAX).copied().collect();
+        self.set_base(base);
+        Some(base)
+    }
+
+    /// Makes the log begin after a leader's snapshot. Later entries are only kept if the log has the snapshot's
+    /// last entry; returns whether they were.
     pub fn install(&mut self, base: Base) -> bool {
         if self.term(base.index) == Some(base.term) && self.compact(base.index).is_some() {
             return true;
@@ -225,51 +233,12 @@ impl Log {
         false
     }
 
-    /// Shows the newest entries with their terms.
-    pub(super) fn show(&self, view: &mut NodeView) {
-        let first = (self.last_index() + 1).saturating_sub(32).max(self.base.index + 1);
-        let before = if first > 1 { "… " } else { "" };
-        view.field("log", format_args!("{before}{}", in_words(self.from(first, 32))));
-        if self.storage.is_some() {
-            view.field("synced up to", self.synced());
-        }
-        if self.stall().is_some() {
-            view.field("disk", "stalled");
-        }
-    }
-
     /// A snapshot is durable, so the entries that it replaces need no fsync.
     fn set_base(&mut self, base: Base) {
         self.base = base;
         if let Some(storage) = &mut self.storage {
             storage.file.supersede(base.index);
         }
-    }
-
-    /// Removes the entries from an index on.
-    pub(super) fn truncate(&mut self, from: Index) {
-        self.entries.truncate(self.slot(from).unwrap_or(0));
-        if let Some(storage) = &mut self.storage {
-            storage.file.truncate(from - 1);
-        }
-    }
-
-    /// The position of an index in the list; none up to the base. A log has fewer than 2³² entries, because a
-    /// run has fewer records.
-    fn slot(&self, index: Index) -> Option<usize> {
-        let slot = index.checked_sub(self.base.index + 1)?;
-        usize::try_from(slot).ok()
-    }
-}
-
-/// Entries with their terms: `x=1@2 y=2@2`.
-pub(super) fn in_words<'a>(entries: impl ExactSizeIterator<Item = &'a Entry>) -> String {
-    match entries.len() {
-        0 => "none".into(),
-        _ => join(
-            entries.map(|it| fmt::from_fn(|f| write!(f, "{}@{}", it.command.op, it.term))),
-            " ",
-        ),
     }
 }
 
@@ -278,13 +247,14 @@ mod tests {
     use super::super::machine::{Op, Session};
     use super::*;
     use kernel::history::Key;
+    use kernel::ids::NodeId;
 
     /// A log with entries of these terms.
     fn log(terms: &[Term]) -> Log {
         let mut log = Log::default();
-        terms.iter().for_each(|term| {
+        for term in terms {
             log.push(entry(*term));
-        });
+        }
         log
     }
 
@@ -302,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_overwritten_is_told() {
+    fn merge_reports_what_it_overwrites() {
         let mut log = log(&[1, 2, 2, 2]);
         let lost = log.merge(1, &entries(&[3]));
         assert_eq!(lost, Some((Position { index: 2, term: 2 }, 3)));
@@ -319,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_gone_is_what_everybody_has() {
+    fn compacted_entries_pass_the_consistency_check() {
         let mut log = log(&[1, 1, 2, 3, 3]);
         let chain = log.chain(3);
         assert_eq!(log.compact(3).map(|base| (base.index, base.term)), Some((3, 2)));

@@ -34,28 +34,26 @@ impl Planted for SagaChoreography {
             property: "ends",
             what: "The bus confirms the events of the last service without storing them.",
             scenario: ONE_SAGA,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Publish(event @ Event { step: 2, .. }) => {
                         cx.send(from, Message::Published(event))
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "progress",
             what: "The last service refuses every step.",
             scenario: "pattern saga-choreography\nuntil 20s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
-                if let (
-                    Node::Service(service),
-                    Message::Deliver(Event { step: 1, what: What::Done, .. }, ..),
-                ) = (&mut *node, message)
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                if let Node::Service(service) = node
+                    && let Message::Deliver(Event { step: 1, what: What::Done, .. }, ..) = message
                 {
-                    service.refuses = cx.me() == it.service(2);
+                    service.refuses = cx.me() == params.service(2);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

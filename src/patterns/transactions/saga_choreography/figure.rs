@@ -1,156 +1,199 @@
-//! The figure of a choreographed saga: what each service has done, the event that it has published, and the latest
-//! event on the bus.
+//! The figure of a choreographed saga. It shows one attempt: the bus with its latest event on top, below it a box for
+//! each service's step, and below these the compensations. Each box names the event that its service has published.
+//!
+//! The boxes and the caption are drawn by `shared::saga`. This file collects the facts for them.
 
+use super::service::{Effect, Job, Task};
 use super::{Event, Id, Message, Node, SagaChoreography, Timer, What};
 use crate::shared::saga::{Driver, Leg, Past, obstacle};
 use common::steps::{Picture, Recent, broken, idle, settled, stalled};
-use pattern::figure::{Figure, Hue, Illustrator, Step};
+use pattern::figure::{Chip, Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
-type All<'a> = Cluster<'a, SagaChoreography>;
+type Cluster<'a> = pattern::declare::Cluster<'a, SagaChoreography>;
 
 #[derive(Clone, Default)]
-pub(super) struct Sagas(Recent<Id, Trace>);
+pub(super) struct Sagas {
+    attempts: Recent<Id, Attempt>,
+}
 
-/// What is remembered of an attempt at a saga.
+/// What the figure remembers of an attempt, because no disk has it.
 #[derive(Clone, Default)]
-struct Trace {
+struct Attempt {
     past: Past,
-    /// Its latest event on the bus.
-    latest: Option<Event>,
+    latest_event: Option<Event>,
 }
 
 impl Illustrator<SagaChoreography> for Sagas {
-    fn observe(&mut self, it: &SagaChoreography, all: &All, step: &Step<SagaChoreography>) {
-        self.0.note_ends(all.now, &|_, trace| trace.past.ended.is_none());
-        match step.received().map(|it| *it.1) {
-            Some(Message::Publish(event)) => self.note(event.id, &|it| it.latest = Some(event)),
-            Some(Message::Progress(saga, steps)) => {
-                if let Some((_, trace)) = self.0.iter_mut().rfind(|it| it.0.saga == saga) {
-                    trace.past.see(step.node, steps, it.services.into());
-                }
-            }
-            _ => {}
+    fn observe(
+        &mut self,
+        params: &SagaChoreography,
+        cluster: &Cluster,
+        step: &Step<SagaChoreography>,
+    ) {
+        self.attempts.note_ends(cluster.now, &|_, attempt| attempt.past.ended.is_none());
+        if let Some((_, message)) = step.received() {
+            self.observe_message(params, step.node, message);
         }
-        let Some(Node::Service(service)) = all.node(step.node) else { return };
-        let (disk, bit) = (all.disk(step.node), 1 << (step.node.0 - it.clients));
-        let finished = service.last.0.filter(|_| matches!(step.expired(), Some(Timer::Work)));
-        if let Some(id) = finished.filter(|_| step.node == it.service(0)) {
-            let next = Id { attempt: id.attempt.saturating_add(1), ..id };
-            let is_retried = disk.effects.get(&next).is_some();
-            let ended = disk.sagas.get(&id.saga).and_then(|it| it.1);
-            self.note(id, &|it| it.past.ended = if is_retried { Some(false) } else { ended });
-            if is_retried {
-                self.begin(next, all.now);
-            }
+
+        let Some(Node::Service(service)) = cluster.node(step.node) else { return };
+        let has_finished_job = step.expired() == Some(Timer::Work);
+        if has_finished_job
+            && service.step == 0
+            && let Some(id) = service.last.0
+        {
+            self.observe_outcome(params, cluster, id);
         }
-        if let Some((id, undoes)) = service.work() {
-            if step.node == it.service(0) && disk.effects.get(&id).is_none() {
-                self.begin(id, all.now);
-            }
-            let is_duplicate = !undoes && it.idempotence && disk.effects.get(&id).is_some();
-            self.note(id, &|it| {
-                it.past.requested[usize::from(undoes)] |= bit;
-                it.past.ignored |= if is_duplicate { bit } else { 0 };
-            });
+        if let Some(job) = service.jobs.waiting() {
+            self.observe_job(params, cluster, service.step, job);
         }
     }
 
-    fn figure(&self, it: &SagaChoreography, all: &All) -> Figure {
+    fn figure(&self, params: &SagaChoreography, cluster: &Cluster) -> Figure {
         let first = Id { saga: 1, attempt: 1 };
-        let clients = (0..it.clients).map(|index| (NodeId(index), it.service(0)));
-        self.0.show(
-            "Steps and compensations of",
-            first,
-            all.subject(),
-            stalled(all, clients),
-            &|id, trace| trace.draw(it, all, id),
-        )
+        let routes = (0..params.clients).map(|client| (NodeId(client), params.service(0)));
+        let stall = stalled(cluster, routes);
+        let draw = |id, attempt: &Attempt| attempt.draw(params, cluster, id);
+        self.attempts.show("Steps and compensations of", first, cluster.subject(), stall, &draw)
     }
 }
 
 impl Sagas {
-    fn begin(&mut self, id: Id, now: Time) {
-        if self.0.get_mut(id).is_none() {
-            let past = Past { has_begun: true, requested: [1, 0], ..Past::default() };
-            self.0.begin(id, Trace { past, latest: None }, now);
+    /// Remembers what the bus has been sent, and what a client has seen.
+    fn observe_message(&mut self, params: &SagaChoreography, receiver: NodeId, message: &Message) {
+        if let Message::Publish(event) = *message
+            && let Some(attempt) = self.attempts.get_mut(event.id)
+        {
+            attempt.latest_event = Some(event);
+        } else if let Message::Progress(saga, steps) = *message
+            && let Some((_, latest)) = self.attempts.iter_mut().rfind(|(id, _)| id.saga == saga)
+        {
+            latest.past.see(receiver, steps, params.services.into());
         }
     }
 
-    fn note(&mut self, id: Id, change: &dyn Fn(&mut Trace)) {
-        self.0.get_mut(id).into_iter().for_each(change);
+    /// The first service has finished a job. That may have ended the saga, or cancelled this attempt for another.
+    fn observe_outcome(&mut self, params: &SagaChoreography, cluster: &Cluster, id: Id) {
+        let disk = cluster.disk(params.service(0));
+        let is_retried = disk.effects.get(&id.next_attempt()).is_some();
+        if let Some(attempt) = self.attempts.get_mut(id) {
+            let outcome = disk.sagas.get(&id.saga).and_then(|saga| saga.outcome);
+            attempt.past.ended = if is_retried { Some(false) } else { outcome };
+        }
+        if is_retried {
+            self.begin(id.next_attempt(), cluster.now);
+        }
+    }
+
+    /// A running job shows that its step or compensation was requested.
+    fn observe_job(&mut self, params: &SagaChoreography, cluster: &Cluster, step: u16, job: &Job) {
+        let is_compensation = match job.task {
+            Task::Execute => false,
+            Task::Compensate => true,
+            Task::Track(_) => return,
+        };
+        let is_known = cluster.disk(params.service(step)).effects.get(&job.id).is_some();
+        if step == 0 && !is_known {
+            self.begin(job.id, cluster.now);
+        }
+
+        let Some(Attempt { past, .. }) = self.attempts.get_mut(job.id) else { return };
+        past.requested[usize::from(is_compensation)] |= 1 << step;
+        if is_known && !is_compensation && params.idempotence {
+            past.ignored |= 1 << step;
+        }
+    }
+
+    fn begin(&mut self, id: Id, now: Time) {
+        if self.attempts.get_mut(id).is_none() {
+            // So far the first step is requested, and no compensation.
+            let past = Past { has_begun: true, requested: [1, 0], ..Past::default() };
+            self.attempts.begin(id, Attempt { past, latest_event: None }, now);
+        }
     }
 }
 
-impl Trace {
-    fn draw(&self, it: &SagaChoreography, all: &All, id: Id) -> Picture {
-        let legs = collect((0..it.services).map(|index| leg(it, all, id, index)));
-        let listeners = |event| (0..it.services).filter(move |step| it.listens(*step, event));
-        let (state, detail) = match self.latest {
-            Some(event) => {
-                let name =
-                    it.model.all_services()[usize::from(event.step)].events[event.what as usize];
-                let readers = join(listeners(event).map(|step| all.name(it.service(step))), ", ");
-                let detail = if readers.is_empty() {
-                    "no subscriber".into()
-                } else {
-                    format!("subscribers: {readers}")
-                };
-                let hue = if event.what == What::Done { Hue::Leading } else { Hue::Trying };
-                (settled(&format!("latest event: {name}|{name}"), hue), detail)
-            }
+impl Attempt {
+    fn draw(&self, params: &SagaChoreography, cluster: &Cluster, id: Id) -> Picture {
+        let legs = collect((0..params.services).map(|step| leg(params, cluster, id, step)));
+        let (state, detail) = match self.latest_event {
+            Some(event) => event_on_bus(params, cluster, event),
             None => (idle("no event yet"), String::new()),
         };
-        let next = match legs.iter().any(|leg| leg.has_failed) {
-            true => legs.iter().rfind(|leg| leg.is_visible()),
-            false => legs.iter().find(|leg| !leg.is_visible()).or(legs.first()),
-        };
-        let publishing = legs.iter().filter(|leg| !all.disk(leg.node).outbox.is_empty());
-        let obstacle = publishing.chain(next).find_map(|leg| obstacle(all, it.bus(), leg.node));
-        let driver =
-            Driver { node: it.bus(), title: all.name(it.bus()).into(), state, detail, obstacle };
-        let viewer = self.past.seen.map_or("", |(client, _)| all.name(client));
-        let mut picture = self.past.draw(&id.to_string(), &legs, &driver, viewer);
-        if id.attempt > it.tries && picture.steps.remark.hue != Hue::Violation {
-            let remark = format!("Event cycle: attempt {} and no limit", id.attempt);
-            picture.steps.remark = broken(&remark);
-            picture.sentence = format!(
-                "Every cancellation of S{} starts another attempt, without a limit",
-                id.saga
-            );
+        let obstacle = why_stalled(params, cluster, &legs);
+        let title = cluster.name(params.bus()).into();
+        let bus = Driver { node: params.bus(), title, state, detail, obstacle };
+        let viewer = self.past.seen.map_or("", |(client, _)| cluster.name(client));
+        let mut picture = self.past.draw(&id.to_string(), &legs, &bus, viewer);
+
+        // Endless retries are the caption, unless this attempt has its own violation.
+        let Id { saga, attempt } = id;
+        if attempt > params.tries && picture.steps.remark.hue != Hue::Violation {
+            picture.steps.remark = broken(&format!("Event cycle: attempt {attempt} and no limit"));
+            picture.sentence =
+                format!("Every cancellation of S{saga} starts another attempt, without a limit");
         }
         picture
     }
 }
 
-fn leg(it: &SagaChoreography, all: &All, id: Id, step: u16) -> Leg {
-    let (node, service) = (it.service(step), &it.model.all_services()[usize::from(step)]);
-    let effect = |step| all.disk(it.service(step)).effects.get(&id).copied().unwrap_or_default();
-    let own = effect(step);
-    let work = match all.node(node) {
-        Some(Node::Service(service)) => service.work(),
+/// The chip with an event's name, and the line below it that lists the subscribers.
+fn event_on_bus(params: &SagaChoreography, cluster: &Cluster, event: Event) -> (Chip, String) {
+    let name = params.words(event.step).events[event.what as usize];
+    let hue = if event.what == What::Done { Hue::Leading } else { Hue::Trying };
+    let names =
+        join(params.subscribers(event).map(|step| cluster.name(params.service(step))), ", ");
+    let detail =
+        if names.is_empty() { "no subscriber".into() } else { format!("subscribers: {names}") };
+    (settled(&format!("latest event: {name}|{name}"), hue), detail)
+}
+
+/// A saga stalls if the bus cannot talk to a service that has events to publish, or to the one that acts next.
+fn why_stalled(params: &SagaChoreography, cluster: &Cluster, legs: &[Leg]) -> Option<String> {
+    let acts_next = if legs.iter().any(|leg| leg.has_failed) {
+        legs.iter().rfind(|leg| leg.is_visible())
+    } else {
+        // After the last step, the first service has to end the saga.
+        legs.iter().find(|leg| !leg.is_visible()).or(legs.first())
+    };
+    let publishing = legs.iter().filter(|leg| !cluster.disk(leg.node).outbox.is_empty());
+    publishing.chain(acts_next).find_map(|leg| obstacle(cluster, params.bus(), leg.node))
+}
+
+/// The facts for one service's two boxes. Each array has those of the step, then those of its compensation.
+fn leg(params: &SagaChoreography, cluster: &Cluster, id: Id, step: u16) -> Leg {
+    let node = params.service(step);
+    let words = params.words(step);
+    let effect_at = |step| cluster.disk(params.service(step)).effects.get(&id).copied();
+    let Effect { done, undone, refused } = effect_at(step).unwrap_or_default();
+    let has_saga_failed = (0..params.services).filter_map(effect_at).any(|effect| effect.refused);
+
+    let running = match cluster.node(node) {
+        Some(Node::Service(service)) => service.jobs.waiting(),
         _ => None,
     };
-    let event = |what: What, has_happened: bool| match all.disk(node).outbox.contains(&Event {
-        id,
-        step,
-        what,
-    }) {
-        true => "event in outbox|in outbox".into(),
-        false if has_happened => service.events[what as usize].into(),
-        false => String::new(),
+    let is_running = |task| running.is_some_and(|job| job.id == id && job.task == task);
+    let event_label = |what: What, has_happened: bool| {
+        if cluster.disk(node).outbox.contains(&Event { id, step, what }) {
+            "event in outbox|in outbox".into()
+        } else if has_happened {
+            words.events[what as usize].into()
+        } else {
+            String::new()
+        }
     };
-    let result = if own.refused { What::Refused } else { What::Done };
-    let has_failed = (0..it.services).any(|step| effect(step).refused);
+    let step_label =
+        if refused { event_label(What::Refused, true) } else { event_label(What::Done, done > 0) };
+
     Leg {
         node,
-        name: service.name,
-        titles: service.titles,
-        times: [own.done, own.undone],
-        has_failed: own.refused,
-        is_running: [work == Some((id, false)), work == Some((id, true))],
-        details: [event(result, own.refused || own.done > 0), event(What::Undone, own.undone > 0)],
+        name: words.name,
+        titles: words.titles,
+        times: [done, undone],
+        has_failed: refused,
+        is_running: [is_running(Task::Execute), is_running(Task::Compensate)],
+        details: [step_label, event_label(What::Undone, undone > 0)],
         is_compensatable: true,
-        mistake: (own.undone > 0 && !has_failed).then_some("in the wrong saga|wrong saga|wrong"),
+        mistake: (undone > 0 && !has_saga_failed).then_some("in the wrong saga|wrong saga|wrong"),
     }
 }

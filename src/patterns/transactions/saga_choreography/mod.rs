@@ -1,45 +1,20 @@
-//! Saga, choreographed: a long transaction as a row of short ones, in which each service listens to the events
-//! of the others. Nobody leads.
-//!
-//! After H. Garcia-Molina and K. Salem, *Sagas* (1987), and C. Richardson, *Microservices Patterns* (2018),
-//! section 4.2.1.
-//!
-//! # How it works
-//!
-//! A client asks the first `service`. It takes its step, and publishes an event. The second service listens
-//! to this event, takes its own step, publishes its event, and so on. The first one also listens to all
-//! others: when it has heard that each step was taken, the saga is complete.
-//!
-//! If a service refuses, it publishes that instead. Each service listens to the one after it: when that has
-//! refused or undone its step, it undoes its own step, and publishes that. So the steps are undone in reverse
-//! order, until the first service cancels the saga.
-//!
-//! The event `bus` is a broker with a topic for each service ([`common::broker`]). It delivers events
-//! at least once, and those of different services in any order. So each event has a **correlation id**,
-//! which says what saga it belongs to, and services recognise what they have done.
-//!
-//! `doc.md` says where this differs from its sources.
+//! The choreographed saga, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-mod bus;
-mod client;
 mod figure;
-mod model;
 mod properties;
-mod service;
+mod protocol;
 mod testimony;
+mod view;
 
-use client::Client;
-use common::broker::{Subscription, Topic};
-use common::client::Workload;
-use common::context::Context;
-use kernel::vec_map::VecMap;
-use model::Model;
-use pattern::clients::{Evidence, Testimony};
+pub use protocol::{Disk, Event, Id, Kind, Message, Node, Timer, What};
+
 use pattern::prelude::*;
-use properties::PROPERTIES;
-use service::{Effect, Service};
+use properties::Audit;
+use protocol::{bus, client, service};
+
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, SagaChoreography>;
 
 params! {
     /// The parameters.
@@ -83,94 +58,11 @@ params! {
     }
 }
 
-/// The correlation id of an event: the saga, and the number of its attempt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Id {
-    saga: u32,
-    attempt: u16,
-}
-
-/// `S7`, or `S7/2` for the second attempt.
-impl std::fmt::Display for Id {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self.attempt {
-            1 => write!(f, "S{}", self.saga),
-            attempt => write!(f, "S{}/{attempt}", self.saga),
-        }
-    }
-}
-
-/// What a service has done in a saga.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum What {
-    /// It has taken its step.
-    Done,
-    /// It has refused.
-    Refused,
-    /// It has undone its step.
-    Undone,
-}
-
-/// An event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Event {
-    id: Id,
-    /// The service that publishes it, by the number of its step, from 0.
-    step: u16,
-    what: What,
-}
-
-/// A message.
-#[derive(Clone, Copy, Debug, Hash)]
-pub enum Message {
-    Begin(u32),
-    Ended { saga: u32, completed: bool },
-    Publish(Event),
-    Published(Event),
-    Deliver(Event, Subscription, u32),
-    Ack(Subscription, u32),
-    Look(u32),
-    Progress(u32, u8),
-}
-
-kinds! {
-    /// The kinds of message.
-    pub enum Kind of Message {
-        /// A client requests a saga from the first service, and retries until it has ended.
-        Message::Begin(_) => Begin, Square, Quiet;
-        /// The first service has received the events of all steps.
-        Message::Ended { completed: true, .. } => SagaComplete, HollowSquare, Good;
-        /// The first service has compensated its step, which ends the saga.
-        Message::Ended { completed: false, .. } => SagaCancelled, HollowSquare, Bad;
-        /// A service has committed its step. The bus delivers the event to its subscribers.
-        Message::Publish(Event { what: What::Done, .. })
-        | Message::Deliver(Event { what: What::Done, .. }, ..) => Done = "StepDone", Dart, Good;
-        /// A service has rejected its step, so the earlier steps must be compensated.
-        Message::Publish(Event { what: What::Refused, .. })
-        | Message::Deliver(Event { what: What::Refused, .. }, ..) => Refused = "StepRefused", Dart, Bad;
-        /// A service has compensated its step, which triggers the compensation of the previous one.
-        Message::Publish(_) | Message::Deliver(..) => Undone = "StepUndone", Diamond, Bad;
-        /// The bus has stored an event.
-        Message::Published(_) => Published, Ring, Quiet;
-        /// A service has handled an event, so the bus need not redeliver it.
-        Message::Ack(..) => Ack, Dot, Quiet;
-        /// A client reads the progress of its saga.
-        Message::Look(_) => Look, Wedge, Quiet;
-        /// The first service reports the steps that it knows of.
-        Message::Progress(..) => Progress, HollowSquare, Quiet;
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// A service has not acknowledged an event.
-        Redelivery(Subscription) = "redelivery timeout";
-        /// A service finishes handling an event.
-        Work = "work", ring;
-        /// The bus has not confirmed an event, or a client’s saga has not ended.
-        Answer = "answer timeout";
-        /// A client's next saga is due.
-        Workload = "next saga";
+choices! {
+    /// The subject of the sagas.
+    pub enum Model {
+        Trip = "trip";
+        Order = "order";
     }
 }
 
@@ -183,7 +75,7 @@ metrics! {
     }
 }
 
-/// What all services have in common. The first one is a role of its own, because clients ask it.
+/// What all services have in common. The first one has its own role, because clients send it their requests.
 const SERVICES: Role =
     Role { name: "service", prefix: "s", tier: 1, diagram: service::State::DIAGRAM, ..Role::NODE };
 
@@ -257,101 +149,29 @@ at 1s input s1 refuse",
     ..Info::EMPTY
 };
 
-/// What a running node keeps in memory.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// A client.
-    Client(Client),
-    /// A service.
-    Service(Service),
-    /// The event bus.
-    Bus(bus::State),
-}
-
-/// What survives a crash.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// Client: how many sagas it has asked for.
-    serial: u32,
-    /// Service: what it has done in each saga.
-    effects: VecMap<Id, Effect>,
-    /// Service: the events that the bus has not confirmed.
-    outbox: Vec<Event>,
-    /// First service: the sagas, each with its client, and whether it is completed, once it has ended.
-    sagas: VecMap<u32, (NodeId, Option<bool>)>,
-    /// First service: which steps it has heard of, as bits.
-    heard: VecMap<Id, u8>,
-    /// Event bus: a partition for the events of each service, and a group for each service that listens.
-    topic: Topic<Event>,
-}
-
-impl SagaChoreography {
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.every }
-    }
-
-    /// The service of a step, counted from 0.
-    fn service(&self, step: u16) -> NodeId {
-        NodeId(self.clients + step)
-    }
-
-    fn bus(&self) -> NodeId {
-        self.service(self.services)
-    }
-
-    /// Whether the service of a step listens to an event.
-    fn listens(&self, step: u16, event: Event) -> bool {
-        match event.what {
-            What::Done => event.step + 1 == step || (step == 0 && event.step > 0),
-            What::Refused | What::Undone if self.chain => event.step == step + 1,
-            What::Refused => step == 0 && event.step > 0,
-            What::Undone => false,
-        }
-    }
-
-    /// Steps that are given as bits, by their services.
-    fn steps(&self, steps: u8) -> String {
-        let taken =
-            self.model.all_services().iter().enumerate().filter(|it| steps >> it.0 & 1 == 1);
-        if steps == 0 { "nothing".into() } else { join(taken.map(|it| it.1.name), ", ") }
-    }
-
-    /// What an event is called.
-    fn event(&self, event: Event) -> String {
-        let service = &self.model.all_services()[usize::from(event.step)];
-        format!("{} {}", event.id, service.events[event.what as usize])
-    }
-
-    /// The events that wait for a service, or were delivered.
-    fn view_bus(&self, topic: &Topic<Event>, view: &mut NodeView) {
-        let queue = topic.view("events", |event| (String::new(), self.event(*event)));
-        common::fact!(view, "{} unacked", queue.length);
-        view.list("events", queue.cells.iter().map(|cell| &cell.full));
-    }
-}
-
 common::entry!(SagaChoreography);
 
 impl Pattern for SagaChoreography {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<SagaChoreography>] = SagaChoreography::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<SagaChoreography>] = SagaChoreography::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<SagaChoreography>] = PROPERTIES;
-    const SCOPES: &'static [Scope<SagaChoreography>] = SagaChoreography::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<SagaChoreography>> = Illustration::by::<figure::Sagas>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::PROPERTIES,
+        input: Input,
+        figure: figure::Sagas,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
 
     fn validate(&self) -> Result<(), String> {
-        let (step, services) = (self.failing_step, self.services);
-        let error = || format!("failing_step={step} does not exist: a saga has {services} steps");
-        if step > services { Err(error()) } else { Ok(()) }
+        let SagaChoreography { failing_step: step, services, .. } = *self;
+        if step > services {
+            return Err(format!("failing_step={step} does not exist: a saga has {services} steps"));
+        }
+        Ok(())
     }
 
     fn topology(&self) -> Vec<u16> {
@@ -360,58 +180,7 @@ impl Pattern for SagaChoreography {
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
         let step = node.0.checked_sub(self.clients).filter(|step| *step < self.services)?;
-        Some(self.model.all_services()[usize::from(step)].name)
-    }
-
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<SagaChoreography>) -> Node {
-        match cx.role() {
-            CLIENT => {
-                self.workload().start(cx);
-                Node::Client(Client::default())
-            }
-            FIRST | SERVICE => Node::Service(Service::boot(&mut Context::new(self, disk, cx))),
-            _ => {
-                disk.topic.boot(self.services, self.services);
-                Node::Bus(bus::deliver(&mut Context::new(self, disk, cx)))
-            }
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<SagaChoreography>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Client(client) => client.on_message(ctx, message),
-            Node::Service(service) => service.on_message(ctx, from, message),
-            Node::Bus(state) => *state = bus::on_message(ctx, from, message),
-        }
-    }
-
-    fn on_timer(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        timer: Timer,
-        cx: &mut Cx<SagaChoreography>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Client(client), Timer::Workload) => client.on_workload(ctx),
-            (Node::Client(client), _) => client.ask(ctx),
-            (Node::Service(service), Timer::Work) => service.finish(ctx),
-            (Node::Service(_), _) => service::publish(ctx),
-            (Node::Bus(state), Timer::Redelivery(of)) => {
-                ctx.disk.topic.expire(of, None);
-                *state = bus::deliver(ctx);
-            }
-            (Node::Bus(_), _) => ctx.cx.bug("a timer of another role expired"),
-        }
+        Some(self.words(step).name)
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
@@ -424,80 +193,19 @@ impl Pattern for SagaChoreography {
             Input::Refuse => InputKind::MOMENTARY_FAULT,
         }
     }
+}
 
-    fn on_input(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        input: &Input,
-        cx: &mut Cx<SagaChoreography>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, input) {
-            (Node::Client(client), Input::Begin) => client.add(ctx),
-            (Node::Client(_), Input::Look) => client::look(ctx),
-            (Node::Service(service), Input::Refuse) => service.refuses = true,
-            (_, Input::Begin | Input::Look) => ctx.cx.note("only clients ask for sagas"),
-            (_, Input::Refuse) => ctx.cx.note("only services take steps"),
-        }
+/// Nodes are numbered in the order of the topology. Steps are counted from 0.
+impl SagaChoreography {
+    fn service(&self, step: u16) -> NodeId {
+        NodeId(self.clients + step)
     }
 
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<SagaChoreography>, id: NodeId) {
-        audit.observe(self, cluster, id);
+    fn step_of(&self, service: NodeId) -> u16 {
+        service.0 - self.clients
     }
 
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Client(client) => client.state() as u8,
-            Node::Service(service) => service.state() as u8,
-            Node::Bus(state) => *state as u8,
-        }
-    }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Client(client) => {
-                client.show(&mut view);
-                common::fact!(view, if view.badges.is_empty(), disk.serial => "saga");
-                view.field("sagas begun", disk.serial);
-            }
-            Node::Service(service) => service.show(self, disk, &mut view),
-            Node::Bus(_) => self.view_bus(&disk.topic, &mut view),
-        }
-        common::facts::or(view, "no saga yet")
-    }
-
-    /// A disk does not know its role, so the part that was used is shown.
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if !disk.topic.progress().is_empty() {
-            self.view_bus(&disk.topic, &mut view);
-        }
-        view.list("sagas", disk.effects.iter().map(|(id, _)| id));
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        match message {
-            Message::Begin(saga) | Message::Ended { saga, .. } | Message::Look(saga) => {
-                MessageView::labelled(format_args!("S{saga}"))
-            }
-            Message::Progress(saga, steps) => {
-                MessageView::labelled(format_args!("S{saga}: {}", self.steps(*steps)))
-            }
-            Message::Publish(event) | Message::Published(event) | Message::Deliver(event, ..) => {
-                MessageView::labelled(self.event(*event))
-            }
-            Message::Ack(of, offset) => MessageView::labelled(format_args!(
-                "{} of {}",
-                offset + 1,
-                self.name(self.service(of.partition))
-            )),
-        }
+    fn bus(&self) -> NodeId {
+        self.service(self.services)
     }
 }

@@ -1,14 +1,16 @@
-//! The properties of a choreographed saga. They are those of every saga, and nobody has to lead for them.
+//! What a choreographed saga guarantees, and that it has no isolation.
 
-use super::{Id, Kind, Node, SagaChoreography, service::Effect};
-use kernel::ids::RecordId;
+use super::{Id, Kind, Node, SagaChoreography};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, SagaChoreography>;
 
+/// The allowance for the messages between one step and the next.
+const HANDOVER: Duration = ms(50);
+
 properties! {
-    pub const PROPERTIES: [Property<SagaChoreography>];
+    pub(super) const PROPERTIES: [Property<SagaChoreography>];
 
     /// Atomicity: a finished saga is in effect at all of its steps or at none
     "all-or-nothing" from "Garcia-Molina and Salem 1987, section 2": always(all_or_nothing)
@@ -17,167 +19,185 @@ properties! {
 
     /// Exactly once: no step is executed or compensated twice
     "exactly-once" from "Richardson 2018, 4.2.1; Helland 2007": always(exactly_once)
-        .subject("no step has committed", |_, _, all, _| all.received(Kind::Done));
+        .subject("no step has committed", |_, _, cluster, _| cluster.received(Kind::Done));
 
     /// Termination: every saga ends
-    "ends" from "Garcia-Molina and Salem 1987, section 5": each(open, awaited, within, backlog)
-        .assumes(repetitions_are_rare);
+    "ends" from "Garcia-Molina and Salem 1987, section 5": each(open_sagas, awaited, time_to_end, backlog)
+        .assumes(retries_are_rare);
 
     /// Isolation: no client sees a saga half done
     "isolation" from "Garcia-Molina and Salem 1987, section 1; Richardson 2018, 4.3":
         always(isolation)
-        .subject("no client has read a saga", |_, _, all, _| all.received(Kind::Progress)),
+        .subject("no client has read a saga", |_, _, cluster, _| cluster.received(Kind::Progress)),
         limitation "each step is visible as soon as it commits, although it may be compensated later";
 
     /// Sagas keep completing, unless services reject them
     "progress" from "Garcia-Molina and Salem 1987, section 2":
-        eventually(|_, audit: &Audit, _| audit.cancelled, awaited_success, sagas, further_sagas)
-        .only_if("only with its own workload, and without a failing step", |it| {
-            it.every > Duration::ZERO && it.failing_step == 0
+        eventually(|_, audit: &Audit, _| audit.cancelled, awaited_success, time_to_succeed, twice_the_backlog)
+        .only_if("only with its own workload, and without a failing step", |params| {
+            params.every > Duration::ZERO && params.failing_step == 0
         })
-        .subject("no saga has completed", |_, _, all, _| all.received(Kind::SagaComplete))
-        .assumes(repetitions_are_rare);
+        .subject("no saga has completed", |_, _, cluster, _| cluster.received(Kind::SagaComplete))
+        .assumes(retries_are_rare);
 }
 
-/// What the checks remember of the run. A lost disk takes none of it away.
+/// What the checks remember of the run, even if a disk is lost.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// The sagas that have begun and have not ended.
     open: VecMap<u32, ()>,
-    /// The others, each with its attempt that was completed, if one was.
-    ended: VecMap<u32, (Option<Id>, RecordId)>,
-    /// The last saga that has ended, if it was cancelled without a reason.
+    ended: VecMap<u32, End>,
+    /// The saga that has ended last, if it was cancelled and no random rejection excuses that.
     cancelled: Option<u32>,
 }
 
+#[derive(Clone, Debug, Hash)]
+struct End {
+    /// The attempt that has completed, or `None` if the saga was cancelled.
+    completed: Option<Id>,
+    record: RecordId,
+}
+
 impl Audit {
-    pub(super) fn observe(&mut self, it: &SagaChoreography, all: &Cluster, id: NodeId) {
-        let Some(attempt) = last(all, id).filter(|_| id == it.service(0)) else { return };
-        let saga = attempt.saga;
-        match all.disk(id).sagas.get(&saga).and_then(|(_, ended)| *ended) {
-            _ if self.ended.get(&saga).is_some() => {}
-            None => drop(self.open.insert(saga, ())),
-            Some(completed) => {
-                self.open.remove(&saga);
-                self.ended.insert(saga, (completed.then_some(attempt), all.record));
-                let refuses = |id| {
-                    all.disk(id).effects.iter().rev().any(|(of, it)| of.saga == saga && it.refused)
-                };
-                let is_refused = || it.refusals.0 > 0 && services(it).any(refuses);
-                self.cancelled = (!completed && !is_refused()).then_some(saga);
-            }
+    /// Sagas begin and end in jobs of the first service.
+    pub(super) fn observe(&mut self, params: &SagaChoreography, cluster: &Cluster, id: NodeId) {
+        let Some(attempt @ Id { saga, .. }) = just_handled(cluster, id) else { return };
+        if id != params.service(0) || self.ended.get(&saga).is_some() {
+            return;
         }
+        let Some(completed) = cluster.disk(id).sagas.get(&saga).and_then(|saga| saga.outcome)
+        else {
+            self.open.insert(saga, ());
+            return;
+        };
+        self.open.remove(&saga);
+        let end = End { completed: completed.then_some(attempt), record: cluster.record };
+        self.ended.insert(saga, end);
+
+        let mut effects = services(params).flat_map(|id| cluster.disk(id).effects.iter().rev());
+        let is_expected = completed
+            || (params.refusals.0 > 0 && effects.any(|(id, own)| id.saga == saga && own.refused));
+        self.cancelled = if is_expected { None } else { Some(saga) };
     }
 }
 
-/// The saga of a service's last event.
-fn last(all: &Cluster, id: NodeId) -> Option<Id> {
-    let Node::Service(service) = all.node(id)? else { return None };
+/// The attempt for which a service has just finished a job.
+fn just_handled(cluster: &Cluster, id: NodeId) -> Option<Id> {
+    let Node::Service(service) = cluster.node(id)? else { return None };
     service.last.0
 }
 
-fn services(it: &SagaChoreography) -> impl Iterator<Item = NodeId> {
-    (0..it.services).map(|step| it.service(step))
+fn services(params: &SagaChoreography) -> impl Iterator<Item = NodeId> {
+    (0..params.services).map(|step| params.service(step))
 }
 
-/// After an event of a service, for its saga. When a service is down without any saga on its disk, for all.
-fn all_or_nothing(it: &SagaChoreography, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
-    if all.node(id).is_none() && all.disk(id).effects.is_empty() {
-        let mut completed = audit.ended.iter().filter_map(|(_, (attempt, _))| *attempt);
-        return completed.try_for_each(|attempt| is_whole(it, audit, all, attempt));
+fn all_or_nothing(
+    params: &SagaChoreography,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
+    let check = |attempt| is_atomic(params, audit, cluster, attempt);
+    // A node that is down with an empty disk may have lost its step of any completed saga.
+    if cluster.node(id).is_none() && cluster.disk(id).effects.is_empty() {
+        return audit.ended.iter().filter_map(|(_, end)| end.completed).try_for_each(check);
     }
-    last(all, id).map_or(Ok(()), |attempt| is_whole(it, audit, all, attempt))
+    just_handled(cluster, id).map_or(Ok(()), check)
 }
 
-/// If its saga has ended, an attempt stands at all services if it was completed, and otherwise at none.
-fn is_whole(it: &SagaChoreography, audit: &Audit, all: &Cluster, attempt: Id) -> Verdict {
-    let Some((completed, record)) = audit.ended.get(&attempt.saga) else { return Ok(()) };
-    let is_completed = *completed == Some(attempt);
-    let stands = |id| all.disk(id).effects.get(&attempt).is_some_and(|it| it.stands());
-    let mut wrong = services(it).filter(|id| stands(*id) != is_completed).peekable();
-    if wrong.peek().is_none() {
+/// Once its saga has ended, the completed attempt is in effect at all services, and any other attempt at none.
+fn is_atomic(params: &SagaChoreography, audit: &Audit, cluster: &Cluster, attempt: Id) -> Verdict {
+    let Some(end) = audit.ended.get(&attempt.saga) else { return Ok(()) };
+    let is_completed = end.completed == Some(attempt);
+    let is_visible =
+        |id| cluster.disk(id).effects.get(&attempt).is_some_and(|own| own.is_visible());
+    let wrong = collect(services(params).filter(|id| is_visible(*id) != is_completed));
+    if wrong.is_empty() {
         return Ok(());
     }
-    let nodes = join(wrong.map(|id| all.name(id)), " and ");
-    let reason = match is_completed {
-        true => format!("{attempt} is complete, but has no effect at {nodes}"),
-        false => format!("{attempt} is cancelled, but is still in effect at {nodes}"),
+
+    let nodes = join(wrong.iter().map(|id| cluster.name(*id)), " and ");
+    let reason = if is_completed {
+        format!("{attempt} is complete, but has no effect at {nodes}")
+    } else {
+        format!("{attempt} is cancelled, but is still in effect at {nodes}")
     };
-    let earlier = Some(*record).filter(|record| *record != all.record);
-    all.violation_since(reason, earlier)
+    cluster.violation_since(reason, (end.record != cluster.record).then_some(end.record))
 }
 
-fn exactly_once(_: &SagaChoreography, _: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
-    let twice = last(all, id).and_then(|saga| {
-        let Effect { done, undone, .. } = *all.disk(id).effects.get(&saga)?;
-        let what = if done > 1 { "executed" } else { "compensated" };
-        (done > 1 || undone > 1).then_some((saga, what))
-    });
-    all.violation_if(twice, |(saga, what)| {
-        format!("{} has {what} its step of {saga} twice", all.name(id))
+fn exactly_once(_: &SagaChoreography, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(attempt) = just_handled(cluster, id) else { return Ok(()) };
+    let verb = match cluster.disk(id).effects.get(&attempt) {
+        Some(effect) if effect.done > 1 => "executed",
+        Some(effect) if effect.undone > 1 => "compensated",
+        _ => return Ok(()),
+    };
+    cluster.violation(format!("{} has {verb} its step of {attempt} twice", cluster.name(id)))
+}
+
+fn isolation(params: &SagaChoreography, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(Node::Client(client)) = cluster.node(id) else { return Ok(()) };
+    let is_partial = |steps: u8| steps != 0 && steps.count_ones() < u32::from(params.services);
+    cluster.violation_if(client.seen.0.filter(|(_, steps)| is_partial(*steps)), |(saga, steps)| {
+        let done = params.step_names(steps);
+        format!("dirty read: {} sees S{saga} half done (done: {done})", cluster.name(id))
     })
 }
 
-/// After an event of a client: it has seen all steps or none.
-fn isolation(it: &SagaChoreography, _: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
-    let Some(Node::Client(client)) = all.node(id) else { return Ok(()) };
-    let half = |steps: u8| steps != 0 && steps.count_ones() < u32::from(it.services);
-    all.violation_if(client.seen.0.filter(|(_, steps)| half(*steps)), |(saga, steps)| {
-        format!("dirty read: {} sees S{saga} half done (done: {})", all.name(id), it.steps(steps))
-    })
-}
-
-/// The sagas that clients wait for, and those that have not ended, whether somebody waits or not.
-fn open(it: &SagaChoreography, audit: &Audit, all: &Cluster) -> Vec<(NodeId, u32)> {
-    let awaited = (0..it.clients).map(NodeId).filter_map(|id| {
-        let Node::Client(client) = all.node(id)? else { return None };
-        Some((id, client.sagas.waiting()?.0))
+/// Each unfinished saga with a node that waits for it: its client, and the first service.
+fn open_sagas(params: &SagaChoreography, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
+    let at_clients = (0..params.clients).map(NodeId).filter_map(|id| {
+        let Node::Client(client) = cluster.node(id)? else { return None };
+        client.sagas.waiting().map(|(saga, _)| (id, *saga))
     });
-    collect(awaited.chain(audit.open.iter().map(|(saga, ())| (it.service(0), *saga))))
+    collect(at_clients.chain(audit.open.iter().map(|(saga, ())| (params.service(0), *saga))))
 }
 
-fn awaited(_: &SagaChoreography, all: &Cluster, (id, saga): (NodeId, u32)) -> String {
-    format!("{} waits for the end of S{saga}", all.name(id))
+fn awaited(_: &SagaChoreography, cluster: &Cluster, (id, saga): (NodeId, u32)) -> String {
+    format!("{} waits for the end of S{saga}", cluster.name(id))
 }
 
-/// Time for all steps and all compensations of each attempt, and for some events that have to be repeated.
-fn within(it: &SagaChoreography) -> Duration {
-    let steps = u64::from(it.services * it.tries * (it.clients + 1));
-    it.patience + (it.service_time + ms(50)) * steps * 2 + (it.redelivery + it.timeout) * 3
+/// Time for all steps and compensations of each attempt, behind those of other clients, and for a few retries.
+fn time_to_end(params: &SagaChoreography) -> Duration {
+    let steps = u64::from(params.services * params.tries * (params.clients + 1));
+    let work = (params.service_time + HANDOVER) * steps * 2;
+    params.patience + work + (params.redelivery + params.timeout) * 3
 }
 
-/// Events that wait in outboxes, on the bus and at services come first, and lost ones are repeated.
-fn backlog(it: &SagaChoreography, all: &Cluster) -> Duration {
-    let waiting = |id| match all.node(id) {
-        Some(Node::Service(service)) => all.disk(id).outbox.len() + service.queued(),
-        _ => all.disk(id).outbox.len(),
+/// Further time for the events that wait in outboxes, on the bus and at services, and for repeating lost ones.
+fn backlog(params: &SagaChoreography, cluster: &Cluster) -> Duration {
+    let waiting_at = |id| match cluster.node(id) {
+        Some(Node::Service(service)) => cluster.disk(id).outbox.len() + service.jobs.queue().len(),
+        _ => cluster.disk(id).outbox.len(),
     };
-    let events =
-        services(it).map(waiting).sum::<usize>() as u64 + u64::from(all.disk(it.bus()).topic.lag());
-    let network = all.network();
-    (it.service_time + network.round_trip()) * events * 2
-        + (it.patience + it.redelivery + it.timeout) * network.retries(2) * u64::from(it.tries)
+    let at_services = services(params).map(waiting_at).sum::<usize>() as u64;
+    let events = at_services + u64::from(cluster.disk(params.bus()).topic.lag());
+
+    let network = cluster.network();
+    let timeouts = params.patience + params.redelivery + params.timeout;
+    (params.service_time + network.round_trip()) * events * 2
+        + timeouts * network.retries(2) * u64::from(params.tries)
 }
 
-/// Whatever is repeated costs a service as much work as the first time, and queues behind it.
-fn repetitions_are_rare(it: &SagaChoreography, network: Network) -> Result<(), String> {
-    network.outlasts("timeout", it.timeout, 1)?;
+/// A retry costs a service as much work as the original, so timeouts that are too short make its queue grow.
+fn retries_are_rare(params: &SagaChoreography, network: Network) -> Result<(), String> {
+    network.outlasts("timeout", params.timeout, 1)?;
     let what = "the first service works on an event of each service and a request of each client";
-    let round = it.service_time * u64::from(it.services - 1 + it.clients);
-    longer("redelivery", it.redelivery, what, round)?;
-    longer("patience", it.patience, what, round)
+    let round = params.service_time * u64::from(params.services - 1 + params.clients);
+    longer("redelivery", params.redelivery, what, round)?;
+    longer("patience", params.patience, what, round)
 }
 
-fn awaited_success(it: &SagaChoreography, all: &Cluster, saga: u32) -> String {
-    format!("no saga completes: {} cancelled the latest one, S{saga}", all.name(it.service(0)))
+fn awaited_success(params: &SagaChoreography, cluster: &Cluster, saga: u32) -> String {
+    let first = cluster.name(params.service(0));
+    format!("no saga completes: {first} cancelled the latest one, S{saga}")
 }
 
-/// Each service may have been told to refuse one.
-fn sagas(it: &SagaChoreography) -> Duration {
-    let steps = (it.service_time + ms(50)) * u64::from(it.services) * 2;
-    within(it) + (it.every + steps) * u64::from(it.services)
+/// An input may have told each service to reject one saga.
+fn time_to_succeed(params: &SagaChoreography) -> Duration {
+    let saga = (params.service_time + HANDOVER) * u64::from(params.services) * 2;
+    time_to_end(params) + (params.every + saga) * u64::from(params.services)
 }
 
-fn further_sagas(it: &SagaChoreography, all: &Cluster) -> Duration {
-    backlog(it, all) * 2
+fn twice_the_backlog(params: &SagaChoreography, cluster: &Cluster) -> Duration {
+    backlog(params, cluster) * 2
 }

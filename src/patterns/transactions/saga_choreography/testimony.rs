@@ -1,11 +1,15 @@
-//! For the observer: the steps that the services have taken.
+//! For the observer: the steps that the services have executed, so that it can count duplicates.
 
 use super::SagaChoreography;
 use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
-pub(super) fn give(evidence: &Evidence<SagaChoreography>, testimony: &mut Testimony) {
+pub(super) fn give(
+    _: &SagaChoreography,
+    evidence: &Evidence<SagaChoreography>,
+    testimony: &mut Testimony,
+) {
     let cluster = evidence.cluster;
     let effects = cluster.ids().flat_map(|id| cluster.disk(id).effects.iter());
 

@@ -1,6 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::cache::Cache;
+use super::protocol::cache::Cache;
 use super::{CacheInvalidation, Message, Node};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -12,12 +12,12 @@ impl Planted for CacheInvalidation {
             what: "A delete does not revoke the lease.",
             scenario: "pattern cache-invalidation every=0ms\nat 0.1s input c0 read\nat 0.17s pause c0\n\
                        at 0.4s input c1 write\nat 0.6s resume c0\nat 0.8s input c1 read\nuntil 1.2s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 match (&node, message) {
                     (Node::Cache(Cache::Leased(..)), Message::Delete(version)) => {
                         cx.send(from, Message::Ack(version))
                     }
-                    (_, message) => it.on_message(node, disk, from, message, cx),
+                    (_, message) => params.on_message(node, disk, from, message, cx),
                 }
             }),
         },
@@ -26,28 +26,28 @@ impl Planted for CacheInvalidation {
             what: "Values never expire.",
             scenario: "pattern cache-invalidation mode=ttl ttl=1s every=0ms\nat 0.1s input c0 read\n\
                        at 0.5s input c1 write\nuntil 6s",
-            mutation: Mutation::<Self>::Params(|it| it.ttl = Duration::ZERO),
+            mutation: Mutation::<Self>::Params(|params| params.ttl = Duration::ZERO),
         },
         Bug {
             property: "no-stampede",
             what: "Each miss replaces the lease with a new one.",
             scenario: "pattern cache-invalidation every=0ms\nat 0.1s input c0 read\nat 0.13s input c1 read\nuntil 1s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let (Node::Cache(cache @ Cache::Leased(..)), Message::Get(_)) =
                     (&mut *node, &message)
                 {
                     *cache = Cache::Empty;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "requests-finish",
             what: "The cache does not acknowledge the delete of a key that it does not have.",
             scenario: "pattern cache-invalidation every=0ms\nat 0.1s input c0 write\nuntil 9s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if !matches!((&node, &message), (Node::Cache(Cache::Empty), Message::Delete(_))) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },

@@ -1,45 +1,59 @@
 //! The properties of a cache: reads are fresh, stale values go, a miss causes one query, and requests finish. With a
 //! replica or with expiry alone, reads can be stale for a while.
 
-use super::cache::Cache;
-use super::client::Stage;
-use super::{CacheInvalidation, Input, Kind, Mode, Node, THE_CACHE, THE_PRIMARY, Timer, Version};
+use super::protocol::cache::Cache;
+use super::protocol::client::{Completed, Stage};
+use super::{
+    CacheInvalidation as Params, Kind, Mode, Node, THE_CACHE, THE_PRIMARY, Timer, Version,
+};
 use common::unhashed::Unhashed;
 use kernel::prose::exact_duration;
 use pattern::prelude::*;
 
-/// The latest write that has finished, and the record of that.
-type Finished = (Version, Option<RecordId>);
+pub(super) type Cluster<'a> = pattern::prelude::Cluster<'a, Params>;
 
 /// What the checks remember of the run.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    finished: Finished,
-    /// The end of a write that began after that one, but got no higher version, as happens after the loss of a disk.
+    /// The finished write with the highest version.
+    finished: FinishedWrite,
+    /// The end of a write that began after `finished`, but got no higher version, as happens after the loss of a disk.
     replaced: Option<RecordId>,
-    /// The latest request of each node.
+    /// The latest request of each client, by node index.
     requests: Vec<Request>,
-    /// Whether a reader has found the cache empty, and nothing but reads has happened there since.
+    /// Whether the cache's latest event was a Get that found no value. A series of those is one miss.
     is_missed: bool,
-    /// The number of such misses that no client has begun to load yet.
+    /// The number of misses that no client has begun to load yet.
     misses: u32,
     /// The client that has last begun to load a miss.
     loader: Option<NodeId>,
-    /// What the event has finished.
-    pub(super) result: Option<(Input, Version)>,
-    /// If the event has finished a stale read: its value, and the write that it has missed.
-    pub(super) stale: Option<(Version, Finished)>,
-    /// If the event has begun a query for a miss that had one already: the client of that.
-    pub(super) surplus: Option<NodeId>,
-    /// Whether the cache has an open lease.
+    /// The request that the current event has finished.
+    pub(super) result: Option<Completed>,
+    /// That request, if it is a stale read.
+    pub(super) stale: Option<StaleRead>,
+    /// If the current event has begun a second query for one miss: the client of the first.
+    pub(super) shares_miss_with: Option<NodeId>,
     is_leased: bool,
     /// Whether a lease has expired, and the cache has been neither filled nor invalidated since.
     has_expired: bool,
-    /// If a timeout has made the event repeat a query that is under way: the client of that.
-    repeated: Option<NodeId>,
+    /// If a timeout has made the current event repeat a query that is under way: the client of that query.
+    repeats_query_of: Option<NodeId>,
     overwritten: Unhashed<Option<Overwritten>>,
     /// The first value that has outstayed its bound because of a fault.
     held_up: Unhashed<Option<Overwritten>>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Hash)]
+struct FinishedWrite {
+    version: Version,
+    /// The event that finished it; `None` for the initial value.
+    record: Option<RecordId>,
+}
+
+#[derive(Clone, Copy, Debug, Hash)]
+pub(super) struct StaleRead {
+    read: Version,
+    missed: FinishedWrite,
 }
 
 /// An overwritten value in the cache.
@@ -56,9 +70,8 @@ struct Overwritten {
 #[derive(Clone, Copy, Debug, Default, Hash)]
 struct Request {
     number: u32,
-    /// What it must see, if it is a read.
-    after: Finished,
-    /// The end of a write that has replaced even that.
+    /// `Audit::finished` and `Audit::replaced` when the request began. A read must see these writes.
+    after: FinishedWrite,
     replaced: Option<RecordId>,
     /// The latest commit when it began to query the database.
     queried: Option<Version>,
@@ -66,25 +79,16 @@ struct Request {
 }
 
 impl Audit {
-    /// Looks at a node after an event, which may be the arrival of a `Get`.
-    pub(super) fn observe(
-        &mut self,
-        cluster: &Cluster<CacheInvalidation>,
-        id: NodeId,
-        is_get: bool,
-    ) {
-        (self.result, self.stale, self.surplus, self.repeated) = (None, None, None, None);
+    /// Looks at a node after an event. `is_get` says whether that was the arrival of a Get.
+    pub(super) fn observe(&mut self, cluster: &Cluster, id: NodeId, is_get: bool) {
+        self.result = None;
+        self.stale = None;
+        self.shares_miss_with = None;
+        self.repeats_query_of = None;
         if id == THE_CACHE {
-            let is_missed = is_get && cached(cluster).is_none();
-            self.misses += u32::from(is_missed && !self.is_missed);
-            self.is_missed = is_missed;
-            let is_leased = matches!(cache(cluster), Cache::Leased(..));
-            if std::mem::replace(&mut self.is_leased, is_leased) && cluster.expired(Timer::Expiry) {
-                self.has_expired = true;
-            } else if cached(cluster).is_some() || cluster.received(Kind::Delete) {
-                self.has_expired = false;
-            }
+            self.observe_cache(cluster, is_get);
         }
+
         let Some(stage) = stage(cluster, id) else { return };
         let disk = &cluster.disk(id).client;
         self.requests.resize(self.requests.len().max(id.index() + 1), Request::default());
@@ -97,52 +101,84 @@ impl Audit {
                 ..Request::default()
             };
         }
-        let begins_query = is_querying(stage) && request.queried.is_none();
-        request.queried = request.queried.or(begins_query.then(|| latest(cluster)));
-        if begins_query && stage != Stage::Bypassing {
-            match self.misses.checked_sub(1) {
-                Some(misses) => (self.misses, self.loader) = (misses, Some(id)),
-                None => self.surplus = self.loader,
+
+        if is_querying(stage) && request.queried.is_none() {
+            request.queried = Some(latest(cluster));
+            self.observe_query(cluster, id, stage);
+        }
+        let request = &mut self.requests[id.index()];
+        if disk.result.is_some() && !request.has_finished {
+            request.has_finished = true;
+            self.result = disk.result;
+            self.observe_result(cluster, id);
+        }
+    }
+
+    fn observe_cache(&mut self, cluster: &Cluster, is_get: bool) {
+        let is_missed = is_get && cached(cluster).is_none();
+        self.misses += u32::from(is_missed && !self.is_missed);
+        self.is_missed = is_missed;
+
+        if self.is_leased && cluster.expired(Timer::Expiry) {
+            self.has_expired = true;
+        } else if cached(cluster).is_some() || cluster.received(Kind::Delete) {
+            self.has_expired = false;
+        }
+        self.is_leased = matches!(cache(cluster), Cache::Leased(..));
+    }
+
+    /// A client has begun to query the database. Each miss justifies one query.
+    fn observe_query(&mut self, cluster: &Cluster, id: NodeId, stage: Stage) {
+        if stage != Stage::Bypassing {
+            if self.misses > 0 {
+                self.misses -= 1;
+                self.loader = Some(id);
+            } else {
+                self.shares_miss_with = self.loader;
             }
         }
-        self.result = disk.result.filter(|_| !std::mem::replace(&mut request.has_finished, true));
+        if self.has_expired || stage == Stage::Bypassing {
+            self.repeats_query_of = cluster.another(id, |other| self.awaits_latest(cluster, other));
+        }
+    }
+
+    /// A client has finished a request: a read may be stale, and a write is what later reads must see.
+    fn observe_result(&mut self, cluster: &Cluster, id: NodeId) {
+        let Request { after, replaced, .. } = self.requests[id.index()];
         match self.result {
-            Some((Input::Read, version)) if version < request.after.0 => {
-                self.stale = Some((version, request.after));
+            Some(Completed::Read(read)) if read < after.version => {
+                self.stale = Some(StaleRead { read, missed: after });
             }
-            Some((Input::Read, version))
-                if version == request.after.0 && request.replaced.is_some() =>
-            {
-                self.stale = Some((version, (version, request.replaced)));
+            Some(Completed::Read(read)) if read == after.version && replaced.is_some() => {
+                let missed = FinishedWrite { version: read, record: replaced };
+                self.stale = Some(StaleRead { read, missed });
             }
-            Some((Input::Write, version)) if version > self.finished.0 => {
-                self.finished = (version, Some(cluster.record));
+            Some(Completed::Write(version)) if version > self.finished.version => {
+                self.finished = FinishedWrite { version, record: Some(cluster.record) };
                 self.replaced = None;
             }
-            Some((Input::Write, _)) if request.after == self.finished => {
-                self.replaced = Some(cluster.record);
+            Some(Completed::Write(_)) if after == self.finished => {
+                self.replaced = Some(cluster.record)
             }
             _ => {}
-        }
-        if begins_query && (self.has_expired || stage == Stage::Bypassing) {
-            self.repeated = cluster.another(id, |other| self.awaits_latest(cluster, other));
         }
     }
 
     /// Whether a client is running, and waits for a query that no write has made obsolete.
-    fn awaits_latest(&self, cluster: &Cluster<CacheInvalidation>, id: NodeId) -> bool {
+    fn awaits_latest(&self, cluster: &Cluster, id: NodeId) -> bool {
+        let queried = self.requests.get(id.index()).and_then(|request| request.queried);
         stage(cluster, id).is_some_and(is_querying)
             && !cluster.is_paused(id)
-            && self.requests.get(id.index()).is_some_and(|it| it.queried == Some(latest(cluster)))
+            && queried == Some(latest(cluster))
     }
 }
 
 properties! {
-    pub const PROPERTIES: [Property<CacheInvalidation>];
+    pub const PROPERTIES: [Property<Params>];
 
     /// No stale reads: a read sees every write that finished before it began
     "fresh-reads" from "Nishtala et al. 2013, section 3.2.1: stale sets": always(is_fresh)
-        .only_if("only without a replica, and not with mode=ttl", |it| it.promises_fresh_reads())
+        .only_if("only without a replica, and not with mode=ttl", |params| params.promises_fresh_reads())
         .subject("no read has followed a write", reads_after_write);
 
     /// Bounded staleness: an overwritten value leaves the cache in time
@@ -154,30 +190,30 @@ properties! {
 
     /// No stampede while a lease lasts: only its holder queries the database after a miss
     "no-stampede" from "Nishtala et al. 2013, section 3.2.1: thundering herds": always(has_one_loader)
-        .only_if("only with several clients", |it| it.clients > 1)
+        .only_if("only with several clients", |params| params.clients > 1)
         .subject("no two readers have missed together", |_, audit, cluster, id| {
-            audit.surplus.is_some() || stage(cluster, id) == Some(Stage::Waiting)
+            audit.shares_miss_with.is_some() || stage(cluster, id) == Some(Stage::Waiting)
         });
 
     /// Every request finishes
     "requests-finish" from "Nishtala et al. 2013, section 2": each(unfinished, not_finished, within)
-        .despite(|it, _, cluster| {
-            let is_served = |id| servers(it).all(|server| cluster.are_connected(id, server));
+        .despite(|params, _, cluster| {
+            let is_served = |id| servers(params).all(|server| cluster.are_connected(id, server));
             let mut running = cluster.ids().filter(|id| stage(cluster, *id).is_some());
-            has_working_servers(it, cluster) && running.all(is_served)
+            has_working_servers(params, cluster) && running.all(is_served)
         });
 
     /// No stale reads while an invalidation or an expiry is due
     "fresh-meanwhile" from "Nishtala et al. 2013, section 5": always(is_fresh)
-        .only_if("only with a replica or mode=ttl", |it| !it.promises_fresh_reads())
+        .only_if("only with a replica or mode=ttl", |params| !params.promises_fresh_reads())
         .subject("no read has followed a write", reads_after_write),
         limitation "a write finishes without waiting for the replica or for the TTL";
 
     /// No stampede after a timeout: no reader repeats a query that is still under way
     "timeout-stampede" from "Nishtala et al. 2013, section 3.2.1: thundering herds": always(repeats_no_query)
-        .only_if("only with several clients", |it| it.clients > 1)
+        .only_if("only with several clients", |params| params.clients > 1)
         .subject("no reader has waited for another", |_, audit, cluster, id| {
-            audit.repeated.is_some() || stage(cluster, id) == Some(Stage::Waiting)
+            audit.repeats_query_of.is_some() || stage(cluster, id) == Some(Stage::Waiting)
         }),
         limitation "readers stop waiting when a query takes longer than the lease, or the cache does not respond";
 
@@ -193,58 +229,52 @@ fn is_querying(stage: Stage) -> bool {
     matches!(stage, Stage::Loading(_) | Stage::Bypassing)
 }
 
-pub(super) fn stage(cluster: &Cluster<CacheInvalidation>, id: NodeId) -> Option<Stage> {
+/// `None` unless the node is a running client.
+pub(super) fn stage(cluster: &Cluster, id: NodeId) -> Option<Stage> {
     match cluster.node(id)? {
         Node::Client(stage) => Some(*stage),
         Node::Cache(_) | Node::Database(_) => None,
     }
 }
 
-pub(super) fn cache(cluster: &Cluster<CacheInvalidation>) -> Cache {
+pub(super) fn cache(cluster: &Cluster) -> Cache {
     match cluster.node(THE_CACHE) {
         Some(Node::Cache(cache)) => *cache,
         _ => Cache::Empty,
     }
 }
 
-fn cached(cluster: &Cluster<CacheInvalidation>) -> Option<Version> {
+fn cached(cluster: &Cluster) -> Option<Version> {
     if let Cache::Cached(version) = cache(cluster) { Some(version) } else { None }
 }
 
-pub(super) fn latest(cluster: &Cluster<CacheInvalidation>) -> Version {
+/// The latest commit.
+pub(super) fn latest(cluster: &Cluster) -> Version {
     cluster.disk(THE_PRIMARY).database.version
 }
 
 /// The cached value, if it has been overwritten.
-pub(super) fn stale(cluster: &Cluster<CacheInvalidation>) -> Option<Version> {
+pub(super) fn stale(cluster: &Cluster) -> Option<Version> {
     cached(cluster).filter(|version| *version < latest(cluster))
 }
 
-fn servers(it: &CacheInvalidation) -> impl Iterator<Item = NodeId> + use<> {
-    (0..=it.source().0).map(NodeId)
+/// The cache and the databases.
+fn servers(params: &Params) -> impl Iterator<Item = NodeId> + use<> {
+    (0..=params.source().0).map(NodeId)
 }
 
-fn has_working_servers(it: &CacheInvalidation, cluster: &Cluster<CacheInvalidation>) -> bool {
-    servers(it).all(|a| servers(it).all(|b| a == b || cluster.are_connected(a, b)))
+fn has_working_servers(params: &Params, cluster: &Cluster) -> bool {
+    servers(params).all(|a| servers(params).all(|b| a == b || cluster.are_connected(a, b)))
 }
 
-fn reads_after_write(
-    _: &CacheInvalidation,
-    audit: &Audit,
-    cluster: &Cluster<CacheInvalidation>,
-    id: NodeId,
-) -> bool {
-    matches!(cluster.disk(id).client.result, Some((Input::Read, _)))
-        && audit.requests.get(id.index()).is_some_and(|it| it.after.1.is_some())
+fn reads_after_write(_: &Params, audit: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    matches!(cluster.disk(id).client.result, Some(Completed::Read(_)))
+        && audit.requests.get(id.index()).is_some_and(|request| request.after.record.is_some())
 }
 
-fn is_fresh(
-    _: &CacheInvalidation,
-    audit: &mut Audit,
-    cluster: &Cluster<CacheInvalidation>,
-    id: NodeId,
-) -> Verdict {
-    let Some((read, (written, record))) = audit.stale else { return Ok(()) };
+fn is_fresh(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(StaleRead { read, missed }) = audit.stale else { return Ok(()) };
+    let FinishedWrite { version: written, record } = missed;
     let write =
         if read == written { "a later write".into() } else { format!("the write of {written}") };
     blame_sender(cluster);
@@ -252,50 +282,36 @@ fn is_fresh(
     cluster.violation_since(reason, record)
 }
 
-fn has_one_loader(
-    _: &CacheInvalidation,
-    audit: &mut Audit,
-    cluster: &Cluster<CacheInvalidation>,
-    id: NodeId,
-) -> Verdict {
-    cluster.violation_if(audit.surplus, |first| {
-        format!(
-            "{} and {} both query the database for the same miss",
-            cluster.name(first),
-            cluster.name(id)
-        )
+fn has_one_loader(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    cluster.violation_if(audit.shares_miss_with, |first| {
+        let [first, second] = [first, id].map(|id| cluster.name(id));
+        format!("{first} and {second} both query the database for the same miss")
     })
 }
 
-fn repeats_no_query(
-    _: &CacheInvalidation,
-    audit: &mut Audit,
-    cluster: &Cluster<CacheInvalidation>,
-    id: NodeId,
-) -> Verdict {
-    cluster.violation_if(audit.repeated, |first| {
+fn repeats_no_query(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    cluster.violation_if(audit.repeats_query_of, |first| {
         let [first, second] = [first, id].map(|id| cluster.name(id));
         format!("{second} queries the database while {first} still waits for the same value")
     })
 }
 
-/// Follows the overwritten value in the cache. Faults are not events, so it also looks in between.
-fn track_overwritten(
-    rules: &CacheInvalidation,
-    audit: &mut Audit,
-    cluster: &Cluster<CacheInvalidation>,
-) -> Option<Overwritten> {
+/// Updates the record of the overwritten value in the cache, if any. Faults are not events, so this also polls.
+fn track_overwritten(params: &Params, audit: &mut Audit, cluster: &Cluster) -> Option<Overwritten> {
     const POLL: Duration = ms(50);
+    /// More message loss than this counts as a fault.
     const LOSS_MAX: Ppm = percent(20);
+
     let before = audit.overwritten.0.take();
     let version = stale(cluster)?;
-    let (now, network) = (cluster.now, cluster.network());
+    let now = cluster.now;
+    let network = cluster.network();
     cluster.check_at(now + POLL);
 
     let new = Overwritten { version, since: now, last_fault: None, bound: Duration::ZERO };
     let mut value = before.filter(|value| value.version == version).unwrap_or(new);
-    value.bound = value.bound.max(staleness_bound(rules, network));
-    if !has_working_servers(rules, cluster) || network.settings().loss > LOSS_MAX {
+    value.bound = value.bound.max(staleness_bound(params, network));
+    if !has_working_servers(params, cluster) || network.settings().loss > LOSS_MAX {
         value.last_fault = Some(now);
     }
     if value.last_fault.is_some() && now.since(value.since) > value.bound {
@@ -304,14 +320,9 @@ fn track_overwritten(
     Some(*audit.overwritten.0.insert(value))
 }
 
-/// A fault of the servers or of their links restarts the time.
-fn leaves_in_time(
-    rules: &CacheInvalidation,
-    audit: &mut Audit,
-    cluster: &Cluster<CacheInvalidation>,
-    _: NodeId,
-) -> Verdict {
-    let overdue = track_overwritten(rules, audit, cluster).filter(|value| {
+/// The bound counts from the overwrite, or from the latest fault of the servers or of their links.
+fn leaves_in_time(params: &Params, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    let overdue = track_overwritten(params, audit, cluster).filter(|value| {
         cluster.is_deadline()
             && cluster.now.since(value.last_fault.unwrap_or(value.since)) > value.bound
     });
@@ -322,66 +333,56 @@ fn leaves_in_time(
 }
 
 fn leaves_despite_faults(
-    rules: &CacheInvalidation,
+    params: &Params,
     audit: &mut Audit,
-    cluster: &Cluster<CacheInvalidation>,
+    cluster: &Cluster,
     _: NodeId,
 ) -> Verdict {
-    track_overwritten(rules, audit, cluster);
+    track_overwritten(params, audit, cluster);
     cluster.violation_if(audit.held_up.0, |value| held_up(cluster, value))
 }
 
-/// A fault excuses an exceeded bound, but the property gets no tick.
-fn staleness_doubt(
-    _: &CacheInvalidation,
-    audit: &Audit,
-    cluster: &Cluster<CacheInvalidation>,
-) -> Option<String> {
+/// The property stays undecided while a stale value is cached, and after a fault has excused an exceeded bound.
+fn staleness_doubt(_: &Params, audit: &Audit, cluster: &Cluster) -> Option<String> {
     let current = stale(cluster).map(|version| still_cached(cluster, version));
     current.or_else(|| audit.held_up.0.map(|value| held_up(cluster, value)))
 }
 
-fn held_up(
-    cluster: &Cluster<CacheInvalidation>,
-    Overwritten { version, bound, .. }: Overwritten,
-) -> String {
-    format!(
-        "{} has kept the overwritten {version} for more than {}, during a fault",
-        cluster.name(THE_CACHE),
-        exact_duration(bound)
-    )
+fn held_up(cluster: &Cluster, Overwritten { version, bound, .. }: Overwritten) -> String {
+    let cache = cluster.name(THE_CACHE);
+    let bound = exact_duration(bound);
+    format!("{cache} has kept the overwritten {version} for more than {bound}, during a fault")
 }
 
-fn still_cached(cluster: &Cluster<CacheInvalidation>, version: Version) -> String {
+fn still_cached(cluster: &Cluster, version: Version) -> String {
     format!("{} keeps {version}, which has been overwritten", cluster.name(THE_CACHE))
 }
 
-/// Without invalidations from the log, a reader has a whole lease to fill the cache with a value that then has a whole TTL.
-fn staleness_bound(it: &CacheInvalidation, network: Network) -> Duration {
-    let relies_on_ttl = it.mode == Mode::Ttl || !it.from_log && it.ttl > Duration::ZERO;
-    let expiry = if relies_on_ttl { it.lease + it.ttl } else { Duration::ZERO };
+/// How long an overwritten value may stay cached: the lag, and the time for a delete with its retries. Where only the
+/// TTL removes it, a reader has a whole lease to fill the cache with a value that then has a whole TTL.
+fn staleness_bound(params: &Params, network: Network) -> Duration {
+    let relies_on_ttl =
+        params.mode == Mode::Ttl || (!params.from_log && params.ttl > Duration::ZERO);
+    let expiry = if relies_on_ttl { params.lease + params.ttl } else { Duration::ZERO };
     let attempts = 3 + network.retries(2);
-    it.lag + expiry + it.request_timeout * attempts + network.round_trip() * 2 + ms(300)
+    let delete = params.request_timeout * attempts + network.round_trip() * 2;
+    params.lag + expiry + delete + ms(300)
 }
 
-fn unfinished(
-    _: &CacheInvalidation,
-    _: &Audit,
-    cluster: &Cluster<CacheInvalidation>,
-) -> Vec<(NodeId, u32)> {
-    let busy = cluster.ids().filter(|id| stage(cluster, *id).is_some_and(|it| it != Stage::Idle));
+/// Each busy client, with the number of its request.
+fn unfinished(_: &Params, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
+    let busy =
+        cluster.ids().filter(|id| stage(cluster, *id).is_some_and(|stage| stage != Stage::Idle));
     collect(busy.map(|id| (id, cluster.disk(id).client.request)))
 }
 
-fn not_finished(
-    _: &CacheInvalidation,
-    cluster: &Cluster<CacheInvalidation>,
-    (id, request): (NodeId, u32),
-) -> String {
+fn not_finished(_: &Params, cluster: &Cluster, (id, request): (NodeId, u32)) -> String {
     format!("request {request} of {} does not finish", cluster.name(id))
 }
 
 /// A reader may wait for two leases, and then for the queries of all clients.
-fn within(it: &CacheInvalidation) -> Duration {
-    it.lease * 2 + (it.query * it.clients.into() + it.request_timeout * 2) * 2 + secs(1)
+fn within(params: &Params) -> Duration {
+    params.lease * 2
+        + (params.query * params.clients.into() + params.request_timeout * 2) * 2
+        + secs(1)
 }

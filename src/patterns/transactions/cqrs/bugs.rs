@@ -1,6 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::shop::{Event, Rows};
+use super::protocol::shop::{Event, Rows};
 use super::{Cqrs, Message, Request};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -18,7 +18,7 @@ impl Planted for Cqrs {
             property: "once",
             what: "The projection subtracts a sale twice, and moves on by one event.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Events(_, events) = &mut message {
                     for recorded in events {
                         if let Event::Sold(count) = &mut recorded.event.event {
@@ -26,64 +26,64 @@ impl Planted for Cqrs {
                         }
                     }
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "forward",
             what: "A read model empties its rows when a query comes.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let Message::Request(Request { event: None, .. }) = message {
                     disk.rows = Rows::default();
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "converges",
             what: "The projection moves on without changing its rows.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Events(_, events) = &mut message {
-                    events.iter_mut().for_each(|it| it.event.event = Event::Sold(0));
+                    events.iter_mut().for_each(|recorded| recorded.event.event = Event::Sold(0));
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "durable",
             what: "The write model accepts commands without appending their events.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Request(Request { id, event: Some(_), .. }) => {
                         cx.send(from, Message::Accepted(id, id));
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "valid-decisions",
             what: "The write model rejects every sale.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Request(Request { id, event: Some(Event::Sold(_)), .. }) => {
                         cx.send(from, Message::Refused(id));
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "progress",
             what: "Read models ignore queries.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if !matches!(message, Message::Request(Request { event: None, .. })) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },

@@ -1,45 +1,23 @@
-//! CQRS: commands change one model, and queries are answered by others, which follow it.
-//!
-//! After G. Young, *CQRS Documents* (2010), and M. Fowler, *CQRS* (2011).
-//!
-//! # How it works
-//!
-//! **Clients** of a shop send commands to the **write model**: it decides, and appends an event to its log
-//! ([`EventStore`]). They send queries to **read models**, each of which has rows that are ready to be shown
-//! (`shop`). A *projection* makes these rows from the events: a read model asks for the events after its
-//! position in the log, counts them, and moves on (`server`).
-//!
-//! A read model has nothing that is not in the log. It can be thrown away and **rebuilt** from the first
-//! event, beside the old rows, which answer queries until the new ones are complete.
-//!
-//! Without read models, the write model answers the queries itself.
-//!
-//! `doc.md` says where this differs from its sources.
+//! CQRS, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-mod client;
 mod figure;
 mod properties;
-mod server;
-mod shop;
+mod protocol;
 mod testimony;
+mod view;
 
-use crate::shared::event_store::{EventStore, Recorded};
-use client::Client;
-use common::client::Workload;
-use common::context::Context;
-use common::unhashed::Unhashed;
+pub use protocol::{Disk, Kind, Message, Node, Request, Timer};
+
 use kernel::history::Key;
-use kernel::ids::OpId;
-use kernel::vec_map::VecMap;
-use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
-use server::{Reading, Server, Writing};
-use shop::{Entry, Event, Product, Rows};
+use properties::Audit;
+use protocol::client;
+use protocol::server::{Reading, Writing};
+use protocol::shop::Event;
 
-/// The most events in a message.
-const BATCH: usize = 8;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Cqrs>;
 
 params! {
     /// The parameters.
@@ -67,53 +45,6 @@ params! {
         position = "position-with-rows", "Rows and position in one transaction", breaks "once";
         /// Queries return incomplete data while a read model is being rebuilt.
         beside = "rebuild-beside", "Rebuild beside the old rows", breaks "forward";
-    }
-}
-
-messages! {
-    /// A message between clients and servers, or between the models.
-    #[derive(Clone, Debug, Hash)]
-    pub enum Message as Kind {
-        /// A client sends a command to the write model, or a query to a read model.
-        Request(Request), Square, Trying;
-        /// The command has become the event at this position of the log.
-        Accepted(u32, u32), HollowSquare, Good;
-        /// The command is rejected: there is not enough stock.
-        Refused(u32), BarredRing, Bad;
-        /// The response to a query: a row, and the position of the last event that it includes.
-        Row(u32, u32, Product), HollowSquare, Quiet;
-        /// A read model asks for the events after a position.
-        Follow(u32), Dot, Quiet;
-        /// The next events after that position.
-        Events(u32, Vec<Recorded<Key, Entry>>), Dart, Leading;
-        /// Without following the log: the write model tells a read model of an event, once.
-        Published(u32, Key, Entry), Dart, Leading;
-    }
-}
-
-/// A request of a client.
-#[derive(Clone, Copy, Debug, Hash)]
-pub struct Request {
-    /// The client counts its requests.
-    id: u32,
-    product: Key,
-    /// What a command wants to happen; `None` for a query.
-    event: Option<Event>,
-    op: Unhashed<OpId>,
-}
-
-timers! {
-    pub enum Timer {
-        /// A client has had no response.
-        Request = "request timeout";
-        /// The next request is due.
-        Workload = "next request";
-        /// A server has done its work.
-        Work = "service time", ring;
-        /// A read model asks for new events.
-        Follow = "projection lag", ring;
-        /// The write model publishes what it has committed.
-        Publish = "publication";
     }
 }
 
@@ -151,10 +82,10 @@ inputs! {
 
 metrics! {
     enum Metric {
-        /// From the moment at which the client wanted to ask.
+        /// Includes the time in the client's own queue.
         Query = "time of a query", "ms";
         Command = "time of a command", "ms";
-        /// From the write model to a read model.
+        /// The time from appending an event until a read model applies it.
         Lag = "age of projected events", "ms";
     }
 }
@@ -196,100 +127,32 @@ at 1s input c0 show a",
     ..Info::EMPTY
 };
 
-/// What a running machine keeps in memory.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// A client.
-    Client(Client),
-    /// The write model.
-    Writer(Server),
-    /// A read model.
-    Reader(Server),
-}
-
-/// What survives a crash.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// Client: how many requests it has sent, and repeated. The write model ignores numbers that it has had.
-    sent: u32,
-    /// The products, as the server knows them.
-    rows: Rows,
-    /// Write model: all events.
-    log: EventStore<Key, Entry>,
-    /// Write model: the last command of each client, and the position of its event, if there is one.
-    handled: VecMap<NodeId, (u32, Option<u32>)>,
-    /// Read model: rows that are being made from the first event on.
-    rebuilt: Option<Rows>,
-    /// Read model without [`Cqrs::position`]: the position in the log, which is stored later than the rows.
-    position: u32,
-}
-
 common::entry!(Cqrs);
 
 impl Pattern for Cqrs {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Cqrs>] = Cqrs::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Cqrs>] = Cqrs::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Cqrs>] = properties::ALL;
-    const SCOPES: &'static [Scope<Cqrs>] = Cqrs::SCOPES;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Models,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::with_zero("every").params(&["queries"]),
         Unused::with_zero("read_models")
             .params(&["lag"])
             .safeguards(&["position-with-rows", "rebuild-beside"]),
     ];
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Cqrs>> = Illustration::by::<figure::Models>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn topology(&self) -> Vec<u16> {
         vec![self.clients, 1, self.read_models]
-    }
-
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Cqrs>) -> Node {
-        match cx.role() {
-            CLIENT => {
-                self.workload().start(cx);
-                Node::Client(Client::default())
-            }
-            WRITER => Node::Writer(Server::boot(&mut Context::new(self, disk, cx))),
-            _ => Node::Reader(Server::boot(&mut Context::new(self, disk, cx))),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Cqrs>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Client(client) => client.on_message(ctx, message),
-            Node::Writer(server) | Node::Reader(server) => server.on_message(ctx, from, message),
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Cqrs>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Client(client), Timer::Request) => client.ask(ctx),
-            (Node::Client(client), Timer::Workload) => client.on_workload(ctx),
-            (Node::Writer(server) | Node::Reader(server), Timer::Work) => server.finish(ctx),
-            (Node::Reader(server), Timer::Follow) => server.follow(ctx),
-            (Node::Writer(server), Timer::Publish) => server.publish(ctx),
-            (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
@@ -314,97 +177,12 @@ impl Pattern for Cqrs {
             _ => Err(Input::unknown(text)),
         }
     }
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Cqrs>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, input) {
-            (Node::Client(client), Input::Show(product)) => client.handle(ctx, *product, None),
-            (
-                Node::Client(client),
-                Input::Deliver(product, event) | Input::Sell(product, event),
-            ) => {
-                client.handle(ctx, *product, Some(*event));
-            }
-            (Node::Reader(server), Input::Rebuild) => server.rebuild(ctx),
-            (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
-                ctx.cx.note("cannot do this");
-            }
-        }
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Cqrs>, id: NodeId) {
-        audit.observe(self, cluster, id);
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Client(client) => client.state() as u8,
-            Node::Writer(server) if server.is_busy() => Writing::Busy as u8,
-            Node::Writer(_) => Writing::Idle as u8,
-            Node::Reader(server) if server.rebuilds => Reading::Rebuilding as u8,
-            Node::Reader(_) => Reading::Following as u8,
-        }
-    }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = self.view_disk(disk);
-        match node {
-            Node::Client(client) => client.show(&mut view),
-            Node::Writer(server) | Node::Reader(server) => server.show(&mut view),
-        }
-        common::facts::or(view, "nothing yet")
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        let rows = &disk.rows;
-        if rows.events > 0 || disk.rebuilt.is_some() {
-            if let [(product, stock)] = rows.products.iter().as_slice() {
-                common::fact!(view, "{product} = {}", stock.left);
-            }
-            common::fact!(view, rows.events => "event");
-            view.field("events", rows.events);
-            view.list("products", rows.in_words());
-            view.list("rebuilt", disk.rebuilt.as_ref().map(|it| format!("{} events", it.events)));
-        }
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        match message {
-            Message::Request(Request { product, event: None, .. }) => {
-                MessageView::labelled(format_args!("show {product}"))
-            }
-            Message::Request(Request { product, event: Some(event), .. }) => {
-                MessageView::labelled(format_args!("{event} of {product}"))
-            }
-            Message::Accepted(_, position) => {
-                MessageView::labelled(format_args!("event {position}"))
-            }
-            Message::Refused(_) => MessageView::default(),
-            Message::Row(_, last, row) => MessageView::new(
-                format_args!("{} left", row.left),
-                &[("left", &row.left), ("sold", &row.sold), ("last event", last)],
-            ),
-            Message::Follow(position) => MessageView::labelled(format_args!("after {position}")),
-            Message::Events(after, events) => MessageView::new(
-                format_args!("{} after {after}", events.len()),
-                &[("events", &join(events.iter().map(|it| it.event.event), ", "))],
-            ),
-            Message::Published(position, product, entry) => {
-                MessageView::labelled(format_args!("{position}: {} of {product}", entry.event))
-            }
-        }
-    }
 }
 
+/// Nodes are numbered in the order of the topology.
 impl Cqrs {
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.every }
+    fn client_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.clients).map(NodeId)
     }
 
     fn writer(&self) -> NodeId {
@@ -415,11 +193,7 @@ impl Cqrs {
         (self.clients + 1..=self.clients + self.read_models).map(NodeId)
     }
 
-    /// The server that answers a query: each client begins with another read model.
-    fn reader(&self, attempt: u32) -> NodeId {
-        match u32::from(self.read_models) {
-            0 => self.writer(),
-            all => NodeId(self.clients + 1 + (attempt % all) as u16),
-        }
+    fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
+        self.readers().chain([self.writer()])
     }
 }

@@ -1,9 +1,11 @@
-//! What is expected of read models: each event counts once, all of them count in the end, and customers
-//! never see older rows than before. And of the write model: it keeps what it has accepted.
+//! What CQRS guarantees. Read models apply each event exactly once, and never go back in time. The write model decides
+//! correctly, and keeps what it has accepted. Clients may not see their own writes.
 
-use super::client::Client;
-use super::shop::{Event, Product, Rows};
-use super::{BATCH, Cqrs, Kind, Node, Request};
+use super::protocol::client::Client;
+use super::protocol::server::BATCH;
+use super::protocol::shop::{Entry, Event, Product, Rows};
+use super::{Cqrs, Kind, Node, Request};
+use crate::shared::event_store::Recorded;
 use common::allowance::{fails_over, is_stopped, milestones};
 use kernel::history::Key;
 use kernel::ids::{OpId, RecordId};
@@ -57,24 +59,31 @@ properties! {
 /// What the checks remember of the run. A lost disk takes none of it away.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// How many events of the log were read.
+    /// How many events of the log `history` includes.
     position: u32,
-    /// The row of each product after each of its events, by the position of the event.
+    /// A reference projection: the correct row of each product after each of its events, by log position.
     history: VecMap<Key, Vec<(u32, Product)>>,
-    /// The last event that the rows of each read model had.
+    /// The position of each read model's rows when they were last checked.
     shown: VecMap<NodeId, u32>,
-    /// The commands that are in the log, and how much of it was searched for them.
+    /// The commands in the log, up to the position `searched`.
     stored: VecMap<OpId, ()>,
     searched: u32,
-    /// The last command that was accepted: its client, its position and its record.
-    accepted: Option<(NodeId, Request, u32, RecordId)>,
-    /// The length of the log when each client sent its request.
+    accepted: Option<LastAccepted>,
+    /// The latest request of each client, and the length of the log when it was sent.
     sent: VecMap<NodeId, (OpId, u32)>,
 }
 
+#[derive(Clone, Copy, Debug, Hash)]
+struct LastAccepted {
+    client: NodeId,
+    request: Request,
+    position: u32,
+    record: RecordId,
+}
+
 impl Audit {
-    pub(super) fn observe(&mut self, it: &Cqrs, cluster: &Cluster, _: NodeId) {
-        for recorded in cluster.disk(it.writer()).log.after(self.position) {
+    pub(super) fn observe(&mut self, params: &Cqrs, cluster: &Cluster, _: NodeId) {
+        for recorded in cluster.disk(params.writer()).log.after(self.position) {
             self.position += 1;
             let Product { left, sold } = self.row(recorded.stream, self.position);
             let row = match recorded.event.event {
@@ -87,34 +96,36 @@ impl Audit {
         }
     }
 
-    /// The rows of a product from the one at a position on; all of them if it had none by then.
+    /// The history of a product, beginning with the row that was current at a position, if it had one by then.
     fn rows_since(&self, product: Key, position: u32) -> &[(u32, Product)] {
         let rows = self.history.get(&product).map_or(&[][..], Vec::as_slice);
         &rows[rows.partition_point(|(at, _)| *at <= position).saturating_sub(1)..]
     }
 
-    /// The row of a product after this many events.
+    /// The correct row of a product at a position.
     fn row(&self, product: Key, position: u32) -> Product {
         let row = self.rows_since(product, position).first().filter(|(at, _)| *at <= position);
         row.map(|(_, row)| *row).unwrap_or_default()
     }
 
-    /// A product of which these rows count more, or fewer, deliveries or sales than their events have.
-    fn miscounted(&self, rows: &Rows, too_many: bool) -> Option<Key> {
-        self.history.iter().map(|(product, _)| *product).find(|product| {
-            let (own, right) = (rows.product(*product), self.row(*product, rows.last));
-            let (more, less) = if too_many { (own, right) } else { (right, own) };
-            more.sold > less.sold || more.left + more.sold > less.left + less.sold
-        })
+    /// The first product for which `is_wrong(actual, expected)` holds in these rows.
+    fn miscounted(&self, rows: &Rows, is_wrong: fn(Product, Product) -> bool) -> Option<Key> {
+        let mut products = self.history.iter().map(|(product, _)| *product);
+        products.find(|product| is_wrong(rows.product(*product), self.row(*product, rows.last)))
     }
 }
 
-fn has_read_models(it: &Cqrs) -> bool {
-    it.read_models > 0
+/// Whether a row counts more sales or more deliveries than another.
+fn exceeds(row: Product, other: Product) -> bool {
+    row.sold > other.sold || row.left + row.sold > other.left + other.sold
 }
 
-fn has_event(it: &Cqrs, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
-    id > it.writer() && cluster.disk(id).rows.last > 0
+fn has_read_models(params: &Cqrs) -> bool {
+    params.read_models > 0
+}
+
+fn has_event(params: &Cqrs, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    id > params.writer() && cluster.disk(id).rows.last > 0
 }
 
 fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
@@ -122,157 +133,175 @@ fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
     Some(client)
 }
 
-/// The command whose response this event has brought, and the position of its event if it was accepted.
+/// The command whose response a client has just received, and the position of its event if it was accepted.
 fn response(cluster: &Cluster, id: NodeId) -> Option<(Request, Option<u32>)> {
-    client(cluster, id)?
-        .decided
-        .0
-        .filter(|_| cluster.received(Kind::Accepted) || cluster.received(Kind::Refused))
+    let is_response = cluster.received(Kind::Accepted) || cluster.received(Kind::Refused);
+    if is_response { client(cluster, id)?.decided.0 } else { None }
 }
 
-fn once(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn once(params: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    if id <= params.writer() {
+        return Ok(());
+    }
     let rows = &cluster.disk(id).rows;
-    let product = (id > it.writer()).then(|| audit.miscounted(rows, true)).flatten();
-    cluster.violation_if(product, |product| {
-        let (own, right) = (rows.product(product), audit.row(product, rows.last));
-        let [own, right] = [own, right].map(|it| format!("{} left and {} sold", it.left, it.sold));
-        format!("{} overcounts product “{product}”: {own}, instead of {right}", cluster.name(id))
+    cluster.violation_if(audit.miscounted(rows, exceeds), |product| {
+        let [actual, expected] = [rows.product(product), audit.row(product, rows.last)]
+            .map(|row| format!("{} left and {} sold", row.left, row.sold));
+        let name = cluster.name(id);
+        format!("{name} overcounts product “{product}”: {actual}, instead of {expected}")
     })
 }
 
-fn forward(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn forward(params: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    if id <= params.writer() {
+        return Ok(());
+    }
     let last = cluster.disk(id).rows.last;
-    let before = (id > it.writer()).then(|| audit.shown.insert(id, last)).flatten();
+    let before = audit.shown.insert(id, last);
     cluster.violation_if(before.filter(|before| *before > last), |before| {
         format!("{} went back from event {before} to event {last}", cluster.name(id))
     })
 }
 
 fn own_commands(_: &Cqrs, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    cluster.violation_if(client(cluster, id).and_then(Client::misses), |position| {
+    cluster.violation_if(client(cluster, id).and_then(Client::unseen_write), |position| {
         blame_sender(cluster);
-        format!(
-            "a stale read: {} does not see its own write, which is event {position}",
-            cluster.name(id)
-        )
+        let name = cluster.name(id);
+        format!("a stale read: {name} does not see its own write, which is event {position}")
     })
 }
 
-/// No command has two events, and the last one that was accepted is where its client was told.
-fn durable(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let log = &cluster.disk(it.writer()).log;
+fn durable(params: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    // No command has two events.
+    let log = &cluster.disk(params.writer()).log;
     for recorded in log.after(std::mem::replace(&mut audit.searched, log.position())) {
         if audit.stored.insert(recorded.event.op.0, ()).is_some() {
-            let (name, event, product) =
-                (cluster.name(it.writer()), recorded.event.event, recorded.stream);
-            return cluster.violation(format!("{name} has stored “{event} of {product}” twice"));
+            let writer = cluster.name(params.writer());
+            let Recorded { stream, event: Entry { event, .. }, .. } = recorded;
+            return cluster.violation(format!("{writer} has stored “{event} of {stream}” twice"));
         }
     }
+
+    // The last command that was accepted is at the position that its client was told.
     if let Some((request, Some(position))) = response(cluster, id) {
-        audit.accepted = Some((id, request, position, cluster.record));
+        audit.accepted =
+            Some(LastAccepted { client: id, request, position, record: cluster.record });
     }
-    let Some((client, request, position, record)) = audit.accepted else { return Ok(()) };
-    if log.after(position.saturating_sub(1)).next().is_some_and(|it| it.event.op == request.op) {
+    let Some(LastAccepted { client, request, position, record }) = audit.accepted else {
+        return Ok(());
+    };
+    let logged = log.after(position.saturating_sub(1)).next();
+    if logged.is_some_and(|logged| logged.event.op == request.op) {
         return Ok(());
     }
-    let [client, writer] = [client, it.writer()].map(|it| cluster.name(it));
+    let [client, writer] = [client, params.writer()].map(|id| cluster.name(id));
     let reason = format!(
         "a command of {client} was accepted as event {position}, but is not in the log of {writer}"
     );
-    cluster.violation_since(reason, Some(record).filter(|it| *it != cluster.record))
+    cluster.violation_since(reason, (record != cluster.record).then_some(record))
 }
 
-/// After a response: an accepted sale has left no deficit, and a rejected one was too large at some time since it was sent.
+/// An accepted command leaves no negative stock. A rejected one exceeded the stock at some time since it was sent.
 fn valid_decisions(_: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    // A response also starts the next request, so the entry of the previous one is read first.
     let sent = audit.sent.get(&id).copied();
-    let waiting = client(cluster, id).and_then(Client::waiting).map(|request| request.op.0);
-    if let Some(op) = waiting.filter(|op| sent.is_none_or(|sent| sent.0 != *op)) {
-        audit.sent.insert(id, (op, audit.position));
+    if let Some(request) = client(cluster, id).and_then(Client::in_flight)
+        && sent.is_none_or(|(op, _)| op != request.op.0)
+    {
+        audit.sent.insert(id, (request.op.0, audit.position));
     }
-    let (Some((Request { product, event: Some(event), .. }, position)), Some(sent)) =
-        (response(cluster, id), sent)
+    let Some((_, sent_at)) = sent else { return Ok(()) };
+    let Some((Request { product, event: Some(event), .. }, position)) = response(cluster, id)
     else {
         return Ok(());
     };
-    let later = audit.rows_since(product, sent.1).iter().map(|(_, row)| row.left);
-    let least = later.fold(audit.row(product, sent.1).left, i64::min);
+
+    let stocks = audit.rows_since(product, sent_at).iter().map(|(_, row)| row.left);
+    let lowest_stock = stocks.fold(audit.row(product, sent_at).left, i64::min);
     let verb = match (event, position) {
-        (_, Some(position)) if audit.row(product, position).left < 0 => {
-            "accepted, although there is not"
-        }
-        (_, Some(_)) => return Ok(()),
-        (Event::Sold(count), None) if least < count.into() => return Ok(()),
+        (_, Some(position)) if audit.row(product, position).left >= 0 => return Ok(()),
+        (_, Some(_)) => "accepted, although there is not",
+        (Event::Sold(count), None) if lowest_stock < count.into() => return Ok(()),
         (_, None) => "rejected, although there is",
     };
-    cluster
-        .violation(format!("“{event} of {product}” of {} is {verb} enough stock", cluster.name(id)))
+    let name = cluster.name(id);
+    cluster.violation(format!("“{event} of {product}” of {name} is {verb} enough stock"))
 }
 
-/// Events that read models lack, by their positions; 0 for one that was skipped.
-fn behind(it: &Cqrs, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
-    collect(it.readers().flat_map(|id| {
+/// Stands for the unknown position of an event that a read model has skipped.
+const SKIPPED: u32 = 0;
+
+/// The events that read models lack, by position.
+fn behind(params: &Cqrs, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
+    collect(params.readers().flat_map(|id| {
         let rows = &cluster.disk(id).rows;
-        let skipped = audit.miscounted(rows, false).map(|_| 0);
-        skipped
-            .into_iter()
-            .chain(milestones(rows.last + 1..audit.position + 1))
-            .map(move |at| (id, at))
+        let undercounted = audit.miscounted(rows, |actual, expected| exceeds(expected, actual));
+        let pending = milestones(rows.last + 1..audit.position + 1);
+        undercounted.map(|_| SKIPPED).into_iter().chain(pending).map(move |position| (id, position))
     }))
 }
 
 fn awaited(_: &Cqrs, cluster: &Cluster, (reader, position): (NodeId, u32)) -> String {
     let name = cluster.name(reader);
+    let last = cluster.disk(reader).rows.last;
     match position {
-        0 => format!("{name} has skipped an event before event {}", cluster.disk(reader).rows.last),
+        SKIPPED => format!("{name} has skipped an event before event {last}"),
         _ => format!("{name} has not applied event {position}"),
     }
 }
 
-/// A read model's last request may have been lost.
-fn within(it: &Cqrs) -> Duration {
-    it.lag * 2 + secs(1)
+/// Allows for two polls, because the last one may have been lost.
+fn within(params: &Cqrs) -> Duration {
+    params.lag * 2 + secs(1)
 }
 
-/// What a read model lacks comes in batches, and it asks again for one that is lost.
-fn backlog(it: &Cqrs, cluster: &Cluster) -> Duration {
-    let (all, network) = (cluster.disk(it.writer()).log.position(), cluster.network());
-    let oldest = it.readers().map(|id| cluster.disk(id).rows.last).min().unwrap_or(all);
-    let batches = u64::from(all.saturating_sub(oldest)) / BATCH as u64;
-    (it.lag + network.round_trip()) * (batches + network.retries(2))
+/// Extra time to catch up: a poll for each batch that the slowest read model lacks, and for each lost message.
+fn backlog(params: &Cqrs, cluster: &Cluster) -> Duration {
+    let network = cluster.network();
+    let end = cluster.disk(params.writer()).log.position();
+    let slowest = params.readers().map(|id| cluster.disk(id).rows.last).min().unwrap_or(end);
+    let batches = u64::from(end.saturating_sub(slowest)) / BATCH as u64;
+    (params.lag + network.round_trip()) * (batches + network.retries(2))
 }
 
-fn requests(it: &Cqrs, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, OpId)> {
-    let clients = (0..it.clients).map(NodeId);
-    collect(clients.filter_map(|id| Some((id, client(cluster, id)?.waiting()?.op.0))))
+fn requests(params: &Cqrs, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, OpId)> {
+    collect(params.client_ids().filter_map(|id| Some((id, client(cluster, id)?.in_flight()?.op.0))))
 }
 
 fn awaited_response(_: &Cqrs, cluster: &Cluster, (id, _): (NodeId, OpId)) -> String {
-    let is_query =
-        client(cluster, id).and_then(Client::waiting).is_some_and(|it| it.event.is_none());
-    let what = if is_query { "query" } else { "command" };
+    let what = match client(cluster, id).and_then(Client::in_flight) {
+        Some(Request { event: None, .. }) => "query",
+        _ => "command",
+    };
     format!("{} waits for the response to its {what}", cluster.name(id))
 }
 
-/// A request may have been lost, and the next one queues behind two of each client.
-fn request_time(it: &Cqrs) -> Duration {
-    it.timeout + it.work.1 * (2 * u64::from(it.clients) + 1) + ms(100)
+/// A request may have been lost, and its retry queues behind two requests of each client.
+fn request_time(params: &Cqrs) -> Duration {
+    let (_, longest) = params.work;
+    params.timeout + longest * (2 * u64::from(params.clients) + 1) + ms(100)
 }
 
-/// Servers first finish what they have, and requests to stopped read models or lost ones are repeated.
-fn queued_requests(it: &Cqrs, cluster: &Cluster) -> Duration {
-    let queue = |id| match cluster.node(id) {
-        Some(Node::Writer(server) | Node::Reader(server)) => server.queued() as u64,
-        _ => 0,
-    };
-    let queued = it.readers().chain([it.writer()]).map(queue).max().unwrap_or_default();
-    let stopped = it.readers().filter(|id| is_stopped(cluster, *id)).count() as u64;
-    let attempts = cluster.network().retries(2);
-    it.work.1 * queued + it.timeout * stopped * (attempts + 1) + request_time(it) * attempts
+/// Extra time for the longest queue to drain, and for retries of requests that are lost or go to stopped read models.
+fn queued_requests(params: &Cqrs, cluster: &Cluster) -> Duration {
+    let (_, longest) = params.work;
+    let queued = params.servers().map(|id| queue(cluster, id).len() as u64).max().unwrap_or(0);
+    let stopped = params.readers().filter(|id| is_stopped(cluster, *id)).count() as u64;
+    let retries = cluster.network().retries(2);
+    longest * queued + params.timeout * stopped * (retries + 1) + request_time(params) * retries
 }
 
-/// Queries go from one read model to the next.
-fn a_read_model_works(it: &Cqrs, _: &Audit, cluster: &Cluster) -> bool {
-    let clients = collect((0..it.clients).map(NodeId));
-    let reaches_all = |server| clients.iter().all(|id| cluster.are_connected(*id, server));
-    reaches_all(it.writer()) && fails_over(cluster, it.readers(), &clients)
+/// The requests that wait at a server, each with its client.
+pub(super) fn queue<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [(NodeId, Request)] {
+    match cluster.node(id) {
+        Some(Node::Writer(server) | Node::Reader(server)) => server.requests.waiting(),
+        _ => &[],
+    }
+}
+
+/// Queries fail over between read models, so one of them is enough, together with the write model.
+fn a_read_model_works(params: &Cqrs, _: &Audit, cluster: &Cluster) -> bool {
+    let clients = collect(params.client_ids());
+    clients.iter().all(|id| cluster.are_connected(*id, params.writer()))
+        && fails_over(cluster, params.readers(), &clients)
 }

@@ -1,7 +1,7 @@
 //! Planted bugs, which the properties must catch.
 
 use super::metadata::Record;
-use super::{Kraft, Message, Timer};
+use super::{Kraft, Message, Node, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -25,11 +25,11 @@ until 2s",
             property: "committed-kept",
             what: "a replica stores another record than the leader has sent",
             scenario: "pattern kraft\nuntil 1s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::FetchResponse { records, .. } = &mut message {
                     records.iter_mut().for_each(|entry| entry.record = Record::LeaderChange);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -43,22 +43,22 @@ at 2.1s cut r0-b0
 at 3s heal r0-b0
 at 3.1s crash b1 b2
 until 5s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
-                if let super::Node::Consumer(consumer) = node
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
+                if let Node::Consumer(consumer) = node
                     && consumer.served.is_none()
                 {
-                    consumer.known = 0;
+                    consumer.epoch = 0;
                 }
-                it.on_timer(node, disk, timer, cx);
+                params.on_timer(node, disk, timer, cx);
             }),
         },
         Bug {
             property: "partition-led",
             what: "the leader never fences a broker that stays cut off",
             scenario: "pattern kraft\nnetwork latency=10ms\nat 1s partition b0 | c0 c1 c2\nuntil 11s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 if !matches!(timer, Timer::Session(_)) {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -66,10 +66,11 @@ until 5s",
             property: "partition-led",
             what: "a controller that hears nobody starts elections without a pre-vote, so no session ever ends",
             scenario: "pattern kraft session_timeout=2s\nnetwork latency=10ms\nat 1s cut c0>c2 c1>c2\nat 1s crash b0\nuntil 14s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
-                it.on_timer(node, disk, timer, cx);
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
+                params.on_timer(node, disk, timer, cx);
                 if timer == Timer::Timeout && cx.me() == NodeId(2) {
-                    it.on_message(node, disk, NodeId(0), Message::PreVoteGranted(disk.epoch), cx);
+                    let grant = Message::PreVoteGranted(disk.epoch);
+                    params.on_message(node, disk, NodeId(0), grant, cx);
                 }
             }),
         },
@@ -77,9 +78,9 @@ until 5s",
             property: "consumer-served",
             what: "the consumer keeps asking a broker that stays down",
             scenario: "pattern kraft\nat 1s crash b0\nuntil 12s",
-            mutation: Mutation::<Self>::After(|it, node, _, (), _| {
-                if let super::Node::Consumer(consumer) = node {
-                    consumer.broker = NodeId(it.controllers);
+            mutation: Mutation::<Self>::After(|params, node, _, (), _| {
+                if let Node::Consumer(consumer) = node {
+                    consumer.broker = NodeId(params.controllers);
                 }
             }),
         },

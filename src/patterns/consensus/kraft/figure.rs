@@ -1,11 +1,15 @@
-//! The figure of KRaft: the metadata log at controllers and brokers, and which broker serves the consumer.
+//! The figure of KRaft: a grid with each node's copy of the metadata log. While the consumer's broker is a *zombie*,
+//! which is fenced but believes it leads the partition, a timeline of who has served the consumer comes first.
+//! In a text such as `long|short`, the first alternative that fits is drawn.
 
-use super::metadata::{self, Entry, Metadata, Record};
-use super::{Disk, Epoch, Kraft, Message, Node, quorum};
+use super::consumer::Reading;
+use super::metadata::{Entry, Metadata, Record};
+use super::properties::{consumer, leads_partition};
+use super::{Disk, Epoch, Kraft, Message, Node, broker, controller, replica};
 use crate::leaderships::Leaderships;
 use common::logs::{Logs, Part, Replica, Replicated, Words, leadership, talk};
 use common::pool_figure::{axis, solid};
-use common::quorum::{NodeSet, majority};
+use common::quorum::{NodeSet, first, majority};
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::timeline::{Lane, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
@@ -18,7 +22,7 @@ pub(super) struct MetadataLogs {
     logs: Logs<Entry>,
     leaders: Leaderships,
     /// The last read that a broker has handled while it believed it led the partition.
-    read: Option<Read>,
+    last_read: Option<Read>,
     /// Which brokers have believed they led the partition, and what the consumer got from them.
     timeline: Timeline,
     /// The brokers that the committed log has fenced.
@@ -28,11 +32,21 @@ pub(super) struct MetadataLogs {
 #[derive(Clone, Copy, PartialEq)]
 struct Read {
     broker: NodeId,
-    /// The leader epochs that the broker and the consumer knew.
-    epochs: (Epoch, Epoch),
+    broker_epoch: Epoch,
+    consumer_epoch: Epoch,
     is_served: bool,
 }
 
+/// A fenced broker that has handled the last read, and still believes it leads.
+struct Zombie {
+    read: Read,
+    /// The grid's column of the record that fences it.
+    column: u64,
+    /// Whether the consumer still reads from it. The last read may be older than the fence, or than a fault.
+    is_in_use: bool,
+}
+
+/// Describes the log to the grid that all replicated logs share.
 impl Replicated for Kraft {
     type Content = Entry;
     const WORDS: Words = Words {
@@ -53,22 +67,22 @@ impl Replicated for Kraft {
     fn replica(&self, cluster: &Cluster<Kraft>, id: NodeId) -> Replica {
         let Disk { epoch, vote, log, .. } = cluster.disk(id);
         let (part, commit) = match cluster.node(id) {
-            Some(Node::Controller(it)) => {
-                let part = match it.state {
-                    quorum::State::Follower => Part::Follower,
-                    quorum::State::Candidate => Part::Candidate,
-                    quorum::State::Leader => Part::Leader,
+            Some(Node::Controller(controller)) => {
+                let part = match controller.state {
+                    controller::State::Follower => Part::Follower,
+                    controller::State::Candidate => Part::Candidate,
+                    controller::State::Leader => Part::Leader,
                 };
-                (part, it.replica.high_watermark)
+                (part, controller.replica.high_watermark)
             }
-            Some(Node::Broker(it)) => (Part::None, it.replica.high_watermark),
+            Some(Node::Broker(broker)) => (Part::None, broker.replica.high_watermark),
             Some(Node::Consumer(_)) | None => (Part::None, 0),
         };
         Replica {
             part,
             term: (*epoch).into(),
             vote: *vote,
-            voters: (0..self.controllers).map(NodeId).collect(),
+            voters: first(self.controllers),
             needed: majority(self.controllers),
             base: 0,
             commit: commit.into(),
@@ -77,184 +91,178 @@ impl Replicated for Kraft {
     }
 
     fn entry(disk: &Disk, index: u64) -> Option<(u64, Entry)> {
-        disk.log.get(index.checked_sub(1)? as usize).map(|it| (it.epoch.into(), *it))
+        disk.log.get(index.checked_sub(1)? as usize).map(|entry| (entry.epoch.into(), *entry))
     }
 
     fn text(&self, entry: &Entry) -> String {
-        match entry.record.in_words(|it| self.name(it)) {
-            _ if entry.record == Record::LeaderChange => "leader change|leader|lead".into(),
-            (words, short) => format!("record “{words}”|{short}"),
+        if entry.record == Record::LeaderChange {
+            return "leader change|leader|lead".into();
         }
+        let (words, short) = entry.record.in_words(|id| self.name(id));
+        format!("record “{words}”|{short}")
     }
 }
 
 impl Illustrator<Kraft> for MetadataLogs {
-    fn observe(&mut self, it: &Kraft, cluster: &Cluster<Kraft>, step: &Step<Kraft>) {
-        let (node, now, before) = (step.node, cluster.now, self.logs.commit());
-        self.logs.observe(it, cluster, node);
-        self.leaders.observe(it, cluster, node);
-        for (_, entry) in self.logs.committed().filter(|it| it.0 > before) {
+    fn observe(&mut self, params: &Kraft, cluster: &Cluster<Kraft>, step: &Step<Kraft>) {
+        let old_commit = self.logs.commit();
+        self.logs.observe(params, cluster, step.node);
+        self.leaders.observe(params, cluster, step.node);
+        for (_, entry) in self.logs.committed().filter(|(index, _)| *index > old_commit) {
             match entry.record {
-                Record::Fence(broker) => self.fenced = self.fenced.or(NodeSet::of(broker)),
+                Record::Fence(broker) => self.fenced.insert(broker),
                 Record::Unfence(broker) => self.fenced = self.fenced.without(NodeSet::of(broker)),
                 Record::LeaderChange | Record::Register(..) => {}
             }
         }
-        let leads = matches!(cluster.node(node), Some(Node::Broker(it)) if it.state == metadata::State::Leader);
-        let chip = leads.then(|| match self.fenced.contains(node) {
-            true => Chip::new(
-                "fenced, but believes it leads|fenced, unaware|fenced",
-                Hue::Trying,
-                Fill::Light,
-            ),
-            false => solid("leader", Hue::Good),
-        });
-        self.timeline.hold(node.into(), now, chip, None);
-        if let Some((consumer, Message::Read(known))) = step.received()
-            && let Some(Node::Broker(broker)) = cluster.node(step.node)
-            && broker.state == metadata::State::Leader
-            && let Some((_, Message::Records { epoch, .. } | Message::Refused { epoch, .. })) =
-                step.sent().next()
-        {
-            let read =
-                Read { broker: node, epochs: (*epoch, *known), is_served: broker.is_serving };
-            if self.read.replace(read) != Some(read) {
-                let chip = match (read.is_served, epoch < known) {
-                    (true, true) => solid(
-                        format!("stale read: epoch {epoch} after {known}|stale read"),
-                        Hue::Violation,
-                    ),
-                    (true, false) => solid(format!("epoch {epoch}"), Hue::Leading),
-                    (false, _) => solid(
-                        format!("stale epoch {epoch}: read rejected|read rejected"),
-                        Hue::Good,
-                    ),
-                };
-                self.timeline.arrow((node.into(), now), (consumer.into(), now), chip);
-            }
+
+        if !leads_partition(cluster, step.node) {
+            return self.timeline.hold(step.node.into(), cluster.now, None, None);
         }
+        let bar = if self.fenced.contains(step.node) {
+            let text = "fenced, but believes it leads|fenced, unaware|fenced";
+            Chip::new(text, Hue::Trying, Fill::Light)
+        } else {
+            solid("leader", Hue::Good)
+        };
+        self.timeline.hold(step.node.into(), cluster.now, Some(bar), None);
+        self.observe_read(step, cluster.now);
     }
 
-    fn figure(&self, it: &Kraft, cluster: &Cluster<Kraft>) -> Figure {
-        let mut grid = self.leaders.recolour(self.logs.grid(it, cluster));
+    fn figure(&self, params: &Kraft, cluster: &Cluster<Kraft>) -> Figure {
+        let mut grid = self.leaders.recolour(self.logs.grid(params, cluster));
         for (id, row) in cluster.ids().zip(&mut grid.rows) {
             annotate(row, cluster, id, &grid.columns);
         }
-        let read = self.mark_read(&mut grid, it, cluster);
-        let (brokers, consumer) =
-            ((it.controllers..it.replicas()).map(NodeId), NodeId(it.replicas()));
-        let stale = self.read.map(|it| it.broker);
-        let others = brokers.clone().filter(|id| Some(*id) != stale);
-        let lanes = stale
-            .into_iter()
-            .chain([consumer])
-            .chain(others)
-            .map(|id| Lane::new(id, cluster.name(id)));
-        let reads = read.is_some().then(|| self.timeline.show(collect(lanes), axis(cluster.now)));
-        let sentence = self
-            .logs
-            .violation(it, cluster)
-            .or(read)
-            .unwrap_or_else(|| leadership(it, cluster, brokers));
-        match reads {
-            Some(reads) => Figure::new("Who serves the consumer", reads, sentence)
-                .and(TITLE, Content::Grid(grid)),
-            None => {
-                grid.rows.push(consumer_row(cluster, consumer));
-                Figure::new(TITLE, Content::Grid(grid), sentence)
-            }
-        }
+
+        let violation = self.logs.violation(params, cluster);
+        let Some(zombie) = self.zombie(params, cluster) else {
+            grid.rows.push(consumer_row(params, cluster));
+            let caption =
+                violation.unwrap_or_else(|| leadership(params, cluster, params.broker_ids()));
+            return Figure::new(TITLE, Content::Grid(grid), caption);
+        };
+        zombie.mark(&mut grid);
+
+        // The consumer's lane lies between the zombie and the other brokers.
+        let mut lanes = vec![zombie.read.broker, params.consumer_id()];
+        lanes.extend(params.broker_ids().filter(|id| *id != zombie.read.broker));
+        let lanes = collect(lanes.into_iter().map(|id| Lane::new(id, cluster.name(id))));
+        let reads = self.timeline.show(lanes, axis(cluster.now));
+        let caption = violation.unwrap_or_else(|| zombie.caption(params, cluster));
+        Figure::new("Who serves the consumer", reads, caption).and(TITLE, Content::Grid(grid))
     }
 }
 
 impl MetadataLogs {
-    /// Marks the broker that the consumer has read from, and returns a sentence if that is fenced.
-    fn mark_read(&self, grid: &mut Grid, it: &Kraft, cluster: &Cluster<Kraft>) -> Option<String> {
-        let Read { broker, epochs: (own, known), is_served } = self.read?;
-        let Node::Broker(state) = cluster.node(broker)? else { return None };
-        let (name, consumer) = (cluster.name(broker), cluster.name(NodeId(it.replicas())));
-        let commit = self.logs.commit() as usize;
-        let logs = (0..it.controllers).map(|id| &cluster.disk(NodeId(id)).log);
-        let log = logs.max_by_key(|log| quorum::end(log))?;
-        let fenced = Metadata::of(log.iter().take(commit)).broker(broker)?.fenced;
-        let offset = fenced.filter(|_| state.state == metadata::State::Leader)?;
-
-        // The last read may be older than the fence, or than a fault that has ended the reads.
-        let reader = NodeId(it.replicas());
-        let is_asked =
-            matches!(cluster.node(reader), Some(Node::Consumer(asking)) if asking.broker == broker);
-        let is_serving = is_asked && talk(cluster, broker, reader);
-        let (text, hue, sentence) = match (is_served, own < known) {
-            (true, true) if !is_serving => (
-                "fenced broker has served|fenced, has served".into(),
-                Hue::Violation,
-                format!(
-                    "{name} was fenced, yet served {consumer} in leader epoch {own}, although {consumer} had seen epoch {known}"
-                ),
-            ),
-            (true, false) if !is_serving => (
-                "fenced, but unaware|fenced".into(),
-                Hue::Trying,
-                format!(
-                    "{name} has not fetched the record that fences it, so it still believes it is the leader"
-                ),
-            ),
-            (true, true) => (
-                "fenced broker still serves|fenced, still serves".into(),
-                Hue::Violation,
-                format!(
-                    "{name} is fenced, yet serves {consumer} in leader epoch {own}, although {consumer} has seen epoch {known}"
-                ),
-            ),
-            (true, false) => (
-                "fenced broker still serves|fenced, still serves".into(),
-                Hue::Violation,
-                format!(
-                    "{name} has not fetched the record that fences it, so it still serves {consumer}"
-                ),
-            ),
-            (false, _) => (
-                format!("stale epoch {own}: read rejected|read rejected"),
-                Hue::Good,
-                format!(
-                    "{name} rejects the read: its leader epoch is {own}, and {consumer} has seen epoch {known}"
-                ),
-            ),
+    /// Draws an arrow for a leading broker's response to a read, unless it only repeats the previous one.
+    fn observe_read(&mut self, step: &Step<Kraft>, now: Time) {
+        let Some((consumer, &Message::Read(known))) = step.received() else { return };
+        let (epoch, is_served) = match step.sent().next() {
+            Some((_, &Message::Records { epoch, .. })) => (epoch, true),
+            Some((_, &Message::Refused { epoch, .. })) => (epoch, false),
+            _ => return,
         };
-        if let Some(slot @ None) = grid.slot(broker.index(), u64::from(offset) + 1) {
+        let read =
+            Read { broker: step.node, broker_epoch: epoch, consumer_epoch: known, is_served };
+        if self.last_read.replace(read) == Some(read) {
+            return;
+        }
+
+        let label = if !is_served {
+            solid(format!("stale epoch {epoch}: read rejected|read rejected"), Hue::Good)
+        } else if epoch < known {
+            solid(format!("stale read: epoch {epoch} after {known}|stale read"), Hue::Violation)
+        } else {
+            solid(format!("epoch {epoch}"), Hue::Leading)
+        };
+        self.timeline.arrow((step.node.into(), now), (consumer.into(), now), label);
+    }
+
+    fn zombie(&self, params: &Kraft, cluster: &Cluster<Kraft>) -> Option<Zombie> {
+        let read = self.last_read.filter(|read| leads_partition(cluster, read.broker))?;
+        let logs = first(params.controllers).iter().map(|id| &cluster.disk(id).log);
+        let newest_log = logs.max_by_key(|log| replica::end(log))?;
+        let committed = Metadata::of(newest_log.iter().take(self.logs.commit() as usize));
+        let fence_offset = committed.broker(read.broker)?.fenced?;
+
+        let is_asked = consumer(params, cluster).is_some_and(|node| node.broker == read.broker);
+        let is_in_use = is_asked && talk(cluster, read.broker, params.consumer_id());
+        Some(Zombie { read, column: u64::from(fence_offset) + 1, is_in_use })
+    }
+}
+
+impl Zombie {
+    /// Outlines the place in the zombie's log where the record that fences it belongs.
+    fn mark(&self, grid: &mut Grid) {
+        let Read { broker, broker_epoch, consumer_epoch, is_served } = self.read;
+        let (text, hue) = if !is_served {
+            (format!("stale epoch {broker_epoch}: read rejected|read rejected"), Hue::Good)
+        } else if self.is_in_use {
+            ("fenced broker still serves|fenced, still serves".into(), Hue::Violation)
+        } else if broker_epoch < consumer_epoch {
+            ("fenced broker has served|fenced, has served".into(), Hue::Violation)
+        } else {
+            ("fenced, but unaware|fenced".into(), Hue::Trying)
+        };
+        if let Some(slot @ None) = grid.slot(broker.index(), self.column) {
             let hue = if is_served { hue } else { Hue::Quiet };
             *slot = Some(Cell::new("missing|none", hue, Fill::Dashed));
         }
-        grid.outline(u64::from(offset) + 1, vec![broker.index()], text, hue);
-        Some(sentence)
+        grid.outline(self.column, vec![broker.index()], text, hue);
+    }
+
+    fn caption(&self, params: &Kraft, cluster: &Cluster<Kraft>) -> String {
+        let Read { broker, broker_epoch: own, consumer_epoch: known, is_served } = self.read;
+        let (name, consumer) = (cluster.name(broker), cluster.name(params.consumer_id()));
+        let is_stale = own < known;
+        match (is_stale, self.is_in_use) {
+            _ if !is_served => format!(
+                "{name} rejects the read: its leader epoch is {own}, and {consumer} has seen epoch {known}"
+            ),
+            (true, true) => format!(
+                "{name} is fenced, yet serves {consumer} in leader epoch {own}, although {consumer} has seen epoch {known}"
+            ),
+            (true, false) => format!(
+                "{name} was fenced, yet served {consumer} in leader epoch {own}, although {consumer} had seen epoch {known}"
+            ),
+            (false, true) => format!(
+                "{name} has not fetched the record that fences it, so it still serves {consumer}"
+            ),
+            (false, false) => format!(
+                "{name} has not fetched the record that fences it, so it still believes it is the leader"
+            ),
+        }
     }
 }
 
 /// The consumer has no log, only a broker that it reads from.
-fn consumer_row(cluster: &Cluster<Kraft>, id: NodeId) -> Row {
-    let note = match cluster.node(id) {
-        Some(Node::Consumer(it)) if it.state == metadata::Reading::Served => {
-            let (name, epoch) = (cluster.name(it.broker), it.known);
-            Some((format!("reads from {name}, leader epoch {epoch}|reads from {name}"), Hue::Good))
+fn consumer_row(params: &Kraft, cluster: &Cluster<Kraft>) -> Row {
+    let note = consumer(params, cluster).map(|consumer| match consumer.state {
+        Reading::Served => {
+            let (name, epoch) = (cluster.name(consumer.broker), consumer.epoch);
+            (format!("reads from {name}, leader epoch {epoch}|reads from {name}"), Hue::Good)
         }
-        Some(_) => Some(("looking for a broker|searching".into(), Hue::Trying)),
-        None => None,
-    };
+        Reading::Searching => ("looking for a broker|searching".into(), Hue::Trying),
+    });
+    let id = params.consumer_id();
     Row { note, ..Row::of(id, cluster.name(id), Vec::new()) }
 }
 
-/// Gives a broker its status, and spells out the records of a row below the broker that each is about.
+/// Gives a broker its status, and writes each record's kind below the broker's name in its cell.
 fn annotate(row: &mut Row, cluster: &Cluster<Kraft>, id: NodeId, columns: &[Column]) {
     if let Some(Node::Broker(broker)) = cluster.node(id) {
         let (text, hue) = match broker.state {
-            metadata::State::Fenced => ("fenced", Hue::Bad),
-            metadata::State::Follower => ("in sync", Hue::Quiet),
-            metadata::State::Leader => ("serving", Hue::Good),
+            broker::State::Fenced => ("fenced", Hue::Bad),
+            broker::State::Follower => ("in sync", Hue::Quiet),
+            broker::State::Leader => ("serving", Hue::Good),
         };
         row.status = Some((text.into(), hue));
     }
+
+    // The first two columns are the epoch and the vote.
     for (column, cell) in columns.iter().zip(&mut row.cells).skip(2) {
-        if let Some(cell) = cell.as_mut().filter(|it| !it.is_replacement)
+        if let Some(cell) = cell.as_mut().filter(|cell| !cell.is_replacement)
             && let Some((_, entry)) = Kraft::entry(cluster.disk(id), column.key)
         {
             cell.detail = match entry.record {

@@ -1,23 +1,36 @@
-//! The properties of the quorum and of the partition, and the lasting faults under which they make progress.
+//! What KRaft guarantees about the metadata log and the partition, and under which lasting faults it makes progress.
 
-use super::metadata::{self, Broker, Consumer, Entry, Metadata, Reading, Record};
-use super::{Epoch, Kraft, Node};
+use super::consumer::{Consumer, Reading};
+use super::metadata::{Entry, Metadata, Record};
+use super::{Epoch, Kraft, Node, broker, controller};
 use common::checked::{Agreed, Difference};
-use common::quorum::{first, hubs, majority};
+use common::quorum::{NodeSet, first, hubs, majority};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Kraft>;
 
-/// What the checks remember.
+/// What the checks remember of the run. Handlers never see it.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// The controller that has led each epoch.
+    /// The first controller that led each epoch.
     leaders: VecMap<Epoch, NodeId>,
-    /// The records that nodes have counted as committed.
+    /// The records that any node has counted as committed.
     committed: Agreed<Entry>,
-    /// The newest epoch in which the consumer was served since it started.
-    served: Epoch,
+    /// The newest leader epoch in which the consumer was served since it started.
+    served_epoch: Epoch,
+}
+
+impl Audit {
+    fn is_fenced(&self, broker: NodeId) -> bool {
+        Metadata::of(self.committed.items()).fenced().any(|fenced| fenced == broker)
+    }
+
+    /// Those of the brokers that may lead the partition: the in-sync replicas, or all before the first election.
+    fn electable(&self, brokers: NodeSet) -> NodeSet {
+        let Metadata { isr, .. } = Metadata::of(self.committed.items());
+        if isr.is_empty() { brokers } else { brokers.and(isr) }
+    }
 }
 
 properties! {
@@ -35,67 +48,37 @@ properties! {
 
     /// No consumer goes back to an older leader of the partition
     "newest-leader" from "KIP-320": always(newest_leader)
-        .subject("no second leader of the partition has served the consumer", |_, audit, _, _| audit.served > 1)
+        .subject("no second leader of the partition has served the consumer", |_, audit, _, _| audit.served_epoch > 1)
         .after_crashes();
 
     /// A fenced broker serves nobody
     "fenced-silent" from "KIP-631, Fencing": always(fenced_silent)
         .subject("no broker has been fenced for its silence", |_, _, cluster, id| {
-            committed(cluster, id).iter().any(|it| matches!(it.record, Record::Fence(_)))
+            committed(cluster, id).iter().any(|entry| matches!(entry.record, Record::Fence(_)))
         }),
         limitation "a broker learns that it is fenced only by fetching metadata from the controllers",
         until no_zombie_asked;
 
     /// The controllers have a leader, and the broker that it has chosen leads the partition
-    "partition-led" from "KIP-631, Broker State Machine": eventually(unled, awaited_leader, within)
+    "partition-led" from "KIP-631, Broker State Machine": eventually(missing_leader, awaited_leader, led_within)
         .subject("no broker has led the partition", |_, _, cluster, id| leads_partition(cluster, id))
-        .despite(|it, audit, cluster| working_brokers(it, audit, cluster).is_some())
+        .despite(|params, audit, cluster| working_brokers(params, audit, cluster).is_some())
         .assumes(stable_leaders)
-        .limitation_if(why_unled);
+        .limitation_if(why_leaderless);
 
     /// The consumer keeps being served
-    "consumer-served" from "KIP-320": eventually(unserved, awaited_records, |it| {
-            within(it) + it.read_every * (2 * it.brokers).into()
+    "consumer-served" from "KIP-320": eventually(unserved, awaited_records, served_within)
+        .subject("the consumer has not been served", |_, audit, _, _| audit.served_epoch > 0)
+        .despite(|params, audit, cluster| {
+            let is_reachable = |broker| cluster.are_connected(params.consumer_id(), broker);
+            working_brokers(params, audit, cluster).is_some_and(|brokers| brokers.iter().all(is_reachable))
         })
-        .subject("the consumer has not been served", |_, audit, _, _| audit.served > 0)
-        .despite(|it, audit, cluster| {
-            let reaches = |broker: &NodeId| cluster.are_connected(consumer_id(it), *broker);
-            working_brokers(it, audit, cluster).is_some_and(|brokers| brokers.iter().all(reaches))
-        })
-        .assumes(|it, network| {
-            stable_leaders(it, network)?;
-            if it.brokers == 1 { Ok(()) } else { network.outlasts("read_every", it.read_every, 1) }
+        .assumes(|params, network| {
+            stable_leaders(params, network)?;
+            // The consumer moves on to the next broker unless the response arrives before its next poll.
+            if params.brokers == 1 { Ok(()) } else { network.outlasts("read_every", params.read_every, 1) }
         })
         .limitation_if(why_unserved);
-}
-
-fn leads(cluster: &Cluster, id: NodeId) -> bool {
-    matches!(cluster.node(id), Some(Node::Controller(it)) if it.leads())
-}
-
-fn leads_partition(cluster: &Cluster, id: NodeId) -> bool {
-    matches!(cluster.node(id), Some(Node::Broker(it)) if it.state == metadata::State::Leader)
-}
-
-/// The records that a node counts as committed.
-fn committed<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Entry] {
-    let replica = match cluster.node(id) {
-        Some(Node::Controller(it)) => &it.replica,
-        Some(Node::Broker(it)) => &it.replica,
-        Some(Node::Consumer(_)) | None => return &[],
-    };
-    &cluster.disk(id).log[..replica.high_watermark as usize]
-}
-
-fn consumer_id(it: &Kraft) -> NodeId {
-    NodeId(it.controllers + it.brokers)
-}
-
-fn consumer<'a>(it: &Kraft, cluster: &'a Cluster) -> Option<&'a Consumer> {
-    match cluster.node(consumer_id(it))? {
-        Node::Consumer(consumer) => Some(consumer),
-        Node::Controller(_) | Node::Broker(_) => None,
-    }
 }
 
 fn one_leader(_: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
@@ -104,74 +87,78 @@ fn one_leader(_: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Ve
     }
     let epoch = cluster.disk(id).epoch;
     let first = *audit.leaders.get_or_insert_with(epoch, || id);
-    cluster.violation_if((first != id).then_some(first), |first| {
-        let (name, other) = (cluster.name(id), cluster.name(first));
-        format!("epoch {epoch} has two leaders: {other} and {name}")
-    })
+    if first == id {
+        return Ok(());
+    }
+    let (name, other) = (cluster.name(id), cluster.name(first));
+    cluster.violation(format!("epoch {epoch} has two leaders: {other} and {name}"))
 }
 
 fn committed_kept(_: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let both = audit.committed.check(id, committed(cluster, id), |it| *it);
-    cluster.violation_if(both, |Difference { place, item, first: (first, by) }| {
-        let [item, first] = [item, first].map(|it| {
-            let (words, _) = it.record.in_words(|id| cluster.name(id).into());
-            format!("“{words}” in epoch {}", it.epoch)
+    let difference = audit.committed.check(id, committed(cluster, id), |entry| *entry);
+    cluster.violation_if(difference, |Difference { place, item, first: (first, first_node) }| {
+        let [second, first] = [item, first].map(|entry| {
+            let (words, _) = entry.record.in_words(|id| cluster.name(id).into());
+            format!("“{words}” in epoch {}", entry.epoch)
         });
         cluster.blame(id);
-        cluster.blame(by);
-        format!("offset {place} is committed twice: as {first}, and as {item}")
+        cluster.blame(first_node);
+        format!("offset {place} is committed twice: as {first}, and as {second}")
     })
 }
 
-fn newest_leader(it: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    if id != consumer_id(it) {
+fn newest_leader(params: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    if id != params.consumer_id() {
         return Ok(());
     }
-    let Some(consumer) = consumer(it, cluster) else {
+    let Some(consumer) = consumer(params, cluster) else {
         // A consumer has no disk, so it is a new one after a crash.
-        audit.served = 0;
+        audit.served_epoch = 0;
         return Ok(());
     };
-    let Some((epoch, named)) = consumer.served else { return Ok(()) };
-    audit.served = audit.served.max(epoch);
-    cluster.violation_if(Some(audit.served.max(named)).filter(|known| epoch < *known), |known| {
-        let (name, broker) = (cluster.name(id), cluster.name(consumer.broker));
-        format!("{broker} has served {name} in epoch {epoch}, although {name} knows epoch {known}")
-    })
-}
-
-fn fenced_silent(it: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some(Node::Broker(Broker { is_serving: true, .. })) = cluster.node(id) else {
-        return Ok(());
-    };
-    let fenced = Metadata::of(audit.committed.items()).broker(id).and_then(|it| it.fenced);
-    cluster.violation_if(fenced, |_| {
-        format!("{} is fenced, and serves {}", cluster.name(id), cluster.name(consumer_id(it)))
-    })
-}
-
-/// A broker is only seen serving while it handles a read, so the limitation lasts as long as the consumer keeps asking it.
-fn no_zombie_asked(rules: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let is_asked = consumer(rules, cluster)
-        .is_some_and(|consumer| consumer.broker == id && consumer.state != Reading::Searching);
-    if !is_asked || !leads_partition(cluster, id) {
+    let Some(served) = consumer.served else { return Ok(()) };
+    let epoch = served.broker_epoch;
+    audit.served_epoch = audit.served_epoch.max(epoch);
+    let known = audit.served_epoch.max(served.consumer_epoch);
+    if epoch >= known {
         return Ok(());
     }
-    let fenced = Metadata::of(audit.committed.items()).broker(id).and_then(|broker| broker.fenced);
-    cluster.violation_if(fenced, |_| format!("{} is fenced, and still leads", cluster.name(id)))
+    let (name, broker) = (cluster.name(id), cluster.name(consumer.broker));
+    cluster.violation(format!(
+        "{broker} has served {name} in epoch {epoch}, although {name} knows epoch {known}"
+    ))
 }
 
-/// The controller that leads, if the broker that it has chosen does not lead the partition or cannot reach it; or
-/// nobody, if no controller leads.
-fn unled(_: &Kraft, _: &Audit, cluster: &Cluster) -> Option<Option<NodeId>> {
-    let leading = cluster.ids().filter(|id| leads(cluster, *id) && !cluster.is_paused(*id));
-    let Some(id) = leading.max_by_key(|id| cluster.disk(*id).epoch) else { return Some(None) };
-    let works = |broker: NodeId| {
+fn fenced_silent(params: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let has_served = matches!(cluster.node(id), Some(Node::Broker(broker)) if broker.has_served);
+    if !has_served || !audit.is_fenced(id) {
+        return Ok(());
+    }
+    let (broker, consumer) = (cluster.name(id), cluster.name(params.consumer_id()));
+    cluster.violation(format!("{broker} is fenced, and serves {consumer}"))
+}
+
+/// A broker is only seen serving while it handles a read, so the limitation lasts while the consumer keeps asking it.
+fn no_zombie_asked(params: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let is_asked = consumer(params, cluster)
+        .is_some_and(|consumer| consumer.broker == id && consumer.state != Reading::Searching);
+    if !is_asked || !leads_partition(cluster, id) || !audit.is_fenced(id) {
+        return Ok(());
+    }
+    cluster.violation(format!("{} is fenced, and still leads", cluster.name(id)))
+}
+
+/// `Some(None)` if no controller leads. `Some(Some(id))` if one does, but the broker that it has chosen does not lead
+/// the partition or cannot reach it.
+fn missing_leader(_: &Kraft, _: &Audit, cluster: &Cluster) -> Option<Option<NodeId>> {
+    let leaders = cluster.ids().filter(|id| leads(cluster, *id) && !cluster.is_paused(*id));
+    let Some(id) = leaders.max_by_key(|id| cluster.disk(*id).epoch) else { return Some(None) };
+    let is_led = Metadata::of(&cluster.disk(id).log).leader.is_some_and(|broker| {
         leads_partition(cluster, broker)
             && !cluster.is_paused(broker)
             && cluster.carries(broker, id)
-    };
-    (!Metadata::of(&cluster.disk(id).log).leader.is_some_and(works)).then_some(Some(id))
+    });
+    if is_led { None } else { Some(Some(id)) }
 }
 
 fn awaited_leader(_: &Kraft, cluster: &Cluster, controller: Option<NodeId>) -> String {
@@ -181,31 +168,32 @@ fn awaited_leader(_: &Kraft, cluster: &Cluster, controller: Option<NodeId>) -> S
     }
 }
 
-fn unserved(it: &Kraft, _: &Audit, cluster: &Cluster) -> Option<NodeId> {
-    consumer(it, cluster).filter(|it| it.state == Reading::Searching).map(|_| consumer_id(it))
+/// Allows for several elections, the end of a session, and the registration of a broker.
+fn led_within(params: &Kraft) -> Duration {
+    params.fetch_timeout.1 * 10 + params.session_timeout * 2 + params.fetch_every * 20
+}
+
+fn unserved(params: &Kraft, _: &Audit, cluster: &Cluster) -> Option<NodeId> {
+    (consumer(params, cluster)?.state == Reading::Searching).then_some(params.consumer_id())
 }
 
 fn awaited_records(_: &Kraft, cluster: &Cluster, id: NodeId) -> String {
     format!("no broker serves {}", cluster.name(id))
 }
 
-/// Several elections, the end of a session, and the registration of a broker.
-fn within(it: &Kraft) -> Duration {
-    it.fetch_timeout.1 * 10 + it.session_timeout * 2 + it.fetch_every * 20
+/// Once the partition has a leader, the consumer may try each broker twice.
+fn served_within(params: &Kraft) -> Duration {
+    led_within(params) + params.read_every * (2 * params.brokers).into()
 }
 
-/// Elections have to end, and controllers and brokers to find the leader before it gives up on them.
-fn stable_leaders(it: &Kraft, network: Network) -> Result<(), String> {
-    let (low, high) = it.fetch_timeout;
-    let search = it.fetch_every * (it.controllers - 1).into() + network.round_trip();
-    longer(
-        "the shortest fetch_timeout",
-        low,
-        "the time to ask all controllers for the leader",
-        search,
-    )?;
-    let fetches = it.fetch_every + network.round_trip();
-    longer("session_timeout", it.session_timeout, "fetch_every plus a round trip", fetches)?;
+/// Elections must end, and controllers and brokers must find the leader before it gives up on them.
+fn stable_leaders(params: &Kraft, network: Network) -> Result<(), String> {
+    let (low, high) = params.fetch_timeout;
+    let search = params.fetch_every * (params.controllers - 1).into() + network.round_trip();
+    let searching = "the time to ask all controllers for the leader";
+    longer("the shortest fetch_timeout", low, searching, search)?;
+    let fetch = params.fetch_every + network.round_trip();
+    longer("session_timeout", params.session_timeout, "fetch_every plus a round trip", fetch)?;
     if high.0 - low.0 > network.delay().0 {
         return Ok(());
     }
@@ -215,53 +203,74 @@ fn stable_leaders(it: &Kraft, network: Network) -> Result<(), String> {
     ))
 }
 
-/// The in-sync brokers that are connected with a controller that could lead.
-fn eligible_brokers(rules: &Kraft, audit: &Audit, cluster: &Cluster) -> Vec<NodeId> {
-    let Metadata { isr, .. } = Metadata::of(audit.committed.items());
-    let controllers = hubs(cluster, first(rules.controllers));
-    collect((rules.controllers..consumer_id(rules).0).map(NodeId).filter(|broker| {
-        (isr.is_empty() || isr.contains(*broker))
-            && controllers.iter().any(|id| cluster.are_connected(id, *broker))
-    }))
+/// The brokers that keep their sessions; `None` if the lasting faults may leave the partition without a leader.
+fn working_brokers(params: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<NodeSet> {
+    let controllers = first(params.controllers);
+    let runs = |id| cluster.node(id).is_some() && !cluster.is_paused(id);
+    let hears = |to, from| runs(to) && runs(from) && cluster.carries(from, to);
+
+    // A controller can remain the leader if it hears a majority, and another controller hears it.
+    let may_lead = |id: &NodeId| {
+        let heard = controllers.iter().filter(|other| hears(*id, *other)).count();
+        heard >= majority(params.controllers).into()
+            && controllers.iter().any(|other| other != *id && hears(other, *id))
+    };
+    let leaders: NodeSet = controllers.iter().filter(may_lead).collect();
+
+    // Brokers that none of those hears will be fenced. Whichever leads must reach all the others, and a majority.
+    let is_heard = |broker: &NodeId| leaders.iter().any(|id| hears(id, *broker));
+    let brokers: NodeSet = params.broker_ids().filter(is_heard).collect();
+    let hubs = hubs(cluster, controllers);
+    let works =
+        |id| hubs.contains(id) && brokers.iter().all(|broker| cluster.are_connected(id, broker));
+
+    let has_quorum =
+        cluster.majority_reaches(&collect(controllers.iter()), &collect(brokers.iter()));
+    let has_successor = !audit.electable(brokers).is_empty();
+    (has_quorum && leaders.iter().all(works) && has_successor).then_some(brokers)
 }
 
+/// Why there may be no progress, although the right choice of leaders would allow it.
 const PARTLY_CONNECTED: &str =
     "elections do not prefer the controller or the broker that is best connected";
 
-fn why_unled(rules: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
-    (!eligible_brokers(rules, audit, cluster).is_empty()).then_some(PARTLY_CONNECTED)
+fn why_leaderless(params: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    (!viable_brokers(params, audit, cluster).is_empty()).then_some(PARTLY_CONNECTED)
 }
 
-fn why_unserved(rules: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
-    let is_reached = |broker| cluster.are_connected(consumer_id(rules), broker);
-    eligible_brokers(rules, audit, cluster).into_iter().any(is_reached).then_some(PARTLY_CONNECTED)
+fn why_unserved(params: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    let is_reachable = |broker| cluster.are_connected(params.consumer_id(), broker);
+    viable_brokers(params, audit, cluster).iter().any(is_reachable).then_some(PARTLY_CONNECTED)
 }
 
-/// The brokers that work, if the faults leave enough for the partition to get a leader:
-///
-/// * A majority of the controllers is connected.
-/// * A controller that hears a majority and is heard, and so could stay the leader, is connected with a majority.
-/// * Each broker is connected with all these controllers, or none of them hears it, so that it will be fenced.
-/// * A connected broker is in sync.
-fn working_brokers(it: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<Vec<NodeId>> {
-    let controllers = collect((0..it.controllers).map(NodeId));
-    let runs = |id: NodeId| cluster.node(id).is_some() && !cluster.is_paused(id);
-    let hears = |to: NodeId, from: NodeId| runs(to) && runs(from) && cluster.carries(from, to);
-    let is_majority = |is: &dyn Fn(NodeId) -> bool| {
-        controllers.iter().filter(|id| is(**id)).count() >= majority(it.controllers).into()
+/// The electable brokers that are connected with a controller that could lead.
+fn viable_brokers(params: &Kraft, audit: &Audit, cluster: &Cluster) -> NodeSet {
+    let hubs = hubs(cluster, first(params.controllers));
+    let is_connected = |broker: &NodeId| hubs.iter().any(|id| cluster.are_connected(id, *broker));
+    audit.electable(params.broker_ids().filter(is_connected).collect())
+}
+
+fn leads(cluster: &Cluster, id: NodeId) -> bool {
+    matches!(cluster.node(id), Some(Node::Controller(node)) if node.state == controller::State::Leader)
+}
+
+pub(super) fn leads_partition(cluster: &Cluster, id: NodeId) -> bool {
+    matches!(cluster.node(id), Some(Node::Broker(node)) if node.state == broker::State::Leader)
+}
+
+/// The records that a node counts as committed.
+fn committed<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Entry] {
+    let replica = match cluster.node(id) {
+        Some(Node::Controller(controller)) => &controller.replica,
+        Some(Node::Broker(broker)) => &broker.replica,
+        Some(Node::Consumer(_)) | None => return &[],
     };
-    let eligible = collect(controllers.iter().copied().filter(|id| {
-        is_majority(&|other| hears(*id, other))
-            && controllers.iter().any(|other| other != id && hears(*other, *id))
-    }));
-    let brokers = (it.controllers..consumer_id(it).0).map(NodeId);
-    let heard = collect(brokers.filter(|broker| eligible.iter().any(|id| hears(*id, *broker))));
-    let works = |id: &NodeId| {
-        is_majority(&|other| cluster.are_connected(*id, other))
-            && heard.iter().all(|broker| cluster.are_connected(*id, *broker))
-    };
-    let Metadata { isr, .. } = Metadata::of(audit.committed.items());
-    let in_sync = heard.iter().any(|broker| isr.is_empty() || isr.contains(*broker));
-    (cluster.majority_reaches(&controllers, &heard) && eligible.iter().all(works) && in_sync)
-        .then_some(heard)
+    &cluster.disk(id).log[..replica.high_watermark as usize]
+}
+
+pub(super) fn consumer<'a>(params: &Kraft, cluster: &'a Cluster) -> Option<&'a Consumer> {
+    match cluster.node(params.consumer_id())? {
+        Node::Consumer(consumer) => Some(consumer),
+        Node::Controller(_) | Node::Broker(_) => None,
+    }
 }

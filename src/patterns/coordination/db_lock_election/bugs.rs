@@ -1,6 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::assignment::Duty;
+use super::protocol::Duty;
 use super::{DbLockElection, Instance, Message, Node};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -11,60 +11,56 @@ impl Planted for DbLockElection {
             property: "leases-disjoint",
             what: "An INSERT takes the row as soon as one renewal is overdue.",
             scenario: "pattern db-lock-election\nat 2.5s crash i0\nuntil 7s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let Message::Insert = message {
-                    disk.row.take_if(|row| row.is_over(cx.now() + it.lease - it.renew * 2));
+                    disk.row.take_if(|row| row.is_over(cx.now() + params.lease - params.renew * 2));
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "steps-down",
             what: "The driver reports an UPDATE of no rows as a success.",
             scenario: "pattern db-lock-election\nat 2.1s pause i0\nat 6.5s resume i0\nuntil 8s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
-                    Message::NoRow(term) => {
-                        it.on_message(node, disk, from, Message::Updated(term), cx)
-                    }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
+                if let Message::NoRow(term) = message {
+                    message = Message::Updated(term);
+                }
+                params.on_message(node, disk, from, message, cx);
+            }),
         },
         Bug {
             property: "job-once",
             what: "A new leader does not read which job was run last.",
             scenario: "pattern db-lock-election\nat 5.5s crash i0\nuntil 9.9s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
-                    Message::Inserted(term, _) => {
-                        it.on_message(node, disk, from, Message::Inserted(term, 0), cx)
-                    }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
+                if let Message::Inserted(_, last_job) = &mut message {
+                    *last_job = 0;
+                }
+                params.on_message(node, disk, from, message, cx);
+            }),
         },
         Bug {
             property: "leader-found",
             what: "An INSERT that does not get the row extends its lease.",
             scenario: "pattern db-lock-election\nat 2.5s crash i0\nuntil 13s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let (Message::Insert, Some(row)) = (message, &mut disk.row) {
-                    row.until = cx.now() + it.lease;
+                    row.until = cx.now() + params.lease;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "jobs-finish",
             what: "The database acknowledges a result without storing it.",
             scenario: "pattern db-lock-election\nuntil 24s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Result(_, job) => cx.send(from, Message::Stored(job)),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "assignments-fenced",
@@ -75,7 +71,7 @@ impl Planted for DbLockElection {
                 if let Node::Instance(Instance { duty: Duty::Worker(worker), .. }) = node
                     && worker.leader.is_none()
                 {
-                    disk.newest = 0;
+                    disk.highest_term = 0;
                 }
             }),
         },
@@ -84,8 +80,8 @@ impl Planted for DbLockElection {
             what: "The leader never notices that a worker's heartbeats have stopped.",
             scenario: "pattern db-lock-election workers=2\nat 1.5s crash w0\nuntil 20s\n# needs options",
             mutation: Mutation::<Self>::After(|_, node, _, (), cx| {
-                if let Node::Instance(Instance { duty: Duty::Assigner(heard), .. }) = node {
-                    heard.fill(cx.monotonic());
+                if let Node::Instance(Instance { duty: Duty::Assigner(last_heard), .. }) = node {
+                    last_heard.fill(cx.monotonic());
                 }
             }),
         },

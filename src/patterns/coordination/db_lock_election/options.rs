@@ -1,11 +1,16 @@
-//! The parameters of partition assignment, and the handlers of its messages.
+//! Partition assignment is declared apart, because the released types cannot gain fields or variants. This file has
+//! its parameters, and passes its messages and its timer to the protocol.
 
 use std::convert::Infallible;
 
-use super::assignment::{self, Added, AddedKind, AddedTimer};
-use super::{DbLockElection, Disk, Node};
+use super::protocol::{self, Added, AddedKind, AddedTimer};
+use super::{Context, DbLockElection, Disk, Node, view};
 use pattern::declare::{MessageKind, TimerKind};
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<DbLockElection>;
 
 params! {
     /// The parameters of partition assignment.
@@ -44,18 +49,15 @@ impl Extensible for DbLockElection {
         cx: &mut Cx<Self>,
     ) {
         if let Node::Instance(instance) = node {
-            instance.duty.on_message(disk, from, message, cx);
+            instance.duty.on_message(from, message, &mut Context::new(self, disk, cx));
         }
     }
 
-    fn on_added_timer(&self, _: &mut Node, _: &mut Disk, _: AddedTimer, cx: &mut Cx<Self>) {
-        assignment::send_heartbeat(self, cx);
+    fn on_added_timer(&self, _: &mut Node, disk: &mut Disk, _: AddedTimer, cx: &mut Cx<Self>) {
+        protocol::send_heartbeat(&mut Context::new(self, disk, cx));
     }
 
     fn describe_added(&self, message: &Added) -> MessageView {
-        let Added::Assign(term, partitions) = message else { return MessageView::default() };
-        let mut view = MessageView::labelled(format_args!("term {term}"));
-        view.field("partitions", partitions);
-        view
+        view::assignment(message)
     }
 }

@@ -1,47 +1,43 @@
-//! The properties of an election by a row: leases do not overlap, and one result of each job is stored. Two
-//! instances can still believe they lead, and run the same job.
+//! What the election guarantees: leases do not overlap, one result of each job is stored, and workers never return to
+//! an old term. Two instances can still believe they lead, and run the same job.
 
-use super::owners::{can_assign, describe, is_assigned, is_fenced, misassigned, one_worker};
-use super::{
-    DbLockElection, Instance, Job, Kind, Leading, Message, NO_TERM, Node, THE_DATABASE, Term,
-};
+use super::protocol::{Duty, Job, JobResult, Leader, NO_TERM, Term, Worker};
+use super::{Cluster, DbLockElection, Instance, Kind, Leading, Message, Node, THE_DATABASE};
 use crate::shared::lock::{Holders, is_silent, serves_those_it_hears};
 use common::lease::{Lease, LeaseExt};
-use kernel::ids::RecordId;
 use kernel::prose::exact_duration;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
-/// What the checks remember of the run.
+/// What the checks remember of the run. A `RecordId` is the earlier event that a violation points to.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     leaders: Holders,
-    /// The last lease, and the event that has granted or renewed it.
+    /// The last lease that was granted or renewed.
     lease: Option<(Lease<NodeId>, RecordId)>,
-    /// How many of the stored results were checked.
-    results: usize,
-    /// Whose result of each job was stored first, and when.
+    results_checked: usize,
+    /// Whose result of each job was stored.
     stored: VecMap<Job, (NodeId, RecordId)>,
     /// The job that each instance was running after its last event.
     running: VecMap<NodeId, Option<Job>>,
-    /// Who has started each job first, and when.
+    /// Who has started each job.
     started: VecMap<Job, (NodeId, RecordId)>,
-    /// The highest term whose assignment each worker has followed, and since when.
-    pub(super) followed: VecMap<NodeId, (Term, RecordId)>,
+    /// The highest term whose assignment each worker has followed.
+    followed: VecMap<NodeId, (Term, RecordId)>,
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, cluster: &Cluster<DbLockElection>, id: NodeId) {
-        self.leaders.update(cluster, id, leader(cluster, id).is_some());
+    pub(super) fn observe(&mut self, _: &DbLockElection, cluster: &Cluster, id: NodeId) {
+        self.leaders.update(cluster, id, leader_term(cluster, id).is_some());
     }
 }
 
 properties! {
-    pub const PROPERTIES: [Property<DbLockElection>];
+    pub(super) const PROPERTIES: [Property<DbLockElection>];
 
     /// Mutual exclusion: the row gets a new owner only after the previous lease has expired
     "leases-disjoint" from "Gray and Cheriton 1989, section 2": always(leases_disjoint)
-        .only_if("only with several instances", |it| it.instances > 1)
+        .only_if("only with several instances", |params| params.instances > 1)
         .subject("no instance has asked for the row of another", is_contended);
 
     /// A leader whose renewal or result changes no row steps down
@@ -55,12 +51,12 @@ properties! {
     /// An instance owns the row and leads
     "leader-found" from "Gray and Cheriton 1989, section 2": eventually(vacant, no_leader, elected_within, overhang)
         .subject("no instance has led", |_, audit, _, _| !audit.leaders.is_empty())
-        .assumes(|it, network| network.outlasts("lease", it.lease, 1))
+        .assumes(|params, network| network.outlasts("lease", params.lease, 1))
         .despite(is_served);
 
     /// At most one instance believes it is the leader
     "one-leader" from "Kleppmann 2016, How to do distributed locking": always(one_leader)
-        .only_if("only with several instances", |it| it.instances > 1)
+        .only_if("only with several instances", |params| params.instances > 1)
         .subject("no instance has asked for the row of another", is_contended),
         limitation "losing the row does not stop a leader, so the database has to reject its results",
         until one_leader;
@@ -85,7 +81,7 @@ properties! {
 
     /// Every partition ends up with exactly one worker
     "partitions-assigned" from "Gray and Cheriton 1989, section 2":
-        eventually(misassigned, describe, |it| elected_within(it) + it.lease + it.renew, overhang)
+        eventually(misassigned, describe, assigned_within, overhang)
         .only_with("only with workers", |_, options| options.workers > 0)
         .subject("no partition has been assigned", is_assigned)
         .assumes(keeps_its_lease)
@@ -100,53 +96,17 @@ properties! {
         until one_worker;
 }
 
-fn is_served(it: &DbLockElection, _: &Audit, cluster: &Cluster<DbLockElection>) -> bool {
-    serves_those_it_hears(cluster, THE_DATABASE, 1 + it.instances)
-}
-
-pub(super) fn instance<'a>(
-    cluster: &'a Cluster<DbLockElection>,
-    id: NodeId,
-) -> Option<&'a Instance> {
-    match cluster.node(id)? {
-        Node::Instance(instance) => Some(instance),
-        Node::Database => None,
-    }
-}
-
-/// The term of an instance that believes it is the leader.
-pub(super) fn leader(cluster: &Cluster<DbLockElection>, id: NodeId) -> Option<Term> {
-    instance(cluster, id).filter(|it| it.state == Leading::Leader).map(|it| it.term)
-}
-
-fn is_contended(
-    _: &DbLockElection,
-    _: &Audit,
-    cluster: &Cluster<DbLockElection>,
-    id: NodeId,
-) -> bool {
-    let (disk, sender) = (cluster.disk(id), cluster.message().map(|(from, _)| from));
-    cluster.received(Kind::Insert) && (disk.term > 1 || disk.row.map(|row| row.holder) != sender)
-}
-
-fn has_stored(
-    _: &DbLockElection,
-    _: &Audit,
-    cluster: &Cluster<DbLockElection>,
-    id: NodeId,
-) -> bool {
-    !cluster.disk(id).results.is_empty()
-}
-
 /// Leases expire by the clock of the database.
 fn leases_disjoint(
     _: &DbLockElection,
     audit: &mut Audit,
-    cluster: &Cluster<DbLockElection>,
+    cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let row = cluster.disk(id).row.filter(|row| audit.lease.is_none_or(|(last, _)| last != *row));
-    let Some(row) = row else { return Ok(()) };
+    let Some(row) = cluster.disk(id).row else { return Ok(()) };
+    if audit.lease.is_some_and(|(last, _)| last == row) {
+        return Ok(());
+    }
     let Some((last, record)) = audit.lease.replace((row, cluster.record)) else { return Ok(()) };
     match last.left(cluster.clock(id)) {
         Some(left) if last.holder != row.holder => {
@@ -159,37 +119,35 @@ fn leases_disjoint(
     }
 }
 
-/// Whether an instance has just heard that a statement of its last term as the leader has changed no row.
-fn is_denied(cluster: &Cluster<DbLockElection>, id: NodeId) -> bool {
-    let own = instance(cluster, id).map(|it| it.term).filter(|term| *term != NO_TERM);
-    matches!(cluster.message(), Some((_, Message::NoRow(term))) if Some(*term) == own)
+fn is_contended(_: &DbLockElection, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    let disk = cluster.disk(id);
+    let sender = cluster.message().map(|(from, _)| from);
+    cluster.received(Kind::Insert) && (disk.term > 1 || disk.row.map(|row| row.holder) != sender)
 }
 
-fn steps_down(
-    _: &DbLockElection,
-    _: &mut Audit,
-    cluster: &Cluster<DbLockElection>,
-    id: NodeId,
-) -> Verdict {
-    cluster.violation_if(leader(cluster, id).filter(|_| is_denied(cluster, id)), |term| {
-        format!(
+fn steps_down(_: &DbLockElection, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    match leader_term(cluster, id) {
+        Some(term) if is_denied(cluster, id) => cluster.violation(format!(
             "{} is still leader, although it was told that term {term} is over",
             cluster.name(id)
-        )
-    })
+        )),
+        _ => Ok(()),
+    }
 }
 
-fn stored_once(
-    _: &DbLockElection,
-    audit: &mut Audit,
-    cluster: &Cluster<DbLockElection>,
-    id: NodeId,
-) -> Verdict {
+/// Whether an instance has just heard that a statement of its last term as the leader has changed no row.
+fn is_denied(cluster: &Cluster, id: NodeId) -> bool {
+    let Some((_, &Message::NoRow(term))) = cluster.message() else { return false };
+    term != NO_TERM && instance(cluster, id).is_some_and(|instance| instance.term == term)
+}
+
+fn stored_once(_: &DbLockElection, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if id != THE_DATABASE {
         return Ok(());
     }
     let results = &cluster.disk(id).results;
-    for &(job, _, by) in results.iter().skip(std::mem::replace(&mut audit.results, results.len())) {
+    let checked = std::mem::replace(&mut audit.results_checked, results.len());
+    for &JobResult { job, by, .. } in results.iter().skip(checked) {
         if let Some((first, record)) = audit.stored.insert(job, (by, cluster.record)) {
             let (name, first, by) = (cluster.name(id), cluster.name(first), cluster.name(by));
             let reason =
@@ -200,83 +158,189 @@ fn stored_once(
     Ok(())
 }
 
-fn runs_once(
-    _: &DbLockElection,
-    audit: &mut Audit,
-    cluster: &Cluster<DbLockElection>,
-    id: NodeId,
-) -> Verdict {
-    let running = |id| instance(cluster, id)?.job.map(|(job, _)| job);
-    let before = audit.running.insert(id, running(id)).flatten();
-    let Some(job) = running(id).filter(|job| Some(*job) != before) else { return Ok(()) };
+fn has_stored(_: &DbLockElection, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    !cluster.disk(id).results.is_empty()
+}
+
+fn one_leader(_: &DbLockElection, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    audit.leaders.at_most_one(cluster, id, "believe they are the leader")
+}
+
+fn runs_once(_: &DbLockElection, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let running = running_job(cluster, id);
+    let before = audit.running.insert(id, running).flatten();
+    let Some(job) = running.filter(|job| Some(*job) != before) else { return Ok(()) };
     let Some((first, record)) = audit.started.insert(job, (id, cluster.record)) else {
         return Ok(());
     };
+
     let name = cluster.name(id);
-    let reason = match running(first) {
-        _ if first == id => format!("{name} runs job {job} twice"),
-        Some(same) if same == job => {
-            format!("{name} and {} both run job {job}", cluster.name(first))
-        }
-        _ => format!("job {job} runs twice: {name} starts it after {} did", cluster.name(first)),
+    let reason = if first == id {
+        format!("{name} runs job {job} twice")
+    } else if running_job(cluster, first) == Some(job) {
+        format!("{name} and {} both run job {job}", cluster.name(first))
+    } else {
+        format!("job {job} runs twice: {name} starts it after {} did", cluster.name(first))
     };
     cluster.violation_since(reason, Some(record))
 }
 
-fn one_leader(
-    _: &DbLockElection,
-    audit: &mut Audit,
-    cluster: &Cluster<DbLockElection>,
-    id: NodeId,
-) -> Verdict {
-    audit.leaders.at_most_one(cluster, id, "believe they are the leader")
+/// `Some` while no instance leads with a valid lease. One that only believes it is the leader does not count.
+fn vacant(_: &DbLockElection, _: &Audit, cluster: &Cluster) -> Option<()> {
+    let owner_term = valid_lease(cluster).and_then(|lease| leader_term(cluster, lease.holder));
+    (owner_term != Some(cluster.disk(THE_DATABASE).term)).then_some(())
 }
 
-/// An instance that only believes it is the leader does not count.
-fn vacant(_: &DbLockElection, _: &Audit, cluster: &Cluster<DbLockElection>) -> Option<()> {
-    let disk = cluster.disk(THE_DATABASE);
-    let row = disk.row.filter(|row| !row.is_over(cluster.clock(THE_DATABASE)));
-    (row.and_then(|row| leader(cluster, row.holder)) != Some(disk.term)).then_some(())
-}
-
-fn no_leader(_: &DbLockElection, cluster: &Cluster<DbLockElection>, (): ()) -> String {
+fn no_leader(_: &DbLockElection, cluster: &Cluster, (): ()) -> String {
     format!("no instance leads with a valid lease from {}", cluster.name(THE_DATABASE))
 }
 
-/// The last lease has to expire, and one whose grant was missed. A deposed leader needs one statement to
-/// find out, and another to ask again.
-fn elected_within(it: &DbLockElection) -> Duration {
-    it.lease * 2 + it.renew * 2 + secs(1)
+/// The last lease has to expire, and then one whose grant was lost. A replaced leader needs one statement to find
+/// out, and another to ask again.
+fn elected_within(params: &DbLockElection) -> Duration {
+    params.lease * 2 + params.renew * 2 + secs(1)
 }
 
-fn overhang(it: &DbLockElection, cluster: &Cluster<DbLockElection>) -> Duration {
+/// How much longer the lease lasts because the database's clock was set back.
+fn overhang(params: &DbLockElection, cluster: &Cluster) -> Duration {
     let row = cluster.disk(THE_DATABASE).row;
-    row.map_or(Duration::ZERO, |row| row.overhang(cluster.clock(THE_DATABASE), it.lease))
+    row.map_or(Duration::ZERO, |row| row.overhang(cluster.clock(THE_DATABASE), params.lease))
+}
+
+fn is_served(params: &DbLockElection, _: &Audit, cluster: &Cluster) -> bool {
+    serves_those_it_hears(cluster, THE_DATABASE, 1 + params.instances)
 }
 
 /// The job of the last result, if a later one is due by the clocks of all instances that could run it.
-fn due(it: &DbLockElection, _: &Audit, cluster: &Cluster<DbLockElection>) -> Option<Job> {
-    let last = cluster.disk(THE_DATABASE).results.last().map_or(0, |(job, ..)| *job);
-    let heard = it.instance_ids().filter(|id| !is_silent(cluster, *id, THE_DATABASE));
+fn due(params: &DbLockElection, _: &Audit, cluster: &Cluster) -> Option<Job> {
+    let last = cluster.disk(THE_DATABASE).results.last().map_or(0, |result| result.job);
+    let heard = params.instance_ids().filter(|id| !is_silent(cluster, *id, THE_DATABASE));
     let now = heard.map(|id| cluster.clock(id)).min().unwrap_or(cluster.now);
-    (now.0 / it.job_every.0 > last.into()).then_some(last)
+    (now.0 / params.job_every.0 > last.into()).then_some(last)
 }
 
-fn no_result(_: &DbLockElection, cluster: &Cluster<DbLockElection>, _: Job) -> String {
+fn no_result(_: &DbLockElection, cluster: &Cluster, _: Job) -> String {
     format!("a job is due, and {} stores no result", cluster.name(THE_DATABASE))
 }
 
 /// A leader that is still busy when a job is due waits for the next one.
-fn finished_within(it: &DbLockElection) -> Duration {
-    elected_within(it) + it.job_time * 2 + it.job_every + it.renew
+fn finished_within(params: &DbLockElection) -> Duration {
+    elected_within(params) + params.job_time * 2 + params.job_every + params.renew
 }
 
 /// Assumes that a leader keeps its lease for as long as a job takes.
-fn keeps_its_lease(it: &DbLockElection, network: Network) -> Result<(), String> {
-    longer("lease", it.lease, "renew plus a round trip", it.renew + network.round_trip())?;
-    match network.settings().loss.0 {
-        0 => Ok(()),
-        _ => longer("lease", it.lease, "job_time", it.job_time)
-            .map_err(|short| format!("renewals get lost, and {short}")),
+fn keeps_its_lease(params: &DbLockElection, network: Network) -> Result<(), String> {
+    longer("lease", params.lease, "renew plus a round trip", params.renew + network.round_trip())?;
+    if network.settings().loss.0 == 0 {
+        return Ok(());
     }
+    longer("lease", params.lease, "job_time", params.job_time)
+        .map_err(|short| format!("renewals get lost, and {short}"))
+}
+
+// Partition assignment.
+
+fn is_fenced(_: &DbLockElection, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(Leader { id: from, term }) = followed(cluster, id) else { return Ok(()) };
+    let (highest, since) = *audit.followed.get_or_insert_with(id, || (term, cluster.record));
+    if term > highest {
+        audit.followed.insert(id, (term, cluster.record));
+    }
+    if term >= highest {
+        return Ok(());
+    }
+    let (name, from) = (cluster.name(id), cluster.name(from));
+    let reason = format!(
+        "{name} has accepted an assignment of term {term} from {from} after one of term {highest}"
+    );
+    cluster.violation_since(reason, Some(since))
+}
+
+fn is_assigned(_: &DbLockElection, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    followed(cluster, id).is_some()
+}
+
+/// A partition, and the workers that believe it is theirs.
+pub(super) struct Ownership {
+    pub(super) partition: u16,
+    pub(super) owners: Vec<NodeId>,
+}
+
+pub(super) fn ownerships(cluster: &Cluster) -> impl Iterator<Item = Ownership> {
+    (0..cluster.options().partitions).map(|partition| {
+        let owns = |id: &NodeId| {
+            worker(cluster, *id).is_some_and(|worker| worker.partitions.contains(partition))
+        };
+        Ownership { partition, owners: collect(workers(cluster).filter(owns)) }
+    })
+}
+
+fn misassigned(_: &DbLockElection, _: &Audit, cluster: &Cluster) -> Option<Ownership> {
+    ownerships(cluster).find(|ownership| ownership.owners.len() != 1)
+}
+
+fn one_worker(params: &DbLockElection, _: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    let shared = ownerships(cluster).find(|ownership| ownership.owners.len() > 1);
+    cluster.violation_if(shared, |shared| describe(params, cluster, shared))
+}
+
+pub(super) fn describe(_: &DbLockElection, cluster: &Cluster, wrong: Ownership) -> String {
+    let Ownership { partition, owners } = wrong;
+    if let [a, b, ..] = owners[..] {
+        let (a, b) = (cluster.name(a), cluster.name(b));
+        return format!("{a} and {b} both process partition {partition}");
+    }
+    workers(cluster).for_each(|id| cluster.blame(id));
+    format!("no worker processes partition {partition}")
+}
+
+/// A new leader waits a lease for a failed worker, and assigns its partitions with the next renewal.
+fn assigned_within(params: &DbLockElection) -> Duration {
+    elected_within(params) + params.lease + params.renew
+}
+
+/// Whether the only faults are crashes, and they have spared the database, an instance and a worker.
+fn can_assign(params: &DbLockElection, _: &Audit, cluster: &Cluster) -> bool {
+    let is_up = |id| cluster.node(id).is_some();
+    cluster.has_only_crashes()
+        && is_up(THE_DATABASE)
+        && params.instance_ids().any(is_up)
+        && workers(cluster).any(is_up)
+}
+
+// The state of the nodes, for the checks and the figure.
+
+pub(super) fn valid_lease(cluster: &Cluster) -> Option<Lease<NodeId>> {
+    cluster.disk(THE_DATABASE).row.filter(|row| !row.is_over(cluster.clock(THE_DATABASE)))
+}
+
+fn instance<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Instance> {
+    let Node::Instance(instance) = cluster.node(id)? else { return None };
+    Some(instance)
+}
+
+/// The term of an instance that believes it is the leader.
+pub(super) fn leader_term(cluster: &Cluster, id: NodeId) -> Option<Term> {
+    let instance = instance(cluster, id)?;
+    (instance.state == Leading::Leader).then_some(instance.term)
+}
+
+pub(super) fn running_job(cluster: &Cluster, id: NodeId) -> Option<Job> {
+    Some(instance(cluster, id)?.running?.job)
+}
+
+pub(super) fn worker<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Worker> {
+    let Duty::Worker(worker) = &instance(cluster, id)?.duty else { return None };
+    Some(worker)
+}
+
+/// The workers, which are the last nodes.
+pub(super) fn workers(cluster: &Cluster) -> impl Iterator<Item = NodeId> + use<> {
+    let count = cluster.ids().count() as u16;
+    (count - cluster.options().workers..count).map(NodeId)
+}
+
+/// The leader whose assignment a worker follows.
+pub(super) fn followed(cluster: &Cluster, id: NodeId) -> Option<Leader> {
+    worker(cluster, id)?.leader
 }

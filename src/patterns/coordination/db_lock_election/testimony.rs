@@ -1,7 +1,8 @@
-//! For the observer: which jobs have run. A leader runs only the job that was due last, and skips earlier ones.
+//! For the observer, who counts the damage of a run: which jobs were skipped, and which were started twice.
 
-use super::properties::instance;
-use super::{DbLockElection, Job};
+use super::DbLockElection;
+use super::properties::running_job;
+use super::protocol::Job;
 use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
@@ -12,18 +13,18 @@ pub(super) const STARTED: Key = Key(b's');
 pub(super) const FINISHED: Key = Key(b'f');
 
 pub(super) fn give(
-    rules: &DbLockElection,
+    params: &DbLockElection,
     evidence: &Evidence<DbLockElection>,
     testimony: &mut Testimony,
 ) {
     let Evidence { cluster, journal, .. } = evidence;
 
-    // An instance whose clock is behind may still run a job.
-    let now = rules.instance_ids().map(|id| cluster.clock(id)).fold(cluster.now, Ord::min);
-    let due = collect((1..(now.0 / rules.job_every.0) as Job).map(|job| (FINISHED, job)));
-    let running = rules.instance_ids().filter_map(|id| instance(cluster, id)?.job);
+    // A job is skipped only when the next one is due by all clocks, since an instance that is behind may still run it.
+    let now = params.instance_ids().map(|id| cluster.clock(id)).fold(cluster.now, Ord::min);
+    let due = collect((1..(now.0 / params.job_every.0) as Job).map(|job| (FINISHED, job)));
+    let running = params.instance_ids().filter_map(|id| running_job(cluster, id));
     let mut done = journal.effects(FINISHED);
-    done.extend(running.map(|(job, _)| (FINISHED, job)));
+    done.extend(running.map(|job| (FINISHED, job)));
     testimony.count("job", Rule::Skipped { due, done }, &[]);
 
     let started = Rule::Duplicated(vec![journal.effects(STARTED)]);

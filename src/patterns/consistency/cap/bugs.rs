@@ -15,12 +15,12 @@ at 0.1s input c0 put x=1
 at 0.3s crash n0
 at 0.4s input c1 get x
 until 1s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
-                    Message::Store(question, _) => cx.send(from, Message::Stored(question)),
-                    message => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
+                    Message::Store(round, _) => cx.send(from, Message::Stored(round)),
+                    message => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "linearizable",
@@ -40,9 +40,9 @@ until 1s",
             property: "converges",
             what: "one node keeps its first copy, while clients go on writing",
             scenario: "pattern cap every=100ms\nuntil 4s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
-                let first = disk.copy.filter(|_| cx.me() == NodeId(1));
-                it.on_message(node, disk, from, message, cx);
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                let first = if cx.me() == NodeId(1) { disk.copy } else { None };
+                params.on_message(node, disk, from, message, cx);
                 disk.copy = first.or(disk.copy);
             }),
         },
@@ -50,17 +50,18 @@ until 1s",
             property: "majority-serves",
             what: "a node waits for all nodes, although one is down, and rejects every request",
             scenario: "pattern cap\nat 1s crash n1\nuntil 7s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                // A majority of 2n - 1 nodes is n.
                 let is_response = matches!(message, Message::State(..) | Message::Stored(_));
-                let nodes = if is_response { 2 * it.nodes - 1 } else { it.nodes };
-                Cap { nodes, ..*it }.on_message(node, disk, from, message, cx);
+                let nodes = if is_response { 2 * params.nodes - 1 } else { params.nodes };
+                Cap { nodes, ..*params }.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "always-serves",
             what: "a node waits for a majority, although it is cut off and should respond alone",
             scenario: "pattern cap mode=ap\nat 1s partition n0 n1 c0 | n2 c1\nuntil 7s\n# needs options",
-            mutation: Mutation::<Self>::Params(|it| it.majority = true),
+            mutation: Mutation::<Self>::Params(|params| params.majority = true),
         },
     ];
 }

@@ -2,9 +2,10 @@
 //! last write and the last read have reached.
 
 use super::options::Mode;
-use super::{Cap, Message, Node, REGISTER};
+use super::properties::CONVERGES;
+use super::{Cap, Message, Node, REGISTER, Replica, Timer};
 use crate::shared::accesses::{Accesses, RequestId};
-use common::quorum::{NodeSet, majority};
+use common::quorum::majority;
 use common::steps::obstacle;
 use kernel::history::Call;
 use kernel::vec_map::VecMap;
@@ -21,13 +22,20 @@ const WRITES_MAX: usize = 32;
 #[derive(Clone, Default)]
 pub(super) struct Sides {
     accesses: Accesses,
-    /// The open request of each client, and when it began.
-    open: VecMap<NodeId, (u32, Call, Time)>,
+    /// The open request of each client.
+    open: VecMap<NodeId, Request>,
     /// What each client has read since its last write.
     read: VecMap<NodeId, u32>,
     writes: Vec<Write>,
-    /// What was wrong with the last read or compare-and-set: in a few words, and in a sentence.
-    anomaly: Option<(RequestId, Chip, String)>,
+    /// The latest read or compare-and-set that was not linearizable.
+    anomaly: Option<(RequestId, Conclusion)>,
+}
+
+#[derive(Clone)]
+struct Request {
+    id: RequestId,
+    call: Call,
+    began: Time,
 }
 
 #[derive(Clone, Copy)]
@@ -37,211 +45,244 @@ struct Write {
     /// What its client had read before.
     basis: Option<u32>,
     began: Time,
-    /// When it was acknowledged.
+    /// When it was acknowledged; `Time::NEVER` until then.
     ended: Time,
 }
 
+/// The line below the nodes, and the caption.
+#[derive(Clone)]
+struct Conclusion(Option<Chip>, String);
+
+impl Conclusion {
+    fn new(line: impl Into<String>, hue: Hue, caption: String) -> Conclusion {
+        Conclusion(Some(marked(line, hue)), caption)
+    }
+}
+
 impl Illustrator<Cap> for Sides {
-    fn observe(&mut self, it: &Cap, cluster: &Cluster, step: &Step<Cap>) {
-        let node = step.node;
-        if let Some(Node::Replica(replica)) = cluster.node(node) {
-            let last = step.received().map(|it| it.0).filter(|from| from.0 < it.nodes);
-            for (client, message) in step.sent() {
-                if let Message::Response(serial, _) | Message::Mismatch(serial, _) = message
-                    && let Some(access) = self.accesses.open(REGISTER, (client, *serial))
-                {
-                    access.nodes.insert(last.unwrap_or(node));
-                }
-            }
-            if let Some(job) = replica.requests.waiting()
-                && let Some(access) = self.accesses.open(REGISTER, (job.asked.0, job.asked.1))
-            {
-                access.nodes = job.answered;
-            }
-            return;
+    fn observe(&mut self, params: &Cap, cluster: &Cluster, step: &Step<Cap>) {
+        if let Some(Node::Replica(replica)) = cluster.node(step.node) {
+            return self.observe_quorum(params, replica, step);
         }
-        if let Some((serial, call, began)) = self.open.get(&node).cloned()
-            && let Some(result) = self.result(cluster, step, (node, serial), call, began)
+        if let Some(request) = self.open.get(&step.node).cloned()
+            && let Some(result) = self.result(cluster, step, &request)
         {
-            self.open.remove(&node);
-            self.accesses.end(REGISTER, (node, serial), result);
+            self.open.remove(&step.node);
+            self.accesses.end(REGISTER, request.id, result);
         }
         for (_, message) in step.sent() {
-            let (serial, call) = match *message {
-                Message::Request(serial, None) => (serial, Call::Read(REGISTER)),
-                Message::Request(serial, Some(value)) => (serial, Call::Write(REGISTER, value)),
-                Message::CompareAndSet(serial, old, new) => {
-                    (serial, Call::CompareAndSet(REGISTER, old, new))
-                }
-                _ => continue,
-            };
-            let (id, began) = ((node, serial), cluster.now);
-            self.accesses.begin(id, cluster.name(node), REGISTER, call.clone());
-            self.open.insert(node, (serial, call.clone(), began));
-            if let Call::Write(_, value) | Call::CompareAndSet(_, _, value) = call {
-                // The workload writes blindly, whatever it has read.
-                let basis = self.read.remove(&node).filter(|_| it.every == Duration::ZERO);
-                let basis = basis.filter(|_| matches!(call, Call::Write(..)));
-                self.writes.push(Write { id, value, basis, began, ended: Time::NEVER });
-                self.writes.drain(..self.writes.len().saturating_sub(WRITES_MAX));
-            }
+            self.begin(params, cluster, step.node, *message);
         }
     }
 
-    fn figure(&self, it: &Cap, cluster: &Cluster) -> Figure {
-        let nodes = || (0..it.nodes).map(NodeId);
-        let newest = nodes().map(|id| cluster.disk(id).copy).max().flatten();
+    fn figure(&self, params: &Cap, cluster: &Cluster) -> Figure {
+        let newest = params.replicas().map(|id| cluster.disk(id).copy).max().flatten();
         let member = |node: NodeId| {
             let copy = cluster.disk(node).copy;
-            let text = copy.map_or("–".into(), |it| format!("x={0}|{0}", it.value));
+            let text = copy.map_or("–".into(), |copy| format!("x={0}|{0}", copy.value));
             let value = match copy.is_some() && copy == newest {
                 true => Chip::new(text, Hue::Leading, Fill::Solid),
                 false => Chip::new(text, Hue::Quiet, Fill::Outline),
             };
-            // The second property is that every write reaches all nodes.
-            let remark = (copy != newest).then(|| match cluster.is_stuck(1) {
+            let remark = (copy != newest).then(|| match cluster.is_stuck(CONVERGES) {
                 true => marked("stays stale|stale", Hue::Violation),
                 false => marked("stale", Hue::Trying),
             });
             Member { node, label: cluster.name(node).into(), value, remark }
         };
-        let needed = if it.majority { majority(it.nodes) } else { 1 };
-        let (result, sentence) = self.conclusion(it, cluster, needed);
+
+        let needed = if params.majority { majority(params.nodes) } else { 1 };
+        let Conclusion(result, caption) = self.conclusion(params, cluster, needed);
         let sets = self.accesses.sets(REGISTER, [needed; 2]);
-        let content = Quorums { members: collect(nodes().map(member)), sets, result };
+        let quorums = Quorums { members: collect(params.replicas().map(member)), sets, result };
         let title = match cluster.options().mode {
-            Mode::Cp if it.majority => "CP: wait for a majority",
+            Mode::Cp if params.majority => "CP: wait for a majority",
             Mode::Cp => "CP promised, but no majority",
             Mode::Ap => "AP: respond alone",
         };
-        Figure::new(title, Content::Quorums(content), sentence)
+        Figure::new(title, Content::Quorums(quorums), caption)
             .and("Requests", self.accesses.table())
     }
 }
 
 impl Sides {
-    /// The result of a client's open request, if this step has ended it.
-    fn result(
-        &mut self,
-        cluster: &Cluster,
-        step: &Step<Cap>,
-        id: RequestId,
-        call: Call,
-        began: Time,
-    ) -> Option<Chip> {
-        let found = match step.received().map(|it| *it.1) {
-            Some(Message::Response(serial, found)) if serial == id.1 => found,
-            Some(Message::Mismatch(serial, _)) if serial == id.1 => {
-                self.writes.retain(|it| it.id != id);
-                return Some(marked("comparison failed|mismatch", Hue::Trying));
+    /// Records a request that a client sends.
+    fn begin(&mut self, params: &Cap, cluster: &Cluster, client: NodeId, message: Message) {
+        let (serial, call) = match message {
+            Message::Request(serial, None) => (serial, Call::Read(REGISTER)),
+            Message::Request(serial, Some(value)) => (serial, Call::Write(REGISTER, value)),
+            Message::CompareAndSet(serial, old, new) => {
+                (serial, Call::CompareAndSet(REGISTER, old, new))
             }
-            Some(Message::Unavailable(serial)) if serial == id.1 => {
-                return Some(marked("rejected: no majority|rejected", Hue::Bad));
-            }
-            _ if cluster.node(id.0).is_none() => return Some(marked("client crashed", Hue::Bad)),
-            _ => {
-                return matches!(step.expired(), Some(super::Timer::Request))
-                    .then(|| marked("timeout", Hue::Bad));
-            }
+            _ => return,
         };
-        self.writes.iter_mut().filter(|it| it.id == id).for_each(|it| it.ended = cluster.now);
-        let name = cluster.name(id.0);
+        let id = (client, serial);
+        let began = cluster.now;
+        self.accesses.begin(id, cluster.name(client), REGISTER, call.clone());
+        self.open.insert(client, Request { id, call: call.clone(), began });
+
+        let (Call::Write(_, value) | Call::CompareAndSet(_, _, value)) = call else { return };
+        // Only a plain write can lose an update, and the workload writes blindly, whatever it has read.
+        let depends_on_read = matches!(call, Call::Write(..)) && params.every == Duration::ZERO;
+        let read = self.read.remove(&client);
+        let basis = if depends_on_read { read } else { None };
+        self.writes.push(Write { id, value, basis, began, ended: Time::NEVER });
+        self.writes.drain(..self.writes.len().saturating_sub(WRITES_MAX));
+    }
+
+    /// Records the nodes that have responded to a replica's request.
+    fn observe_quorum(&mut self, params: &Cap, replica: &Replica, step: &Step<Cap>) {
+        // A finished request is gone from the replica, so the node that completed its quorum is added here.
+        let peer = step.received().map(|(from, _)| from).filter(|from| from.0 < params.nodes);
+        for (client, message) in step.sent() {
+            if let Message::Response(serial, _) | Message::Mismatch(serial, _) = message
+                && let Some(access) = self.accesses.open(REGISTER, (client, *serial))
+            {
+                access.nodes.insert(peer.unwrap_or(step.node));
+            }
+        }
+        if let Some(job) = replica.requests.waiting()
+            && let Some(access) = self.accesses.open(REGISTER, job.request.id())
+        {
+            access.nodes = job.responded;
+        }
+    }
+
+    /// The result of a client's open request, if this step has ended it.
+    fn result(&mut self, cluster: &Cluster, step: &Step<Cap>, request: &Request) -> Option<Chip> {
+        let (client, open) = request.id;
+        Some(match step.received().map(|(_, message)| *message) {
+            Some(Message::Response(serial, found)) if serial == open => {
+                self.succeed(cluster, request, found)
+            }
+            Some(Message::Mismatch(serial, _)) if serial == open => {
+                self.writes.retain(|write| write.id != request.id);
+                marked("comparison failed|mismatch", Hue::Trying)
+            }
+            Some(Message::Unavailable(serial)) if serial == open => {
+                marked("rejected: no majority|rejected", Hue::Bad)
+            }
+            _ if cluster.node(client).is_none() => marked("client crashed", Hue::Bad),
+            _ if matches!(step.expired(), Some(Timer::Request)) => marked("timeout", Hue::Bad),
+            _ => return None,
+        })
+    }
+
+    /// The result of a request that has succeeded. It is an anomaly if it rests on an overwritten value.
+    fn succeed(&mut self, cluster: &Cluster, request: &Request, found: Option<u32>) -> Chip {
+        let Request { id: id @ (client, _), began, .. } = *request;
+        for write in self.writes.iter_mut().filter(|write| write.id == id) {
+            write.ended = cluster.now;
+        }
+        let name = cluster.name(client);
         // With AP, an anomaly is the price of a choice, and breaks no promise.
         let hue = if cluster.options().mode == Mode::Ap { Hue::Trying } else { Hue::Violation };
-        if let Call::CompareAndSet(_, old, _) = call
+
+        if let Call::CompareAndSet(_, old, _) = request.call
             && let Some(newer) = self.overwritten(Some(old), began)
         {
-            let sentence = format!(
+            let line = format!("x={old} was replaced twice");
+            let caption = format!(
                 "Not linearizable: {name} replaced x={old}, which x={newer} had already replaced"
             );
-            self.anomaly = Some((id, marked(format!("x={old} was replaced twice"), hue), sentence));
-            return Some(marked("also succeeded", hue));
-        } else if call != Call::Read(REGISTER) {
-            return Some(marked("acknowledged", Hue::Good));
+            self.anomaly = Some((id, Conclusion::new(line, hue, caption)));
+            return marked("also succeeded", hue);
         }
-        self.read.remove(&id.0);
-        found.and_then(|value| self.read.insert(id.0, value));
-        let text = found.map_or("nothing".into(), |it| it.to_string());
-        let Some(newer) = self.overwritten(found, began) else {
-            return Some(marked(text, Hue::Good));
+        if request.call != Call::Read(REGISTER) {
+            return marked("acknowledged", Hue::Good);
+        }
+
+        match found {
+            Some(value) => self.read.insert(client, value),
+            None => self.read.remove(&client),
         };
-        let sentence = format!("Stale read: {name} read {text} after x={newer} was acknowledged");
-        self.anomaly = Some((
-            id,
-            marked(format!("stale read: {text}, not {newer}|stale read"), hue),
-            sentence,
-        ));
-        Some(marked(format!("stale: {text}"), hue))
+        let text = found.map_or("nothing".into(), |value| value.to_string());
+        let Some(newer) = self.overwritten(found, began) else { return marked(text, Hue::Good) };
+        let line = format!("stale read: {text}, not {newer}|stale read");
+        let caption = format!("Stale read: {name} read {text} after x={newer} was acknowledged");
+        self.anomaly = Some((id, Conclusion::new(line, hue, caption)));
+        marked(format!("stale: {text}"), hue)
     }
 
     /// A value that had certainly replaced this one before a time.
     fn overwritten(&self, value: Option<u32>, before: Time) -> Option<u32> {
-        let own = self.writes.iter().filter(|it| Some(it.value) == value).map(|it| it.ended).max();
-        let written = if value.is_some() { own? } else { Time::ZERO };
-        self.writes.iter().rfind(|it| it.began >= written && it.ended < before).map(|it| it.value)
+        let own = self.writes.iter().filter(|write| Some(write.value) == value);
+        let written =
+            if value.is_some() { own.map(|write| write.ended).max()? } else { Time::ZERO };
+        let newer =
+            self.writes.iter().rfind(|write| write.began >= written && write.ended < before)?;
+        Some(newer.value)
     }
 
-    /// The line below the nodes, and the sentence.
-    fn conclusion(&self, it: &Cap, cluster: &Cluster, needed: u16) -> (Option<Chip>, String) {
-        let latest = self.accesses.latest(REGISTER);
-        if let Some((id, chip, sentence)) = &self.anomaly
-            && latest.iter().flatten().any(|it| it.id == *id)
+    /// What has gone wrong with the latest requests: an anomaly, or the loss of every copy.
+    fn harm(&self, cluster: &Cluster) -> Option<Conclusion> {
+        if let Some((id, conclusion)) = &self.anomaly
+            && self.accesses.latest(REGISTER).iter().flatten().any(|access| access.id == *id)
         {
-            return (Some(chip.clone()), sentence.clone());
+            return Some(conclusion.clone());
         }
-        if let Some(Write { value, .. }) =
-            self.writes.iter().rfind(|write| write.ended < Time::NEVER)
-            && cluster.ids().all(|id| cluster.disk(id).copy.is_none())
-        {
-            let sentence = format!("x={value} was acknowledged, but no node has it any more");
-            return (Some(marked(format!("no copy of x={value}"), Hue::Bad)), sentence);
+        let Write { value, .. } = self.writes.iter().rfind(|write| write.ended < Time::NEVER)?;
+        let is_lost = cluster.ids().all(|id| cluster.disk(id).copy.is_none());
+        let caption = format!("x={value} was acknowledged, but no node has it any more");
+        is_lost.then(|| Conclusion::new(format!("no copy of x={value}"), Hue::Bad, caption))
+    }
+
+    /// The value on which the last two writes were both based, if both are acknowledged.
+    fn lost_update(&self) -> Option<u32> {
+        let [.., first, second] = self.writes[..] else { return None };
+        let are_acknowledged = first.ended.max(second.ended) < Time::NEVER;
+        if are_acknowledged && first.basis == second.basis { first.basis } else { None }
+    }
+
+    /// Reports harm first, and then how the node that reaches the fewest others serves its clients.
+    fn conclusion(&self, params: &Cap, cluster: &Cluster, needed: u16) -> Conclusion {
+        if let Some(harm) = self.harm(cluster) {
+            return harm;
         }
         let linked = |a, b| obstacle(cluster, a, b).is_none();
-        let works = |id| linked(id, id);
-        let side = |id| {
-            (0..it.nodes).map(NodeId).filter(|other| linked(id, *other)).collect::<NodeSet>().len()
+        let runs = |id: &NodeId| linked(*id, *id);
+        let reach = |id| params.replicas().filter(|other| linked(id, *other)).count() as u16;
+        let Some((reached, node)) = params.replicas().filter(runs).map(|id| (reach(id), id)).min()
+        else {
+            return Conclusion(None, "No node is running".into());
         };
-        let smallest =
-            (0..it.nodes).map(NodeId).filter(|id| works(*id)).map(|id| (side(id), id)).min();
-        let Some((reached, node)) = smallest else { return (None, "No node is running".into()) };
-        let reaches = format!("{} reaches {reached} of {} nodes", cluster.name(node), it.nodes);
-        let stranded = cluster
-            .ids()
-            .skip(it.nodes.into())
-            .find(|id| works(*id) && !linked(*id, it.node_of(*id)));
+        let nodes = params.nodes;
+        let reaches = format!("{} reaches {reached} of {nodes} nodes", cluster.name(node));
+
         if reached < needed {
-            let sentence =
+            let caption =
                 format!("{reaches}, so it rejects requests: consistent, but not available");
-            return (Some(marked("the minority rejects requests", Hue::Bad)), sentence);
-        } else if let Some(client) = stranded {
-            let (client, node) = (cluster.name(client), cluster.name(it.node_of(client)));
-            return (
-                None,
-                format!("{client} gets no response from {node}, so its requests time out"),
-            );
-        } else if reached < it.nodes && !it.majority {
-            let sentence = format!("{reaches} and responds anyway: available, but not consistent");
-            return (Some(marked("every node responds alone", Hue::Trying)), sentence);
-        } else if let [.., a, b] = self.writes[..]
-            && let Some(basis) =
-                a.basis.filter(|_| a.basis == b.basis && a.ended.max(b.ended) < Time::NEVER)
-        {
-            let sentence = format!(
+            return Conclusion::new("the minority rejects requests", Hue::Bad, caption);
+        }
+        let mut clients = cluster.ids().skip(nodes.into()).filter(runs);
+        if let Some(stranded) = clients.find(|id| !linked(*id, params.node_of(*id))) {
+            let [client, node] = [stranded, params.node_of(stranded)].map(|id| cluster.name(id));
+            let caption =
+                format!("{client} gets no response from {node}, so its requests time out");
+            return Conclusion(None, caption);
+        }
+        if reached < nodes && !params.majority {
+            let caption = format!("{reaches} and responds anyway: available, but not consistent");
+            return Conclusion::new("every node responds alone", Hue::Trying, caption);
+        }
+        if let Some(basis) = self.lost_update() {
+            let caption = format!(
                 "Lost update: two clients read x={basis}, and each then wrote its own value"
             );
-            return (Some(marked(format!("lost update: both read {basis}"), Hue::Bad)), sentence);
+            return Conclusion::new(format!("lost update: both read {basis}"), Hue::Bad, caption);
         }
-        let sentence = match it.majority {
-            _ if cluster.is_stuck(1) => {
-                "A node has missed a write, and nothing sends it again".into()
-            }
-            true if reached < it.nodes => format!("{reaches}, which is still a majority"),
-            true => format!(
-                "Every request waits for {needed} of {} nodes, so a read sees the last write",
-                it.nodes
-            ),
-            false => "Every node responds from its own copy, which may be stale".into(),
+
+        let caption = if cluster.is_stuck(CONVERGES) {
+            "A node has missed a write, and nothing sends it again".into()
+        } else if !params.majority {
+            "Every node responds from its own copy, which may be stale".into()
+        } else if reached < nodes {
+            format!("{reaches}, which is still a majority")
+        } else {
+            format!(
+                "Every request waits for {needed} of {nodes} nodes, so a read sees the last write"
+            )
         };
-        (None, sentence)
+        Conclusion(None, caption)
     }
 }

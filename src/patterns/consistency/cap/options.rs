@@ -5,6 +5,10 @@ use std::convert::Infallible;
 use super::Cap;
 use pattern::prelude::*;
 
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Cap>;
+
 choices! {
     /// What the register promises during a partition.
     pub enum Mode {
@@ -33,6 +37,7 @@ impl Extensible for Cap {
 
     const INFO_WITH: &'static Info = &super::INFO;
 
+    /// The protocol runs as AP when the safeguard `majority` is off. The mode also selects the properties.
     fn adjust_with(&mut self, options: &mut Options) -> Vec<String> {
         self.majority &= options.mode == Mode::Cp;
         Vec::new()

@@ -1,17 +1,18 @@
 //! For the observer: all copies of the register, and which writes have lost to which.
 
 use super::options::Mode;
-use super::{Cap, Message, Node, REGISTER, Version};
+use super::{Cap, Context, Message, Node, REGISTER, Version};
 use common::quorum::majority;
 use common::steps::obstacle;
 use pattern::clients::{self, Evidence, Rule, Sighting, Testimony, witness};
 use pattern::ledger;
 use pattern::prelude::*;
 
-pub(super) fn give(rules: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testimony) {
     let cluster = evidence.cluster;
     let allowance = (cluster.options().mode == Mode::Ap).then_some("mode=ap");
 
+    // A write is not lost while a disk, a running request or a message has it.
     let stored = cluster.ids().map(|id| cluster.disk(id).copy);
     let in_memory = cluster.ids().map(|id| match cluster.node(id)? {
         Node::Replica(replica) => replica.requests.waiting()?.newest,
@@ -24,33 +25,33 @@ pub(super) fn give(rules: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testim
     let copies = stored.chain(in_memory).chain(in_flight);
     let held = collect(copies.map(|copy| (REGISTER, copy.map(|copy| copy.value))));
 
-    // Linearizability does not deny a loss that nobody has read.
+    // No property denies a lost write: linearizability holds until somebody reads.
     testimony.count("write", Rule::LostWrites(held), &[]).allowed_by(allowance);
     testimony
         .count("read", Rule::StaleValues { tombstone: None }, &["linearizable", "ap-linearizable"])
         .allowed_by(allowance);
 
     let lacks_majority = |client| {
-        let node = rules.node_of(client);
-        let reached =
-            (0..rules.nodes).filter(|other| obstacle(cluster, node, NodeId(*other)).is_none());
-        obstacle(cluster, client, node).is_none() && reached.count() < majority(rules.nodes).into()
+        let node = params.node_of(client);
+        let reached = params.replicas().filter(|other| obstacle(cluster, node, *other).is_none());
+        obstacle(cluster, client, node).is_none() && reached.count() < majority(params.nodes).into()
     };
-    let is_explained = cluster.ids().skip(rules.nodes.into()).any(lacks_majority)
+    let is_explained = cluster.ids().skip(params.nodes.into()).any(lacks_majority)
         && ledger::of(testimony).waiting().all(|request| lacks_majority(request.client));
-    if rules.majority && is_explained {
+    if params.majority && is_explained {
         clients::obstacle(testimony, "a client's node cannot reach a majority");
     }
 }
 
 /// A node is about to keep the newer of two copies.
-pub(super) fn witness_choice(cx: &mut Cx<Cap>, copies: [Option<Version>; 2]) {
-    if let [Some(own), Some(other)] = copies
+pub(super) fn witness_choice(own: Option<Version>, other: Option<Version>, cx: &mut Context) {
+    if let (Some(own), Some(other)) = (own, other)
         && own != other
     {
-        let (loser, winner) = (own.min(other).value, own.max(other).value);
+        let loser = own.min(other).value;
+        let winner = own.max(other).value;
         witness(cx, Sighting::Outranked { key: REGISTER, loser, winner });
-    } else if let [None, Some(first)] = copies {
+    } else if let (None, Some(first)) = (own, other) {
         witness(cx, Sighting::Held(REGISTER, first.value));
     }
 }

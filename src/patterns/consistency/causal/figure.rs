@@ -1,6 +1,9 @@
-//! The figure of causal consistency: comments with their vector clocks, and those that wait in a buffer.
+//! The figure of causal consistency: a lane for each replica, with the comments that it has shown or buffered, and its
+//! vector clock after each. In a text, `|` separates ever shorter forms for narrow places.
 
-use super::{Causal, Comment, Message, title};
+use super::Causal;
+use super::protocol::Comment;
+use super::view::title;
 use crate::shared::exchange::{broadcast, interruption};
 use crate::shared::gossip::OperationId;
 use crate::shared::versions::VersionVector;
@@ -12,6 +15,9 @@ use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Causal>;
 
+/// This many of a replica's latest comments are searched for one that lacks its cause.
+const RECENT: usize = 8;
+
 #[derive(Clone, Default)]
 pub(super) struct Clocks {
     events: Causality,
@@ -21,104 +27,124 @@ pub(super) struct Clocks {
 
 impl Illustrator<Causal> for Clocks {
     fn observe(&mut self, _: &Causal, cluster: &Cluster, step: &Step<Causal>) {
-        let (node, disk) = (step.node, cluster.disk(step.node));
-        let (at, message) = ((node, cluster.now), step.received().map(|it| (it.0, step.sent_at)));
-        let arrived: &[Comment] = match step.received() {
-            Some((_, Message::Comment(comment))) => std::slice::from_ref(comment),
-            Some((_, Message::Missed(comments))) => comments,
-            _ => &[],
-        };
-        let held = cluster.node(node).map_or(&[][..], |it| &it.held);
+        let node = step.node;
+        let disk = cluster.disk(node);
+        let here = (node, cluster.now);
+        let sender = step.received().map(|(from, _)| (from, step.sent_at));
+        let arrived = step.received().map_or(&[][..], |(_, message)| message.comments());
+
+        // Each newly shown comment is an event. It has an arrow unless it comes from a user or from the buffer.
         let (count, clock) = self.shown.get_or_insert_with(node, Default::default);
         for comment in disk.all().iter().skip(*count) {
-            let (name, has_arrived) =
-                (title(comment.id), arrived.iter().any(|it| it.id == comment.id));
-            let chip = match missing(comment, clock) {
-                Some(cause) => {
-                    marked(format!("{name} before {}|{name} early", title(cause)), Hue::Violation)
-                }
-                None if message.is_some() => marked(name, Hue::of(comment.id.node)),
-                None => {
-                    let verb = if comment.what.parent.is_some() { "reply" } else { "post" };
-                    Chip::new(format!("{verb} {name}|{name}"), Hue::of(node), Fill::Solid)
-                }
-            };
+            let chip = shown_chip(comment, clock, sender.is_some());
             if clock.get(comment.id.node) + 1 == comment.id.number {
                 clock.increment(comment.id.node);
             }
-            let event =
-                self.events.add(at, message.filter(|_| has_arrived), chip, vector(cluster, clock));
-            if message.is_none() {
+            let arrow = if copies(arrived, comment.id) > 0 { sender } else { None };
+            let event = self.events.add(here, arrow, chip, vector(cluster, clock));
+            if sender.is_none() {
                 broadcast(event, comment.id.number, cluster);
             }
         }
         if *count != disk.all().len() {
-            (*count, *clock) = (disk.all().len(), disk.vector().clone());
+            *count = disk.all().len();
+            *clock = disk.vector().clone();
         }
-        let is_first = |it: &&Comment| held.iter().filter(|other| other.id == it.id).count() == 1;
-        if let Some(comment) = arrived.iter().find(is_first) {
-            let chip = Chip::new(
-                format!("{0} buffered|{0} waits", title(comment.id)),
-                Hue::Trying,
-                Fill::Dashed,
-            );
+
+        // A comment that enters the buffer is an event too, unless it is a duplicate.
+        let held = held(cluster, node);
+        if let Some(comment) = arrived.iter().find(|comment| copies(held, comment.id) == 1) {
+            let text = format!("{0} buffered|{0} waits", title(comment.id));
+            let chip = Chip::new(text, Hue::Trying, Fill::Dashed);
             let needs = format!("needs {0}|{0}", vector(cluster, &comment.what.read));
-            self.events.add(at, message, chip, needs).buffered_until = Some(u32::MAX);
+            self.events.add(here, sender, chip, needs).buffered_until = Some(u32::MAX);
         } else if held.is_empty() {
             self.events.release(node);
         }
         if !arrived.is_empty() {
-            let has = |id| disk.has(id) || held.iter().any(|it| it.id == id);
+            let has = |id| disk.has(id) || copies(held, id) > 0;
             self.events.reach(node, &|node, number| has(OperationId { node, number }));
         }
     }
 
     fn figure(&self, _: &Causal, cluster: &Cluster) -> Figure {
-        let (mut early, mut buffered) = (None, None);
-        let lanes = collect(cluster.ids().map(|node| {
-            let (disk, name) = (cluster.disk(node), cluster.name(node));
-            let latest = |count: usize| &disk.all()[disk.all().len().saturating_sub(count)..];
-            let first = |comments: &[Comment]| {
-                comments
-                    .iter()
-                    .find_map(|it| Some((name, title(it.id), title(missing(it, disk.vector())?))))
-            };
-            let orphan = first(latest(8));
-            let (hue, remark) =
-                if orphan.is_some() { (Hue::Violation, "out of order") } else { (Hue::Quiet, "") };
-            let gap = orphan
-                .as_ref()
-                .map(|(_, comment, cause)| format!("{comment}, no {cause}|no {cause}|"));
-            early = early.take().or(orphan);
-            buffered = buffered.take().or(cluster.node(node).and_then(|it| first(&it.held)));
-            let forms =
-                [3, 2, 1].map(|count| join(latest(count).iter().map(|it| title(it.id)), ", "));
-            let text = if disk.all().is_empty() { "nothing".into() } else { forms.join("|") };
-            let text = gap.unwrap_or_default() + &text;
-            Lane { node, label: name.into(), state: marked(text, hue), remark }
-        }));
-        let violation = early.as_ref().map(|(name, comment, cause)| {
+        let early = cluster.ids().find_map(|id| gap(cluster, id, latest(cluster, id, RECENT)));
+        let buffered = cluster.ids().find_map(|id| gap(cluster, id, held(cluster, id)));
+        let violation = early.as_ref().map(|Gap { name, comment, cause }| {
             format!("{name} shows {comment} before its cause, {cause}|{comment} before its cause, {cause}")
         });
-        let sentence = match (early, buffered) {
-            (Some((name, comment, cause)), _) => {
-                format!("{name} shows {comment} without {cause}, which its author had read")
-            }
-            (_, Some((name, comment, cause))) => {
-                format!("{name} buffers {comment} until {cause} has arrived")
-            }
-            _ => interruption(cluster, "comments").unwrap_or(
-                "Every replica shows each comment after those that its author had read".into(),
-            ),
+        let caption = if let Some(Gap { name, comment, cause }) = early {
+            format!("{name} shows {comment} without {cause}, which its author had read")
+        } else if let Some(Gap { name, comment, cause }) = buffered {
+            format!("{name} buffers {comment} until {cause} has arrived")
+        } else {
+            let normal = "Every replica shows each comment after those that its author had read";
+            interruption(cluster, "comments").unwrap_or(normal.into())
         };
-        Figure::new("Comments and vector clocks", self.events.show(lanes, violation), sentence)
+        let lanes = collect(cluster.ids().map(|id| lane(cluster, id)));
+        Figure::new("Comments and vector clocks", self.events.show(lanes, violation), caption)
     }
+}
+
+/// `clock` is the replica's before it showed the comment.
+fn shown_chip(comment: &Comment, clock: &VersionVector, was_received: bool) -> Chip {
+    let name = title(comment.id);
+    let hue = Hue::of(comment.id.node);
+    if let Some(cause) = missing(comment, clock) {
+        marked(format!("{name} before {}|{name} early", title(cause)), Hue::Violation)
+    } else if was_received {
+        marked(name, hue)
+    } else {
+        let verb = if comment.what.parent.is_some() { "reply" } else { "post" };
+        Chip::new(format!("{verb} {name}|{name}"), hue, Fill::Solid)
+    }
+}
+
+fn lane(cluster: &Cluster, node: NodeId) -> Lane {
+    let titles = |count| latest(cluster, node, count).iter().map(|comment| title(comment.id));
+    let forms = [3, 2, 1].map(|count| join(titles(count), ", "));
+    let text = if cluster.disk(node).all().is_empty() { "nothing".into() } else { forms.join("|") };
+    let (state, remark) = match gap(cluster, node, latest(cluster, node, RECENT)) {
+        Some(Gap { comment, cause, .. }) => {
+            let text = format!("{comment}, no {cause}|no {cause}|{text}");
+            (marked(text, Hue::Violation), "out of order")
+        }
+        None => (marked(text, Hue::Quiet), ""),
+    };
+    Lane { node, label: cluster.name(node).into(), state, remark }
+}
+
+/// A replica has a comment, but does not show its cause.
+struct Gap<'a> {
+    name: &'a str,
+    comment: String,
+    cause: String,
+}
+
+fn gap<'a>(cluster: &'a Cluster, id: NodeId, comments: &[Comment]) -> Option<Gap<'a>> {
+    comments.iter().find_map(|comment| {
+        let cause = missing(comment, cluster.disk(id).vector())?;
+        Some(Gap { name: cluster.name(id), comment: title(comment.id), cause: title(cause) })
+    })
 }
 
 /// A comment that the author of this one had read, and that a clock does not count.
 fn missing(comment: &Comment, clock: &VersionVector) -> Option<OperationId> {
     let (node, _) = comment.what.read.iter().find(|(node, count)| *count > clock.get(*node))?;
     Some(OperationId { node, number: clock.get(node) + 1 })
+}
+
+fn latest<'a>(cluster: &'a Cluster, id: NodeId, count: usize) -> &'a [Comment] {
+    let shown = cluster.disk(id).all();
+    &shown[shown.len().saturating_sub(count)..]
+}
+
+fn held<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Comment] {
+    cluster.node(id).map_or(&[], |node| &node.held)
+}
+
+fn copies(comments: &[Comment], id: OperationId) -> usize {
+    comments.iter().filter(|comment| comment.id == id).count()
 }
 
 fn vector(cluster: &Cluster, clock: &VersionVector) -> String {

@@ -1,6 +1,7 @@
 //! Planted bugs, which the properties must catch.
 
 use super::{Message, MultiPaxos, Node, Timer};
+use kernel::history::Call;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -15,14 +16,12 @@ at 0.1s input c0 put x=1
 at 0.3s crash n0
 at 0.4s input c1 put x=2
 until 3s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
-                    Message::Accept { ballot, slot, .. } => {
-                        cx.send(from, Message::Accepted { ballot, slot })
-                    }
-                    message => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                let Message::Accept { ballot, slot, .. } = message else {
+                    return params.on_message(node, disk, from, message, cx);
+                };
+                cx.send(from, Message::Accepted { ballot, slot });
+            }),
         },
         Bug {
             property: "linearizable",
@@ -35,18 +34,17 @@ at 0.4s input c1 put x=2
 at 2s input c0 get x
 at 2.2s heal
 until 4s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
-                match (&node, message) {
-                    (
-                        Node::Server(server),
-                        Message::Request(super::Command { serial, call: Some(call), .. }),
-                    ) if matches!(call, kernel::history::Call::Read(_)) => {
-                        cx.send(
-                            from,
-                            Message::Response(serial, server.store.get(&call.key()).copied()),
-                        );
-                    }
-                    (_, message) => it.on_message(node, disk, from, message, cx),
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                if let Node::Server(server) = node
+                    && let Message::Request(command) = &message
+                    && let Some(Call::Read(key)) = command.call
+                {
+                    cx.send(
+                        from,
+                        Message::Response(command.serial, server.store.get(&key).copied()),
+                    );
+                } else {
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -54,9 +52,9 @@ until 4s",
             property: "commands-answered",
             what: "no other server takes over from a leader that stays down",
             scenario: "pattern multi-paxos\nat 1s crash n0\nuntil 7s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Leader || cx.index() == 0 {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },

@@ -4,9 +4,9 @@ use super::server::State;
 use super::{Command, Disk, MultiPaxos, Node};
 use crate::leaderships::Leaderships;
 use common::logs::{Logs, Part, Replica, Replicated, Words, leadership};
-use common::quorum::{NodeSet, majority};
+use common::quorum::{NodeSet, first, majority};
 use kernel::history::Call;
-use pattern::figure::grid::Cell;
+use pattern::figure::grid::{Cell, Grid};
 use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
@@ -16,6 +16,7 @@ pub(super) struct Slots {
     leaders: Leaderships,
 }
 
+/// Describes the log to the grid that all replicated logs share. Of a text `long|short`, the first that fits is drawn.
 impl Replicated for MultiPaxos {
     type Content = Command;
     const WORDS: Words = Words {
@@ -36,7 +37,7 @@ impl Replicated for MultiPaxos {
     fn replica(&self, cluster: &Cluster<MultiPaxos>, id: NodeId) -> Replica {
         let Disk { promised, log, decided, .. } = cluster.disk(id);
         let part = match cluster.node(id) {
-            Some(Node::Server(it)) => match it.state {
+            Some(Node::Server(server)) => match server.state {
                 State::Following => Part::Follower,
                 State::Preparing => Part::Candidate,
                 State::Leading => Part::Leader,
@@ -47,7 +48,7 @@ impl Replicated for MultiPaxos {
             part,
             term: (*promised).into(),
             vote: (*promised > 0).then(|| self.leader_of(*promised)),
-            voters: (0..self.servers).map(NodeId).collect(),
+            voters: first(self.servers),
             needed: majority(self.servers),
             base: 0,
             commit: (*decided).into(),
@@ -69,43 +70,49 @@ impl Replicated for MultiPaxos {
     }
 
     fn commits(&self, _: &Cluster<MultiPaxos>, leader: &Replica, voters: NodeSet) -> bool {
-        voters.len() >= leader.needed
-            || !self.majorities && leader.part == Part::Leader && !voters.is_empty()
+        let decides_alone = !self.majorities && leader.part == Part::Leader;
+        voters.len() >= if decides_alone { 1 } else { leader.needed }
     }
 }
 
 impl Illustrator<MultiPaxos> for Slots {
-    fn observe(&mut self, it: &MultiPaxos, cluster: &Cluster<MultiPaxos>, step: &Step<MultiPaxos>) {
-        self.logs.observe(it, cluster, step.node);
-        self.leaders.observe(it, cluster, step.node);
+    fn observe(
+        &mut self,
+        params: &MultiPaxos,
+        cluster: &Cluster<MultiPaxos>,
+        step: &Step<MultiPaxos>,
+    ) {
+        self.logs.observe(params, cluster, step.node);
+        self.leaders.observe(params, cluster, step.node);
     }
 
-    fn figure(&self, it: &MultiPaxos, cluster: &Cluster<MultiPaxos>) -> Figure {
-        let mut grid = self.leaders.recolour(self.logs.grid(it, cluster));
-        let mut sentence = self.logs.violation(it, cluster);
-        for id in (0..it.servers).map(NodeId) {
-            let Disk { log, decided, .. } = cluster.disk(id);
-            let Some(None) = log.get(*decided as usize) else { continue };
-            let (slot, leads) =
-                (u64::from(*decided) + 1, it.replica(cluster, id).part == Part::Leader);
-            if let Some(cell) = grid.slot(id.index(), slot) {
-                *cell = Some(Cell::new("gap", Hue::Bad, Fill::Dashed));
-            }
-            if leads {
-                grid.outline(
-                    slot,
-                    vec![id.index()],
-                    "gap blocks execution|gap blocks",
-                    Hue::Violation,
-                );
-                let name = cluster.name(id);
-                sentence.get_or_insert(format!(
-                    "{name} has left slot {slot} empty, so no later command can be executed"
-                ));
-            }
+    fn figure(&self, params: &MultiPaxos, cluster: &Cluster<MultiPaxos>) -> Figure {
+        let mut grid = self.leaders.recolour(self.logs.grid(params, cluster));
+        let mut caption = self.logs.violation(params, cluster);
+        for id in first(params.servers).iter() {
+            caption = caption.or(mark_gap(&mut grid, cluster, id));
         }
-        let clients = cluster.ids().skip(it.servers.into());
-        let sentence = sentence.unwrap_or_else(|| leadership(it, cluster, clients));
-        Figure::new("Accepted commands by slot", Content::Grid(grid), sentence)
+        let clients = cluster.ids().skip(params.servers.into());
+        let caption = caption.unwrap_or_else(|| leadership(params, cluster, clients));
+        Figure::new("Accepted commands by slot", Content::Grid(grid), caption)
     }
+}
+
+/// Marks a gap in a server's first undecided slot. Returns a caption if that server leads, since nobody else fills it.
+fn mark_gap(grid: &mut Grid, cluster: &Cluster<MultiPaxos>, id: NodeId) -> Option<String> {
+    let Disk { log, decided, .. } = cluster.disk(id);
+    if log.get(*decided as usize)?.is_some() {
+        return None;
+    }
+    let slot = u64::from(*decided) + 1;
+    if let Some(cell) = grid.slot(id.index(), slot) {
+        *cell = Some(Cell::new("gap", Hue::Bad, Fill::Dashed));
+    }
+
+    if !matches!(cluster.node(id)?, Node::Server(server) if server.leads()) {
+        return None;
+    }
+    grid.outline(slot, vec![id.index()], "gap blocks execution|gap blocks", Hue::Violation);
+    let name = cluster.name(id);
+    Some(format!("{name} has left slot {slot} empty, so no later command can be executed"))
 }

@@ -1,4 +1,4 @@
-//! The properties. Progress needs a majority, and that no other server gets in its way.
+//! What Multi-Paxos guarantees. Progress needs a connected majority, and no partly connected server that disrupts it.
 
 use super::{Command, Disk, Kind, MultiPaxos, Node, Proposal};
 use check::online::registers;
@@ -9,7 +9,7 @@ use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, MultiPaxos>;
 
-/// What the checks remember: the commands that servers have learned.
+/// What the checks remember: the first command that any server has decided for each slot.
 pub(super) type Audit = Agreed<Option<Command>>;
 
 properties! {
@@ -18,30 +18,30 @@ properties! {
     /// Agreement: at most one command is decided for each slot
     "one-command" from "Lamport 2001, sections 2.1 and 3": always(one_command)
         .subject("no two servers have learned a command", |_, _, cluster, id| {
-            cluster.another(id, |it| cluster.disk(it).decided > 0).is_some()
+            cluster.another(id, |other| cluster.disk(other).decided > 0).is_some()
         })
         .lost_if(has_no_copy);
 
     /// Linearizability: clients see the store as if there were one copy
     "linearizable" from "Lamport 2001, section 3; Herlihy and Wing 1990": history(registers)
-        .only_if(NO_CLIENTS, |it| it.clients > 0);
+        .only_if(NO_CLIENTS, |params| params.clients > 0);
 
     /// Every command gets a response
     "commands-answered" from "van Renesse and Altinbuken 2015, section 3":
         each(unanswered, awaited, within, retries)
-        .only_if(NO_CLIENTS, |it| it.clients > 0)
-        .despite(|it, _, cluster| has_majority(it, cluster) && disruptive(it, cluster).is_none())
+        .only_if(NO_CLIENTS, |params| params.clients > 0)
+        .despite(|params, _, cluster| has_majority(params, cluster) && disruptive(params, cluster).is_none())
         .assumes(stable_leader)
         .limitation_if(why_no_response);
 
     /// Every command gets a response even while a server is only partly connected with the majority
     "partial-connectivity" from "Ng, Haridi and Carbone 2023, Omni-Paxos":
         each(disrupted, awaited_despite, within, retries)
-        .only_if(NO_CLIENTS, |it| it.clients > 0)
-        .subject("no command has had a response while a server was partly connected", |it, _, cluster, _| {
-            cluster.received(Kind::Response) && disruptive(it, cluster).is_some()
+        .only_if(NO_CLIENTS, |params| params.clients > 0)
+        .subject("no command has had a response while a server was partly connected", |params, _, cluster, _| {
+            cluster.received(Kind::Response) && disruptive(params, cluster).is_some()
         })
-        .despite(|it, _, cluster| has_majority(it, cluster)),
+        .despite(|params, _, cluster| has_majority(params, cluster)),
         limitation "servers obey the highest ballot that they hear, even if its owner cannot get commands decided";
 }
 
@@ -50,31 +50,34 @@ const NO_CLIENTS: &str = "only with clients";
 /// Compares the commands that the server of this event has learned with those of the others.
 fn one_command(_: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Disk { log, decided, .. } = cluster.disk(id);
-    let command = |it: &Option<Proposal>| it.as_ref().map(|it| it.command.clone());
-    let both = audit.check(id, &log[..*decided as usize], command);
-    cluster.violation_if(both, |Difference { place, item, first: (first, by) }| {
-        let [item, first] = [item, first].map(|it| join(it, ""));
-        let (name, other, slot) = (cluster.name(id), cluster.name(by), place + 1);
-        format!("slot {slot} is decided twice: as “{first}” at {other}, and as “{item}” at {name}")
+    let command = |slot: &Option<Proposal>| slot.as_ref().map(|proposal| proposal.command.clone());
+    let difference = audit.check(id, &log[..*decided as usize], command);
+    cluster.violation_if(difference, |Difference { place, item, first: (first, first_node) }| {
+        let [second, first] = [item, first].map(|command| join(command, ""));
+        let (name, other, slot) = (cluster.name(id), cluster.name(first_node), place + 1);
+        format!(
+            "slot {slot} is decided twice: as “{first}” at {other}, and as “{second}” at {name}"
+        )
     })
 }
 
 /// Once all copies of a decided command are wiped, nothing keeps the next leader from filling its slot with another.
-fn has_no_copy(rules: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
-    // The hint is exact, and takes no pass over the log. Only a wipe gets past this test.
+fn has_no_copy(params: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    // The size hint counts the decided slots in constant time. Unless a disk was wiped, some server has all of them.
     let (decided, _) = audit.items().size_hint();
-    let servers = || (0..rules.servers).map(NodeId);
+    let servers = || (0..params.servers).map(NodeId);
     if servers().any(|id| cluster.disk(id).decided as usize >= decided) {
         return Ok(());
     }
 
+    // The last decided command may still be in a log, in what a proposer has collected, or in a message.
     let Some(Some(command)) = audit.items().last() else { return Ok(()) };
     let is_copy = |proposal: &Option<Proposal>| {
         proposal.as_ref().is_some_and(|proposal| proposal.command == *command)
     };
     let has_copy = |id| {
         cluster.disk(id).log.get(decided - 1).is_some_and(is_copy)
-            || matches!(cluster.node(id), Some(Node::Server(server)) if server.found.iter().any(is_copy))
+            || matches!(cluster.node(id), Some(Node::Server(server)) if server.reported.iter().any(is_copy))
     };
     let carriers = [Kind::Promise as u8, Kind::Accept as u8];
     if servers().any(has_copy) || under_way(cluster).any(|flight| carriers.contains(&flight.kind)) {
@@ -88,7 +91,7 @@ fn has_no_copy(rules: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, _: Node
 /// The commands that wait for a response.
 fn unanswered(_: &MultiPaxos, _: &Audit, cluster: &Cluster) -> Vec<Command> {
     collect(cluster.ids().filter_map(|id| match cluster.node(id)? {
-        Node::Client(client) => client.waits_for().cloned(),
+        Node::Client(client) => client.in_flight().cloned(),
         Node::Server(_) => None,
     }))
 }
@@ -96,10 +99,11 @@ fn unanswered(_: &MultiPaxos, _: &Audit, cluster: &Cluster) -> Vec<Command> {
 /// What a command waits for: a leader, or a gap in the log to be filled.
 fn awaited(_: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
     let waits = format!("{command} of {} waits", cluster.name(command.client));
-    let leads = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Server(it)) if it.leads());
+    let leads = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Server(node)) if node.leads());
     let leader = cluster.ids().filter(leads).max_by_key(|id| cluster.disk(*id).promised);
     let Some(leader) = leader else { return format!("{waits} for a leader") };
-    let (name, Disk { log, decided, .. }) = (cluster.name(leader), cluster.disk(leader));
+    let name = cluster.name(leader);
+    let Disk { log, decided, .. } = cluster.disk(leader);
     match log.get(*decided as usize) {
         Some(None) => {
             format!("{waits}: {name} can execute nothing after the empty slot {}", decided + 1)
@@ -109,72 +113,68 @@ fn awaited(_: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
 }
 
 /// Several servers may have to try one after the other, and clients ask the wrong ones first.
-fn within(it: &MultiPaxos) -> Duration {
-    (it.leader_timeout.1 + it.heartbeat) * 10 + it.request_timeout * (it.servers + 1).into()
+fn within(params: &MultiPaxos) -> Duration {
+    (params.leader_timeout.1 + params.heartbeat) * 10
+        + params.request_timeout * (params.servers + 1).into()
 }
 
 /// If a request or its response is lost, the client asks all other servers before it asks the leader again.
-fn retries(it: &MultiPaxos, cluster: &Cluster) -> Duration {
-    it.request_timeout * it.servers.into() * cluster.network().retries(2)
+fn retries(params: &MultiPaxos, cluster: &Cluster) -> Duration {
+    params.request_timeout * params.servers.into() * cluster.network().retries(2)
 }
 
 /// Phase 1 has to end, and a heartbeat to arrive, before another server wants to lead.
-fn stable_leader(it: &MultiPaxos, network: Network) -> Result<(), String> {
-    let (key, timeout) = ("the shortest leader_timeout", it.leader_timeout.0);
+fn stable_leader(params: &MultiPaxos, network: Network) -> Result<(), String> {
+    let key = "the shortest leader_timeout";
+    let (timeout, _) = params.leader_timeout;
     network.outlasts(key, timeout, 1)?;
-    longer(
-        key,
-        timeout,
-        "the heartbeat interval plus a message delay",
-        it.heartbeat + network.delay(),
-    )
+    let heartbeat = params.heartbeat + network.delay();
+    longer(key, timeout, "the heartbeat interval plus a message delay", heartbeat)
 }
 
-/// The servers and the running clients.
-fn participants(it: &MultiPaxos, cluster: &Cluster) -> (Vec<NodeId>, Vec<NodeId>) {
-    let nodes = cluster.ids().filter(|id| id.0 < it.servers || cluster.node(*id).is_some());
-    nodes.partition(|id| id.0 < it.servers)
+fn running_clients(params: &MultiPaxos, cluster: &Cluster) -> Vec<NodeId> {
+    collect(cluster.ids().skip(params.servers.into()).filter(|id| cluster.node(*id).is_some()))
 }
 
-fn has_majority(it: &MultiPaxos, cluster: &Cluster) -> bool {
-    let (servers, clients) = participants(it, cluster);
-    cluster.majority_reaches(&servers, &clients)
+/// Whether a majority of the servers all reach each other and the clients.
+fn has_majority(params: &MultiPaxos, cluster: &Cluster) -> bool {
+    let servers = collect(first(params.servers).iter());
+    cluster.majority_reaches(&servers, &running_clients(params, cluster))
 }
 
-/// The known limitation where `partial-connectivity` is not judged, although the waiting clients reach a server that could
-/// lead.
-fn why_no_response(rules: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
-    let clients = collect(unanswered(rules, audit, cluster).iter().map(|command| command.client));
+/// Explains a stall in which the waiting clients reach a *hub*, a server that is connected with a majority, but that
+/// majority is not connected among itself or with the clients. `partial-connectivity` does not cover this case.
+fn why_no_response(params: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    let clients = collect(unanswered(params, audit, cluster).iter().map(|command| command.client));
     let serves = |hub| clients.iter().all(|client| cluster.are_connected(*client, hub));
-    let could_serve = hubs(cluster, first(rules.servers)).iter().any(serves);
-    (could_serve && !has_majority(rules, cluster))
+    let could_serve = hubs(cluster, first(params.servers)).iter().any(serves);
+    (could_serve && !has_majority(params, cluster))
         .then_some("progress needs a majority whose servers all reach each other and the clients")
 }
 
-/// A server whose ballots reach a server of the majority, but that does not work with that one or with a client.
-fn disruptive(it: &MultiPaxos, cluster: &Cluster) -> Option<NodeId> {
-    let (servers, clients) = participants(it, cluster);
-    let members = collect(hubs(cluster, first(it.servers)).iter());
-    let suspects = servers.iter().copied().filter(|id| {
+/// The worst connected of the running servers whose ballots reach a hub, if it lacks a link with a hub or a client.
+/// Such a server can depose a working leader, or remain the leader without serving.
+fn disruptive(params: &MultiPaxos, cluster: &Cluster) -> Option<NodeId> {
+    let servers = first(params.servers);
+    let hubs = hubs(cluster, servers);
+    let suspects = servers.iter().filter(|id| {
         let runs = cluster.node(*id).is_some() && !cluster.is_paused(*id);
-        let is_heard = members.iter().any(|member| cluster.carries(*id, *member));
-        runs && is_heard
+        runs && hubs.iter().any(|hub| cluster.carries(*id, hub))
     });
-    let broken_links = |id: &NodeId| {
-        members.iter().chain(&clients).filter(|other| !cluster.are_connected(*id, **other)).count()
-    };
+    let partners = collect(hubs.iter().chain(running_clients(params, cluster)));
+    let broken_links =
+        |id: &NodeId| partners.iter().filter(|other| !cluster.are_connected(*id, **other)).count();
     suspects.max_by_key(broken_links).filter(|id| broken_links(id) > 0)
 }
 
-fn disrupted(it: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Vec<Command> {
-    let is_disrupted = disruptive(it, cluster).is_some() && has_majority(it, cluster);
-    if is_disrupted { unanswered(it, audit, cluster) } else { Vec::new() }
+/// The commands that wait although there is a majority, while a server is disruptive.
+fn disrupted(params: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Vec<Command> {
+    let is_disrupted = disruptive(params, cluster).is_some() && has_majority(params, cluster);
+    if is_disrupted { unanswered(params, audit, cluster) } else { Vec::new() }
 }
 
-fn awaited_despite(it: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
-    let server = disruptive(it, cluster).map_or("a server", |id| cluster.name(id));
-    format!(
-        "{command} of {} waits, while {server} is only partly connected",
-        cluster.name(command.client)
-    )
+fn awaited_despite(params: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
+    let server = disruptive(params, cluster).map_or("a server", |id| cluster.name(id));
+    let client = cluster.name(command.client);
+    format!("{command} of {client} waits, while {server} is only partly connected")
 }

@@ -1,10 +1,13 @@
-//! The interval between a candidate's keep-alives.
+//! A parameter that is declared apart from the others, because the released [`EtcdElection`] cannot gain a field.
 
 use std::convert::Infallible;
 
 use super::EtcdElection;
-use crate::shared::connection::usable;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<EtcdElection>;
 
 params! {
     /// The parameters of keep-alives.
@@ -22,28 +25,4 @@ impl Extensible for EtcdElection {
     type AddedInput = Infallible;
 
     const INFO_WITH: &'static Info = &super::INFO;
-}
-
-impl EtcdElection {
-    /// How long a candidate waits after a renewal before it asks for the next.
-    pub(super) fn keep_alive(&self, options: &Options) -> Duration {
-        match options.keep_alive {
-            Duration::ZERO => Duration(self.ttl.0 / 3),
-            interval => interval,
-        }
-    }
-
-    /// Progress assumes that there is time left to renew a lease. A forwarded request takes three round trips, and
-    /// two requests have to fit.
-    pub(super) fn renews_in_time(&self, options: &Options, network: Network) -> Result<(), String> {
-        self.terms().suit(["heartbeat", "ttl"], network)?;
-        if self.keep_alive(options) <= Duration(self.ttl.0 / 3) {
-            return Ok(());
-        }
-        let renewal = options.keep_alive + network.round_trip() * 6;
-        (renewal < usable(self.ttl)).then_some(()).ok_or_else(|| {
-            let (interval, ttl) = (options.keep_alive, self.ttl);
-            format!("keep_alive={interval} leaves no time to renew a lease within two thirds of ttl={ttl}")
-        })
-    }
 }

@@ -1,15 +1,34 @@
-//! The properties of the election: the key has one owner at a time, and only that candidate leads.
+//! What the election guarantees: the key has one owner at a time, and a running candidate only leads while it has it.
 
-use super::{Electing, EtcdElection, Key, Kind, Node};
+use super::options::Options;
+use super::{Cluster, Electing, EtcdElection, Key, Kind, Node};
+use crate::shared::connection::usable;
 use crate::shared::lock::one_at_most;
 use common::checked::Committed;
 use common::replicated::failover;
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, EtcdElection>;
+/// What the checks remember of the run.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Audit {
+    /// The key at the server that has applied the most of the log.
+    key: Committed<Key>,
+    /// The key before its last change.
+    before: Committed<Key>,
+}
+
+impl Audit {
+    pub(super) fn observe(&mut self, _: &EtcdElection, cluster: &Cluster, id: NodeId) {
+        let Some(Node::Server(server)) = cluster.node(id) else { return };
+        let key = || server.store.clone();
+        if let Some(before) = self.key.learn(server.replica.applied, cluster.record, key) {
+            self.before = before;
+        }
+    }
+}
 
 properties! {
-    pub const PROPERTIES: [Property<EtcdElection>];
+    pub(super) const PROPERTIES: [Property<EtcdElection>];
 
     /// The key gets a new owner only after it was deleted
     "one-owner" from "etcd API: Transaction": always(one_owner)
@@ -22,9 +41,9 @@ properties! {
     /// Some candidate leads
     "leader-found" from "etcd API: Lease": eventually(vacant, awaited, within)
         .subject("no candidate has led", |_, _, cluster, id| leads(cluster, id))
-        .assumes_with(|it, options, network| it.renews_in_time(&options, network))
-        .despite(|it, _, cluster| it.terms().is_available(cluster))
-        .limitation_if(|rules, _, cluster| rules.terms().limitation(cluster));
+        .assumes_with(|params, options, network| renews_in_time(params, &options, network))
+        .despite(|params, _, cluster| params.sessions().is_available(cluster))
+        .limitation_if(|params, _, cluster| params.sessions().limitation(cluster));
 
     /// At most one candidate believes it is the leader
     "one-leader" from "Kleppmann 2016, How to do distributed locking": always(one_leader)
@@ -33,80 +52,81 @@ properties! {
         until one_leader;
 }
 
-/// What the checks remember.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Audit {
-    key: Committed<Key>,
-    /// The key before its last change.
-    before: Committed<Key>,
-}
-
-impl Audit {
-    pub(super) fn observe(&mut self, cluster: &Cluster, id: NodeId) {
-        let Some(Node::Server(server)) = cluster.node(id) else { return };
-        let key = || server.store.clone();
-        if let Some(before) = self.key.learn(server.replica.applied, cluster.record, key) {
-            self.before = before;
-        }
-    }
-}
-
 fn one_owner(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
-    let (before, key) = (&audit.before, &audit.key.state);
-    match (before.state.owner, key.owner) {
-        (Some((old, created)), Some((new, _))) if old != new && key.deleted < created => {
-            let (name, other) = (cluster.name(new.client), cluster.name(old.client));
+    let key = &audit.key.state;
+    match (audit.before.state.owner, key.owner) {
+        (Some(old), Some(new)) if old.lease != new.lease && key.deleted < old.created => {
+            let (name, other) = (cluster.name(new.lease.client), cluster.name(old.lease.client));
             let reason = format!("{name} has overwritten the key of {other}");
-            cluster.violation_since(reason, before.since)
+            cluster.violation_since(reason, audit.before.since)
         }
         _ => Ok(()),
     }
 }
 
-/// A candidate that has just handled an event could have looked at its clock.
+/// Checks only the candidate that has just handled an event, because it could have looked at its clock.
 fn stops_in_time(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let key = &audit.key;
-    match key.state.owner {
-        Some((owner, _)) if leads(cluster, id) && owner.client != id => {
-            let (name, other) = (cluster.name(id), cluster.name(owner.client));
-            cluster.violation_since(
-                format!("{name} still acts as the leader, but {other} has the key"),
-                key.since,
-            )
+    match owner(audit) {
+        Some(owner) if leads(cluster, id) && owner != id => {
+            let (name, owner) = (cluster.name(id), cluster.name(owner));
+            let reason = format!("{name} still acts as the leader, but {owner} has the key");
+            cluster.violation_since(reason, audit.key.since)
         }
         _ => Ok(()),
     }
+}
+
+fn one_leader(_: &EtcdElection, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    one_at_most(cluster, id, |id| leads(cluster, id), "believe they are the leader")
 }
 
 fn has_changed_hands(_: &EtcdElection, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
     audit.key.state.deleted > 0 && audit.key.state.owner.is_some()
 }
 
+fn owner(audit: &Audit) -> Option<NodeId> {
+    Some(audit.key.state.owner?.lease.client)
+}
+
 fn leads(cluster: &Cluster, id: NodeId) -> bool {
-    matches!(cluster.node(id), Some(Node::Candidate(it)) if it.state == Electing::Leader)
+    matches!(cluster.node(id), Some(Node::Candidate(candidate)) if candidate.state == Electing::Leader)
 }
 
-/// If no running candidate leads: who has the key.
+/// `Some` while no running candidate leads, with the owner of the key if there is one.
 fn vacant(_: &EtcdElection, audit: &Audit, cluster: &Cluster) -> Option<Option<NodeId>> {
-    let vacant = !cluster.ids().any(|id| leads(cluster, id) && !cluster.is_paused(id));
-    vacant.then(|| audit.key.state.owner.map(|(owner, _)| owner.client))
+    let has_leader = cluster.ids().any(|id| leads(cluster, id) && !cluster.is_paused(id));
+    if has_leader { None } else { Some(owner(audit)) }
 }
 
-fn awaited(it: &EtcdElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
+fn awaited(params: &EtcdElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
     match owner {
         Some(owner) => format!("{} has the key, but does not lead", cluster.name(owner)),
         None => {
-            cluster.ids().skip(it.servers.into()).for_each(|id| cluster.blame(id));
+            cluster.ids().skip(params.servers.into()).for_each(|id| cluster.blame(id));
             "no candidate has the key".into()
         }
     }
 }
 
 /// The lease of a failed leader may nearly expire, and get its whole time again from a new leading server.
-fn within(it: &EtcdElection) -> Duration {
-    it.ttl * 2 + failover(it.heartbeat) + secs(1)
+fn within(params: &EtcdElection) -> Duration {
+    params.ttl * 2 + failover(params.heartbeat) + secs(1)
 }
 
-fn one_leader(_: &EtcdElection, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    one_at_most(cluster, id, |id| leads(cluster, id), "believe they are the leader")
+/// Assumes that there is time left to renew a lease. A forwarded request takes three round trips, and two must fit.
+fn renews_in_time(
+    params: &EtcdElection,
+    options: &Options,
+    network: Network,
+) -> Result<(), String> {
+    // This covers intervals up to the default.
+    params.sessions().suit(["heartbeat", "ttl"], network)?;
+    let ttl = params.ttl;
+    let interval = params.keep_alive(options);
+    if interval <= Duration(ttl.0 / 3) || interval + network.round_trip() * 6 < usable(ttl) {
+        return Ok(());
+    }
+    Err(format!(
+        "keep_alive={interval} leaves no time to renew a lease within two thirds of ttl={ttl}"
+    ))
 }

@@ -1,8 +1,9 @@
-//! The figure of fencing: the leases that the service grants, the tokens that workers believe they hold, and
-//! what the storage does with their writes.
+//! The figure: a timeline of the leases that the service grants, the tokens that workers believe they hold, and what
+//! the storage does with their writes. In a label, `|` separates a long and a short form.
 
-use super::properties::stage;
-use super::{Fencing, Message, Stage, THE_SERVICE, THE_STORAGE, Token};
+use super::properties::held_token;
+use super::{Cluster, Fencing, Message, THE_SERVICE, THE_STORAGE};
+use crate::shared::lock::Fence as Token;
 use common::tenure::{Tenures, Terms, sentence, silence};
 use pattern::figure::{Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
@@ -12,45 +13,52 @@ const TERMS: Terms = Terms { grant: "lease", holders: "holders", first_client: 2
 #[derive(Clone, Default)]
 pub(super) struct Leases {
     tenures: Tenures,
-    /// The last write, if its token was stale: the token, and whether it was accepted.
-    stale: Option<(Token, bool)>,
+    /// The last write, if its token was stale.
+    stale: Option<StaleWrite>,
+}
+
+#[derive(Clone, Copy)]
+enum StaleWrite {
+    Accepted(Token),
+    Rejected(Token),
 }
 
 impl Illustrator<Fencing> for Leases {
-    fn observe(&mut self, _: &Fencing, cluster: &Cluster<Fencing>, step: &Step<Fencing>) {
-        let (node, now) = (step.node, cluster.now);
-        match node {
+    fn observe(&mut self, _: &Fencing, cluster: &Cluster, step: &Step<Fencing>) {
+        let here = (step.node, cluster.now);
+        match step.node {
             THE_SERVICE => {
-                let lock = cluster.disk(node).lock;
-                let holder = lock.map(|it| (it.holder.client, cluster.name(it.holder.client)));
-                let due = lock.map(|lock| cluster.when(node, lock.until));
-                self.tenures.grant(TERMS, (node, now), holder, due);
+                let holder = owner(cluster).map(|id| (id, cluster.name(id)));
+                let expiry = cluster
+                    .disk(THE_SERVICE)
+                    .lock
+                    .map(|lock| cluster.when(THE_SERVICE, lock.until));
+                self.tenures.grant(TERMS, here, holder, expiry);
             }
             THE_STORAGE => self.observe_write(cluster, step),
-            _ => {
-                let text = match stage(cluster, node) {
-                    Some(Stage::Holding(token, _) | Stage::Writing(token, _)) => {
-                        Some(format!("token {token}|#{token}"))
-                    }
-                    _ => None,
-                };
-                self.tenures.believe(TERMS, (node, now), text, None);
+            worker => {
+                let text =
+                    held_token(cluster, worker).map(|token| format!("token {token}|#{token}"));
+                self.tenures.believe(TERMS, here, text, None);
             }
         }
     }
 
-    fn figure(&self, it: &Fencing, cluster: &Cluster<Fencing>) -> Figure {
-        let nodes = [THE_SERVICE].into_iter().chain(cluster.ids().skip(2)).chain([THE_STORAGE]);
-        let span = it.lease.max(it.work * it.writes.into()) * 2;
-        let timeline = self.tenures.show(cluster, nodes, span);
-        Figure::new("Leases and fencing tokens", timeline, self.sentence(cluster))
+    fn figure(&self, params: &Fencing, cluster: &Cluster) -> Figure {
+        let workers = cluster.ids().skip(TERMS.first_client.into());
+        let lanes = [THE_SERVICE].into_iter().chain(workers).chain([THE_STORAGE]);
+        let span = params.lease.max(params.work * params.writes.into()) * 2;
+        let timeline = self.tenures.show(cluster, lanes, span);
+        Figure::new("Leases and fencing tokens", timeline, self.caption(cluster))
     }
 }
 
 impl Leases {
-    fn observe_write(&mut self, cluster: &Cluster<Fencing>, step: &Step<Fencing>) {
+    /// Each write is an arrow from its worker to the storage.
+    fn observe_write(&mut self, cluster: &Cluster, step: &Step<Fencing>) {
         let Some((worker, &Message::Write(token, _))) = step.received() else { return };
-        let is_accepted = step.sent().any(|it| matches!(it.1, Message::Accepted(..)));
+        let is_accepted =
+            step.sent().any(|(_, response)| matches!(response, Message::Accepted(..)));
         let is_stale = token < cluster.disk(THE_STORAGE).storage.newest;
         let (text, hue) = match (is_accepted, is_stale) {
             (true, true) => {
@@ -60,25 +68,35 @@ impl Leases {
             (false, _) => (format!("token {token} rejected|{token} rejected"), Hue::Bad),
         };
         self.tenures.arrow((worker, step.sent_at), (THE_STORAGE, cluster.now), &text, hue);
-        self.stale = is_stale.then_some((token, is_accepted));
+        let write =
+            if is_accepted { StaleWrite::Accepted(token) } else { StaleWrite::Rejected(token) };
+        self.stale = is_stale.then_some(write);
     }
 
-    fn sentence(&self, cluster: &Cluster<Fencing>) -> String {
-        let owner = cluster.disk(THE_SERVICE).lock.map(|it| it.holder.client);
+    fn caption(&self, cluster: &Cluster) -> String {
         let newest = cluster.disk(THE_STORAGE).storage.newest;
-        let writer = self.tenures.holders.last().copied().filter(|it| !cluster.is_paused(*it));
-        match (
-            self.stale,
-            writer.and_then(|it| Some((cluster.name(it), silence(cluster, THE_STORAGE, it)?))),
-        ) {
-            (Some((token, true)), _) => format!(
+        match self.stale {
+            Some(StaleWrite::Accepted(token)) => format!(
                 "The storage accepted stale token {token} after token {newest}: newer data is overwritten"
             ),
-            (Some((token, false)), _) => {
+            Some(StaleWrite::Rejected(token)) => {
                 format!("The storage rejected token {token}, because it has seen token {newest}")
             }
-            (None, Some((name, why))) => format!("The storage {why}, so {name} cannot write"),
-            (None, None) => sentence(&self.tenures, cluster, (THE_SERVICE, owner), "lock"),
+            None => self.storage_trouble(cluster).unwrap_or_else(|| {
+                sentence(&self.tenures, cluster, (THE_SERVICE, owner(cluster)), "lock")
+            }),
         }
     }
+
+    /// The caption if the latest holder runs, but the storage does not respond to it.
+    fn storage_trouble(&self, cluster: &Cluster) -> Option<String> {
+        let writer = *self.tenures.holders.last().filter(|id| !cluster.is_paused(**id))?;
+        let reason = silence(cluster, THE_STORAGE, writer)?;
+        Some(format!("The storage {reason}, so {} cannot write", cluster.name(writer)))
+    }
+}
+
+/// The holder of the lock, according to the service.
+fn owner(cluster: &Cluster) -> Option<NodeId> {
+    cluster.disk(THE_SERVICE).lock.map(|lock| lock.holder.client)
 }

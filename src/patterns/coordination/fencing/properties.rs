@@ -1,10 +1,9 @@
-//! The properties of fencing: the tokens of accepted writes never decrease, and workers get the lock and
-//! finish their updates. It does not guarantee that only one worker believes it holds the lock.
+//! What fencing guarantees: the tokens of accepted writes never decrease, and workers get the lock and finish their
+//! updates. It does not guarantee that only one worker believes it holds the lock.
 
-use super::{Fencing, Kind, Node, Stage, THE_SERVICE, THE_STORAGE, Token};
-use crate::shared::lock::{Attempt, Holders};
+use super::{Cluster, Fencing, Kind, Node, Stage, THE_SERVICE, THE_STORAGE};
+use crate::shared::lock::{Attempt, Fence as Token, Holders};
 use common::lease::LeaseExt;
-use kernel::ids::RecordId;
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
@@ -18,21 +17,21 @@ pub struct Audit {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, it: &Fencing, cluster: &Cluster<Fencing>, id: NodeId) {
-        let holds = matches!(stage(cluster, id), Some(Stage::Holding(..) | Stage::Writing(..)));
-        self.holders.update(cluster, id, holds);
+    pub(super) fn observe(&mut self, params: &Fencing, cluster: &Cluster, id: NodeId) {
+        self.holders.update(cluster, id, held_token(cluster, id).is_some());
+
         let Some(&(token, number)) = cluster.disk(id).storage.latest.last() else { return };
         if self.newest.is_none_or(|(newest, _)| token > newest) {
             self.newest = Some((token, cluster.record));
         }
-        if number == it.writes {
+        if number == params.writes {
             self.finished = token;
         }
     }
 }
 
 properties! {
-    pub const PROPERTIES: [Property<Fencing>];
+    pub(super) const PROPERTIES: [Property<Fencing>];
 
     /// No write with an older token is accepted after one with a newer
     "tokens-never-fall" from "Kleppmann 2016: Making the lock safe with fencing":
@@ -45,13 +44,13 @@ properties! {
     "lock-granted" from "Burrows 2006, section 2.4: locks":
         each(asking, not_granted, granted_within, overhang)
         .subject("no worker has been granted the lock", |_, audit, _, _| !audit.holders.is_empty())
-        .despite(|it, audit, cluster| {
-            asking(it, audit, cluster).iter().all(|it| cluster.are_connected(THE_SERVICE, it.client))
+        .despite(|params, audit, cluster| {
+            asking(params, audit, cluster).iter().all(|attempt| cluster.are_connected(THE_SERVICE, attempt.client))
         });
 
     /// At most one worker believes it holds the lock
     "one-holder" from "Kleppmann 2016: Protecting a resource with a lock": always(one_holder)
-        .only_if("only with several workers", |it| it.workers > 1)
+        .only_if("only with several workers", |params| params.workers > 1)
         .subject("no two workers have wanted the lock", |_, audit, cluster, _| {
             !audit.holders.is_empty() && cluster.ids().filter(|id| cluster.disk(*id).attempts > 0).count() > 1
         }),
@@ -66,19 +65,20 @@ properties! {
         .despite(|_, _, cluster| serves_running_workers(cluster));
 }
 
-pub(super) fn stage(cluster: &Cluster<Fencing>, id: NodeId) -> Option<Stage> {
-    match cluster.node(id)? {
-        Node::Worker(stage) => Some(*stage),
-        Node::Service(..) | Node::Storage => None,
+fn stage(cluster: &Cluster, id: NodeId) -> Option<Stage> {
+    let Node::Worker(stage) = cluster.node(id)? else { return None };
+    Some(*stage)
+}
+
+/// The token of a worker that believes it holds the lock.
+pub(super) fn held_token(cluster: &Cluster, id: NodeId) -> Option<Token> {
+    match stage(cluster, id)? {
+        Stage::Holding(token, _) | Stage::Writing(token, _) => Some(token),
+        Stage::Idle | Stage::Acquiring(_) => None,
     }
 }
 
-fn tokens_never_fall(
-    _: &Fencing,
-    audit: &mut Audit,
-    cluster: &Cluster<Fencing>,
-    id: NodeId,
-) -> Verdict {
+fn tokens_never_fall(_: &Fencing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     match (cluster.disk(id).storage.latest.last(), audit.newest) {
         (Some(&(token, _)), Some((newer, record))) if newer > token => {
             let name = cluster.name(id);
@@ -90,55 +90,60 @@ fn tokens_never_fall(
     }
 }
 
-fn one_holder(_: &Fencing, audit: &mut Audit, cluster: &Cluster<Fencing>, id: NodeId) -> Verdict {
+fn one_holder(_: &Fencing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     audit.holders.at_most_one(cluster, id, "believe they hold the lock")
 }
 
-fn asking(_: &Fencing, _: &Audit, cluster: &Cluster<Fencing>) -> Vec<Attempt> {
+/// The attempts that wait for the lock.
+fn asking(_: &Fencing, _: &Audit, cluster: &Cluster) -> Vec<Attempt> {
     let workers =
         cluster.ids().filter(|id| matches!(stage(cluster, *id), Some(Stage::Acquiring(_))));
     collect(workers.map(|client| Attempt { client, number: cluster.disk(client).attempts }))
 }
 
-fn not_granted(_: &Fencing, cluster: &Cluster<Fencing>, attempt: Attempt) -> String {
+fn not_granted(_: &Fencing, cluster: &Cluster, attempt: Attempt) -> String {
     format!("{} does not get the lock", cluster.name(attempt.client))
 }
 
 /// Each worker may hold the lock for a whole lease first, this one too with a request that arrived late.
-fn granted_within(it: &Fencing) -> Duration {
-    it.lease * u64::from(it.workers) + it.request_timeout * 2 + secs(1)
+fn granted_within(params: &Fencing) -> Duration {
+    params.lease * u64::from(params.workers) + params.request_timeout * 2 + secs(1)
 }
 
-fn overhang(it: &Fencing, cluster: &Cluster<Fencing>) -> Duration {
+/// How much longer the lease lasts because the service's clock was set back.
+fn overhang(params: &Fencing, cluster: &Cluster) -> Duration {
     let lock = cluster.disk(THE_SERVICE).lock;
-    lock.map_or(Duration::ZERO, |lock| lock.overhang(cluster.clock(THE_SERVICE), it.lease))
+    lock.map_or(Duration::ZERO, |lock| lock.overhang(cluster.clock(THE_SERVICE), params.lease))
 }
 
 /// The last finished update, if the next is overdue: a worker is busy, or one has failed and more will come.
-fn unfinished(it: &Fencing, audit: &Audit, cluster: &Cluster<Fencing>) -> Option<Token> {
+fn unfinished(params: &Fencing, audit: &Audit, cluster: &Cluster) -> Option<Token> {
     let is_busy = |id| !matches!(stage(cluster, id), None | Some(Stage::Idle));
     let has_failed =
-        it.every > Duration::ZERO && cluster.disk(THE_SERVICE).granted > audit.finished;
+        params.every > Duration::ZERO && cluster.disk(THE_SERVICE).granted > audit.finished;
     (has_failed || cluster.ids().any(is_busy)).then_some(audit.finished)
 }
 
-fn not_finished(_: &Fencing, cluster: &Cluster<Fencing>, _: Token) -> String {
+fn not_finished(_: &Fencing, cluster: &Cluster, _: Token) -> String {
     format!("no worker gets all writes of an update accepted by {}", cluster.name(THE_STORAGE))
 }
 
-fn finished_within(it: &Fencing) -> Duration {
-    it.every + granted_within(it) + (it.work + it.request_timeout) * it.writes.into()
+fn finished_within(params: &Fencing) -> Duration {
+    params.every
+        + granted_within(params)
+        + (params.work + params.request_timeout) * params.writes.into()
 }
 
-/// Otherwise each worker can be fenced off by the next.
-fn outlasts_an_update(it: &Fencing, network: Network) -> Result<(), String> {
-    let update = (it.work + network.round_trip()) * it.writes.into();
-    if it.workers > 1 { longer("lease", it.lease, "an update", update) } else { Ok(()) }
+/// Assumes that a lease is longer than an update. Otherwise each worker can be fenced off by the next.
+fn outlasts_an_update(params: &Fencing, network: Network) -> Result<(), String> {
+    let update = (params.work + network.round_trip()) * params.writes.into();
+    if params.workers > 1 { longer("lease", params.lease, "an update", update) } else { Ok(()) }
 }
 
 /// Whether some workers run, and all of those are connected with the lock service and the storage.
-fn serves_running_workers(cluster: &Cluster<Fencing>) -> bool {
+fn serves_running_workers(cluster: &Cluster) -> bool {
     let workers = || cluster.ids().filter(|id| stage(cluster, *id).is_some());
-    let is_served = |id| [THE_SERVICE, THE_STORAGE].iter().all(|it| cluster.are_connected(*it, id));
+    let is_served =
+        |id| cluster.are_connected(THE_SERVICE, id) && cluster.are_connected(THE_STORAGE, id);
     workers().next().is_some() && workers().all(is_served)
 }

@@ -10,21 +10,21 @@ impl Planted for Heartbeat {
             property: "no-rash-verdict",
             what: "The registry goes through its list twice in each round, and counts each miss twice.",
             scenario: "pattern heartbeat\nat 2s crash w3\nuntil 5s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 if timer == Timer::Round {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
-                it.on_timer(node, disk, timer, cx);
+                params.on_timer(node, disk, timer, cx);
             }),
         },
         Bug {
             property: "accurate",
             what: "The registry discards the heartbeats of workers that it has declared dead.",
             scenario: "pattern heartbeat\nat 1s crash w3\nat 4s restart w3\nuntil 10s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 match (&*node, message) {
                     (Node::Registry(registry), Message::Heartbeat(_)) if registry.buried(from) => {}
-                    _ => it.on_message(node, disk, from, message, cx),
+                    _ => params.on_message(node, disk, from, message, cx),
                 }
             }),
         },
@@ -32,7 +32,7 @@ impl Planted for Heartbeat {
             property: "found-in-time",
             what: "The registry waits for two misses too many.",
             scenario: "pattern heartbeat\nat 2s crash w3\nuntil 6s",
-            mutation: Mutation::<Self>::Params(|it| it.misses += 2),
+            mutation: Mutation::<Self>::Params(|params| params.misses += 2),
         },
     ];
 }

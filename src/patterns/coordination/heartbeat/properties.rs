@@ -1,22 +1,22 @@
-//! The properties of the registry's verdicts. With thousands of workers, a check may look at all of them once
-//! per round, but not after every message.
+//! What the registry's verdicts guarantee, and what they do not. With thousands of workers, a check may look at all of
+//! them once per round, but not after every message.
 
-use super::registry::Registry;
-use super::{Heartbeat, Mode, Node, THE_REGISTRY, Timer};
+use super::protocol::Registry;
+use super::{Cluster, Heartbeat, Mode, Node, THE_REGISTRY, Timer};
 use crate::shared::detector::{LatestCrash, jitter, lossless};
-use kernel::ids::RecordId;
 use kernel::prose;
 use kernel::vec_map::VecMap;
-use pattern::clients::Detection;
+use pattern::clients::{Detection, Evidence, Testimony};
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// For each worker, since the registry has started.
+    /// For each worker, since the registry started.
     tallies: Vec<Tally>,
-    /// The length of the registry's queue, and whose message is first in it.
-    queue: (usize, Option<NodeId>),
+    /// The length of the registry's queue after its last event, and whose message was first in it.
+    queue_length: usize,
+    queue_head: Option<NodeId>,
     /// Whether a round has missed a worker.
     has_missed: bool,
     /// The workers that are down and not declared dead, each with its crash.
@@ -24,13 +24,6 @@ pub struct Audit {
     /// Whether one of these has been declared dead.
     has_detected: bool,
     crash: LatestCrash,
-}
-
-impl Audit {
-    pub(super) fn observe(&mut self, all: &Cluster<Heartbeat>, id: NodeId) {
-        let is_buried = |worker| registry(all).is_some_and(|registry| registry.buried(worker));
-        self.crash.observe(all, id, is_buried);
-    }
 }
 
 /// The checks' own count of the rounds in which a worker was heard from or missed.
@@ -42,8 +35,14 @@ struct Tally {
     is_dead: bool,
 }
 
+impl Audit {
+    pub(super) fn observe(&mut self, _: &Heartbeat, cluster: &Cluster, id: NodeId) {
+        self.crash.observe(cluster, id, |worker| is_declared_dead(cluster, worker));
+    }
+}
+
 properties! {
-    pub const PROPERTIES: [Property<Heartbeat>];
+    pub(super) const PROPERTIES: [Property<Heartbeat>];
 
     /// Hysteresis: a verdict takes k misses or m heartbeats in a row
     "no-rash-verdict" from "Chandra and Toueg 1996, section 1: suspicion by time-out":
@@ -56,7 +55,7 @@ properties! {
         each(misjudged, awaited, within)
         .subject("too few rounds have passed for a verdict", could_judge)
         .assumes(hears_all)
-        .despite(|_, _, all| all.has_only_crashes() && registry(all).is_some());
+        .despite(|_, _, cluster| cluster.has_only_crashes() && registry(cluster).is_some());
 
     /// Strong accuracy: no running worker is declared dead
     "no-false-death"
@@ -76,204 +75,205 @@ properties! {
                     handled, and either can be late";
 }
 
-fn registry<'a>(all: &'a Cluster<Heartbeat>) -> Option<&'a Registry> {
-    match all.node(THE_REGISTRY)? {
-        Node::Registry(registry) => Some(registry),
-        Node::Worker(..) => None,
-    }
-}
-
-/// The workers that the registry has declared dead in this event.
-fn declared_dead<'a>(all: &'a Cluster<Heartbeat>) -> impl Iterator<Item = NodeId> + 'a {
-    let round = registry(all).filter(|_| all.expired(Timer::Round));
-    let verdicts = round.into_iter().flat_map(|registry| &registry.verdicts);
-    verdicts.filter(|(_, opinion)| !opinion.alive).map(|(worker, _)| *worker)
-}
-
-fn could_judge(it: &Heartbeat, _: &Audit, all: &Cluster<Heartbeat>, _: NodeId) -> bool {
-    registry(all).is_some_and(|registry| registry.rounds > it.misses.into())
-}
-
+/// Counts signs and misses independently of the registry, and compares each of its verdicts with these counts.
 fn no_early_verdict(
-    it: &Heartbeat,
+    params: &Heartbeat,
     audit: &mut Audit,
-    all: &Cluster<Heartbeat>,
+    cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
     if id != THE_REGISTRY {
         return Ok(());
     }
-    let Some(registry) = registry(all) else {
-        (audit.tallies, audit.queue) = Default::default();
+    let Some(registry) = registry(cluster) else {
+        // The registry has crashed, and will count from the beginning.
+        (audit.tallies, audit.queue_length, audit.queue_head) = Default::default();
         return Ok(());
     };
-    audit.tallies.resize(it.workers.into(), Tally::default());
-    // A heartbeat counts when it leaves the queue.
-    let queue = (registry.line.len(), registry.line.front().map(|(worker, _)| *worker));
-    let handled = match std::mem::replace(&mut audit.queue, queue) {
-        _ if it.service == Duration::ZERO => all.message().map(|(from, _)| from),
-        (length, first) => first.filter(|_| queue.0 < length),
+    audit.tallies.resize(params.workers.into(), Tally::default());
+
+    // A heartbeat counts when it leaves the queue, or on arrival if processing takes no time.
+    let processed = if params.service == Duration::ZERO {
+        cluster.message().map(|(from, _)| from)
+    } else if registry.line.len() < audit.queue_length {
+        audit.queue_head
+    } else {
+        None
     };
-    if let Some(worker) = handled {
+    if let Some(worker) = processed {
         audit.tallies[worker.index() - 1].is_heard = true;
     }
-    if !all.expired(Timer::Round) {
+    audit.queue_length = registry.line.len();
+    audit.queue_head = registry.line.front().map(|(worker, _)| *worker);
+
+    if !cluster.expired(Timer::Round) {
         return Ok(());
     }
-    for (worker, tally) in all.ids().skip(1).zip(&mut audit.tallies) {
-        let early = tally.end_round(it, registry.buried(worker));
+    for (worker, tally) in cluster.ids().skip(1).zip(&mut audit.tallies) {
+        let early = tally.end_round(params, registry.buried(worker));
         // The first round does not count as a miss.
-        audit.has_missed |=
-            tally.misses > 0 && registry.rounds > 1 && registry.trusts(worker) || tally.is_dead;
-        all.violation_if(early, |verdict| format!("{} was declared {verdict}", all.name(worker)))?;
+        let is_missed = tally.misses > 0 && registry.rounds > 1 && registry.trusts(worker);
+        audit.has_missed |= is_missed || tally.is_dead;
+        cluster.violation_if(early, |verdict| {
+            format!("{} was declared {verdict}", cluster.name(worker))
+        })?;
     }
     Ok(())
 }
 
 impl Tally {
-    /// Counts a round after which the worker is dead or alive; says which if that is new and too early.
-    fn end_round(&mut self, it: &Heartbeat, is_dead: bool) -> Option<String> {
+    /// Counts a round. If the registry has changed its verdict too early, returns that verdict in words.
+    fn end_round(&mut self, params: &Heartbeat, is_dead: bool) -> Option<String> {
         if std::mem::take(&mut self.is_heard) {
-            (self.misses, self.signs) = (0, it.signs.min(self.signs + 1));
+            self.misses = 0;
+            self.signs = params.signs.min(self.signs + 1);
         } else {
-            self.misses = it.misses.min(self.misses + 1);
+            self.misses = params.misses.min(self.misses + 1);
             // Jitter can leave a single round without a heartbeat, although none is missing.
             self.signs = if self.misses > 1 { 0 } else { self.signs };
         }
         let Tally { misses, signs, .. } = *self;
         match (std::mem::replace(&mut self.is_dead, is_dead), is_dead) {
-            (false, true) if misses < it.misses => {
-                Some(format!("dead after {misses} of {} misses", it.misses))
+            (false, true) if misses < params.misses => {
+                Some(format!("dead after {misses} of {} misses", params.misses))
             }
-            (true, false) if signs < it.signs => {
-                Some(format!("alive after {signs} of {} heartbeats", it.signs))
+            (true, false) if signs < params.signs => {
+                Some(format!("alive after {signs} of {} heartbeats", params.signs))
             }
             _ => None,
         }
     }
 }
 
-pub(super) fn detection(audit: &Audit, all: &Cluster<Heartbeat>) -> Option<Detection> {
-    let registry = registry(all)?;
-    let running = || all.ids().filter(|id| *id != THE_REGISTRY && all.node(*id).is_some());
-    let misjudged = running().filter(|id| registry.buried(*id)).count();
-    Some(Detection {
-        noun: "worker",
-        verdict: "declared dead",
-        running: running().count(),
-        misjudged,
-        detected: audit.crash.detected(),
+fn no_false_death(_: &Heartbeat, _: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    let running = just_declared_dead(cluster).find(|worker| cluster.node(*worker).is_some());
+    cluster.violation_if(running, |worker| {
+        format!("{} is running, but was declared dead", cluster.name(worker))
     })
 }
 
-fn no_false_death(_: &Heartbeat, _: &mut Audit, all: &Cluster<Heartbeat>, _: NodeId) -> Verdict {
-    let running = declared_dead(all).find(|worker| all.node(*worker).is_some());
-    all.violation_if(running, |worker| {
-        format!("{} is running, but was declared dead", all.name(worker))
-    })
+fn dead_are_down(_: &Heartbeat, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    if cluster.node(id).is_none() || !is_declared_dead(cluster, id) {
+        return Ok(());
+    }
+    cluster.violation(format!("{} is running, but is declared dead", cluster.name(id)))
 }
 
-fn dead_are_down(_: &Heartbeat, _: &mut Audit, all: &Cluster<Heartbeat>, id: NodeId) -> Verdict {
-    let wrong = all.node(id).filter(|_| registry(all).is_some_and(|it| it.buried(id)));
-    all.violation_if(wrong, |_| format!("{} is running, but is declared dead", all.name(id)))
+fn could_judge(params: &Heartbeat, _: &Audit, cluster: &Cluster, _: NodeId) -> bool {
+    registry(cluster).is_some_and(|registry| registry.rounds > params.misses.into())
 }
 
-fn found_in_time(
-    it: &Heartbeat,
-    audit: &mut Audit,
-    all: &Cluster<Heartbeat>,
-    id: NodeId,
-) -> Verdict {
+/// Runs at a worker's crash, and asks to run again when the verdict is due.
+fn found_in_time(params: &Heartbeat, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if id == THE_REGISTRY {
-        for worker in declared_dead(all) {
+        for worker in just_declared_dead(cluster) {
             audit.has_detected |= audit.undetected.remove(&worker).is_some();
         }
         return Ok(());
     }
     // A worker that has not joined, or is declared dead already, cannot be found.
-    if all.node(id).is_some() || registry(all).is_some_and(|it| !it.trusts(id)) {
+    if cluster.node(id).is_some() || registry(cluster).is_some_and(|registry| !registry.trusts(id))
+    {
         audit.undetected.remove(&id);
         return Ok(());
     }
-    if !all.is_deadline() {
-        audit.undetected.get_or_insert_with(id, || (all.now, all.record));
+    if !cluster.is_deadline() {
+        audit.undetected.get_or_insert_with(id, || (cluster.now, cluster.record));
     }
+
     let Some(&(since, crash)) = audit.undetected.get(&id) else { return Ok(()) };
-    let limit = it.interval * (u64::from(it.misses) + 1) + all.network().delay() + it.service;
-    if all.now < since + limit {
-        all.check_at(since + limit);
+    let rounds = params.interval * (u64::from(params.misses) + 1);
+    let deadline = since + (rounds + cluster.network().delay() + params.service);
+    if cluster.now < deadline {
+        cluster.check_at(deadline);
         return Ok(());
     }
-    all.violation_since(
-        not_detected(all, id, since),
-        Some(crash).filter(|crash| *crash != all.record),
-    )
+    let earlier = (crash != cluster.record).then_some(crash);
+    cluster.violation_since(not_detected(cluster, id, since), earlier)
 }
 
-fn oldest_undetected(
-    _: &Heartbeat,
-    audit: &Audit,
-    all: &Cluster<Heartbeat>,
-) -> Option<(Time, String)> {
-    let (since, worker) =
-        audit.undetected.iter().map(|(worker, (since, _))| (*since, *worker)).min()?;
-    Some((since, not_detected(all, worker, since)))
+fn oldest_undetected(_: &Heartbeat, audit: &Audit, cluster: &Cluster) -> Option<(Time, String)> {
+    let crashes = audit.undetected.iter().map(|(worker, (since, _))| (*since, *worker));
+    let (since, worker) = crashes.min()?;
+    Some((since, not_detected(cluster, worker, since)))
 }
 
-fn not_detected(all: &Cluster<Heartbeat>, worker: NodeId, since: Time) -> String {
-    format!(
-        "{} has been down since {}, and is not declared dead",
-        all.name(worker),
-        prose::time(since)
-    )
+fn not_detected(cluster: &Cluster, worker: NodeId, since: Time) -> String {
+    let name = cluster.name(worker);
+    format!("{name} has been down since {}, and is not declared dead", prose::time(since))
 }
 
 /// The workers that have joined, and whose status the registry has wrong.
-fn misjudged(it: &Heartbeat, _: &Audit, all: &Cluster<Heartbeat>) -> Vec<NodeId> {
-    let registry = registry(all);
-    let is_wrong = |worker: &NodeId| match all.node(*worker) {
-        Some(_) => {
-            registry.is_some_and(|registry| registry.buried(*worker))
-                && worker.0 <= it.joined(all.monotonic(*worker))
-        }
-        None => registry.is_none_or(|registry| registry.trusts(*worker)),
+fn misjudged(params: &Heartbeat, _: &Audit, cluster: &Cluster) -> Vec<NodeId> {
+    let has_joined = |worker: NodeId| worker.0 <= params.joined(cluster.monotonic(worker));
+    let is_wrong = |&worker: &NodeId| match cluster.node(worker) {
+        Some(_) => is_declared_dead(cluster, worker) && has_joined(worker),
+        None => registry(cluster).is_none_or(|registry| registry.trusts(worker)),
     };
-    collect(all.ids().skip(1).filter(is_wrong))
+    collect(cluster.ids().skip(1).filter(is_wrong))
 }
 
-fn awaited(_: &Heartbeat, all: &Cluster<Heartbeat>, worker: NodeId) -> String {
-    match all.node(worker) {
-        Some(_) => format!("{} is running, but is still declared dead", all.name(worker)),
-        None => format!("{} is down, and not declared dead yet", all.name(worker)),
+fn awaited(_: &Heartbeat, cluster: &Cluster, worker: NodeId) -> String {
+    match cluster.node(worker) {
+        Some(_) => format!("{} is running, but is still declared dead", cluster.name(worker)),
+        None => format!("{} is down, and not declared dead yet", cluster.name(worker)),
     }
 }
 
 /// The queue has to drain. With jitter, a run of signs of life can break once, and then only every second
 /// round may have one.
-fn within(it: &Heartbeat) -> Duration {
-    let rounds = it.misses.max(it.signs * 3) + 2;
-    it.service * it.line.into() + it.interval * rounds.into() + secs(1)
+fn within(params: &Heartbeat) -> Duration {
+    let rounds = params.misses.max(params.signs * 3) + 2;
+    params.service * params.line.into() + params.interval * rounds.into() + secs(1)
 }
 
 /// Assumes that the registry handles a heartbeat of each running worker in about every round.
-fn hears_all(it: &Heartbeat, network: Network) -> Result<(), String> {
+fn hears_all(params: &Heartbeat, network: Network) -> Result<(), String> {
+    let Heartbeat { workers, interval, service, sending, line, .. } = *params;
+    let pulls = params.mode == Mode::Pull;
     lossless(network)?;
-    let pulls = it.mode == Mode::Pull;
-    longer(
-        "interval",
-        it.interval,
-        "the network's jitter",
-        jitter(network) * (1 + u64::from(pulls)),
-    )?;
-    let round = (it.service + it.sending * pulls.into()) * it.workers.into();
-    longer("interval", it.interval, "the registry's work for all workers", round)?;
+    let messages = if pulls { 2 } else { 1 };
+    longer("interval", interval, "the network's jitter", jitter(network) * messages)?;
+    let work = if pulls { service + sending } else { service };
+    longer("interval", interval, "the registry's work for all workers", work * workers.into())?;
+
     // Responses to probes that are sent together arrive together. Other bursts are random.
-    let burst = match pulls && it.sending == Duration::ZERO {
-        true => it.workers,
-        false => it.workers.min(3 * it.workers.isqrt()),
-    };
-    if it.service > Duration::ZERO && it.line < burst {
-        return Err(format!("line={} has no room for a burst of {burst} messages", it.line));
+    let is_synchronised = pulls && sending == Duration::ZERO;
+    let burst = if is_synchronised { workers } else { workers.min(3 * workers.isqrt()) };
+    if service > Duration::ZERO && line < burst {
+        return Err(format!("line={line} has no room for a burst of {burst} messages"));
     }
     Ok(())
+}
+
+/// For the headline of a run: how many running workers count as dead, and when the last crash was detected.
+pub(super) fn testify(_: &Heartbeat, evidence: &Evidence<Heartbeat>, testimony: &mut Testimony) {
+    let Evidence { cluster, audit, .. } = evidence;
+    let running = || cluster.ids().skip(1).filter(|id| cluster.node(*id).is_some());
+    testimony.detection = registry(cluster).map(|registry| Detection {
+        noun: "worker",
+        verdict: "declared dead",
+        running: running().count(),
+        misjudged: running().filter(|id| registry.buried(*id)).count(),
+        detected: audit.crash.detected(),
+    });
+}
+
+/// The registry, unless it is down.
+pub(super) fn registry<'a>(cluster: &'a Cluster) -> Option<&'a Registry> {
+    let Node::Registry(registry) = cluster.node(THE_REGISTRY)? else { return None };
+    Some(registry)
+}
+
+fn is_declared_dead(cluster: &Cluster, worker: NodeId) -> bool {
+    registry(cluster).is_some_and(|registry| registry.buried(worker))
+}
+
+/// The workers that the registry has declared dead in this event.
+fn just_declared_dead(cluster: &Cluster) -> impl Iterator<Item = NodeId> {
+    let verdicts = match registry(cluster) {
+        Some(registry) if cluster.expired(Timer::Round) => &registry.verdicts[..],
+        _ => &[],
+    };
+    verdicts.iter().filter(|(_, opinion)| !opinion.alive).map(|(worker, _)| *worker)
 }

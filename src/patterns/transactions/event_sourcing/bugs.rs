@@ -1,7 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::account::Command;
-use super::{EventSourcing, Message, Node};
+use super::{Command, Entry, EventSourcing, Message, Node};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -20,58 +19,58 @@ impl Planted for EventSourcing {
             property: "no-lost-update",
             what: "The store appends an event although it reports a conflict.",
             scenario: RACE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let Message::Append(_, account, change) = message
                     && change.expected < disk.events.version(account)
                 {
-                    let entry = super::Entry { change, at: cx.now(), service: from };
+                    let entry = Entry { change, at: cx.now(), service: from };
                     let _ = disk.events.append(account, None, entry);
                     return cx.send(from, Message::Conflict(0));
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "fold",
             what: "A service starts from a balance of 1.",
             scenario: RACE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Events(_, snapshot, _) = &mut message {
                     snapshot.balance += 1;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "durable",
             what: "The store acknowledges events without appending them.",
             scenario: RACE,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Append(request, _, change) => {
                         cx.send(from, Message::Appended(request, change.expected + 1));
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "valid-decisions",
             what: "A service decides on a withdrawal as if it were a fee, which needs no money.",
             scenario: RACE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 let swap = |node: &mut Node, from, to| {
                     if let Node::Service(service) = node
-                        && let Some(open) = service.requests.waiting_mut()
-                        && open.order.command == from
+                        && let Some(running) = service.requests.waiting_mut()
+                        && running.order.command == from
                     {
-                        open.order.command = to;
+                        running.order.command = to;
                     }
                 };
                 if let Message::Events(..) = message {
                     swap(node, Command::Withdraw(80), Command::Charge(80));
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
                 swap(node, Command::Charge(80), Command::Withdraw(80));
             }),
         },
@@ -79,12 +78,12 @@ impl Planted for EventSourcing {
             property: "progress",
             what: "The store reports a conflict for every event.",
             scenario: RACE,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Append(request, ..) => cx.send(from, Message::Conflict(request)),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
     ];
 }

@@ -1,8 +1,12 @@
-//! The figure of event sourcing: the stream of an account with its running balance, and what each service has
-//! computed from it.
+//! The figure of event sourcing: two tables. One has the latest events of an account with their running balance, and
+//! between them the snapshot and the rejected appends. The other has what each service has computed from them.
+//! In a label, `|` separates ever shorter forms.
 
-use super::account::{Account, Event};
-use super::{BALANCE_SIZE, EVENT_SIZE, Entry, EventSourcing, Message, Node};
+use super::properties::Balances;
+use super::protocol::account::{Account, Event};
+use super::protocol::store::{BALANCE_SIZE, EVENT_SIZE};
+use super::{Change, Entry, EventSourcing, Message, Snapshot};
+use common::allowance::is_stopped;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::figure::ledger::{Ledger, ROWS_MAX, Row, marked, plain};
@@ -11,14 +15,28 @@ use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, EventSourcing>;
 
+/// The title and relative width of each column.
+const STREAM_COLUMNS: &[(&str, u8)] = &[("event", 7), ("decided on|based on", 4), ("balance", 3)];
+const SERVICE_COLUMNS: &[(&str, u8)] =
+    &[("code release|release", 3), ("events loaded|loaded", 3), ("balance computed|computed", 3)];
+
 #[derive(Clone, Default)]
 pub(super) struct Stream {
     /// The account that was last asked for.
     account: Option<Key>,
-    /// The latest appends that were rejected, each with its account and the version that this had.
-    conflicts: Vec<(Key, u32, Entry)>,
+    /// The latest appends that were rejected.
+    conflicts: Vec<Conflict>,
     /// What each service has loaded last: the version of a snapshot, and a number of events.
     loaded: VecMap<NodeId, (u32, usize)>,
+}
+
+#[derive(Clone)]
+struct Conflict {
+    account: Key,
+    /// The version that the account really had.
+    version: u32,
+    service: NodeId,
+    change: Change,
 }
 
 impl Illustrator<EventSourcing> for Stream {
@@ -29,178 +47,140 @@ impl Illustrator<EventSourcing> for Stream {
                 self.loaded.insert(step.node, (snapshot.version, events.len()));
             }
             Some((service, &Message::Append(_, account, change)))
-                if step.sent().any(|it| matches!(it.1, Message::Conflict(_))) =>
+                if step.sent().any(|(_, response)| matches!(response, Message::Conflict(_))) =>
             {
+                // A resent append replaces its earlier row.
                 let version = cluster.disk(step.node).events.version(account);
-                self.conflicts.retain(|it| (it.1, it.2.service) != (version, service));
-                self.conflicts.push((account, version, Entry { change, at: cluster.now, service }));
+                self.conflicts.retain(|old| old.version != version || old.service != service);
+                self.conflicts.push(Conflict { account, version, service, change });
                 self.conflicts.drain(..self.conflicts.len().saturating_sub(ROWS_MAX));
             }
             _ => {}
         }
     }
 
-    fn figure(&self, it: &EventSourcing, cluster: &Cluster) -> Figure {
-        let (account, store) = (self.account.unwrap_or(Key(b'a')), it.store());
-        let (mut stream, mut sentence) = self.stream(cluster, store, account);
-        let (mut services, mut totals) =
-            (Ledger { is_of_nodes: true, ..Ledger::default() }, Vec::new());
-        for id in (0..it.services).map(NodeId) {
-            let (name, release) = (cluster.name(id), cluster.disk(id).release);
-            let last = match cluster.node(id) {
-                Some(Node::Service(service)) => service.last,
-                _ => None,
-            };
-            let mut cells = vec![plain(release.to_string()), plain("–"), plain("–")];
-            if let Some((key, Account { version, balance })) = last {
-                let events = cluster.disk(store).events.stream(key, 0).take(version as usize);
-                let right: i64 = events.map(|it| it.event.change.event.change()).sum();
-                cells[1] = plain(match self.loaded.get(&id).copied().unwrap_or_default() {
-                    (0, 1) => "1 event".into(),
-                    (0, count) => format!("{count} events"),
-                    (snapshot, count) => {
-                        format!("snapshot v{snapshot} + {count}|v{snapshot} + {count}")
-                    }
-                });
-                let hue = if balance == right { Hue::Good } else { Hue::Violation };
-                cells[2] = marked(format!("{balance} at v{version}|{balance}"), hue);
-                if balance != right {
-                    sentence = Some(format!(
-                        "{name} computes a balance of {balance}, but the events add up to {right}"
-                    ));
-                    let text = Chip::new(
-                        format!("release {release} computes|computes"),
-                        Hue::Violation,
-                        Fill::Outline,
-                    );
-                    totals = vec![Row::new(
-                        0,
-                        Some(id),
-                        name,
-                        vec![text, plain(""), marked(balance.to_string(), hue)],
-                    )];
-                }
-            }
-            if cluster.is_cut(id, store)
-                || cluster.is_cut(store, id)
-                || cluster.node(store).is_none()
-                || cluster.is_paused(store)
-            {
-                sentence.get_or_insert(format!(
-                    "{name} cannot reach {}, so it can neither load nor append events",
-                    cluster.name(store)
-                ));
-            }
-            services.add(Row::new(id.0.into(), Some(id), name, cells));
-        }
+    fn figure(&self, params: &EventSourcing, cluster: &Cluster) -> Figure {
+        let store = params.store();
+        let account = self.account.unwrap_or(Key(b'a'));
         let version = cluster.disk(store).events.version(account);
-        if totals.is_empty() && stream.rows.iter().any(Row::is_evidence) {
-            let cells = vec![Chip::new("lost update", Hue::Violation, Fill::Outline)];
-            totals.push(Row::new(2, Some(store), "result", cells));
-        } else if totals.is_empty() && version as usize > ROWS_MAX {
-            let size = plain(format!("{} bytes of events|{0} bytes", version * EVENT_SIZE));
-            totals.push(Row::new(
-                1,
-                Some(store),
-                "size",
-                vec![size, plain(""), plain(format!("{BALANCE_SIZE} bytes|{BALANCE_SIZE} B"))],
-            ));
+        let (stream, anomaly) = self.table(cluster, store, account);
+        let mut services = Ledger { is_of_nodes: true, ..Ledger::default() };
+        for id in params.service_ids() {
+            services.add(self.service_row(params, cluster, id));
         }
-        stream.earlier = (version as usize).saturating_sub(ROWS_MAX);
-        let sentence = sentence.unwrap_or_else(|| match version {
+
+        // A wrong balance matters most, so it takes both the last line of the stream and the caption.
+        let (footer, caption) = match wrong_balance(params, cluster) {
+            Some((row, caption)) => (Some(row), Some(caption)),
+            None => (footer(&stream, store, version), anomaly.or_else(|| outage(params, cluster))),
+        };
+        let caption = caption.unwrap_or_else(|| match version {
             0 => format!("Account {account} has no events yet"),
             _ => format!("No balance is stored: services compute it by replaying the stream, which is at version {version}"),
         });
-        let stream =
-            stream.show(&[("event", 7), ("decided on|based on", 4), ("balance", 3)], totals);
-        let services = services.show(
-            &[
-                ("code release|release", 3),
-                ("events loaded|loaded", 3),
-                ("balance computed|computed", 3),
-            ],
-            Vec::new(),
-        );
-        Figure::new(&format!("Event stream of account {account}"), stream, sentence)
-            .and("Services", services)
+        let stream = stream.show(STREAM_COLUMNS, footer.into_iter().collect());
+        Figure::new(&format!("Event stream of account {account}"), stream, caption)
+            .and("Services", services.show(SERVICE_COLUMNS, Vec::new()))
     }
 }
 
 impl Stream {
-    /// The latest events with the rejected appends between them, and a sentence if something stands out.
-    fn stream(&self, cluster: &Cluster, store: NodeId, account: Key) -> (Ledger, Option<String>) {
+    /// The latest events, and a caption if they show a lost update or end with a conflict.
+    fn table(&self, cluster: &Cluster, store: NodeId, account: Key) -> (Ledger, Option<String>) {
         let disk = cluster.disk(store);
-        let (mut ledger, mut sentence, mut balance) = (Ledger::default(), None, 0);
-        let last = disk.events.version(account);
+        let latest = disk.events.version(account);
+        let earlier = (latest as usize).saturating_sub(ROWS_MAX);
+        let mut table = Ledger { earlier, ..Ledger::default() };
+        let mut caption = None;
+        let mut balance = 0;
         for stored in disk.events.stream(account, 0) {
-            let (version, Entry { change, service, .. }) = (stored.version, stored.event);
+            let version = stored.version;
+            let Entry { change, service, .. } = stored.event;
             balance += change.event.change();
-            if (last - version) as usize >= ROWS_MAX {
+            if version as usize <= earlier {
                 continue;
             }
-            let mut cells = vec![
-                marked(words(change.event), Hue::Leading),
-                plain(format!("v{}", change.expected)),
-                plain(balance.to_string()),
-            ];
+
+            let mut cells = vec![marked(label(change.event), Hue::Leading)];
             if change.expected + 1 < version {
-                cells[1] = marked(format!("stale v{}", change.expected), Hue::Violation);
-                cells[2] = marked(balance.to_string(), Hue::Violation);
-                sentence = Some(format!(
+                cells.push(marked(format!("stale v{}", change.expected), Hue::Violation));
+                cells.push(marked(balance.to_string(), Hue::Violation));
+                caption = Some(format!(
                     "Lost update: {} decided on version {}, but its event was appended after version {}",
                     cluster.name(service),
                     change.expected,
                     version - 1
                 ));
+            } else {
+                cells.extend([plain(format!("v{}", change.expected)), plain(balance.to_string())]);
             }
-            let key = u64::from(version) << 8;
-            ledger.rows.push(Row::new(key, Some(service), format!("v{version}"), cells));
-            if let Some(snapshot) =
-                disk.snapshots.get(&account).filter(|it| it.state.version == version)
+            let key = row_key(version, 0);
+            table.rows.push(Row::new(key, Some(service), format!("v{version}"), cells));
+
+            if let Some(snapshot) = disk.snapshots.get(&account)
+                && snapshot.state.version == version
             {
-                let hue = if snapshot.state.balance == balance { Hue::Quiet } else { Hue::Bad };
-                let cells = [
-                    format!("snapshot, release {}|snapshot", snapshot.release),
-                    String::new(),
-                    snapshot.state.balance.to_string(),
-                ];
-                ledger.rows.push(Row::new(
-                    key + 1,
-                    Some(store),
-                    "",
-                    collect(cells.map(|it| marked(it, hue))),
-                ));
+                table.rows.push(snapshot_row(snapshot, store, balance));
             }
-            for (.., Entry { change, service, .. }) in
-                self.conflicts.iter().filter(|it| (it.0, it.1) == (account, version))
-            {
-                let event = Chip::new(words(change.event), Hue::Bad, Fill::Dashed);
-                let cells = vec![
-                    event,
-                    marked(format!("stale v{}", change.expected), Hue::Bad),
-                    plain("rejected|failed|–"),
-                ];
-                ledger.rows.push(Row::new(
-                    key + 2 + u64::from(service.0),
-                    Some(*service),
-                    "",
-                    cells,
-                ));
-                if version == last {
-                    sentence.get_or_insert(format!(
+            let conflicts = self.conflicts.iter().filter(|conflict| conflict.account == account);
+            for conflict in conflicts.filter(|conflict| conflict.version == version) {
+                table.rows.push(conflict.row());
+                if version == latest {
+                    caption.get_or_insert(format!(
                         "Version conflict: {} expected version {}, so the store rejected its event",
-                        cluster.name(*service),
-                        change.expected
+                        cluster.name(conflict.service),
+                        conflict.change.expected
                     ));
                 }
             }
         }
-        (ledger, sentence)
+        (table, caption)
+    }
+
+    fn service_row(&self, params: &EventSourcing, cluster: &Cluster, id: NodeId) -> Row {
+        let mut cells = vec![plain(cluster.disk(id).release.to_string())];
+        if let Some(Balances { state, correct, .. }) = Balances::of(params, cluster, id) {
+            let Account { version, balance } = state;
+            cells.push(plain(match self.loaded.get(&id).copied().unwrap_or_default() {
+                (0, 1) => "1 event".into(),
+                (0, count) => format!("{count} events"),
+                (snapshot, count) => {
+                    format!("snapshot v{snapshot} + {count}|v{snapshot} + {count}")
+                }
+            }));
+            let hue = if balance == correct { Hue::Good } else { Hue::Violation };
+            cells.push(marked(format!("{balance} at v{version}|{balance}"), hue));
+        } else {
+            cells.extend([plain("–"), plain("–")]);
+        }
+        Row::new(id.0.into(), Some(id), cluster.name(id), cells)
     }
 }
 
-/// An event, with shorter forms.
-fn words(event: Event) -> String {
+/// Identifies a row of the stream. At each version, slot 0 is the event, 1 the snapshot, and the rest are conflicts.
+fn row_key(version: u32, slot: u16) -> u64 {
+    (u64::from(version) << 8) + u64::from(slot)
+}
+
+fn snapshot_row(Snapshot { release, state }: &Snapshot, store: NodeId, correct: i64) -> Row {
+    let hue = if state.balance == correct { Hue::Quiet } else { Hue::Bad };
+    let title = format!("snapshot, release {release}|snapshot");
+    let cells = [title, String::new(), state.balance.to_string()].map(|text| marked(text, hue));
+    Row::new(row_key(state.version, 1), Some(store), "", collect(cells))
+}
+
+impl Conflict {
+    fn row(&self) -> Row {
+        let cells = vec![
+            Chip::new(label(self.change.event), Hue::Bad, Fill::Dashed),
+            marked(format!("stale v{}", self.change.expected), Hue::Bad),
+            plain("rejected|failed|–"),
+        ];
+        Row::new(row_key(self.version, 2 + self.service.0), Some(self.service), "", cells)
+    }
+}
+
+fn label(event: Event) -> String {
     let short = match event {
         Event::AccountCreated => return "AccountCreated|created".into(),
         Event::MoneyDeposited(_) => "deposit",
@@ -209,4 +189,44 @@ fn words(event: Event) -> String {
         Event::BalanceChanged(change) => return format!("{event}|changed {change:+}"),
     };
     format!("{event}|{short} {}", event.change().abs())
+}
+
+/// A line below the stream and a caption, for the last service whose balance differs from its events.
+fn wrong_balance(params: &EventSourcing, cluster: &Cluster) -> Option<(Row, String)> {
+    let balances =
+        params.service_ids().filter_map(|id| Some((id, Balances::of(params, cluster, id)?)));
+    let (id, Balances { state: Account { balance, .. }, correct, .. }) =
+        balances.filter(|(_, balances)| balances.state.balance != balances.correct).last()?;
+
+    let name = cluster.name(id);
+    let title = format!("release {} computes|computes", cluster.disk(id).release);
+    let title = Chip::new(title, Hue::Violation, Fill::Outline);
+    let cells = vec![title, plain(""), marked(balance.to_string(), Hue::Violation)];
+    let caption =
+        format!("{name} computes a balance of {balance}, but the events add up to {correct}");
+    Some((Row::new(0, Some(id), name, cells), caption))
+}
+
+/// The line below the stream: a lost update, or the size of a long stream beside that of its balance.
+fn footer(stream: &Ledger, store: NodeId, version: u32) -> Option<Row> {
+    if stream.rows.iter().any(Row::is_evidence) {
+        let cells = vec![Chip::new("lost update", Hue::Violation, Fill::Outline)];
+        Some(Row::new(2, Some(store), "result", cells))
+    } else if version as usize > ROWS_MAX {
+        let events = plain(format!("{} bytes of events|{0} bytes", version * EVENT_SIZE));
+        let balance = plain(format!("{BALANCE_SIZE} bytes|{BALANCE_SIZE} B"));
+        Some(Row::new(1, Some(store), "size", vec![events, plain(""), balance]))
+    } else {
+        None
+    }
+}
+
+/// The caption while a service is cut off from the store.
+fn outage(params: &EventSourcing, cluster: &Cluster) -> Option<String> {
+    let store = params.store();
+    let service = params.service_ids().find(|&id| {
+        cluster.is_cut(id, store) || cluster.is_cut(store, id) || is_stopped(cluster, store)
+    })?;
+    let [name, store] = [service, store].map(|id| cluster.name(id));
+    Some(format!("{name} cannot reach {store}, so it can neither load nor append events"))
 }

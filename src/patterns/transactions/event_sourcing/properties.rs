@@ -1,8 +1,8 @@
 //! The properties of event sourcing: each command is decided on all earlier events and stored once, and the state
 //! follows from the events.
 
-use super::account::{Account, Command, Event};
-use super::service::{Ended, Service};
+use super::protocol::account::{Account, Command, Event, LATEST_RELEASE};
+use super::protocol::service::{Ended, Service};
 use super::{Entry, EventSourcing, Kind, Node};
 use common::allowance::fails_over;
 use kernel::history::Key;
@@ -20,7 +20,7 @@ properties! {
     /// No lost update: every command is decided on all earlier events of its account
     "no-lost-update" from "Young 2010, Event Storage": always(no_lost_update)
         .subject("no event has followed another", |_, _, cluster, id| {
-            cluster.disk(id).events.after(0).next_back().is_some_and(|it| it.version > 1)
+            cluster.disk(id).events.after(0).next_back().is_some_and(|last| last.version > 1)
         });
 
     /// Replay: the state of a service is what its release computes from all events
@@ -28,7 +28,7 @@ properties! {
 
     /// The balance of a service includes every event
     "true-balance" from "Fowler 2005": always(true_balance)
-        .only_if("only with release=1 or 2", |it| it.release < 3)
+        .only_if("only with release=1 or 2", |params| params.release < LATEST_RELEASE)
         .subject(NO_STATE, has_state),
         limitation "releases 1 and 2 ignore fees, and only a corrected release computes the right balance from the same events",
         until true_balance;
@@ -44,22 +44,18 @@ properties! {
 
     /// Lock-freedom: every command ends, unless others keep changing its account
     "progress" from "Young 2010, Event Storage": each(commands, awaited, within, resends)
-        .despite(|it, _, cluster| fails_over(cluster, services(it), &[it.store()]));
+        .despite(|params, _, cluster| fails_over(cluster, params.service_ids(), &[params.store()]));
 }
 
-/// What the checks remember of the run. A lost disk takes none of it away.
+/// What the checks remember of the run.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// How many events of the store were read.
+    /// How many events of the store `stored` includes.
     position: u32,
-    /// How many events each command has in the store, by its service and number.
+    /// How many events each command has in the store, by its service and id.
     stored: VecMap<(NodeId, u32), u32>,
-    /// The last command that has succeeded: its service, its number and its record.
+    /// The last command that has succeeded: its service, its id, and the record of its success.
     succeeded: Option<(NodeId, u32, RecordId)>,
-}
-
-fn services(it: &EventSourcing) -> impl Iterator<Item = NodeId> + use<> {
-    (0..it.services).map(NodeId)
 }
 
 fn service<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Service> {
@@ -67,146 +63,171 @@ fn service<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Service> {
     Some(service)
 }
 
-/// The command that the last event of a service has ended.
+/// The command that a service has just ended.
 fn ended(cluster: &Cluster, id: NodeId) -> Option<Ended> {
     service(cluster, id)?.ended.0
 }
 
-fn has_state(_: &EventSourcing, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
-    service(cluster, id).and_then(|it| it.last).is_some_and(|(_, state)| state.version > 0)
+/// The account whose state a service has computed last.
+fn computed(cluster: &Cluster, id: NodeId) -> Option<(Key, Account)> {
+    service(cluster, id)?.last
 }
 
-/// After an event of the store: the last entry was decided on the version before it.
+fn has_state(_: &EventSourcing, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    computed(cluster, id).is_some_and(|(_, state)| state.version > 0)
+}
+
+/// The store's last event was decided on the version just before it.
 fn no_lost_update(_: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let events = &cluster.disk(id).events;
-    let last = events.after(0).next_back();
-    let late = last.filter(|it| it.event.change.expected + 1 < it.version);
-    cluster.violation_if(late, |late| {
-        let Entry { change, service, .. } = late.event;
-        let unseen = events.stream(late.stream, change.expected).next().unwrap_or(late);
-        let [service, other] = [service, unseen.event.service].map(|it| cluster.name(it));
-        let (event, unseen) = (change.event, unseen.event.change.event);
-        format!("lost update: {service} appended “{event}” without seeing “{unseen}” from {other}")
-    })
+    let Some(last) = events.after(0).next_back() else { return Ok(()) };
+    let Entry { change, service, .. } = last.event;
+    if change.expected + 1 >= last.version {
+        return Ok(());
+    }
+    let unseen = events.stream(last.stream, change.expected).next().unwrap_or(last).event;
+    let [service, other] = [service, unseen.service].map(|id| cluster.name(id));
+    cluster.violation(format!(
+        "lost update: {service} appended “{}” without seeing “{}” from {other}",
+        change.event, unseen.change.event
+    ))
 }
 
-/// The account that a service has computed last, and its balance by the stored events: without fees, and with them.
-fn balances(it: &EventSourcing, cluster: &Cluster, id: NodeId) -> Option<(Key, Account, [i64; 2])> {
-    let (account, state) = service(cluster, id)?.last?;
-    let events = cluster.disk(it.store()).events.stream(account, 0).take(state.version as usize);
-    let add = |[without, with]: [i64; 2], event: Event| match event {
-        Event::FeeCharged(_) => [without, with + event.change()],
-        _ => [without + event.change(), with + event.change()],
-    };
-    Some((account, state, events.map(|it| it.event.change.event).fold([0, 0], add)))
+/// The state that a service has computed, beside what the stored events add up to at the same version.
+pub(super) struct Balances {
+    account: Key,
+    pub(super) state: Account,
+    pub(super) correct: i64,
+    without_fees: i64,
 }
 
-fn has_balance(cluster: &Cluster, id: NodeId, account: Key, state: Account, right: i64) -> Verdict {
-    cluster.violation_if((state.balance != right).then_some(state.balance), |balance| {
-        format!(
-            "{} computes {balance} for account {account}, but its events add up to {right}",
-            cluster.name(id)
-        )
-    })
+impl Balances {
+    pub(super) fn of(params: &EventSourcing, cluster: &Cluster, id: NodeId) -> Option<Balances> {
+        let (account, state) = computed(cluster, id)?;
+        let mut balances = Balances { account, state, correct: 0, without_fees: 0 };
+        let stream = cluster.disk(params.store()).events.stream(account, 0);
+        for event in stream.take(state.version as usize).map(|stored| stored.event.change.event) {
+            balances.correct += event.change();
+            if !matches!(event, Event::FeeCharged(_)) {
+                balances.without_fees += event.change();
+            }
+        }
+        Some(balances)
+    }
+
+    fn expect(&self, expected: i64, cluster: &Cluster, id: NodeId) -> Verdict {
+        let Balances { account, state: Account { balance, .. }, .. } = *self;
+        if balance == expected {
+            return Ok(());
+        }
+        let name = cluster.name(id);
+        cluster.violation(format!(
+            "{name} computes {balance} for account {account}, but its events add up to {expected}"
+        ))
+    }
 }
 
-/// After a service has computed a state. Releases before the third leave out fees.
-fn fold(it: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn ignores_fees(cluster: &Cluster, id: NodeId) -> bool {
+    cluster.disk(id).release < LATEST_RELEASE
+}
+
+/// A state that a service has just computed is right, apart from the known bug of old releases.
+fn fold(params: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if !cluster.received(Kind::Events) && !cluster.received(Kind::Appended) {
         return Ok(());
     }
-    let Some((account, state, right)) = balances(it, cluster, id) else { return Ok(()) };
-    has_balance(cluster, id, account, state, right[usize::from(cluster.disk(id).release >= 3)])
+    let Some(balances) = Balances::of(params, cluster, id) else { return Ok(()) };
+    let expected = if ignores_fees(cluster, id) { balances.without_fees } else { balances.correct };
+    balances.expect(expected, cluster, id)
 }
 
-/// A service with an old release has not overlooked a fee.
-fn true_balance(it: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    match Some(id)
-        .filter(|id| cluster.disk(*id).release < 3)
-        .and_then(|id| balances(it, cluster, id))
+/// Reports that known bug, once an account has a fee.
+fn true_balance(params: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    if ignores_fees(cluster, id)
+        && let Some(balances) = Balances::of(params, cluster, id)
+        && balances.without_fees != balances.correct
     {
-        Some((account, state, [without, with])) if without != with => {
-            has_balance(cluster, id, account, state, with)
-        }
-        _ => Ok(()),
+        return balances.expect(balances.correct, cluster, id);
     }
+    Ok(())
 }
 
-/// When a command succeeds, and after each event of the store for the last one: it has one event.
-fn durable(it: &EventSourcing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let events = &cluster.disk(it.store()).events;
+fn durable(params: &EventSourcing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    // If the store has lost its disk, its events are counted afresh.
+    let events = &cluster.disk(params.store()).events;
     if events.position() < audit.position {
         (audit.position, audit.stored) = Default::default();
     }
-    for Entry { change, service, .. } in events.after(audit.position).map(|it| it.event) {
+
+    // No command has two events.
+    for Entry { change, service, .. } in events.after(audit.position).map(|stored| stored.event) {
         let times = audit.stored.get_or_insert_with((service, change.command), || 0);
         *times += 1;
         if *times > 1 {
-            let [store, service] = [it.store(), service].map(|it| cluster.name(it));
-            return cluster
-                .violation(format!("{store} has stored “{}” of {service} twice", change.event));
+            let [store, service] = [params.store(), service].map(|id| cluster.name(id));
+            let event = change.event;
+            return cluster.violation(format!("{store} has stored “{event}” of {service} twice"));
         }
     }
     audit.position = events.position();
-    if let Some(Ended { number, succeeded: true, .. }) = ended(cluster, id) {
-        audit.succeeded = Some((id, number, cluster.record));
+
+    // The last command that has succeeded has an event.
+    if let Some(Ended { command, succeeded: true }) = ended(cluster, id) {
+        audit.succeeded = Some((id, command.id, cluster.record));
     }
-    match audit.succeeded {
-        Some((service, number, record)) if audit.stored.get(&(service, number)).is_none() => {
-            let [service, store] = [service, it.store()].map(|it| cluster.name(it));
-            let reason = format!(
-                "a command of {service} has succeeded, and {store} does not have its event"
-            );
-            cluster.violation_since(reason, Some(record).filter(|it| *it != cluster.record))
-        }
-        _ => Ok(()),
+    let Some((service, command, record)) = audit.succeeded else { return Ok(()) };
+    if audit.stored.get(&(service, command)).is_some() {
+        return Ok(());
     }
+    let [service, store] = [service, params.store()].map(|id| cluster.name(id));
+    let reason =
+        format!("a command of {service} has succeeded, and {store} does not have its event");
+    cluster.violation_since(reason, (record != cluster.record).then_some(record))
 }
 
-/// When a command ends: its outcome follows from the state on which it was decided.
+/// The outcome of a command follows from the state on which it was decided.
 fn valid_decisions(_: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let wrong = ended(cluster, id).filter(|Ended { order, basis, succeeded, .. }| {
-        let is_possible = match order.command {
-            Command::Open => basis.version == 0,
-            Command::Withdraw(amount) => basis.version > 0 && basis.balance >= amount.into(),
-            Command::Deposit(_) | Command::Charge(_) | Command::Balance(_) => basis.version > 0,
-        };
-        is_possible != *succeeded
-    });
-    cluster.violation_if(
-        wrong,
-        |Ended { order, basis: Account { version, balance }, succeeded, .. }| {
-            let (name, account) = (cluster.name(id), order.account);
-            let verb = if succeeded { "accepted an impossible" } else { "rejected a possible" };
-            format!(
-                "{name} has {verb} command for {account}, which has {balance} at version {version}"
-            )
-        },
-    )
+    let Some(Ended { command, succeeded }) = ended(cluster, id) else { return Ok(()) };
+    let Account { version, balance } = command.basis;
+    let is_possible = match command.order.command {
+        Command::Open => version == 0,
+        Command::Withdraw(amount) => version > 0 && balance >= amount.into(),
+        Command::Deposit(_) | Command::Charge(_) | Command::Balance(_) => version > 0,
+    };
+    if is_possible == succeeded {
+        return Ok(());
+    }
+    let name = cluster.name(id);
+    let account = command.order.account;
+    let verb = if succeeded { "accepted an impossible" } else { "rejected a possible" };
+    cluster.violation(format!(
+        "{name} has {verb} command for {account}, which has {balance} at version {version}"
+    ))
 }
 
-/// The command of each service, with the version of its account: each new event gives it a new allowance.
-fn commands(it: &EventSourcing, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Key, OpId, u32)> {
-    collect(services(it).filter_map(|id| {
-        let (account, op) = service(cluster, id)?.command()?;
-        Some((id, account, op, cluster.disk(it.store()).events.version(account)))
+/// A running command: its service, account and operation, and the account's version. With each new event it counts as
+/// another one and gets a new deadline, since some service is making progress.
+type Pending = (NodeId, Key, OpId, u32);
+
+fn commands(params: &EventSourcing, _: &Audit, cluster: &Cluster) -> Vec<Pending> {
+    collect(params.service_ids().filter_map(|id| {
+        let running = service(cluster, id)?.requests.waiting()?;
+        let account = running.order.account;
+        Some((id, account, running.op.0, cluster.disk(params.store()).events.version(account)))
     }))
 }
 
-fn awaited(
-    it: &EventSourcing,
-    cluster: &Cluster,
-    (id, account, ..): (NodeId, Key, OpId, u32),
-) -> String {
-    let [name, store] = [id, it.store()].map(|it| cluster.name(it));
+fn awaited(params: &EventSourcing, cluster: &Cluster, (id, account, ..): Pending) -> String {
+    let [name, store] = [id, params.store()].map(|id| cluster.name(id));
     format!("{name} waits for {store} with a command for account {account}")
 }
 
-/// A request may have been lost. The service may then load an old version, have a conflict, load, and append.
-fn within(it: &EventSourcing) -> Duration {
-    it.timeout * 2 + ms(200)
+/// A request may have been lost. The service may then load a stale version, get a conflict, load again, and append.
+fn within(params: &EventSourcing) -> Duration {
+    params.timeout * 2 + ms(200)
 }
 
-fn resends(it: &EventSourcing, cluster: &Cluster) -> Duration {
-    it.timeout * cluster.network().retries(2) * 2
+/// Extra time on a lossy network, where both the Load and the Append may have to be resent.
+fn resends(params: &EventSourcing, cluster: &Cluster) -> Duration {
+    params.timeout * cluster.network().retries(2) * 2
 }

@@ -1,16 +1,16 @@
-//! For the observer: the commands in the event store, each as its account and its amount.
+//! What the observer needs to find lost and duplicated commands: the account and amount of each stored event.
 
 use super::EventSourcing;
-use super::account::Event;
+use super::protocol::account::Event;
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
 pub(super) fn give(
-    rules: &EventSourcing,
+    params: &EventSourcing,
     evidence: &Evidence<EventSourcing>,
     testimony: &mut Testimony,
 ) {
-    let log = collect(evidence.cluster.disk(rules.store()).events.after(0).map(|recorded| {
+    let log = collect(evidence.cluster.disk(params.store()).events.after(0).map(|recorded| {
         let amount = match recorded.event.change.event {
             Event::AccountCreated => 0,
             Event::MoneyDeposited(amount)

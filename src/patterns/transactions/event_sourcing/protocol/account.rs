@@ -1,18 +1,21 @@
-//! An account: the events that are stored of it, the state that is computed from them, and the decision on
-//! a command.
-
-use std::fmt;
+//! The business rules of an account, as two pure functions: [`Account::after`] replays events into a state, and
+//! [`Account::decide`] turns a command into an event. Both depend on the release of the service that runs them.
 
 use kernel::time::Time;
+
+/// The release that writes deposits and withdrawals as one kind of event.
+const OLD_SCHEMA_RELEASE: u16 = 1;
+/// The only release that subtracts fees. The earlier ones have a bug, and ignore them.
+pub(crate) const LATEST_RELEASE: u16 = 3;
 
 /// What a user wants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Command {
     /// Opens the account.
     Open,
-    /// Puts money into it.
+    /// Puts money into the account.
     Deposit(u32),
-    /// Takes money out of it, if there is enough.
+    /// Takes money out, if there is enough.
     Withdraw(u32),
     /// Charges a fee, even if there is not enough money.
     Charge(u32),
@@ -23,11 +26,11 @@ pub enum Command {
 /// What has happened to an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Event {
-    /// It was opened.
+    /// The first event of an account.
     AccountCreated,
-    /// Money came in.
+    /// Money came in; the schema of releases 2 and 3.
     MoneyDeposited(u32),
-    /// Money went out.
+    /// Money went out; the schema of releases 2 and 3.
     MoneyWithdrawn(u32),
     /// The bank has kept some money.
     FeeCharged(u32),
@@ -35,7 +38,7 @@ pub enum Event {
     BalanceChanged(i32),
 }
 
-/// The program that turns events into a state.
+/// The version of the code that replays events.
 #[derive(Clone, Copy, Debug)]
 pub struct Code {
     /// The release of the service.
@@ -54,18 +57,16 @@ pub struct Account {
 }
 
 impl Event {
-    /// How an event is stored by a release.
-    fn in_schema_of(self, release: u16) -> Event {
+    /// The event as release 1 writes it.
+    fn in_old_schema(self) -> Event {
         match self {
-            Event::MoneyDeposited(amount) if release == 1 => Event::BalanceChanged(amount as i32),
-            Event::MoneyWithdrawn(amount) if release == 1 => {
-                Event::BalanceChanged(-(amount as i32))
-            }
+            Event::MoneyDeposited(amount) => Event::BalanceChanged(amount as i32),
+            Event::MoneyWithdrawn(amount) => Event::BalanceChanged(-(amount as i32)),
             _ => self,
         }
     }
 
-    /// The same event in the present schema.
+    /// Translates an event into the current schema. The stored event is never rewritten.
     pub fn upcast(self) -> Event {
         match self {
             Event::BalanceChanged(change) if change < 0 => {
@@ -76,7 +77,7 @@ impl Event {
         }
     }
 
-    /// By how much it changes the balance.
+    /// The correct effect of the event on the balance.
     pub fn change(self) -> i64 {
         match self.upcast() {
             Event::MoneyDeposited(amount) => amount.into(),
@@ -86,49 +87,33 @@ impl Event {
     }
 }
 
-impl fmt::Display for Event {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Event::AccountCreated => f.write_str("AccountCreated"),
-            Event::MoneyDeposited(amount) => write!(f, "MoneyDeposited {amount}"),
-            Event::MoneyWithdrawn(amount) => write!(f, "MoneyWithdrawn {amount}"),
-            Event::FeeCharged(amount) => write!(f, "FeeCharged {amount}"),
-            Event::BalanceChanged(change) => write!(f, "BalanceChanged {change:+}"),
-        }
-    }
-}
-
 impl Account {
-    /// The state after more events: the fold.
+    /// Replays more events. One that the code does not understand counts for the version, but not for the balance.
     pub fn after(self, events: impl IntoIterator<Item = Event>, code: Code) -> Account {
         events.into_iter().fold(self, |Account { version, balance }, event| {
-            let known = match event {
-                // Release 2 has the mistake that release 3 corrects.
-                Event::FeeCharged(_) => code.release >= 3,
-                Event::BalanceChanged(_) => code.release == 1 || code.upcasts,
+            let is_understood = match event {
+                Event::FeeCharged(_) => code.release >= LATEST_RELEASE,
+                Event::BalanceChanged(_) => code.release == OLD_SCHEMA_RELEASE || code.upcasts,
                 _ => true,
             };
-            let change = if known { event.change() } else { 0 };
+            let change = if is_understood { event.change() } else { 0 };
             Account { version: version + 1, balance: balance + change }
         })
     }
 
-    /// Decides on a command: the event that follows from it, or `None` if it is refused.
+    /// The event that follows from a command, or `None` if the command is rejected or only a query.
     pub fn decide(self, command: Command, release: u16) -> Option<Event> {
-        let event = match command {
-            Command::Open => Event::AccountCreated,
-            Command::Deposit(amount) => Event::MoneyDeposited(amount),
-            Command::Withdraw(amount) => Event::MoneyWithdrawn(amount),
-            Command::Charge(amount) => Event::FeeCharged(amount),
-            Command::Balance(_) => return None,
-        };
         let is_open = self.version > 0;
-        let affordable = match command {
-            Command::Withdraw(amount) => self.balance >= amount.into(),
-            _ => true,
+        let event = match command {
+            Command::Open if !is_open => Event::AccountCreated,
+            Command::Deposit(amount) if is_open => Event::MoneyDeposited(amount),
+            Command::Withdraw(amount) if is_open && self.balance >= amount.into() => {
+                Event::MoneyWithdrawn(amount)
+            }
+            Command::Charge(amount) if is_open => Event::FeeCharged(amount),
+            _ => return None,
         };
-        let fits = is_open != (command == Command::Open) && affordable;
-        fits.then_some(event.in_schema_of(release))
+        Some(if release == OLD_SCHEMA_RELEASE { event.in_old_schema() } else { event })
     }
 }
 

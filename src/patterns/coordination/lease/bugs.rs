@@ -11,24 +11,24 @@ impl Planted for Lease {
             property: "leases-disjoint",
             what: "The server confirms a renewal without extending the lease.",
             scenario: "pattern lease\nat 1.9s cut c0>s0\nuntil 5s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Request(sent) if disk.is_some_and(|lease| lease.holder == from) => {
                         cx.send(from, Message::Granted(sent));
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "lease-granted",
             what: "The request of any client extends the current lease.",
             scenario: "pattern lease hold=60s\nat 1s crash c0\nuntil 8s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let (Node::Server(_), Some(lease)) = (&node, &mut *disk) {
-                    lease.until = cx.monotonic() + it.ttl;
+                    lease.until = cx.monotonic() + params.ttl;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {

@@ -1,11 +1,15 @@
-//! Leases that end at a time of day, which the holder and the server both compare with TrueTime's interval.
+//! The parameters of TrueTime. They are declared apart, because the released struct [`Lease`] cannot gain fields.
 
 use std::convert::Infallible;
 
 use super::Lease;
-use common::truetime::{Interval, beyond_uncertainty};
+use common::truetime::beyond_uncertainty;
 use kernel::action::Action;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Lease>;
 
 params! {
     /// The parameters of TrueTime.
@@ -30,39 +34,6 @@ choices! {
         /// The time of day, as an interval that contains the true time.
         TrueTime = "truetime";
     }
-}
-
-impl Options {
-    pub(super) fn has_truetime(&self) -> bool {
-        self.clock == Clock::TrueTime
-    }
-
-    /// The error that nodes allow for in their time of day.
-    fn epsilon(&self) -> Duration {
-        if self.has_truetime() && self.uses_interval { self.uncertainty } else { Duration::ZERO }
-    }
-
-    /// What a node knows of the time, given its monotonic clock and its time of day. The holder goes by the
-    /// latest possible time and the server by the earliest, so the holder always stops first.
-    fn read(&self, monotonic: Time, time_of_day: impl FnOnce() -> Time) -> Interval {
-        let reading = if self.has_truetime() { time_of_day() } else { monotonic };
-        Interval::around(reading, self.epsilon())
-    }
-
-    /// By how much the server can outwait the holder: the widths of both their intervals.
-    pub(super) fn longest_gap(&self) -> Duration {
-        if self.has_truetime() { self.uncertainty * 4 } else { Duration::ZERO }
-    }
-}
-
-/// What the node of an event knows of the time.
-pub(super) fn now(cx: &Cx<Lease>) -> Interval {
-    cx.options().read(cx.monotonic(), || cx.now())
-}
-
-/// What a node would know of the time if it read its clock now.
-pub(super) fn now_at(cluster: &Cluster<Lease>, id: NodeId) -> Interval {
-    cluster.options().read(cluster.monotonic(id), || cluster.clock(id))
 }
 
 impl Extensible for Lease {

@@ -1,6 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::group::{Command, Contents, Reply};
+use super::protocol::{Command, Contents, Reply};
 use super::{Message, Node, RaftKvShards};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -18,45 +18,43 @@ impl Planted for RaftKvShards {
             property: "linearizable",
             what: "The contents of a shard are lost on their way to the new owner",
             scenario: MOVE,
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Reply(Reply::Frozen(.., contents)) = &mut message {
                     contents.list.clear();
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "one-owner",
             what: "The old owner acknowledges FreezeShard without putting it into its log",
             scenario: MOVE,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| match message {
                 Message::Request((_, Command::Freeze(number, shard))) => {
-                    cx.send(
-                        from,
-                        Message::Reply(Reply::Frozen(number, shard, Contents::default())),
-                    );
+                    let reply = Reply::Frozen(number, shard, Contents::default());
+                    cx.send(from, Message::Reply(reply));
                 }
-                message => it.on_message(node, disk, from, message, cx),
+                message => params.on_message(node, disk, from, message, cx),
             }),
         },
         Bug {
             property: "moves-end",
             what: "The new owner acknowledges InstallShard without putting it into its log",
             scenario: MOVE,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| match message {
                 Message::Request((_, Command::Install(number, shard, _))) => {
                     cx.send(from, Message::Reply(Reply::Installed(number, shard)));
                 }
-                message => it.on_message(node, disk, from, message, cx),
+                message => params.on_message(node, disk, from, message, cx),
             }),
         },
         Bug {
             property: "answered",
             what: "A client ignores newer configurations",
             scenario: MOVE,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
                 if !matches!((&node, &message), (Node::Client(_), Message::Config(_))) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },

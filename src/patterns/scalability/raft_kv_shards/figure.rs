@@ -1,11 +1,13 @@
-//! The figure of the sharded store: which group has which shard with which contents, and the log of each group.
+//! The figure of the sharded store. One grid shows which group has which shard with which contents, and marks an append
+//! that was lost or duplicated, or a duplicate that was ignored. Another shows the latest entries of each group's log.
+//! In a text such as `long|short`, the first alternative that fits is drawn.
 
 use std::collections::VecDeque;
 
-use super::group::{Command, Holding, Reply};
-use super::{Entry, Group, Message, Node, ROLES, RaftKvShards, Shard, THE_CONTROLLER, key};
+use super::protocol::{Command, Entry, Reply, group::Holding};
+use super::testimony::has_quorum;
+use super::{Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, group_name, key};
 use common::logs::talk;
-use common::quorum::majority;
 use common::replicated::DiskExt;
 use kernel::vec_map::VecMap;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
@@ -16,252 +18,227 @@ type Cluster<'a> = pattern::declare::Cluster<'a, RaftKvShards>;
 
 /// How many entries of each log, and how many appends, are remembered.
 const WINDOW: usize = 12;
+/// A finding is the caption until its group has applied this many more entries.
+const RECENT_ENTRIES: u32 = 4;
+/// The empty columns after the logs.
+const SPARE_COLUMNS: usize = 8;
 
 #[derive(Clone, Default)]
 pub(super) struct Shards {
     groups: [Applied; 3],
+    /// The latest appends, from their first execution on.
     appends: VecDeque<Append>,
-    /// The number of the last executed append of each client. A late copy of an older one is no new append.
+    /// The serial number of each client's last executed append. A late copy of an older one is not a new append.
     serials: VecMap<NodeId, u32>,
-    /// The last append that was lost or duplicated, or the last retry or late step that was ignored.
     finding: Option<Finding>,
 }
 
-/// A group, as its most advanced server has it.
+/// The state of a group, according to the server that has applied the most entries.
 #[derive(Clone, Default)]
 struct Applied {
     index: u32,
     shards: Vec<Holding>,
-    /// Its latest entries, by index.
-    log: VecDeque<(u32, Cell)>,
+    log: VecDeque<Cell>,
 }
 
 #[derive(Clone)]
 struct Append {
-    /// Its client, and its number there.
+    /// Its client and its serial number.
     id: (NodeId, u32),
     shard: Shard,
     value: u32,
     /// How often the list had the value before.
-    before: usize,
-    /// The group that has executed it.
-    executed: Option<Group>,
+    copies_before: usize,
+    executed_by: Group,
     is_acknowledged: bool,
 }
 
+/// The last append that was lost or duplicated, or else the last retry or late install that a safeguard has stopped.
 #[derive(Clone)]
 struct Finding {
     group: Group,
     shard: Shard,
     label: String,
     hue: Hue,
-    sentence: String,
-    /// The group's index at that time.
+    caption: String,
+    /// How many entries the group had applied.
     index: u32,
 }
 
 impl Illustrator<RaftKvShards> for Shards {
-    fn observe(&mut self, it: &RaftKvShards, cluster: &Cluster, step: &Step<RaftKvShards>) {
-        match cluster.node(step.node) {
-            Some(Node::Server(server)) => {
-                let group = it.group_of(step.node);
+    fn observe(&mut self, params: &RaftKvShards, cluster: &Cluster, step: &Step<RaftKvShards>) {
+        match (cluster.node(step.node), step.received()) {
+            (Some(Node::Server(server)), _) => {
+                let group = params.group_of(step.node);
                 let known = &self.groups[usize::from(group)];
                 if server.replica.applied <= known.index && !known.shards.is_empty() {
                     return;
                 }
                 for index in known.index + 1..=server.replica.applied {
-                    self.apply(it, group, index, cluster.disk(step.node).log.command(index));
+                    self.observe_entry(params, group, cluster.disk(step.node).log.command(index));
                 }
                 self.groups[usize::from(group)].shards.clone_from(&server.shards);
             }
-            Some(Node::Client(_)) => {
-                let Some((_, Message::Reply(Reply::Done(serial, _)))) = step.received() else {
-                    return;
-                };
-                let append = self.appends.iter_mut().find(|it| it.id == (step.node, *serial));
-                append.into_iter().for_each(|it| it.is_acknowledged = true);
+            (Some(Node::Client(_)), Some((_, Message::Reply(Reply::Done(serial, _))))) => {
+                let id = (step.node, *serial);
+                if let Some(append) = self.appends.iter_mut().find(|append| append.id == id) {
+                    append.is_acknowledged = true;
+                }
             }
-            Some(Node::Controller(_)) | None => return,
+            _ => return,
         }
-        if let Some(finding) = self.appends.iter().rev().find_map(|it| self.violation(it)) {
+        if let Some(finding) = self.appends.iter().rev().find_map(|append| self.violation(append)) {
             self.finding = Some(finding);
         }
     }
 
-    fn figure(&self, it: &RaftKvShards, cluster: &Cluster) -> Figure {
-        let mut shards = self.shards(it, cluster);
-        let mut sentence = None;
-        for shard in 0..it.shards {
-            let rows = collect(self.owners(shard).map(|it| usize::from(it.0) + 1));
-            if rows.len() > 1 {
-                shards.outline(shard.into(), rows, "two owners", Hue::Violation);
-                sentence = Some(format!("Two groups serve shard {} at the same time", key(shard)));
-            }
-        }
-        if let Some(finding) = &self.finding {
-            let is_recent = finding.index + 4 > self.groups[usize::from(finding.group)].index;
-            if is_recent || finding.hue == Hue::Violation {
-                shards.outline(
-                    finding.shard.into(),
-                    vec![usize::from(finding.group) + 1],
-                    &finding.label,
-                    finding.hue,
-                );
-            }
-            sentence = sentence.or(is_recent.then(|| finding.sentence.clone()));
-        }
-        let sentence = sentence.unwrap_or_else(|| self.progress(it, cluster));
-        Figure::new("Shards and their contents", Content::Grid(shards), sentence)
-            .and("Raft log of each group", Content::Grid(self.logs(it)))
+    fn figure(&self, params: &RaftKvShards, cluster: &Cluster) -> Figure {
+        let mut shards = self.shard_grid(params, cluster);
+        let caption =
+            self.mark(params, &mut shards).unwrap_or_else(|| self.caption(params, cluster));
+        Figure::new("Shards and their contents", Content::Grid(shards), caption)
+            .and("Raft log of each group", Content::Grid(self.log_grid(params)))
     }
 }
 
+/// What the figure remembers.
 impl Shards {
-    /// The groups that serve a shard, with its list.
-    fn owners(&self, shard: Shard) -> impl Iterator<Item = (Group, &[u32])> {
-        (0..).zip(&self.groups).filter_map(move |(group, it)| {
-            let holding = it.shards.get(usize::from(shard)).filter(|it| it.serves)?;
-            Some((group, &holding.contents.as_ref()?.list[..]))
-        })
-    }
-
-    /// Notes an entry that a group has applied. The group's shards are still as they were before its step.
-    fn apply(&mut self, it: &RaftKvShards, group: Group, index: u32, entry: Option<&Entry>) {
-        let mut ignored = None;
-        let mut cell = match entry {
+    /// Notes the next entry that a group has applied. The group's shards are still as they were before the event.
+    fn observe_entry(&mut self, params: &RaftKvShards, group: Group, entry: Option<&Entry>) {
+        self.groups[usize::from(group)].index += 1;
+        let cell = match entry {
             None => Cell::new("no-op|nop", Hue::Quiet, Fill::Light),
             Some((_, Command::Client { shard, append: None, .. })) => {
                 Cell::new(format!("get {0}|{0}?", key(*shard)), hue(group), Fill::Light)
             }
-            Some((client, Command::Client { serial, shard, append: Some(value) })) => {
-                let (id, shard, value) = ((*client, *serial), *shard, *value);
-                let list = self.owners(shard).find(|it| it.0 == group).map(|it| it.1);
-                let mut is_repeated = false;
-                let (before, executed) =
-                    (list.map_or(0, |it| count(it, value)), list.map(|_| group));
-                match self.appends.iter().position(|it| it.id == id) {
-                    Some(at) if it.sessions_move && self.appends[at].executed != executed => {
-                        ignored = executed.map(|_| {
-                            (
-                                shard,
-                                "retry deduplicated|deduplicated",
-                                "retry, because the session moved with the shard",
-                            )
-                        });
-                    }
-                    Some(at) if executed.is_some() && self.appends[at].executed != executed => {
-                        is_repeated = true
-                    }
-                    None if executed.is_some() && self.serials.get(client) < Some(serial) => {
-                        self.serials.insert(*client, *serial);
-                        self.appends.push_back(Append {
-                            id,
-                            shard,
-                            value,
-                            before,
-                            executed,
-                            is_acknowledged: false,
-                        });
-                    }
-                    Some(_) | None => {}
-                }
-                self.appends.drain(..self.appends.len().saturating_sub(WINDOW));
+            Some(&(client, Command::Client { serial, shard, append: Some(value) })) => {
+                let is_retry = self.observe_append(group, (client, serial), shard, value);
+                let is_repeated = is_retry && !params.sessions_move;
                 let (text, hue) =
                     if is_repeated { ("again", Hue::Violation) } else { ("append", hue(group)) };
-                Cell::new(format!("{text}|+{value}"), hue, Fill::Light)
-                    .with(format!("{value} to {}", key(shard)))
-            }
-            Some((_, Command::Freeze(_, shard))) => move_cell("freeze", *shard),
-            Some((_, Command::Delete(_, shard))) => move_cell("delete", *shard),
-            Some((_, Command::Install(number, shard, _))) => {
-                let holding = self.groups[usize::from(group)].shards.get(usize::from(*shard));
-                if it.numbers && holding.is_some_and(|it| it.number >= *number) {
-                    ignored = Some((
-                        *shard,
-                        "late install ignored|install ignored",
-                        "late install, because its configuration number is not new",
-                    ));
+                let mut cell = Cell::new(format!("{text}|+{value}"), hue, Fill::Light);
+                if is_retry && params.sessions_move {
+                    let what = "retry, because the session moved with the shard";
+                    self.ignored(&mut cell, group, shard, "retry deduplicated|deduplicated", what);
                 }
-                move_cell("install", *shard)
+                cell.with(format!("{value} to {}", key(shard)))
+            }
+            Some((_, Command::Freeze(_, shard))) => step_cell("freeze", *shard),
+            Some((_, Command::Delete(_, shard))) => step_cell("delete", *shard),
+            Some(&(_, Command::Install(number, shard, _))) => {
+                let mut cell = step_cell("install", shard);
+                if params.numbers
+                    && self.holding(group, shard).is_some_and(|old| old.number >= number)
+                {
+                    let what = "late install, because its configuration number is not new";
+                    self.ignored(
+                        &mut cell,
+                        group,
+                        shard,
+                        "late install ignored|install ignored",
+                        what,
+                    );
+                }
+                cell
             }
         };
-        if let Some((shard, label, what)) = ignored {
-            cell.chip.fill = Fill::Dashed;
-            if self.finding.as_ref().is_none_or(|it| it.hue != Hue::Violation) {
-                let sentence = format!("Group {} has ignored a {what}", name(group));
-                self.finding = Some(Finding {
-                    group,
-                    shard,
-                    label: label.into(),
-                    hue: Hue::Good,
-                    sentence,
-                    index,
-                });
-            }
+        push_recent(&mut self.groups[usize::from(group)].log, cell);
+    }
+
+    /// Remembers a new append. Returns whether the group has accepted the retry of one that another has executed.
+    fn observe_append(
+        &mut self,
+        group: Group,
+        id: (NodeId, u32),
+        shard: Shard,
+        value: u32,
+    ) -> bool {
+        let Some(list) = self.served_list(group, shard) else { return false };
+        if let Some(first) = self.appends.iter().find(|append| append.id == id) {
+            return first.executed_by != group;
         }
-        let applied = &mut self.groups[usize::from(group)];
-        applied.index = index;
-        applied.log.push_back((index, cell));
-        applied.log.drain(..applied.log.len().saturating_sub(WINDOW));
-    }
-
-    /// What is wrong with an append, if its shard has one owner.
-    fn violation(&self, append: &Append) -> Option<Finding> {
-        let Append { shard, value, before, .. } = *append;
-        let (group, list) =
-            self.owners(shard).next().filter(|_| self.owners(shard).count() == 1)?;
-        let same = self.appends.iter().filter(|it| (it.shard, it.value) == (shard, value)).count();
-        let (label, sentence) = match count(list, value) {
-            count if count > before + same => {
-                (format!("{value} appended twice|applied twice"), "was executed twice")
-            }
-            count if count <= before && append.is_acknowledged => {
-                (format!("acknowledged {value} lost|{value} lost"), "was acknowledged, but is lost")
-            }
-            _ => return None,
-        };
-        let (sentence, index) = (
-            format!("The append of {value} to {} {sentence}", key(shard)),
-            self.groups[usize::from(group)].index,
-        );
-        Some(Finding { group, shard, label, hue: Hue::Violation, sentence, index })
-    }
-
-    fn shards(&self, it: &RaftKvShards, cluster: &Cluster) -> Grid {
-        let disk = cluster.disk(THE_CONTROLLER);
-        let owner = |(old, new): (&Group, &Group)| {
-            let text = if old == new {
-                format!("group {0}|{0}", name(*old))
-            } else {
-                format!("{}→{}", name(*old), name(*new))
+        let (client, serial) = id;
+        if self.serials.get(&client) < Some(&serial) {
+            let copies_before = copies(list, value);
+            let append = Append {
+                id,
+                shard,
+                value,
+                copies_before,
+                executed_by: group,
+                is_acknowledged: false,
             };
-            Some(Cell::new(text, hue(*new), Fill::Outline))
+            push_recent(&mut self.appends, append);
+            self.serials.insert(client, serial);
+        }
+        false
+    }
+
+    /// Marks an entry that a safeguard has made harmless. That is the finding, unless there was a violation.
+    fn ignored(&mut self, cell: &mut Cell, group: Group, shard: Shard, label: &str, what: &str) {
+        cell.chip.fill = Fill::Dashed;
+        if self.finding.as_ref().is_none_or(|finding| finding.hue != Hue::Violation) {
+            let caption = format!("Group {} has ignored a {what}", group_name(group));
+            let index = self.groups[usize::from(group)].index;
+            let label = label.into();
+            self.finding = Some(Finding { group, shard, label, hue: Hue::Good, caption, index });
+        }
+    }
+
+    /// Finds that an append is duplicated or lost. That can only be judged while its shard has exactly one owner.
+    fn violation(&self, append: &Append) -> Option<Finding> {
+        let Append { shard, value, copies_before, .. } = *append;
+        let [group] = self.owners(shard)[..] else { return None };
+        let copies = copies(self.served_list(group, shard)?, value);
+        let appended =
+            self.appends.iter().filter(|other| (other.shard, other.value) == (shard, value));
+        let (label, fate) = if copies > copies_before + appended.count() {
+            (format!("{value} appended twice|applied twice"), "was executed twice")
+        } else if copies <= copies_before && append.is_acknowledged {
+            (format!("acknowledged {value} lost|{value} lost"), "was acknowledged, but is lost")
+        } else {
+            return None;
         };
-        let owners = collect(disk.config.owners.iter().zip(&disk.next).map(owner));
+        let caption = format!("The append of {value} to {} {fate}", key(shard));
+        let index = self.groups[usize::from(group)].index;
+        Some(Finding { group, shard, label, hue: Hue::Violation, caption, index })
+    }
+
+    fn holding(&self, group: Group, shard: Shard) -> Option<&Holding> {
+        self.groups[usize::from(group)].shards.get(usize::from(shard))
+    }
+
+    fn served_list(&self, group: Group, shard: Shard) -> Option<&[u32]> {
+        let holding = self.holding(group, shard).filter(|holding| holding.serves)?;
+        Some(&holding.contents.as_ref()?.list)
+    }
+
+    fn owners(&self, shard: Shard) -> Vec<Group> {
+        let groups = 0..self.groups.len() as Group;
+        collect(groups.filter(|group| self.served_list(*group, shard).is_some()))
+    }
+}
+
+/// The drawing, and its caption.
+impl Shards {
+    /// A column for each shard. The first row is the controller's configuration, and each group has a row below.
+    fn shard_grid(&self, params: &RaftKvShards, cluster: &Cluster) -> Grid {
+        let disk = cluster.disk(THE_CONTROLLER);
+        let owners = disk.config.owners.iter().zip(&disk.next);
+        let owners = collect(owners.map(|(old, new)| Some(owner_cell(*old, *new))));
         let status = Some((format!("config {0}|#{0}", disk.config.number), Hue::Quiet));
         let mut rows =
             vec![Row { status, ..Row::of(THE_CONTROLLER, cluster.name(THE_CONTROLLER), owners) }];
-        for (group, applied) in (0..it.groups).zip(&self.groups) {
-            let cell = |holding: &Holding| {
-                let list = &holding.contents.as_ref()?.list;
-                let last = |count| join(&list[list.len().saturating_sub(count)..], " ");
-                let text = match list.len() {
-                    0..=2 => format!("[{0}]|{0}|{1}", last(2), last(1)),
-                    _ => format!("[.. {}]|[.. {1}]|{1}", last(2), last(1)),
-                };
-                Some(if holding.serves {
-                    Cell::new(text, hue(group), Fill::Light)
-                } else {
-                    Cell::new(text, Hue::Trying, Fill::Dashed).with("frozen")
-                })
-            };
+
+        for (group, applied) in (0..params.groups).zip(&self.groups) {
+            let cells = collect(applied.shards.iter().map(|holding| contents_cell(group, holding)));
             let status =
-                (!has_majority(it, cluster, group)).then(|| ("no quorum".into(), Hue::Bad));
-            rows.push(Row { status, ..group_row(group, collect(applied.shards.iter().map(cell))) });
+                (!has_quorum(params, cluster, group)).then(|| ("no quorum".into(), Hue::Bad));
+            rows.push(Row { status, ..group_row(group, cells) });
         }
         Grid {
             heading: "shard".into(),
-            columns: collect((0..it.shards).map(|shard| Column::new(shard.into(), key(shard)))),
+            columns: collect((0..params.shards).map(|shard| Column::new(shard.into(), key(shard)))),
             rows,
             legend: vec![
                 Chip::new("serving", Hue::Quiet, Fill::Light),
@@ -271,103 +248,137 @@ impl Shards {
         }
     }
 
+    /// Outlines shards with two owners, and the finding. Returns a caption for them, unless the finding is old.
+    fn mark(&self, params: &RaftKvShards, grid: &mut Grid) -> Option<String> {
+        let row = |group: Group| usize::from(group) + 1;
+        let mut caption = None;
+        for shard in 0..params.shards {
+            let rows = collect(self.owners(shard).into_iter().map(row));
+            if rows.len() > 1 {
+                grid.outline(shard.into(), rows, "two owners", Hue::Violation);
+                caption = Some(format!("Two groups serve shard {} at the same time", key(shard)));
+            }
+        }
+
+        let Some(finding) = &self.finding else { return caption };
+        let is_recent =
+            finding.index + RECENT_ENTRIES > self.groups[usize::from(finding.group)].index;
+        if is_recent || finding.hue == Hue::Violation {
+            let rows = vec![row(finding.group)];
+            grid.outline(finding.shard.into(), rows, &finding.label, finding.hue);
+        }
+        caption.or(is_recent.then(|| finding.caption.clone()))
+    }
+
     /// The logs are independent of each other, so they are aligned at their ends.
-    fn logs(&self, it: &RaftKvShards) -> Grid {
-        let length = self.groups.iter().map(|it| it.log.len()).max().unwrap_or(0);
+    fn log_grid(&self, params: &RaftKvShards) -> Grid {
+        let length = self.groups.iter().map(|applied| applied.log.len()).max().unwrap_or(0);
         let row = |(group, applied): (Group, &Applied)| {
             let mut cells = vec![None; length - applied.log.len()];
-            cells.extend(applied.log.iter().map(|it| Some(it.1.clone())));
-            Row {
-                status: Some((format!("index {0}|{0}", applied.index), Hue::Quiet)),
-                ..group_row(group, cells)
-            }
+            cells.extend(applied.log.iter().cloned().map(Some));
+            let status = Some((format!("index {0}|{0}", applied.index), Hue::Quiet));
+            Row { status, ..group_row(group, cells) }
         };
-        let label = |place| if place + 1 == length { "latest" } else { "" };
+        let column =
+            |index| Column::new(index as u64, if index + 1 == length { "latest" } else { "" });
         Grid {
-            columns: collect((0..length + 8).map(|place| Column::new(place as u64, label(place)))),
+            columns: collect((0..length + SPARE_COLUMNS).map(column)),
             is_sequence: true,
             letters: 6,
-            rows: collect((0..it.groups).zip(&self.groups).map(row)),
+            rows: collect((0..params.groups).zip(&self.groups).map(row)),
             ..Grid::default()
         }
     }
 
-    fn progress(&self, it: &RaftKvShards, cluster: &Cluster) -> String {
-        let disk = cluster.disk(THE_CONTROLLER);
-        let moved =
-            (0..).zip(disk.config.owners.iter().zip(&disk.next)).find(|(_, (old, new))| old != new);
-        let split = (0..it.groups).find(|group| {
-            servers(it, *group).any(|a| servers(it, *group).any(|b| !talk(cluster, a, b)))
-        });
-        let clients = cluster.ids().filter(|id| matches!(cluster.node(*id), Some(Node::Client(_))));
-        let stranded = clients
-            .flat_map(|id| (0..it.groups).map(move |group| (id, group)))
-            .find(|(id, group)| servers(it, *group).all(|server| cluster.is_cut(*id, server)));
-        if let Some(group) = (0..it.groups).find(|group| !has_majority(it, cluster, *group)) {
-            format!(
-                "Group {} has no connected majority, so its shards are unavailable",
-                name(group)
-            )
-        } else if let Some((shard, (old, new))) = moved {
-            let state = if self.owners(shard).next().is_none() {
-                ", and no group serves it meanwhile"
-            } else {
-                ""
-            };
-            format!(
-                "Shard {} is moving from group {} to group {}{state}",
-                key(shard),
-                name(*old),
-                name(*new)
-            )
-        } else if let Some((client, group)) = stranded {
-            format!(
-                "{} cannot reach group {}, so its requests for that group's shards wait",
-                cluster.name(client),
-                name(group)
-            )
-        } else if let Some(group) = split {
-            format!(
-                "Group {} still has a connected majority, which can keep serving its shards",
-                name(group)
-            )
-        } else {
-            format!(
-                "Configuration {} is in force: each shard is served by one group",
-                disk.config.number
-            )
+    /// Without a finding, the caption reports the gravest fault, or the move that is under way.
+    fn caption(&self, params: &RaftKvShards, cluster: &Cluster) -> String {
+        let groups = || 0..params.groups;
+        if let Some(group) = groups().find(|group| !has_quorum(params, cluster, *group)) {
+            let group = group_name(group);
+            return format!(
+                "Group {group} has no connected majority, so its shards are unavailable"
+            );
         }
+
+        let disk = cluster.disk(THE_CONTROLLER);
+        if let Some(shard) = disk.moving_shards().next() {
+            let [old, new] =
+                [disk.config.owner(shard), disk.next[usize::from(shard)]].map(group_name);
+            let is_served = !self.owners(shard).is_empty();
+            let gap = if is_served { "" } else { ", and no group serves it meanwhile" };
+            return format!("Shard {} is moving from group {old} to group {new}{gap}", key(shard));
+        }
+
+        for id in cluster.ids().filter(|id| matches!(cluster.node(*id), Some(Node::Client(_)))) {
+            let is_cut_off = |group: &Group| {
+                params.members(*group).iter().all(|server| cluster.is_cut(id, server))
+            };
+            if let Some(group) = groups().find(is_cut_off) {
+                let (client, group) = (cluster.name(id), group_name(group));
+                return format!(
+                    "{client} cannot reach group {group}, so its requests for that group's shards wait"
+                );
+            }
+        }
+
+        let is_split = |group: &Group| {
+            let members = params.members(*group);
+            members.iter().any(|a| members.iter().any(|b| !talk(cluster, a, b)))
+        };
+        if let Some(group) = groups().find(is_split).map(group_name) {
+            return format!(
+                "Group {group} still has a connected majority, which can keep serving its shards"
+            );
+        }
+        format!(
+            "Configuration {} is in force: each shard is served by one group",
+            disk.config.number
+        )
     }
 }
 
-/// The entry of a step of a move.
-fn move_cell(step: &str, shard: Shard) -> Cell {
+fn owner_cell(old: Group, new: Group) -> Cell {
+    let (from, to) = (group_name(old), group_name(new));
+    let text = if old == new { format!("group {to}|{to}") } else { format!("{from}→{to}") };
+    Cell::new(text, hue(new), Fill::Outline)
+}
+
+/// The last two values of a shard's list, if the group has the shard.
+fn contents_cell(group: Group, holding: &Holding) -> Option<Cell> {
+    let list = &holding.contents.as_ref()?.list;
+    let [two, one] = [2, 1].map(|count| join(&list[list.len().saturating_sub(count)..], " "));
+    let text = match list.len() {
+        0..=2 => format!("[{two}]|{two}|{one}"),
+        _ => format!("[.. {two}]|[.. {one}]|{one}"),
+    };
+    Some(if holding.serves {
+        Cell::new(text, hue(group), Fill::Light)
+    } else {
+        Cell::new(text, Hue::Trying, Fill::Dashed).with("frozen")
+    })
+}
+
+fn step_cell(step: &str, shard: Shard) -> Cell {
     let text = format!("{step}|{}.", &step[..3]);
     Cell::new(text, Hue::Trying, Fill::Light).with(key(shard).to_string())
 }
 
-fn count(list: &[u32], value: u32) -> usize {
-    list.iter().filter(|it| **it == value).count()
-}
-
-fn name(group: Group) -> &'static str {
-    ROLES[usize::from(group) + 1].prefix
-}
-
-/// The first colour is left out, since the leaders of all groups have it in the cluster.
+/// The first colour is left out, because the picture of the cluster uses it for the leaders of all groups.
 fn hue(group: Group) -> Hue {
     Hue::Series(u32::from(group) + 1)
 }
 
 fn group_row(group: Group, cells: Vec<Option<Cell>>) -> Row {
-    Row { label: format!("group {0}|{0}", name(group)), cells, ..Row::default() }
+    Row { label: format!("group {0}|{0}", group_name(group)), cells, ..Row::default() }
 }
 
-fn servers(it: &RaftKvShards, group: Group) -> impl Iterator<Item = NodeId> {
-    (0..it.servers).map(move |index| it.server(group, index))
+fn copies(list: &[u32], value: u32) -> usize {
+    list.iter().filter(|other| **other == value).count()
 }
 
-fn has_majority(it: &RaftKvShards, cluster: &Cluster, group: Group) -> bool {
-    let reach = |id| servers(it, group).filter(|other| talk(cluster, id, *other)).count();
-    servers(it, group).any(|id| reach(id) >= majority(it.servers).into())
+fn push_recent<T>(recent: &mut VecDeque<T>, item: T) {
+    recent.push_back(item);
+    if recent.len() > WINDOW {
+        recent.pop_front();
+    }
 }

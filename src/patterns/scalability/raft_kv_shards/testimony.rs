@@ -1,45 +1,52 @@
 //! For the observer: the appends that the groups hold or may still get, and why clients wait.
 
-use super::group::{Command, Contents, Reply, holdings_after_log};
+use super::protocol::controller::{Move, Step};
+use super::protocol::group::{Holding, execute, first_holdings};
+use super::protocol::{Command, Contents, Reply};
 use super::{Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
-use common::quorum::{NodeSet, is_connected, majority};
+use common::quorum::{is_connected, majority};
+use common::replicated::DiskExt;
 use pattern::clients::{Evidence, Item, Rule, Testimony, obstacle};
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, RaftKvShards>;
 
 pub(super) fn give(
-    rules: &RaftKvShards,
+    params: &RaftKvShards,
     evidence: &Evidence<RaftKvShards>,
     testimony: &mut Testimony,
 ) {
     // No property denies a loss: linearizability notices one only at the next read.
-    testimony.count("append", Rule::LostItems(Some(held(rules, evidence))), &[]);
+    testimony.count("append", Rule::LostItems(Some(held(params, evidence))), &[]);
     testimony
         .count("append", Rule::DuplicatedInReads, &["linearizable"])
         .verb("duplicated in a read");
     testimony.count("read", Rule::StaleLists, &["linearizable"]);
 
-    if all_wait_for_a_majority(rules, evidence.cluster) {
+    if all_wait_for_a_majority(params, evidence.cluster) {
         obstacle(testimony, "no majority of the shard's group is connected");
     }
 }
 
 /// The appends in the groups, and in shards that are on their way.
-fn held(rules: &RaftKvShards, evidence: &Evidence<RaftKvShards>) -> Vec<Item> {
+fn held(params: &RaftKvShards, evidence: &Evidence<RaftKvShards>) -> Vec<Item> {
     let cluster = evidence.cluster;
     let mut held = Vec::new();
     let mut add = |shard: Shard, contents: &Contents| {
         held.extend(contents.list.iter().map(|value| (key(shard), *value)));
     };
 
-    for id in (0..rules.groups).flat_map(|group| authorities(rules, cluster, group)) {
-        for (shard, holding) in (0..).zip(holdings_after_log(rules, cluster, id)) {
+    for id in (0..params.groups).flat_map(|group| authorities(params, cluster, group)) {
+        for (shard, holding) in (0..).zip(holdings_after_log(params, cluster, id)) {
             holding.contents.iter().for_each(|contents| add(shard, contents));
         }
     }
     if let Some(Node::Controller(controller)) = cluster.node(THE_CONTROLLER) {
-        controller.installing().for_each(|(shard, contents)| add(shard, contents));
+        for Move { shard, step } in &controller.moves {
+            if let Step::Install(contents) = step {
+                add(*shard, contents);
+            }
+        }
     }
     for message in &evidence.in_flight {
         if let Message::Reply(Reply::Frozen(_, shard, contents))
@@ -52,8 +59,8 @@ fn held(rules: &RaftKvShards, evidence: &Evidence<RaftKvShards>) -> Vec<Item> {
 }
 
 /// The servers whose log can prevail in a group: the leader of its latest term, or else any.
-fn authorities(rules: &RaftKvShards, cluster: &Cluster, group: Group) -> Vec<NodeId> {
-    let servers = servers(rules, group);
+fn authorities(params: &RaftKvShards, cluster: &Cluster, group: Group) -> Vec<NodeId> {
+    let servers = params.members(group);
     let term = |id: NodeId| cluster.disk(id).log.term;
     let latest = servers.iter().map(term).max();
     let leads = |id: &NodeId| {
@@ -64,20 +71,30 @@ fn authorities(rules: &RaftKvShards, cluster: &Cluster, group: Group) -> Vec<Nod
     if leaders.is_empty() { collect(servers.iter()) } else { leaders }
 }
 
+/// What a server would have after executing its whole log, also while it is down.
+fn holdings_after_log(params: &RaftKvShards, cluster: &Cluster, id: NodeId) -> Vec<Holding> {
+    let (mut shards, applied) = match cluster.node(id) {
+        Some(Node::Server(server)) => (server.shards.clone(), server.replica.applied),
+        _ => (first_holdings(params, params.group_of(id)), 0),
+    };
+    let log = &cluster.disk(id).log;
+    for (caller, command) in (applied + 1..=log.length()).filter_map(|index| log.command(index)) {
+        execute(params, &mut shards, *caller, command.clone());
+    }
+    shards
+}
+
 /// Whether some clients wait, and each for a group that cannot commit.
-fn all_wait_for_a_majority(rules: &RaftKvShards, cluster: &Cluster) -> bool {
+fn all_wait_for_a_majority(params: &RaftKvShards, cluster: &Cluster) -> bool {
     let awaited = collect(cluster.ids().filter_map(|id| match cluster.node(id)? {
         Node::Client(client) => client.awaited_group(),
         Node::Controller(_) | Node::Server(_) => None,
     }));
-    let can_commit = |group: &Group| {
-        is_connected(cluster, servers(rules, *group), |members| {
-            members.len() >= majority(rules.servers)
-        })
-    };
-    !awaited.is_empty() && !awaited.iter().any(can_commit)
+    !awaited.is_empty() && !awaited.iter().any(|group| has_quorum(params, cluster, *group))
 }
 
-pub(super) fn servers(rules: &RaftKvShards, group: Group) -> NodeSet {
-    (0..rules.servers).map(|index| rules.server(group, index)).collect()
+pub(super) fn has_quorum(params: &RaftKvShards, cluster: &Cluster, group: Group) -> bool {
+    is_connected(cluster, params.members(group), |reached| {
+        reached.len() >= majority(params.servers)
+    })
 }

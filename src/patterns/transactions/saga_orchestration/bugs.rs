@@ -1,7 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::message::Message;
-use super::{Saga, SagaOrchestration};
+use super::{Message, Saga, SagaOrchestration};
 use common::spans::SpanContext;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -18,11 +17,11 @@ until 4s";
 
 /// The hotel says that it has compensated, and has not.
 const EMPTY_COMPENSATION: Mutation<SagaOrchestration> =
-    Mutation::Message(|it, node, disk, (from, message), cx| match message {
+    Mutation::Message(|params, node, disk, (from, message), cx| match message {
         Message::Compensate(saga, _) if cx.index() == 1 => {
             cx.send(from, Message::Compensated(saga))
         }
-        _ => it.on_message(node, disk, from, message, cx),
+        _ => params.on_message(node, disk, from, message, cx),
     });
 
 impl Planted for SagaOrchestration {
@@ -37,20 +36,20 @@ impl Planted for SagaOrchestration {
             property: "all-or-nothing",
             what: "The client hears that a compensated saga is completed.",
             scenario: COMPENSATED,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Outcome { completed, .. } = &mut message {
                     *completed = true;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "exactly-once",
             what: "A service writes each step into its ledger twice.",
             scenario: COMPLETED,
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 let before = disk.ledger.len();
-                it.on_timer(node, disk, timer, cx);
+                params.on_timer(node, disk, timer, cx);
                 disk.ledger.extend_from_within(before..);
             }),
         },
@@ -64,8 +63,8 @@ impl Planted for SagaOrchestration {
             property: "no-late-step",
             what: "A service takes its step again when it has compensated it.",
             scenario: COMPENSATED,
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
-                it.on_timer(node, disk, timer, cx);
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
+                params.on_timer(node, disk, timer, cx);
                 if let Some(&(saga, true)) = disk.ledger.last() {
                     disk.ledger.push((saga, false));
                 }
@@ -75,9 +74,9 @@ impl Planted for SagaOrchestration {
             property: "ends",
             what: "The orchestrator ignores that a step is compensated.",
             scenario: COMPENSATED,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if !matches!(message, Message::Compensated(_)) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -89,28 +88,28 @@ pattern saga-orchestration pivot=2 request_every=0ms
 at 0.05s input s2 refuse
 at 0.1s input c0 begin
 until 2s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Refused(_) => {
                         cx.send(
-                            it.service(1),
+                            params.service(1),
                             Message::Compensate(Saga(1), SpanContext::default()),
                         );
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "progress",
             what: "Services refuse every step.",
             scenario: "pattern saga-orchestration\nuntil 20s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Execute(saga, _) => cx.send(from, Message::Refused(saga)),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
     ];
 }

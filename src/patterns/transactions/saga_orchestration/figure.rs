@@ -1,22 +1,31 @@
-//! The figure of an orchestrated saga: where the orchestrator is in a saga, and what its services have done.
+//! The figure of an orchestrated saga. It shows one saga: the orchestrator with its current request on top, below it a
+//! box for each step, and below these the compensations. `shared::saga` draws them and the caption from the facts that
+//! this file collects. If services drop requests, a table of the measured availability comes first.
 
-use super::availability::Availability;
-use super::message::Message;
-use super::options::Rules;
-use super::orchestrator::Orchestrator;
-use super::service::Effect;
-use super::{RoleState, Saga, SagaOrchestration, THE_ORCHESTRATOR, properties};
+use super::properties::{Step as Report, was_rejected};
+use super::protocol::RoleState;
+use super::{Message, Saga, SagaOrchestration, THE_ORCHESTRATOR};
 use crate::shared::saga::{Driver, Leg, Past, obstacle};
 use common::steps::{Picture, Recent, broken, idle, pending, settled, stalled};
-use pattern::figure::{Figure, Hue, Illustrator, Step};
+use pattern::figure::ledger::{Ledger, Row, marked, plain};
+use pattern::figure::{Chip, Content, Figure, Hue, Illustrator};
 use pattern::prelude::*;
 
-type All<'a> = Cluster<'a, SagaOrchestration>;
+type Cluster<'a> = pattern::declare::Cluster<'a, SagaOrchestration>;
+/// One event of the simulation, not to be confused with a step of a saga.
+type Event<'a> = pattern::figure::Step<'a, SagaOrchestration>;
+
+/// The two sets in `Past::requested`.
+const STEPS: usize = 0;
+const COMPENSATIONS: usize = 1;
 
 #[derive(Clone, Default)]
-pub(super) struct Sagas(Recent<Saga, Trace>, Availability);
+pub(super) struct Sagas {
+    recent: Recent<Saga, Trace>,
+    availability: Availability,
+}
 
-/// What is remembered of a saga. Sets of steps are bits.
+/// What the figure remembers of a saga, because no disk has it. Sets have one bit for each step.
 #[derive(Clone, Default)]
 struct Trace {
     past: Past,
@@ -24,155 +33,197 @@ struct Trace {
     early: u8,
     /// The steps whose compensation has failed.
     stumbled: u8,
-    /// The steps that were requested after their compensation.
+    /// The steps whose request arrived after their compensation was requested.
     late: u8,
 }
 
 impl Illustrator<SagaOrchestration> for Sagas {
-    fn observe(&mut self, it: &SagaOrchestration, all: &All, step: &Step<SagaOrchestration>) {
-        self.0.note_ends(all.now, &|_, trace| trace.past.ended.is_none());
-        let Some(node) = all.node(step.node).filter(|_| step.event.is_some()) else { return };
-        let it = it.with(all.options());
-        self.1.observe(it, all, step);
-        let bit = |id| it.step(id).map_or(0, |index| 1 << index);
-        for done in node.steps() {
-            match *done {
-                properties::Step::Began(saga, _) => {
-                    let past = Past { has_begun: true, ..Past::default() };
-                    self.0.begin(saga, Trace { past, ..Trace::default() }, all.now);
-                }
-                properties::Step::Ended(saga, completed) => {
-                    self.note(saga, &|it| it.past.ended = Some(completed));
-                }
-                properties::Step::Compensated(saga, true) => {
-                    let mut later = (0..it.length())
-                        .map(|index| it.service(index))
-                        .filter(|id| *id > step.node);
-                    if later.any(|id| effect(all, id, saga).is_visible()) {
-                        self.note(saga, &|it| it.early |= bit(step.node));
-                    }
-                }
-                properties::Step::Looked(saga, there) => {
-                    self.note(saga, &|trace| trace.past.see(step.node, there, it.length().into()));
-                }
-                properties::Step::Executed(_) | properties::Step::Compensated(..) => {}
+    fn observe(&mut self, params: &SagaOrchestration, cluster: &Cluster, event: &Event) {
+        self.recent.note_ends(cluster.now, &|_, trace| trace.past.ended.is_none());
+        let ran_handler = event.event.is_some();
+        if ran_handler && let Some(node) = cluster.node(event.node) {
+            self.availability.observe(params, cluster, event);
+            for report in node.reports() {
+                self.observe_report(params, cluster, event.node, *report);
             }
+            self.observe_messages(params, cluster, event);
         }
-        let request = match step.received() {
-            Some((_, Message::Execute(saga, _))) => Some(*saga),
-            _ => None,
-        };
-        if let Some(trace) = request.and_then(|saga| self.0.get_mut(saga)) {
-            trace.late |= trace.past.requested[1] & bit(step.node);
+    }
+
+    fn figure(&self, params: &SagaOrchestration, cluster: &Cluster) -> Figure {
+        let clients = cluster.ids().skip(1 + usize::from(params.length(cluster.options())));
+        let stall = stalled(cluster, clients.map(|client| (client, THE_ORCHESTRATOR)));
+        let draw = |saga, trace: &Trace| trace.draw(params, cluster, saga);
+        let title = "Steps and compensations of";
+        let steps = self.recent.show(title, Saga(1), cluster.subject(), stall, &draw);
+        if cluster.options().has_outages() {
+            return self.availability.figure(params, cluster, steps);
         }
-        for (to, message) in step.sent() {
+        steps
+    }
+}
+
+impl Sagas {
+    fn observe_report(
+        &mut self,
+        params: &SagaOrchestration,
+        cluster: &Cluster,
+        id: NodeId,
+        report: Report,
+    ) {
+        let length = params.length(cluster.options());
+        match report {
+            Report::Began(saga, _) => {
+                let past = Past { has_begun: true, ..Past::default() };
+                self.recent.begin(saga, Trace { past, ..Trace::default() }, cluster.now);
+            }
+            Report::Ended(saga, completed) => {
+                self.update(saga, &|trace| trace.past.ended = Some(completed));
+            }
+            Report::Compensated(saga, true) => {
+                let mut later = (0..length).map(|step| params.service(step)).filter(|at| *at > id);
+                if later.any(|service| cluster.disk(service).effect(saga).is_visible()) {
+                    self.update(saga, &|trace| trace.early |= step_bit(params, cluster, id));
+                }
+            }
+            Report::Looked(saga, visible) => {
+                self.update(saga, &|trace| trace.past.see(id, visible, length.into()));
+            }
+            Report::Executed(_) | Report::Compensated(_, false) => {}
+        }
+    }
+
+    fn observe_messages(&mut self, params: &SagaOrchestration, cluster: &Cluster, event: &Event) {
+        let own_step = step_bit(params, cluster, event.node);
+        let received = event.received().map(|(_, message)| message);
+        if let Some(Message::Execute(saga, _)) = received
+            && let Some(trace) = self.recent.get_mut(*saga)
+        {
+            trace.late |= trace.past.requested[COMPENSATIONS] & own_step;
+        }
+
+        for (to, message) in event.sent() {
+            let target = step_bit(params, cluster, to);
             match *message {
-                Message::Execute(saga, _) => self.note(saga, &|it| it.past.requested[0] |= bit(to)),
+                Message::Execute(saga, _) => {
+                    self.update(saga, &|trace| trace.past.requested[STEPS] |= target)
+                }
                 Message::Compensate(saga, _) => {
-                    self.note(saga, &|it| it.past.requested[1] |= bit(to))
+                    self.update(saga, &|trace| trace.past.requested[COMPENSATIONS] |= target)
                 }
                 Message::CompensationFailed(saga) => {
-                    self.note(saga, &|it| it.stumbled |= bit(step.node))
+                    self.update(saga, &|trace| trace.stumbled |= own_step)
                 }
-                Message::Executed(saga) if request.is_some() => {
-                    self.note(saga, &|it| it.past.ignored |= bit(step.node));
+                // A service responds with Executed immediately only if it has recognised a duplicate.
+                Message::Executed(saga) if matches!(received, Some(Message::Execute(..))) => {
+                    self.update(saga, &|trace| trace.past.ignored |= own_step);
                 }
                 _ => {}
             }
         }
     }
 
-    fn figure(&self, it: &SagaOrchestration, all: &All) -> Figure {
-        let it = it.with(all.options());
-        let clients = all.ids().skip(1 + usize::from(it.length())).map(|id| (id, THE_ORCHESTRATOR));
-        let draw = |saga, trace: &Trace| trace.draw(it, all, saga);
-        let steps = self.0.show(
-            "Steps and compensations of",
-            Saga(1),
-            all.subject(),
-            stalled(all, clients),
-            &draw,
-        );
-        if it.has_outages() { self.1.figure(it, all, steps) } else { steps }
+    fn update(&mut self, saga: Saga, change: &dyn Fn(&mut Trace)) {
+        if let Some(trace) = self.recent.get_mut(saga) {
+            change(trace);
+        }
     }
 }
 
-impl Sagas {
-    fn note(&mut self, saga: Saga, change: &dyn Fn(&mut Trace)) {
-        self.0.get_mut(saga).into_iter().for_each(change);
-    }
+/// The set with the step of a service, which is empty for other nodes.
+fn step_bit(params: &SagaOrchestration, cluster: &Cluster, id: NodeId) -> u8 {
+    params.step_of(cluster.options(), id).map_or(0, |step| 1 << step)
 }
 
 impl Trace {
-    fn draw(&self, it: Rules, all: &All, saga: Saga) -> Picture {
-        let legs = collect((0..it.length()).map(|index| self.leg(it, all, saga, index)));
-        let request = orchestrator(all).and_then(|own| own.request(it, saga));
-        let state = match (self.past.ended, request) {
-            (Some(true), _) => settled("completed", Hue::Good),
-            (Some(false), _) => settled("ended as compensated", Hue::Quiet),
-            (None, Some((index, undoes, attempts))) => {
-                let service = &it.services()[usize::from(index)];
-                let what = if undoes { service.undo } else { service.step };
-                let again =
-                    if attempts > 1 { format!(" (attempt {attempts})") } else { String::new() };
-                let way = if undoes { "compensating" } else { "executing" };
-                settled(
-                    &format!("{way}: {what}{again}|{way}"),
-                    if undoes { Hue::Trying } else { Hue::Leading },
-                )
-            }
-            _ if !self.past.has_begun => idle("no saga yet"),
-            _ if all.node(THE_ORCHESTRATOR).is_none() => pending("interrupted"),
-            _ => broken(&format!("has forgotten {saga}")),
-        };
-        let peer = request.map_or(THE_ORCHESTRATOR, |(index, ..)| it.service(index));
-        let driver = Driver {
-            node: THE_ORCHESTRATOR,
-            title: all.name(THE_ORCHESTRATOR).into(),
-            state,
-            detail: if it.durable_log { "saga log on disk" } else { "saga log only in memory" }
-                .into(),
-            obstacle: obstacle(all, THE_ORCHESTRATOR, peer),
-        };
-        let viewer = self.past.seen.map_or("", |(client, _)| all.name(client));
+    fn draw(&self, params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> Picture {
+        let steps = 0..params.length(cluster.options());
+        let legs = collect(steps.map(|step| self.leg(params, cluster, saga, step)));
+        let driver = self.orchestrator(params, cluster, saga);
+        let viewer = self.past.seen.map_or("", |(client, _)| cluster.name(client));
         self.past.draw(&saga.to_string(), &legs, &driver, viewer)
     }
 
-    fn leg(&self, it: Rules, all: &All, saga: Saga, index: u8) -> Leg {
-        let (node, service) = (it.service(index), &it.services()[usize::from(index)]);
-        let (effect, has) = (effect(all, node, saga), |steps: u8| steps >> index & 1 == 1);
-        let is_pivot = u16::from(index) + 1 == it.pivot;
-        let runs = |undo| {
-            let role = all.node(node).map(|it| &it.role);
-            matches!(role, Some(RoleState::Service(it)) if it.works_on(saga, undo))
+    /// The box on top: what the orchestrator is doing, and what keeps it from the service that it waits for.
+    fn orchestrator(&self, params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> Driver {
+        let node = THE_ORCHESTRATOR;
+        let open = match role(cluster, node) {
+            Some(RoleState::Orchestrator(orchestrator)) => orchestrator.open.get(&saga),
+            _ => None,
         };
-        let detail = match has(self.late) {
-            true if effect.done > 0 && effect.undone == 0 => "request came late|came late",
-            true if it.late_check => "late request rejected|late: rejected",
-            _ if is_pivot => "pivot",
-            _ if it.is_retriable(index) && effect.refused => "retried",
-            _ if it.is_retriable(index) => "retriable",
-            _ => "",
+        let step = open.and_then(|open| open.current_step(params, cluster.options()));
+        let state = match (self.past.ended, open.zip(step)) {
+            (Some(true), _) => settled("completed", Hue::Good),
+            (Some(false), _) => settled("ended as compensated", Hue::Quiet),
+            (None, Some((open, step))) => {
+                let action = params.words(step).action(open.is_compensating());
+                let retry = match open.attempts {
+                    ..=1 => String::new(),
+                    attempts => format!(" (attempt {attempts})"),
+                };
+                let verb = if open.is_compensating() { "compensating" } else { "executing" };
+                let hue = if open.is_compensating() { Hue::Trying } else { Hue::Leading };
+                settled(&format!("{verb}: {action}{retry}|{verb}"), hue)
+            }
+            _ if !self.past.has_begun => idle("no saga yet"),
+            _ if cluster.node(node).is_none() => pending("interrupted"),
+            _ => broken(&format!("has forgotten {saga}")),
         };
-        let mistake = match is_pivot && effect.undone > 0 {
-            true => Some("after the pivot|too late"),
-            false => has(self.early).then_some("out of order|early"),
+
+        let title = cluster.name(node).into();
+        let log = if params.durable_log { "saga log on disk" } else { "saga log only in memory" };
+        let obstacle = obstacle(cluster, node, step.map_or(node, |step| params.service(step)));
+        Driver { node, title, state, detail: log.into(), obstacle }
+    }
+
+    /// The facts for one service's two boxes. Each array has those of the step, then those of its compensation.
+    fn leg(&self, params: &SagaOrchestration, cluster: &Cluster, saga: Saga, step: u8) -> Leg {
+        let node = params.service(step);
+        let effect = cluster.disk(node).effect(saga);
+        let is_in = |steps: u8| steps & (1 << step) != 0;
+        let is_pivot = u16::from(step) + 1 == params.pivot;
+        let is_running = match role(cluster, node) {
+            Some(RoleState::Service(own)) => [own.is_executing(saga), own.is_compensating(saga)],
+            _ => [false; 2],
         };
+
+        let step_detail = if is_in(self.late) && effect.done > 0 && effect.undone == 0 {
+            "request came late|came late"
+        } else if is_in(self.late) && params.late_check {
+            "late request rejected|late: rejected"
+        } else if is_pivot {
+            "pivot"
+        } else if params.is_retriable(step) {
+            if effect.refused { "retried" } else { "retriable" }
+        } else {
+            ""
+        };
+        let compensation_detail = if is_in(self.stumbled) { "failed once" } else { "" };
+        let mistake = if is_pivot && effect.undone > 0 {
+            Some("after the pivot|too late")
+        } else {
+            is_in(self.early).then_some("out of order|early")
+        };
+
         Leg {
             node,
-            name: service.word,
-            titles: titles(service.word),
+            name: params.words(step).word,
+            titles: titles(params.words(step).word),
             times: [effect.done, effect.undone],
             has_failed: effect.refused,
-            is_running: [runs(false), runs(true)],
-            details: [detail.into(), if has(self.stumbled) { "failed once" } else { "" }.into()],
-            is_compensatable: !it.is_retriable(index + 1),
+            is_running,
+            details: [step_detail.into(), compensation_detail.into()],
+            is_compensatable: params.is_compensatable(step),
             mistake,
         }
     }
 }
 
-/// The names of a service's step and compensation, each with a shorter form.
+fn role<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a RoleState> {
+    cluster.node(id).map(|node| &node.role)
+}
+
+/// The titles of a service's step and compensation. A shorter form follows after `|`.
 fn titles(service: &str) -> [&'static str; 2] {
     match service {
         "flight" => ["book flight|flight", "cancel flight|cancel"],
@@ -190,11 +241,90 @@ fn titles(service: &str) -> [&'static str; 2] {
     }
 }
 
-fn effect(all: &All, id: NodeId, saga: Saga) -> Effect {
-    all.disk(id).effects.get(&saga).copied().unwrap_or_default()
+/// The requests to each service and the whole sagas, counted since the start of the run.
+#[derive(Clone, Default)]
+struct Availability {
+    services: [Tally; 6],
+    sagas: Tally,
 }
 
-fn orchestrator<'a>(all: &'a All) -> Option<&'a Orchestrator> {
-    let RoleState::Orchestrator(it) = &all.node(THE_ORCHESTRATOR)?.role else { return None };
-    Some(it)
+#[derive(Clone, Copy, Default)]
+struct Tally {
+    total: u32,
+    failed: u32,
+}
+
+impl Availability {
+    fn observe(&mut self, params: &SagaOrchestration, cluster: &Cluster, event: &Event) {
+        let Some(node) = cluster.node(event.node) else { return };
+        match (&node.role, event.received()) {
+            (RoleState::Service(service), Some((_, Message::Execute(..)))) => {
+                self.services[usize::from(service.step)].count(service.has_dropped.0);
+            }
+            (RoleState::Orchestrator(_), _) => {
+                for report in node.reports() {
+                    let Report::Ended(saga, completed) = *report else { continue };
+                    // A rejection is a valid response, so it does not lower the availability.
+                    self.sagas.count(!completed && !was_rejected(params, cluster, saga));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Puts the table before the figure of one saga, whose caption stays while a fault needs explaining.
+    fn figure(&self, params: &SagaOrchestration, cluster: &Cluster, steps: Figure) -> Figure {
+        let target = cluster.options().target;
+        let mut sentence = steps.sentence;
+        let mut verdict = plain("");
+        if let Some(share) = self.sagas.availability() {
+            let (word, sign, hue) = if share.0 < target.0 {
+                ("misses", "<", Hue::Bad)
+            } else {
+                ("meets", "≥", Hue::Good)
+            };
+            verdict = marked(format!("{share} {word} {target}|{share} {sign} {target}"), hue);
+            if cluster.ids().all(|id| cluster.are_connected(THE_ORCHESTRATOR, id)) {
+                let Tally { total, failed } = self.sagas;
+                sentence = format!(
+                    "Sagas that failed: {failed} of {total}; an availability of {share} {word} the target of {target}"
+                );
+            }
+        }
+
+        let row = |step: u8| {
+            let node = params.service(step);
+            let tally = self.services[usize::from(step)];
+            let share = tally.availability().map_or(String::new(), |share| share.to_string());
+            Row::new(step.into(), Some(node), cluster.name(node), tally.cells(plain(share)))
+        };
+        let table = Ledger {
+            columns: &[("requests", 2), ("failed", 2), ("availability", 5)],
+            rows: collect((0..params.length(cluster.options())).map(row)),
+            earlier: 0,
+            totals: vec![Row::new(0, None, "whole saga|saga", self.sagas.cells(verdict))],
+            is_of_nodes: true,
+        };
+        let mut figure = Figure::new("Measured availability", Content::Ledger(table), sentence);
+        figure.panels.extend(steps.panels);
+        figure
+    }
+}
+
+impl Tally {
+    fn count(&mut self, has_failed: bool) {
+        self.total += 1;
+        self.failed += u32::from(has_failed);
+    }
+
+    /// The share that has succeeded, rounded down to a hundredth of a percent.
+    fn availability(self) -> Option<Ppm> {
+        let share =
+            (u64::from(self.total - self.failed) * 10_000).checked_div(self.total.into())?;
+        Some(Ppm(share as u32 * 100))
+    }
+
+    fn cells(self, last: Chip) -> Vec<Chip> {
+        vec![plain(self.total.to_string()), plain(self.failed.to_string()), last]
+    }
 }

@@ -1,63 +1,24 @@
-//! Saga, orchestrated: a long transaction as a row of short ones, each with a compensation, led by
-//! one process with a log.
-//!
-//! After H. Garcia-Molina and K. Salem, *Sagas* (1987), cited by section; with what C. Richardson
-//! (*Microservices Patterns*, 2018, chapter 4) and others have learned about it between services.
-//!
-//! # How it works
-//!
-//! A saga is a row of transactions T1, T2, … Tn, one at each [`service`]; each commits by itself and
-//! is seen by everybody at once. For each there is a compensation C1, C2, …, which undoes what it
-//! did in the sense of the business. The [`orchestrator`] has them executed one after the other. If
-//! all are, the saga is completed. If one is refused, or gets no answer after some retries, the
-//! compensations of those before are executed in reverse order, each until it succeeds, and the saga
-//! is compensated (section 2). What the services do in the words of a trip or of an order is in
-//! [`model`].
-//!
-//! The orchestrator writes each answer to its **saga log** before it goes on (section 5).
-//! After a crash it goes on where the log ends: forward, with the step that was under way, or
-//! backward, as the parameter `recovery` says (sections 5 and 6).
-//!
-//! # What between services has to be added
-//!
-//! * A step may be asked for twice, and so may a compensation: both are **idempotent**, by the saga's
-//!   number.
-//! * A step that was never answered may have been taken or not, or may be taken later. It is
-//!   compensated like those before; a service that compensates what it has not done remembers that,
-//!   and refuses the step when it comes **late**.
-//!
-//! `doc.md` says where this differs from its sources.
+//! The orchestrated saga, as the page and the command line know it. The algorithm is in `protocol/`.
 
-mod availability;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
 mod figure;
-pub mod message;
-pub mod model;
 mod options;
-pub mod orchestrator;
 pub mod properties;
-pub mod service;
+mod protocol;
 mod testimony;
+mod view;
 
-use client::Client;
-use message::{Kind, Message};
-use model::Model;
-use options::{Context, Options};
-use orchestrator::{Orchestrator, Record};
-use properties::Step;
-use service::{Effect, Service};
+pub use options::WithOptions;
+pub use protocol::{Disk, Kind, Message, Node, Saga, Timer, client, orchestrator, service};
+pub use view::{Service, in_words, show_effects, show_log};
 
-use common::client::Workload;
-use kernel::vec_map::VecMap;
-use pattern::clients::{Evidence, Testimony};
+use options::Options;
 use pattern::extension::Parameters;
 use pattern::prelude::*;
+use properties::Audit;
 
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<SagaOrchestration>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, SagaOrchestration>;
 
 params! {
     /// The parameters of a saga.
@@ -105,23 +66,20 @@ params! {
 }
 
 choices! {
-    /// What the orchestrator does after a crash with a saga that went forward.
+    /// What the orchestrator does after a crash with a saga that was executing its steps.
     pub enum Recovery {
         Forward = "forward";
         Backward = "backward";
     }
 }
 
-timers! {
-    pub enum Timer {
-        /// The orchestrator has had no response to a step or a compensation.
-        Step(Saga) = "step timeout", ring;
-        /// A service finishes the job with this number.
-        Work(u32) = "work", ring;
-        /// A client was not informed how its saga ended.
-        Request(Saga) = "request timeout";
-        /// A client's next saga is due.
-        Workload = "next saga";
+choices! {
+    /// The subject of the sagas.
+    pub enum Model {
+        Trip = "trip";
+        Order = "order";
+        /// An order that takes stock before money.
+        StockFirst = "stock-first";
     }
 }
 
@@ -217,104 +175,25 @@ at 1s input c0 begin",
     ..Info::EMPTY
 };
 
-/// A saga's number, given by its client.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Saga(pub u32);
-
-impl std::fmt::Display for Saga {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "S{}", self.0)
-    }
-}
-
-/// The volatile state of a running machine.
-#[derive(Clone, Debug, Hash)]
-pub struct Node {
-    role: RoleState,
-}
-
-impl Node {
-    /// What its last event did, for the checks.
-    fn steps(&self) -> &[Step] {
-        match &self.role {
-            RoleState::Orchestrator(it) => &it.steps.0,
-            RoleState::Service(it) => &it.steps.0,
-            RoleState::Client(it) => &it.steps.0,
-        }
-    }
-
-    fn steps_mut(&mut self) -> &mut Vec<Step> {
-        match &mut self.role {
-            RoleState::Orchestrator(it) => &mut it.steps.0,
-            RoleState::Service(it) => &mut it.steps.0,
-            RoleState::Client(it) => &mut it.steps.0,
-        }
-    }
-}
-
-/// The role of a machine, with its state.
-#[derive(Clone, Debug, Hash)]
-enum RoleState {
-    Orchestrator(Orchestrator),
-    Service(Service),
-    Client(Client),
-}
-
-/// What survives a crash.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The orchestrator's saga log.
-    log: Vec<Record>,
-    /// What a service has done for each saga.
-    effects: VecMap<Saga, Effect>,
-    /// A service's ledger: the sagas in the order in which they took effect, or, if true, were
-    /// undone.
-    ledger: Vec<(Saga, bool)>,
-    /// How many sagas a client has asked for.
-    serial: u32,
-}
-
-impl SagaOrchestration {
-    /// The service of a step, counted from 0.
-    fn service(&self, step: u8) -> NodeId {
-        NodeId(1 + u16::from(step))
-    }
-
-    /// Whether a step comes after the pivot, so that it is repeated until it succeeds.
-    fn is_retriable(&self, step: u8) -> bool {
-        self.retriable && self.pivot > 0 && u16::from(step) >= self.pivot
-    }
-
-    /// Whether a saga can be undone although this step was asked for and not answered. If it is the pivot, it
-    /// may have been taken.
-    fn can_abort(&self, step: u8) -> bool {
-        !self.is_retriable(step + 1)
-    }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.request_every }
-    }
-}
-
 common::entry!(WithOptions);
 
 impl Pattern for SagaOrchestration {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<SagaOrchestration>] = SagaOrchestration::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<SagaOrchestration>] = SagaOrchestration::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<SagaOrchestration>] = properties::ALL;
-    const SCOPES: &'static [Scope<SagaOrchestration>] = SagaOrchestration::SCOPES;
+    wiring! {
+        handlers: Node,
+        info: common::without_options!(INFO),
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Sagas,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] =
         &[Unused::with_zero("pivot").safeguards(&["retriable-steps"])];
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<SagaOrchestration>> = Illustration::by::<figure::Sagas>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn validate(&self) -> Result<(), String> {
         self.validate_with(Options::DEFAULT)
@@ -328,53 +207,6 @@ impl Pattern for SagaOrchestration {
         self.label_with(Options::DEFAULT, node)
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<SagaOrchestration>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        let role = match ctx.cx.role() {
-            ORCHESTRATOR => RoleState::Orchestrator(Orchestrator::boot(ctx)),
-            SERVICE => RoleState::Service(Service::boot(ctx)),
-            _ => RoleState::Client(Client::boot(ctx)),
-        };
-        Node { role }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<SagaOrchestration>,
-    ) {
-        node.steps_mut().clear();
-        let ctx = &mut Context::new(self, disk, cx);
-        match &mut node.role {
-            RoleState::Orchestrator(it) => it.on_message(ctx, from, message),
-            RoleState::Service(it) => it.on_message(ctx, from, message),
-            RoleState::Client(it) => it.on_message(ctx, from, message),
-        }
-    }
-
-    fn on_timer(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        timer: Timer,
-        cx: &mut Cx<SagaOrchestration>,
-    ) {
-        node.steps_mut().clear();
-        let ctx = &mut Context::new(self, disk, cx);
-        match (&mut node.role, timer) {
-            (RoleState::Orchestrator(it), Timer::Step(saga)) => it.on_timeout(ctx, saga),
-            (RoleState::Service(it), Timer::Work(job)) => it.finish(ctx, job),
-            (RoleState::Client(it), Timer::Request(saga)) => it.give_up(ctx, saga),
-            (RoleState::Client(it), Timer::Workload) => it.on_workload(ctx),
-            (RoleState::Orchestrator(_) | RoleState::Service(_) | RoleState::Client(_), _) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
-    }
-
     fn parse_input(&self, text: &str) -> Result<Input, String> {
         Input::parse(text)
     }
@@ -385,71 +217,25 @@ impl Pattern for SagaOrchestration {
             Input::Refuse | Input::Stumble => InputKind::MOMENTARY_FAULT,
         }
     }
+}
 
-    fn on_input(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        input: &Input,
-        cx: &mut Cx<SagaOrchestration>,
-    ) {
-        node.steps_mut().clear();
-        let ctx = &mut Context::new(self, disk, cx);
-        match (&mut node.role, input) {
-            (RoleState::Client(it), Input::Begin) => it.ask(ctx),
-            (RoleState::Client(it), Input::Look) => it.look(ctx),
-            (RoleState::Service(it), Input::Refuse) => it.refuses = true,
-            (RoleState::Service(it), Input::Stumble) => it.stumbles = true,
-            (RoleState::Orchestrator(_) | RoleState::Service(_), Input::Begin | Input::Look) => {
-                ctx.cx.note("only clients do that");
-            }
-            (RoleState::Orchestrator(_) | RoleState::Client(_), Input::Refuse | Input::Stumble) => {
-                ctx.cx.note("only services do that");
-            }
+/// Nodes are numbered in the order of the topology: the orchestrator, services, clients. Steps are counted from 0.
+impl SagaOrchestration {
+    /// The number of steps in a saga.
+    fn length(&self, options: &Options) -> u8 {
+        match options.services {
+            0 => self.model.services().len() as u8,
+            services => services as u8,
         }
     }
 
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<SagaOrchestration>, id: NodeId) {
-        audit.observe(self.with(cluster.options()), cluster, id);
+    fn service(&self, step: u8) -> NodeId {
+        NodeId(1 + u16::from(step))
     }
 
-    fn state(&self, node: &Node) -> u8 {
-        match &node.role {
-            RoleState::Orchestrator(it) => it.state() as u8,
-            RoleState::Service(it) => it.state() as u8,
-            RoleState::Client(it) => it.state() as u8,
-        }
-    }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match &node.role {
-            RoleState::Orchestrator(it) => it.show(disk, &mut view),
-            RoleState::Service(it) => it.show(self, disk, &mut view),
-            RoleState::Client(it) => it.show(disk, &mut view),
-        }
-        common::facts::or(view, "knows no saga")
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if !disk.log.is_empty() {
-            orchestrator::show_log(disk, &mut view);
-        }
-        if !disk.effects.is_empty() {
-            service::show_effects(disk, &mut view);
-        }
-        if disk.serial > 0 {
-            view.field("sagas begun", disk.serial);
-        }
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe()
+    /// `None` if the node is not a service.
+    fn step_of(&self, options: &Options, node: NodeId) -> Option<u8> {
+        let step = node.0.checked_sub(1)?;
+        (step < self.length(options).into()).then_some(step as u8)
     }
 }

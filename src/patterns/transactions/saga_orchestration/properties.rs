@@ -1,17 +1,13 @@
-//! The properties of sagas: Garcia-Molina and Salem's "either the sequence T1, T2, … Tn or the
-//! sequence T1, T2, … Tj, Cj, … C2, C1" (section 2), divided into safety properties; that every
-//! saga ends; and isolation as a known limitation.
+//! What an orchestrated saga guarantees, and that it has no isolation.
 //!
-//! Effects are read from the ledgers of the services, and everything else from the steps that a node records
-//! during an event.
+//! The safety properties are the parts of Garcia-Molina and Salem's "either the sequence T1, T2, … Tn or the sequence
+//! T1, T2, … Tj, Cj, … C2, C1" (section 2). The checks read effects from the services' ledgers, and everything else
+//! from what nodes report about an event. A set of steps is a `u8` with one bit for each.
 
-use super::client::in_words;
-use super::message::Kind;
-use super::options::{Options, Rules};
-use super::service::Effect;
-use super::{RoleState, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer};
+use super::protocol::RoleState;
+use super::{Kind, Options, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, in_words};
 use common::checked::Checked;
-use kernel::ids::{OpId, RecordId};
+use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::extension::Parameters;
 use pattern::odds::{self, not};
@@ -19,18 +15,16 @@ use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, SagaOrchestration>;
 
-/// What an event did.
+/// What a node reports about its latest event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// The orchestrator began a saga.
     Began(Saga, OpId),
-    /// The orchestrator ended a saga, or its client was told so; true if it is completed.
+    /// The orchestrator has ended a saga, or its client was told so; true if it has completed.
     Ended(Saga, bool),
-    /// A service's step has taken effect.
     Executed(Saga),
-    /// A service has compensated; true if there was something to undo.
+    /// True if there was something to undo.
     Compensated(Saga, bool),
-    /// A client has read a saga, and seen the effects of these steps, as bits.
+    /// A client has read a saga, and seen this set of steps in effect.
     Looked(Saga, u8),
 }
 
@@ -51,7 +45,7 @@ properties! {
 
     /// Reverse order: a step is compensated only after all later steps
     "reverse-order" from "Garcia-Molina and Salem 1987, section 2": always(reverse_order)
-        .subject(NO_COMPENSATION, |_, audit, _, _| audit.entries.iter().any(|it| it.undoes));
+        .subject(NO_COMPENSATION, |_, audit, _, _| audit.entries.iter().any(|entry| entry.undoes));
 
     /// No step takes effect after a compensation of its saga
     "no-late-step" from "Garcia-Molina and Salem 1987, section 2": always(no_late_step)
@@ -59,7 +53,7 @@ properties! {
 
     /// Termination: every saga is completed or compensated
     "ends" from "Garcia-Molina and Salem 1987, sections 5 and 6":
-        each(open, awaited, within, further_attempts);
+        each(open_sagas, awaited, time_to_end, further_time_to_end);
 
     /// Isolation: no client sees a saga half done
     "isolation" from "Garcia-Molina and Salem 1987, section 1; Richardson 2018, 4.3":
@@ -69,91 +63,79 @@ properties! {
 
     /// Pivot: once its pivot has committed, a saga is not compensated
     "pivot-stands" from "Richardson 2018, 4.3.2": always(pivot_stands)
-        .only_if("only with a pivot", |p| p.pivot > 0)
-        .subject("no pivot has committed", |p, audit, _, id| is_pivot(p, id) && !audit.entries.is_empty());
+        .only_if("only with a pivot", |params| params.pivot > 0)
+        .subject("no pivot has committed", |params, audit, _, id| is_pivot(params, id) && !audit.entries.is_empty());
 
     /// Sagas keep completing, unless services reject them
     "progress" from "Garcia-Molina and Salem 1987, section 2":
-        eventually(|_, audit: &Audit, _| audit.failed, awaited_success, sagas, further_sagas)
-        .only_if("only with its own workload, and without a failing step", |p| {
-            p.request_every > Duration::ZERO && p.failing_step == 0
+        eventually(|_, audit: &Audit, _| audit.failed, awaited_success, time_to_succeed, further_time_to_succeed)
+        .only_if("only with its own workload, and without a failing step", |params| {
+            params.request_every > Duration::ZERO && params.failing_step == 0
         })
         .subject("no saga has completed", |_, _, cluster, _| cluster.received(Kind::Completed))
-        .assumes(|p, network| {
-            let step = p.service_time.1 + network.round_trip();
-            let attempts = u64::from(p.retries) + 1;
-            longer("step_timeout", p.step_timeout, "a step takes, divided by its attempts", Duration(step.0 / attempts))
-        });
+        .assumes(retries_outlast_a_step);
 }
 
-/// What the checks remember of the run. A lost disk takes none of it away.
+/// What the checks remember of the run, even if a disk is lost.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     sagas: VecMap<Saga, SagaAudit>,
-    /// The sagas that have begun and have not ended.
     open: VecMap<Saga, ()>,
     /// How much of each service's ledger was read.
     ledgers: VecMap<NodeId, Checked>,
-    /// What this event has added to a ledger.
+    /// What the latest event has added to a ledger.
     entries: Vec<Entry>,
-    /// The sagas whose steps this event has lost with a disk.
+    /// The sagas whose steps the latest event has lost with a disk.
     lost: Vec<Saga>,
-    /// The last saga that has ended or was given up, if it has failed without a reason.
+    /// The saga that has ended or timed out last, if it has failed and no random rejection excuses that.
     failed: Option<Saga>,
 }
 
-/// A saga as a whole. Sets of steps are bits.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 struct SagaAudit {
-    /// The steps in effect.
-    there: u8,
-    /// The steps that were ever taken, and those that were ever undone.
+    /// The steps that are in effect.
+    visible: u8,
+    /// The steps that were ever executed, and those that were ever undone.
     ever: [u8; 2],
-    /// Its first compensation, even if that had nothing to undo.
-    turned: Option<RecordId>,
-    /// Once it has ended, whether it is completed.
+    /// A compensation counts here even if it had nothing to undo.
+    first_compensation: Option<RecordId>,
+    /// Whether it has completed, and the record of its end.
     ended: Option<(bool, RecordId)>,
 }
 
-/// An entry of a ledger.
+/// An entry of a service's ledger.
 #[derive(Clone, Copy, Debug, Hash)]
 struct Entry {
     saga: Saga,
     undoes: bool,
-    /// Whether the service has had the same one before.
     is_repeated: bool,
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, p: Rules, cluster: &Cluster, id: NodeId) {
+    pub(super) fn observe(&mut self, params: &SagaOrchestration, cluster: &Cluster, id: NodeId) {
         self.entries.clear();
         self.lost.clear();
-        if let Some(index) = p.step(id) {
-            self.read_ledger(cluster, id, 1 << index);
+        if let Some(step) = params.step_of(cluster.options(), id) {
+            self.read_ledger(cluster, id, step);
         }
-        for step in steps(cluster, id) {
-            match *step {
-                Step::Began(saga, _) => drop(self.open.insert(saga, ())),
+
+        for report in reports(cluster, id) {
+            match *report {
+                Step::Began(saga, _) => _ = self.open.insert(saga, ()),
                 Step::Compensated(saga, _) => {
-                    self.whole(saga).turned.get_or_insert(cluster.record);
+                    self.saga_mut(saga).first_compensation.get_or_insert(cluster.record);
                 }
                 Step::Ended(saga, completed) => {
                     self.open.remove(&saga);
-                    self.whole(saga).ended = Some((completed, cluster.record));
-                    let refuses = |step| {
-                        cluster
-                            .disk(p.service(step))
-                            .effects
-                            .get(&saga)
-                            .is_some_and(|it| it.refused)
-                    };
-                    let is_refused = p.refusals.0 > 0 && (0..p.length()).any(refuses);
-                    self.failed = (!completed && !is_refused).then_some(saga);
+                    self.saga_mut(saga).ended = Some((completed, cluster.record));
+                    let is_excused = params.refusals.0 > 0 && was_rejected(params, cluster, saga);
+                    self.failed = if completed || is_excused { None } else { Some(saga) };
                 }
-                // Effects are read from the ledgers.
                 Step::Executed(_) | Step::Looked(..) => {}
             }
         }
+
+        // `expired` compares only the kind of timer, so this is the timeout of any saga.
         if let Some(RoleState::Client(client)) = cluster.node(id).map(|node| &node.role)
             && cluster.expired(Timer::Request(Saga(0)))
         {
@@ -161,90 +143,102 @@ impl Audit {
         }
     }
 
-    fn read_ledger(&mut self, cluster: &Cluster, id: NodeId, bit: u8) {
-        let (ledger, checked) =
-            (&cluster.disk(id).ledger, self.ledgers.get_or_insert_with(id, Checked::default));
-        let is_lost = ledger.is_empty() && *checked != Checked::default();
-        for (saga, undoes) in checked.new_items(ledger).iter().copied() {
-            let whole = self.whole(saga);
-            let is_repeated = whole.ever[usize::from(undoes)] & bit != 0;
-            whole.ever[usize::from(undoes)] |= bit;
-            whole.there = if undoes { whole.there & !bit } else { whole.there | bit };
+    fn read_ledger(&mut self, cluster: &Cluster, id: NodeId, step: u8) {
+        let bit = 1 << step;
+        let ledger = &cluster.disk(id).ledger;
+        let checked = self.ledgers.get_or_insert_with(id, Checked::default);
+        let is_disk_lost = ledger.is_empty() && *checked != Checked::default();
+
+        for &(saga, undoes) in checked.new_items(ledger) {
+            let SagaAudit { visible, ever: [executed, undone], .. } = self.saga_mut(saga);
+            *visible = if undoes { *visible & !bit } else { *visible | bit };
+            let ever = if undoes { undone } else { executed };
+            let is_repeated = *ever & bit != 0;
+            *ever |= bit;
             self.entries.push(Entry { saga, undoes, is_repeated });
         }
-        if is_lost {
-            self.lost =
-                collect(self.sagas.iter().filter(|it| it.1.there & bit != 0).map(|it| it.0));
+
+        if is_disk_lost {
+            let affected = self.sagas.iter().filter(|(_, audit)| audit.visible & bit != 0);
+            self.lost = collect(affected.map(|(saga, _)| *saga));
             for saga in self.lost.clone() {
-                self.whole(saga).there &= !bit;
+                self.saga_mut(saga).visible &= !bit;
             }
         }
     }
 
-    fn whole(&mut self, saga: Saga) -> &mut SagaAudit {
-        self.sagas.get_or_insert_with(saga, SagaAudit::default)
-    }
-
-    fn of(&self, saga: Saga) -> SagaAudit {
+    fn saga(&self, saga: Saga) -> SagaAudit {
         self.sagas.get(&saga).copied().unwrap_or_default()
     }
+
+    fn saga_mut(&mut self, saga: Saga) -> &mut SagaAudit {
+        self.sagas.get_or_insert_with(saga, SagaAudit::default)
+    }
 }
 
-/// What the event did.
-fn steps<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Step] {
-    cluster.node(id).map_or(&[], |node| node.steps())
+fn reports<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Step] {
+    cluster.node(id).map_or(&[], |node| node.reports())
 }
 
-/// The sagas that the event has ended.
+/// The sagas that the latest event has ended.
 fn ended<'a>(cluster: &'a Cluster, id: NodeId) -> impl Iterator<Item = Saga> + 'a {
-    steps(cluster, id).iter().filter_map(|step| match *step {
+    reports(cluster, id).iter().filter_map(|report| match *report {
         Step::Ended(saga, _) => Some(saga),
         _ => None,
     })
 }
 
-/// The saga that the event has shown to a client, and the steps that it has seen.
+/// The saga that a client has just read, and the steps that it has seen.
 fn looked(cluster: &Cluster, id: NodeId) -> Option<(Saga, u8)> {
-    steps(cluster, id).iter().find_map(|step| match *step {
-        Step::Looked(saga, there) => Some((saga, there)),
+    reports(cluster, id).iter().find_map(|report| match *report {
+        Step::Looked(saga, visible) => Some((saga, visible)),
         _ => None,
     })
 }
 
-fn all_steps(p: &SagaOrchestration, cluster: &Cluster) -> u8 {
-    (1 << p.with(cluster.options()).length()) - 1
+fn services(params: &SagaOrchestration, cluster: &Cluster) -> impl Iterator<Item = NodeId> {
+    (0..params.length(cluster.options())).map(|step| params.service(step))
 }
 
-fn is_pivot(p: &SagaOrchestration, id: NodeId) -> bool {
-    p.pivot > 0 && id == p.service(p.pivot as u8 - 1)
+pub(super) fn was_rejected(params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> bool {
+    services(params, cluster).any(|id| cluster.disk(id).effect(saga).refused)
 }
 
-/// The services of some steps, in words. They are among the nodes that a violation concerns.
-fn blamed(p: &SagaOrchestration, cluster: &Cluster, steps: u8) -> String {
-    (0..p.services().len() as u8)
-        .filter(|step| steps >> step & 1 == 1)
-        .for_each(|step| cluster.blame(p.service(step)));
-    in_words(p, steps)
+/// The set of the first `count` steps.
+fn first_steps(count: u8) -> u8 {
+    (1 << count) - 1
 }
 
-/// After events of any machine: an ended saga has all effects or none.
+fn is_pivot(params: &SagaOrchestration, id: NodeId) -> bool {
+    params.pivot > 0 && id == params.service(params.pivot as u8 - 1)
+}
+
+/// Names the services of some steps, and adds them to the nodes that a violation concerns.
+fn blame(params: &SagaOrchestration, cluster: &Cluster, steps: u8) -> String {
+    for step in (0..params.length(cluster.options())).filter(|step| steps & (1 << step) != 0) {
+        cluster.blame(params.service(step));
+    }
+    in_words(params, steps)
+}
+
+/// Checks each saga that has just ended, or whose effects have just changed.
 fn all_or_nothing(
-    p: &SagaOrchestration,
+    params: &SagaOrchestration,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let changed = audit.entries.iter().map(|it| it.saga).chain(audit.lost.iter().copied());
+    let changed = audit.entries.iter().map(|entry| entry.saga).chain(audit.lost.iter().copied());
     for saga in changed.chain(ended(cluster, id)) {
-        let SagaAudit { there, ended: Some((completed, record)), .. } = audit.of(saga) else {
-            continue;
-        };
-        let wrong = if completed { there ^ all_steps(p, cluster) } else { there };
-        if wrong != 0 {
-            let wrong = blamed(p, cluster, wrong);
-            let reason = match completed {
-                true => format!("{saga} completed with steps missing ({wrong})"),
-                false => format!("{saga} was rolled back, but left steps in effect ({wrong})"),
+        let SagaAudit { visible, ended, .. } = audit.saga(saga);
+        let Some((completed, record)) = ended else { continue };
+        let expected = if completed { first_steps(params.length(cluster.options())) } else { 0 };
+        if visible != expected {
+            let wrong = blame(params, cluster, visible ^ expected);
+            let reason = if completed {
+                format!("{saga} completed with steps missing ({wrong})")
+            } else {
+                format!("{saga} was rolled back, but left steps in effect ({wrong})")
             };
             return cluster.violation_since(reason, Some(record));
         }
@@ -252,148 +246,154 @@ fn all_or_nothing(
     Ok(())
 }
 
-/// After events of a service: nothing was done a second time.
 fn exactly_once(
-    p: &SagaOrchestration,
+    params: &SagaOrchestration,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    cluster.violation_if(
-        audit.entries.iter().find(|it| it.is_repeated).zip(p.with(cluster.options()).step(id)),
-        |(entry, index)| {
-            let service = &p.services()[usize::from(index)];
-            let what = if entry.undoes { service.undo } else { service.step };
-            format!("{} executed “{what}” twice for {}", cluster.name(id), entry.saga)
-        },
-    )
+    let Some(step) = params.step_of(cluster.options(), id) else { return Ok(()) };
+    cluster.violation_if(audit.entries.iter().find(|entry| entry.is_repeated), |entry| {
+        let action = params.words(step).action(entry.undoes);
+        format!("{} executed “{action}” twice for {}", cluster.name(id), entry.saga)
+    })
 }
 
-/// After events of a service: the compensated step was the last one in effect.
 fn reverse_order(
-    p: &SagaOrchestration,
+    params: &SagaOrchestration,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let Some(index) = p.with(cluster.options()).step(id) else { return Ok(()) };
-    let undone = audit.entries.iter().filter(|it| it.undoes);
-    let mut later =
-        undone.map(|it| (it.saga, audit.of(it.saga).there >> (index + 1) << (index + 1)));
-    cluster.violation_if(later.find(|(_, later)| *later != 0), |(saga, later)| {
-        let (name, later) = (cluster.name(id), blamed(p, cluster, later));
+    let Some(step) = params.step_of(cluster.options(), id) else { return Ok(()) };
+    let later_steps = |saga| audit.saga(saga).visible & !first_steps(step + 1);
+    let early = audit.entries.iter().find(|entry| entry.undoes && later_steps(entry.saga) != 0);
+    cluster.violation_if(early, |&Entry { saga, .. }| {
+        let name = cluster.name(id);
+        let later = blame(params, cluster, later_steps(saga));
         format!("{name} compensated {saga} out of order, before later steps ({later})")
     })
 }
 
-/// After events of a service: no step takes effect after its saga was aborted.
 fn no_late_step(
     _: &SagaOrchestration,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let mut taken = audit.entries.iter().filter(|it| !it.undoes);
-    let Some((saga, turned)) = taken.find_map(|it| Some((it.saga, audit.of(it.saga).turned?)))
-    else {
-        return Ok(());
-    };
-    let reason =
-        format!("{} executed its step of {saga} after compensation had begun", cluster.name(id));
-    cluster.violation_since(reason, Some(turned))
+    for &Entry { saga, undoes, .. } in &audit.entries {
+        if !undoes && let Some(compensation) = audit.saga(saga).first_compensation {
+            let name = cluster.name(id);
+            let reason = format!("{name} executed its step of {saga} after compensation had begun");
+            return cluster.violation_since(reason, Some(compensation));
+        }
+    }
+    Ok(())
 }
 
-/// After events of the pivot's service.
 fn pivot_stands(
-    p: &SagaOrchestration,
+    params: &SagaOrchestration,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    cluster.violation_if(audit.entries.iter().find(|it| it.undoes && is_pivot(p, id)), |entry| {
+    let undone = audit.entries.iter().find(|entry| entry.undoes && is_pivot(params, id));
+    cluster.violation_if(undone, |entry| {
         format!("{} compensated the pivot of {}", cluster.name(id), entry.saga)
     })
 }
 
-/// After events of a client: it has seen all effects of a saga, or none.
-fn isolation(p: &SagaOrchestration, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let all = all_steps(p, cluster);
-    let half = looked(cluster, id).filter(|(_, there)| *there != 0 && *there != all);
-    cluster.violation_if(half, |(saga, there)| {
-        let (name, seen, not) = (cluster.name(id), in_words(p, there), in_words(p, all & !there));
-        format!("dirty read: {name} sees {saga} half done (done: {seen}; missing: {not})")
+fn isolation(params: &SagaOrchestration, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let all_steps = first_steps(params.length(cluster.options()));
+    let partial = looked(cluster, id).filter(|(_, seen)| *seen != 0 && *seen != all_steps);
+    cluster.violation_if(partial, |(saga, seen)| {
+        let name = cluster.name(id);
+        let done = in_words(params, seen);
+        let missing = in_words(params, all_steps & !seen);
+        format!("dirty read: {name} sees {saga} half done (done: {done}; missing: {missing})")
     })
 }
 
-fn open(_: &SagaOrchestration, audit: &Audit, _: &Cluster) -> Vec<Saga> {
+fn open_sagas(_: &SagaOrchestration, audit: &Audit, _: &Cluster) -> Vec<Saga> {
     collect(audit.open.iter().map(|(saga, ())| *saga))
 }
 
-fn awaited(p: &SagaOrchestration, all: &Cluster, saga: Saga) -> String {
-    let stands = |id: &NodeId| all.disk(*id).effects.get(&saga).is_some_and(Effect::is_visible);
-    let done = (0..p.with(all.options()).length()).map(|step| p.service(step)).filter(stands);
-    let done = join(done.map(|id| all.name(id)), ", ");
-    let done = if done.is_empty() { "nothing is done".into() } else { format!("done: {done}") };
-    format!("{} has not ended {saga}; {done}", all.name(THE_ORCHESTRATOR))
-}
-
-/// The time for an attempt at a step or a compensation.
-fn attempt(p: &SagaOrchestration) -> Duration {
-    p.step_timeout.max(ms(40)) + p.service_time.1
-}
-
-/// Time for each step and each compensation once, a running timeout, and compensations that fail
-/// once.
-fn saga_time(p: Rules) -> Duration {
-    attempt(&p) * (3 * u64::from(p.length()) + 2)
-}
-
-/// The same for the model's own number of services.
-fn within(p: &SagaOrchestration) -> Duration {
-    saga_time(p.with(Options::DEFAULT))
-}
-
-/// What further services and repeated requests add to that.
-fn further_attempts(p: &SagaOrchestration, cluster: &Cluster) -> Duration {
-    let rules = p.with(cluster.options());
-    beyond(saga_time(rules), within(p)) + repetitions(rules, cluster)
-}
-
-fn beyond(longer: Duration, shorter: Duration) -> Duration {
-    Duration(longer.0.saturating_sub(shorter.0))
-}
-
-/// Requests are repeated when they are lost or dropped, and steps after the pivot also when they are rejected.
-fn repetitions(p: Rules, cluster: &Cluster) -> Duration {
-    let accepted = if p.pivot > 0 { not(p.refusals) } else { percent(100) };
-    let failed = odds::attempts(odds::both(accepted, p.options.availability)) - 1;
-    let dropped = if p.has_outages() { failed * u64::from(p.length()) } else { 0 };
-    attempt(&p) * ((cluster.network().retries(2) + failed) * 2 + dropped)
+fn awaited(params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> String {
+    let done = services(params, cluster).filter(|id| cluster.disk(*id).effect(saga).is_visible());
+    let names = join(done.map(|id| cluster.name(id)), ", ");
+    let done = if names.is_empty() { "nothing is done".into() } else { format!("done: {names}") };
+    format!("{} has not ended {saga}; {done}", cluster.name(THE_ORCHESTRATOR))
 }
 
 fn awaited_success(_: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> String {
     format!("no saga completes at {}: {saga} was the last to fail", cluster.name(THE_ORCHESTRATOR))
 }
 
-/// The time from the beginning of a client's saga to that of its next one.
-fn round(p: Rules) -> Duration {
-    p.request_every + p.client_timeout()
+fn retries_outlast_a_step(params: &SagaOrchestration, network: Network) -> Result<(), String> {
+    let step = params.service_time.1 + network.round_trip();
+    let share = Duration(step.0 / (u64::from(params.retries) + 1));
+    longer("step_timeout", params.step_timeout, "a step takes, divided by its attempts", share)
 }
 
-/// The sagas under way may fail, and so may one for each service that is told to refuse.
-fn success_time(p: Rules) -> Duration {
-    round(p) + (p.request_every + attempt(&p) * 2) * u64::from(p.length()) + saga_time(p)
+// Each liveness property has an allowance for the default options and network, and further time for those of the run.
+
+fn time_to_end(params: &SagaOrchestration) -> Duration {
+    saga_time(params, Options::DEFAULT)
 }
 
-fn sagas(p: &SagaOrchestration) -> Duration {
-    success_time(p.with(Options::DEFAULT))
+fn further_time_to_end(params: &SagaOrchestration, cluster: &Cluster) -> Duration {
+    excess(saga_time(params, cluster.options()), time_to_end(params)) + retry_time(params, cluster)
 }
 
-fn further_sagas(p: &SagaOrchestration, cluster: &Cluster) -> Duration {
-    let rules = p.with(cluster.options());
-    let lucky =
-        (0..rules.length()).fold(Ppm::ONE, |all, _| odds::both(all, rules.options.availability));
-    let lost = cluster.network().retries(2 * u16::from(rules.length()) + 1);
-    let lost = round(rules) * (lost + odds::attempts(lucky) - 1);
-    beyond(success_time(rules), sagas(p)) + lost + repetitions(rules, cluster)
+fn time_to_succeed(params: &SagaOrchestration) -> Duration {
+    success_time(params, Options::DEFAULT)
+}
+
+/// Whole sagas fail when messages are lost or a service is unavailable, and their client has to begin another.
+fn further_time_to_succeed(params: &SagaOrchestration, cluster: &Cluster) -> Duration {
+    let options = cluster.options();
+    let length = params.length(options);
+    let all_respond = (0..length).fold(Ppm::ONE, |odds, _| odds::both(odds, options.availability));
+    let messages = 2 * u16::from(length) + 1;
+    let failed_sagas = cluster.network().retries(messages) + odds::attempts(all_respond) - 1;
+    excess(success_time(params, options), time_to_succeed(params))
+        + client_cycle(params, options) * failed_sagas
+        + retry_time(params, cluster)
+}
+
+/// Time for one attempt at a step or a compensation.
+fn attempt_time(params: &SagaOrchestration) -> Duration {
+    params.step_timeout.max(ms(40)) + params.service_time.1
+}
+
+/// Time for each step once, for each compensation twice in case it fails, and for a running timeout.
+fn saga_time(params: &SagaOrchestration, options: &Options) -> Duration {
+    attempt_time(params) * (3 * u64::from(params.length(options)) + 2)
+}
+
+/// Requests are retried when they are lost or dropped, and steps after the pivot also when they are rejected.
+fn retry_time(params: &SagaOrchestration, cluster: &Cluster) -> Duration {
+    let options = cluster.options();
+    let accepted = if params.pivot > 0 { not(params.refusals) } else { percent(100) };
+    let failed = odds::attempts(odds::both(accepted, options.availability)) - 1;
+    let dropped =
+        if options.has_outages() { failed * u64::from(params.length(options)) } else { 0 };
+    attempt_time(params) * ((cluster.network().retries(2) + failed) * 2 + dropped)
+}
+
+/// The longest time from the beginning of a client's saga to that of its next one.
+fn client_cycle(params: &SagaOrchestration, options: &Options) -> Duration {
+    params.request_every + params.client_timeout(options)
+}
+
+/// The running sagas may fail, and so may one for each service that an input has told to reject. The next succeeds.
+fn success_time(params: &SagaOrchestration, options: &Options) -> Duration {
+    let rejected = params.request_every + attempt_time(params) * 2;
+    client_cycle(params, options)
+        + rejected * u64::from(params.length(options))
+        + saga_time(params, options)
+}
+
+fn excess(time: Duration, allowance: Duration) -> Duration {
+    Duration(time.0.saturating_sub(allowance.0))
 }

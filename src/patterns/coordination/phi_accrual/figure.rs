@@ -1,11 +1,19 @@
-//! The figure of the accrual detector: the heartbeats of one node, its φ, and the verdicts of both detectors.
+//! The figure: a timeline of one node's heartbeats, its φ, and the verdicts of both detectors. It stays with a node for
+//! as long as that is suspected or silent. In a label, `|` separates longer and shorter forms.
 
-use super::{Node, PhiAccrual, THE_MONITOR, Watch};
+use super::properties::watch;
+use super::protocol::PHI_ONE;
+use super::{Cluster, PhiAccrual, THE_MONITOR};
 use common::tenure::silence;
 use pattern::figure::chart::{Chart, Curve};
 use pattern::figure::timeline::{Lane, LaneId, Timeline};
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
+
+/// The lanes below that of the node's heartbeats.
+const CURVE_LANE: u32 = 1;
+const PHI_LANE: u32 = 2;
+const TIMEOUT_LANE: u32 = 3;
 
 #[derive(Clone, Default)]
 pub(super) struct Suspicion {
@@ -18,125 +26,138 @@ pub(super) struct Suspicion {
 #[derive(Clone, Default)]
 struct History {
     timeline: Timeline,
-    /// φ in hundredths of its threshold.
+    /// φ in percent of its threshold.
     phi: Curve,
-    /// For φ and for the fixed timeout: whether the node was running when they began to suspect it, if they do.
-    suspicions: [Option<bool>; 2],
+    by_phi: Judgement,
+    by_timeout: Judgement,
     /// Whether φ has taken a silence that it suspected for an ordinary interval.
     has_learned_outage: bool,
 }
 
-fn id(index: usize) -> NodeId {
-    NodeId(index as u16 + 1)
-}
-
-fn watch<'a>(cluster: &'a Cluster<PhiAccrual>, index: usize) -> Option<&'a Watch> {
-    match cluster.node(THE_MONITOR)? {
-        Node::Monitor(monitor) => monitor.list.get(index),
-        Node::Node(_) => None,
-    }
-}
-
-fn span(it: &PhiAccrual) -> Duration {
-    it.interval * 12
+#[derive(Clone, Copy, Default, PartialEq)]
+enum Judgement {
+    #[default]
+    Trusts,
+    /// The node has been running all the time that it was suspected.
+    FalsePositive,
+    Suspects,
 }
 
 impl Illustrator<PhiAccrual> for Suspicion {
-    fn observe(&mut self, it: &PhiAccrual, cluster: &Cluster<PhiAccrual>, step: &Step<PhiAccrual>) {
+    fn observe(&mut self, params: &PhiAccrual, cluster: &Cluster, step: &Step<PhiAccrual>) {
         if step.node != THE_MONITOR {
             return;
         }
-        self.nodes.resize(it.nodes.into(), History::default());
-        for (index, history) in self.nodes.iter_mut().enumerate() {
-            history.observe(it, cluster, index);
-            if step.received().is_some_and(|it| it.0 == id(index)) {
-                history.timeline.mark(
-                    id(index).into(),
-                    cluster.now,
-                    Chip::new("", Hue::Good, Fill::Solid),
-                );
+        self.nodes.resize(params.nodes.into(), History::default());
+        for (node, history) in cluster.ids().skip(1).zip(&mut self.nodes) {
+            history.observe(params, cluster, node);
+            history.draw_verdicts(cluster, node);
+            if step.received().is_some_and(|(from, _)| from == node) {
+                let heartbeat = Chip::new("", Hue::Good, Fill::Solid);
+                history.timeline.mark(node.into(), cluster.now, heartbeat);
             }
         }
+
         let matters = |index: &usize| {
-            self.nodes[*index].suspicions != [None; 2]
-                || silence(cluster, id(*index), THE_MONITOR).is_some()
+            let is_suspected =
+                watch(cluster, node_at(*index)).is_some_and(|watch| watch.suspected.by_either());
+            is_suspected || silence(cluster, node_at(*index), THE_MONITOR).is_some()
         };
-        self.shown =
-            [self.shown].into_iter().chain(0..self.nodes.len()).find(matters).unwrap_or(self.shown);
+        if !matters(&self.shown) {
+            self.shown = (0..self.nodes.len()).find(matters).unwrap_or(self.shown);
+        }
     }
 
-    fn figure(&self, it: &PhiAccrual, cluster: &Cluster<PhiAccrual>) -> Figure {
-        let (node, empty) = (id(self.shown), History::default());
-        let (history, name) = (self.nodes.get(self.shown).unwrap_or(&empty), cluster.name(node));
-        let curve = (Chip::new("", Hue::Leading, Fill::Light), history.phi.clone());
-        let threshold = format!("threshold {}", it.threshold);
+    fn figure(&self, params: &PhiAccrual, cluster: &Cluster) -> Figure {
+        let node = node_at(self.shown);
+        let name = cluster.name(node);
+        let history = self.nodes.get(self.shown).cloned().unwrap_or_default();
+        let curve = (Chip::new("", Hue::Leading, Fill::Light), history.phi);
+        let threshold = format!("threshold {}", params.threshold);
         let chart = Chart::curves(vec![curve]).threshold(100, threshold).up_to(150, "");
         let lanes = vec![
             Lane::new(node, name),
-            Lane::new(LaneId(node, 1), "φ, in % of the threshold|φ").with(chart),
-            Lane::new(LaneId(node, 2), "φ detector|by φ"),
-            Lane::new(LaneId(node, 3), "timeout"),
+            Lane::new(LaneId(node, CURVE_LANE), "φ, in % of the threshold|φ").with(chart),
+            Lane::new(LaneId(node, PHI_LANE), "φ detector|by φ"),
+            Lane::new(LaneId(node, TIMEOUT_LANE), "timeout"),
         ];
         let title = format!("Heartbeats and suspicion of {name}|Suspicion of {name}");
-        Figure::new(&title, history.timeline.show(lanes, span(it)), self.sentence(cluster))
+        Figure::new(&title, history.timeline.show(lanes, span(params)), caption(cluster, node))
     }
 }
 
 impl History {
-    fn observe(&mut self, it: &PhiAccrual, cluster: &Cluster<PhiAccrual>, index: usize) {
-        let (watch, runs) = (watch(cluster, index), cluster.node(id(index)).is_some());
-        self.phi.line_to(
-            cluster.now,
-            watch.map_or(0, |it| it.phi) / 10 / u32::from(it.threshold),
-            span(it),
-        );
-        let suspects = watch.map_or([false; 2], |it| [it.unlikely, it.late]);
-        self.has_learned_outage |=
-            !it.skips_failures && self.suspicions[0].is_some() && !suspects[0];
-        self.has_learned_outage &= watch.is_some();
-        for (detector, suspicion) in self.suspicions.iter_mut().enumerate() {
-            *suspicion = suspects[detector].then(|| suspicion.unwrap_or(runs) && runs);
-            let chip = match suspicion {
-                Some(true) => {
-                    Some(Chip::new("false positive|false alarm|wrong", Hue::Violation, Fill::Solid))
+    fn observe(&mut self, params: &PhiAccrual, cluster: &Cluster, node: NodeId) {
+        let Some(watch) = watch(cluster, node) else {
+            // The monitor has crashed, and forgotten all that it had learned.
+            self.phi.line_to(cluster.now, 0, span(params));
+            (self.by_phi, self.by_timeout, self.has_learned_outage) = Default::default();
+            return;
+        };
+        let percent = watch.phi / (PHI_ONE / 100) / u32::from(params.threshold);
+        self.phi.line_to(cluster.now, percent, span(params));
+
+        let has_returned = self.by_phi != Judgement::Trusts && !watch.suspected.by_phi;
+        self.has_learned_outage |= has_returned && !params.skips_failures;
+        let judge = |before, suspects| match suspects {
+            false => Judgement::Trusts,
+            true if cluster.node(node).is_some() && before != Judgement::Suspects => {
+                Judgement::FalsePositive
+            }
+            true => Judgement::Suspects,
+        };
+        self.by_phi = judge(self.by_phi, watch.suspected.by_phi);
+        self.by_timeout = judge(self.by_timeout, watch.suspected.by_timeout);
+    }
+
+    /// A detector's lane also shows if it overlooks a crash that the other one has found.
+    fn draw_verdicts(&mut self, cluster: &Cluster, node: NodeId) {
+        for (lane, own, other) in
+            [(PHI_LANE, self.by_phi, self.by_timeout), (TIMEOUT_LANE, self.by_timeout, self.by_phi)]
+        {
+            let overlooks = cluster.node(node).is_none() && other != Judgement::Trusts;
+            let (text, hue, fill) = match own {
+                Judgement::FalsePositive => {
+                    ("false positive|false alarm|wrong", Hue::Violation, Fill::Solid)
                 }
-                Some(false) => Some(Chip::new("suspects", Hue::Bad, Fill::Solid)),
-                None if !runs && detector == 0 && suspects[1] && self.has_learned_outage => {
-                    Some(Chip::new(
-                        "not detected: has learned to wait|not detected",
-                        Hue::Violation,
-                        Fill::Dashed,
-                    ))
+                Judgement::Suspects => ("suspects", Hue::Bad, Fill::Solid),
+                Judgement::Trusts if overlooks && lane == PHI_LANE && self.has_learned_outage => {
+                    ("not detected: has learned to wait|not detected", Hue::Violation, Fill::Dashed)
                 }
-                None if !runs && suspects[1 - detector] => {
-                    Some(Chip::new("not detected", Hue::Trying, Fill::Dashed))
-                }
-                None => watch.map(|_| Chip::new("trusts", Hue::Good, Fill::Light)),
+                Judgement::Trusts if overlooks => ("not detected", Hue::Trying, Fill::Dashed),
+                Judgement::Trusts => ("trusts", Hue::Good, Fill::Light),
             };
-            self.timeline.hold(LaneId(id(index), 2 + detector as u32), cluster.now, chip, None);
+            let chip = cluster.node(THE_MONITOR).map(|_| Chip::new(text, hue, fill));
+            self.timeline.hold(LaneId(node, lane), cluster.now, chip, None);
         }
     }
 }
 
-impl Suspicion {
-    fn sentence(&self, cluster: &Cluster<PhiAccrual>) -> String {
-        let Some(watch) = watch(cluster, self.shown).filter(|_| !cluster.is_paused(THE_MONITOR))
-        else {
-            return "The monitor is not running, so nobody would notice a failure".into();
-        };
-        let verdict = match (watch.unlikely, watch.late) {
-            (true, true) => "both detectors suspect it",
-            (true, false) => "only φ suspects it",
-            (false, true) => "only the fixed timeout suspects it",
-            (false, false) => "neither detector suspects it yet",
-        };
-        let name = cluster.name(id(self.shown));
-        match silence(cluster, id(self.shown), THE_MONITOR) {
-            Some(why) => format!("{name} {why}, and {verdict}"),
-            None if watch.unlikely || watch.late => {
-                format!("{name} is running, but its heartbeat is late: {verdict}")
-            }
-            None => "Both detectors trust every node".into(),
+fn caption(cluster: &Cluster, node: NodeId) -> String {
+    let (Some(watch), false) = (watch(cluster, node), cluster.is_paused(THE_MONITOR)) else {
+        return "The monitor is not running, so nobody would notice a failure".into();
+    };
+    let verdict = match (watch.suspected.by_phi, watch.suspected.by_timeout) {
+        (true, true) => "both detectors suspect it",
+        (true, false) => "only φ suspects it",
+        (false, true) => "only the fixed timeout suspects it",
+        (false, false) => "neither detector suspects it yet",
+    };
+    let name = cluster.name(node);
+    match silence(cluster, node, THE_MONITOR) {
+        Some(fault) => format!("{name} {fault}, and {verdict}"),
+        None if watch.suspected.by_either() => {
+            format!("{name} is running, but its heartbeat is late: {verdict}")
         }
+        None => "Both detectors trust every node".into(),
     }
+}
+
+/// The nodes come after the monitor.
+fn node_at(index: usize) -> NodeId {
+    NodeId(index as u16 + 1)
+}
+
+fn span(params: &PhiAccrual) -> Duration {
+    params.interval * 12
 }

@@ -1,10 +1,10 @@
-//! The properties of the two detectors. Both find every crash, and both can suspect a running node.
+//! What the two detectors guarantee. Both find every crash, and both can suspect a running node.
 
-use super::{Distribution, Kind, Node, PhiAccrual, THE_MONITOR, Watch};
+use super::protocol::{Suspected, Watch};
+use super::{Cluster, Distribution, Kind, Node, PhiAccrual, THE_MONITOR};
 use crate::shared::detector::{LatestCrash, jitter};
-use kernel::ids::RecordId;
 use kernel::prose::exact_duration;
-use pattern::clients::Detection;
+use pattern::clients::{Detection, Evidence, Testimony};
 use pattern::prelude::*;
 
 /// What the checks remember of the running monitor.
@@ -25,63 +25,80 @@ struct Seen {
     record: RecordId,
     /// The mean interval that was learned by then.
     mean: Duration,
-    late: bool,
-    unlikely: bool,
+    suspected: Suspected,
 }
 
+/// Picks the opinion of one of the two detectors.
+type Detector = fn(Suspected) -> bool;
+const TIMEOUT: Detector = |suspected| suspected.by_timeout;
+const PHI: Detector = |suspected| suspected.by_phi;
+
 impl Audit {
-    pub(super) fn observe(&mut self, all: &Cluster<PhiAccrual>, id: NodeId) {
-        self.crash.observe(all, id, |crashed| {
-            watched(all).any(|(node, watch)| node == crashed && watch.late && watch.unlikely)
+    pub(super) fn observe(&mut self, _: &PhiAccrual, cluster: &Cluster, id: NodeId) {
+        self.crash.observe(cluster, id, |crashed| {
+            is_suspected(cluster, crashed, TIMEOUT) && is_suspected(cluster, crashed, PHI)
         });
 
         self.before.clone_from(&self.after);
         if id != THE_MONITOR {
             return;
         }
-        let sender = all.message().map(|(from, _)| from);
+        let sender = cluster.message().map(|(from, _)| from);
         self.after.clear();
-        for (index, (node, watch)) in watched(all).enumerate() {
-            let Watch { late, unlikely, .. } = *watch;
+        for (index, (node, watch)) in watched(cluster).enumerate() {
+            let suspected = watch.suspected;
             self.after.push(match self.before.get(index) {
-                Some(before) if sender != Some(node) => Seen { late, unlikely, ..*before },
+                Some(before) if sender != Some(node) => Seen { suspected, ..*before },
+                // The node's heartbeat has just arrived, or the monitor has just started.
                 _ => {
-                    let (heard, mean) = (all.monotonic(id), watch.intervals.mean());
-                    Seen { node, heard, record: all.record, mean, late, unlikely }
+                    let heard = cluster.monotonic(id);
+                    let mean = watch.intervals.mean();
+                    Seen { node, heard, record: cluster.record, mean, suspected }
                 }
             });
         }
     }
 
-    /// Each node before and after the last event.
-    fn steps(&self) -> impl Iterator<Item = (&Seen, &Seen)> {
-        self.before.iter().zip(&self.after)
+    /// The nodes that a detector has begun to suspect in the last event.
+    fn newly_suspected(&self, by: Detector) -> impl Iterator<Item = &Seen> {
+        let changes = self.before.iter().zip(&self.after);
+        changes
+            .filter(move |(before, after)| !by(before.suspected) && by(after.suspected))
+            .map(|(before, _)| before)
+    }
+
+    /// The node whose heartbeat has just ended an outage, before and after that. An outage is a silence of more than
+    /// two intervals in which φ has suspected the node.
+    fn returned(&self, params: &PhiAccrual) -> Option<(&Seen, &Seen)> {
+        self.before.iter().zip(&self.after).find(|(before, after)| {
+            before.suspected.by_phi && after.heard > before.heard + params.interval * 2
+        })
     }
 }
 
 properties! {
-    pub const PROPERTIES: [Property<PhiAccrual>];
+    pub(super) const PROPERTIES: [Property<PhiAccrual>];
 
     /// φ suspects a node only if its heartbeat is late by the minimum deviation
     "patient" from "Akka, min-std-deviation": always(patient)
-        .only_if("only with distribution=normal", |it| it.distribution == Distribution::Normal)
-        .subject("no heartbeat has been late", |_, audit, all, _| {
-            audit.before.iter().any(|seen| lateness(all, seen) > Duration::ZERO)
+        .only_if("only with distribution=normal", |params| params.distribution == Distribution::Normal)
+        .subject("no heartbeat has been late", |_, audit, cluster, _| {
+            audit.before.iter().any(|seen| lateness(cluster, seen) > Duration::ZERO)
         });
 
     /// An outage that φ has detected does not raise the mean interval
     "as-fast-as-before" from "Akka, PhiAccrualFailureDetector: no interval while unavailable":
-        always(as_fast_as_before)
-        .subject("no suspected node has come back", |it, audit, _, _| returned(it, audit).is_some());
+        always(forgets_outage)
+        .subject("no suspected node has come back", |params, audit, _, _| audit.returned(params).is_some());
 
     /// Completeness and eventual accuracy: both detectors learn which nodes are down
     "accurate" from "Hayashibara et al. 2004, 2.2: completeness and eventual accuracy":
         eventually(misjudged, awaited, within, learned_silence)
         .subject("no heartbeat has arrived", has_heard)
-        .assumes(|it, network| {
-            longer("timeout", it.timeout, "interval plus the network's jitter", it.interval + jitter(network))
+        .assumes(|params, network| {
+            longer("timeout", params.timeout, "interval plus the network's jitter", params.interval + jitter(network))
         })
-        .despite(|_, _, all| all.has_only_crashes() && all.node(THE_MONITOR).is_some());
+        .despite(|_, _, cluster| cluster.has_only_crashes() && cluster.node(THE_MONITOR).is_some());
 
     /// Strong accuracy: the fixed timeout suspects no running node
     "right-timeout" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(right_timeout)
@@ -96,36 +113,18 @@ properties! {
         until unlikely_are_down;
 }
 
-/// What the monitor knows of each node; nothing while it is down.
-fn watched<'a>(all: &'a Cluster<PhiAccrual>) -> impl Iterator<Item = (NodeId, &'a Watch)> {
-    let list = match all.node(THE_MONITOR) {
-        Some(Node::Monitor(monitor)) => &monitor.list[..],
-        Some(Node::Node(_)) | None => &[],
-    };
-    all.ids().skip(1).zip(list)
-}
-
-/// A node counts as suspected if either detector suspects it.
-pub(super) fn detection(audit: &Audit, all: &Cluster<PhiAccrual>) -> Option<Detection> {
-    all.node(THE_MONITOR)?;
-    let running = || watched(all).filter(|(id, _)| all.node(*id).is_some());
-    let misjudged = running().filter(|(_, watch)| watch.late || watch.unlikely).count();
-    Some(Detection {
-        noun: "node",
-        verdict: "suspected",
-        running: running().count(),
-        misjudged,
-        detected: audit.crash.detected(),
-    })
-}
-
-fn has_heard(_: &PhiAccrual, _: &Audit, all: &Cluster<PhiAccrual>, _: NodeId) -> bool {
-    all.received(Kind::Heartbeat)
+fn patient(params: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    let is_early = |seen: &&Seen| lateness(cluster, seen) < params.min_deviation;
+    let Some(seen) = audit.newly_suspected(PHI).find(is_early) else { return Ok(()) };
+    let late = whole_millis(lateness(cluster, seen));
+    let reason =
+        format!("{} was suspected when its heartbeat was {late} late", cluster.name(seen.node));
+    cluster.violation_since(reason, Some(seen.record))
 }
 
 /// How long the next heartbeat is overdue, by the monitor's clock.
-fn lateness(all: &Cluster<PhiAccrual>, seen: &Seen) -> Duration {
-    all.monotonic(THE_MONITOR).since(seen.heard + seen.mean)
+fn lateness(cluster: &Cluster, seen: &Seen) -> Duration {
+    cluster.monotonic(THE_MONITOR).since(seen.heard + seen.mean)
 }
 
 /// A time for a sentence, in which microseconds would only distract.
@@ -133,121 +132,105 @@ fn whole_millis(time: Duration) -> String {
     exact_duration(Duration::millis(time.0 / 1_000))
 }
 
-fn patient(it: &PhiAccrual, audit: &mut Audit, all: &Cluster<PhiAccrual>, _: NodeId) -> Verdict {
-    let mut suspected = audit.steps().filter(|(before, after)| !before.unlikely && after.unlikely);
-    let Some((seen, _)) = suspected.find(|(seen, _)| lateness(all, seen) < it.min_deviation) else {
+fn forgets_outage(params: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    let Some((before, after)) = audit.returned(params) else { return Ok(()) };
+    if after.mean <= before.mean {
         return Ok(());
-    };
-    let (name, late) = (all.name(seen.node), whole_millis(lateness(all, seen)));
-    all.violation_since(
-        format!("{name} was suspected when its heartbeat was {late} late"),
-        Some(seen.record),
-    )
-}
-
-/// The node whose heartbeat has just ended an outage: a silence of more than two intervals, in which φ has
-/// suspected it.
-fn returned<'a>(it: &PhiAccrual, audit: &'a Audit) -> Option<(&'a Seen, &'a Seen)> {
-    audit
-        .steps()
-        .find(|(before, after)| before.unlikely && after.heard > before.heard + it.interval * 2)
-}
-
-fn as_fast_as_before(
-    it: &PhiAccrual,
-    audit: &mut Audit,
-    all: &Cluster<PhiAccrual>,
-    _: NodeId,
-) -> Verdict {
-    let Some((before, after)) =
-        returned(it, audit).filter(|(before, after)| after.mean > before.mean)
-    else {
-        return Ok(());
-    };
-    let (name, from, to) =
-        (all.name(before.node), whole_millis(before.mean), whole_millis(after.mean));
-    let reason = format!("the outage of {name} has raised its mean interval from {from} to {to}");
-    all.violation_since(reason, Some(before.record))
-}
-
-fn right_timeout(
-    _: &PhiAccrual,
-    audit: &mut Audit,
-    all: &Cluster<PhiAccrual>,
-    _: NodeId,
-) -> Verdict {
-    suspects_rightly(audit, all, "the fixed timeout", |seen| seen.late)
-}
-
-fn right_phi(_: &PhiAccrual, audit: &mut Audit, all: &Cluster<PhiAccrual>, _: NodeId) -> Verdict {
-    suspects_rightly(audit, all, "φ", |seen| seen.unlikely)
-}
-
-/// Whether the nodes that a detector has begun to suspect are down.
-fn suspects_rightly(
-    audit: &Audit,
-    all: &Cluster<PhiAccrual>,
-    detector: &str,
-    suspects: fn(&Seen) -> bool,
-) -> Verdict {
-    let mut suspected =
-        audit.steps().filter(|(before, after)| !suspects(before) && suspects(after));
-    let Some((seen, _)) = suspected.find(|(seen, _)| all.node(seen.node).is_some()) else {
-        return Ok(());
-    };
-    let reason = format!("{} is running, but is suspected by {detector}", all.name(seen.node));
-    all.violation_since(reason, Some(seen.record))
-}
-
-fn late_are_down(_: &PhiAccrual, _: &mut Audit, all: &Cluster<PhiAccrual>, id: NodeId) -> Verdict {
-    down_if_suspected(all, id, |watch| watch.late)
-}
-
-fn unlikely_are_down(
-    _: &PhiAccrual,
-    _: &mut Audit,
-    all: &Cluster<PhiAccrual>,
-    id: NodeId,
-) -> Verdict {
-    down_if_suspected(all, id, |watch| watch.unlikely)
-}
-
-fn down_if_suspected(
-    all: &Cluster<PhiAccrual>,
-    id: NodeId,
-    suspects: fn(&Watch) -> bool,
-) -> Verdict {
-    let wrong =
-        watched(all).find(|(node, watch)| *node == id && suspects(watch) && all.node(id).is_some());
-    all.violation_if(wrong, |_| format!("{} is running, but is suspected", all.name(id)))
-}
-
-/// A node of which a detector has the wrong opinion.
-fn misjudged(_: &PhiAccrual, _: &Audit, all: &Cluster<PhiAccrual>) -> Option<NodeId> {
-    if all.node(THE_MONITOR).is_none() {
-        return all.ids().skip(1).find(|id| all.node(*id).is_none());
     }
-    let wrong = watched(all)
-        .find(|(id, watch)| [watch.late, watch.unlikely].contains(&all.node(*id).is_some()));
-    wrong.map(|(id, _)| id)
+    let name = cluster.name(before.node);
+    let (from, to) = (whole_millis(before.mean), whole_millis(after.mean));
+    let reason = format!("the outage of {name} has raised its mean interval from {from} to {to}");
+    cluster.violation_since(reason, Some(before.record))
 }
 
-fn awaited(_: &PhiAccrual, all: &Cluster<PhiAccrual>, node: NodeId) -> String {
-    match all.node(node) {
-        Some(_) => format!("{} is running, but a detector still suspects it", all.name(node)),
-        None => format!("{} is down, and a detector does not suspect it yet", all.name(node)),
+fn right_timeout(_: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    suspects_rightly(audit, cluster, TIMEOUT, "the fixed timeout")
+}
+
+fn right_phi(_: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    suspects_rightly(audit, cluster, PHI, "φ")
+}
+
+/// Checks that the nodes that a detector has begun to suspect are down.
+fn suspects_rightly(audit: &Audit, cluster: &Cluster, by: Detector, label: &str) -> Verdict {
+    let running = audit.newly_suspected(by).find(|seen| cluster.node(seen.node).is_some());
+    let Some(seen) = running else { return Ok(()) };
+    let reason = format!("{} is running, but is suspected by {label}", cluster.name(seen.node));
+    cluster.violation_since(reason, Some(seen.record))
+}
+
+fn late_are_down(_: &PhiAccrual, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    down_if_suspected(cluster, id, TIMEOUT)
+}
+
+fn unlikely_are_down(_: &PhiAccrual, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    down_if_suspected(cluster, id, PHI)
+}
+
+fn down_if_suspected(cluster: &Cluster, id: NodeId, by: Detector) -> Verdict {
+    if cluster.node(id).is_none() || !is_suspected(cluster, id, by) {
+        return Ok(());
+    }
+    cluster.violation(format!("{} is running, but is suspected", cluster.name(id)))
+}
+
+fn has_heard(_: &PhiAccrual, _: &Audit, cluster: &Cluster, _: NodeId) -> bool {
+    cluster.received(Kind::Heartbeat)
+}
+
+/// A node of which a detector has the wrong opinion. A monitor that is down suspects nobody.
+fn misjudged(_: &PhiAccrual, _: &Audit, cluster: &Cluster) -> Option<NodeId> {
+    cluster.ids().skip(1).find(|&id| {
+        let is_down = cluster.node(id).is_none();
+        is_suspected(cluster, id, TIMEOUT) != is_down || is_suspected(cluster, id, PHI) != is_down
+    })
+}
+
+fn awaited(_: &PhiAccrual, cluster: &Cluster, node: NodeId) -> String {
+    match cluster.node(node) {
+        Some(_) => format!("{} is running, but a detector still suspects it", cluster.name(node)),
+        None => format!("{} is down, and a detector does not suspect it yet", cluster.name(node)),
     }
 }
 
 /// A running node is trusted with its next heartbeat, and stays so when a whole window has been learned
 /// again. One that is down is suspected after the timeout, and after [`learned_silence`].
-fn within(it: &PhiAccrual) -> Duration {
-    it.timeout + it.interval * it.window.into() + secs(1)
+fn within(params: &PhiAccrual) -> Duration {
+    params.timeout + params.interval * params.window.into() + secs(1)
 }
 
-/// With either distribution, φ grows by one within three means and deviations.
-fn learned_silence(it: &PhiAccrual, all: &Cluster<PhiAccrual>) -> Duration {
+/// How long φ may take to reach its threshold. With either distribution, it grows by one within three means and
+/// deviations.
+fn learned_silence(params: &PhiAccrual, cluster: &Cluster) -> Duration {
     let learned =
-        watched(all).map(|(_, watch)| watch.intervals.mean() + watch.intervals.deviation());
-    (learned.fold(it.interval, Duration::max) + it.min_deviation) * (3 * u64::from(it.threshold))
+        watched(cluster).map(|(_, watch)| watch.intervals.mean() + watch.intervals.deviation());
+    let longest = learned.fold(params.interval, Duration::max) + params.min_deviation;
+    longest * (3 * u64::from(params.threshold))
+}
+
+/// For the headline of a run: how many running nodes either detector suspects, and when the last crash was detected.
+pub(super) fn testify(_: &PhiAccrual, evidence: &Evidence<PhiAccrual>, testimony: &mut Testimony) {
+    let Evidence { cluster, audit, .. } = evidence;
+    let running = || watched(cluster).filter(|(id, _)| cluster.node(*id).is_some());
+    testimony.detection = cluster.node(THE_MONITOR).map(|_| Detection {
+        noun: "node",
+        verdict: "suspected",
+        running: running().count(),
+        misjudged: running().filter(|(_, watch)| watch.suspected.by_either()).count(),
+        detected: audit.crash.detected(),
+    });
+}
+
+/// What the monitor knows of a node, unless the monitor is down.
+pub(super) fn watch<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Watch> {
+    let Node::Monitor(monitor) = cluster.node(THE_MONITOR)? else { return None };
+    monitor.list.get(id.index().checked_sub(1)?)
+}
+
+fn watched<'a>(cluster: &'a Cluster) -> impl Iterator<Item = (NodeId, &'a Watch)> {
+    cluster.ids().filter_map(|id| Some((id, watch(cluster, id)?)))
+}
+
+fn is_suspected(cluster: &Cluster, id: NodeId, by: Detector) -> bool {
+    watch(cluster, id).is_some_and(|watch| by(watch.suspected))
 }

@@ -13,7 +13,7 @@ impl Planted for Isolation {
                        at 2s input c1 put x=2, put y=2, commit\nat 3s input c0 put y=1, commit\nuntil 5s",
             mutation: Mutation::<Self>::After(|_, node, _, (), _| {
                 if let Node::Database(db) = node {
-                    db.active.iter_mut().for_each(|it| it.locks.clear());
+                    db.active.iter_mut().for_each(|transaction| transaction.locks.clear());
                 }
             }),
         },
@@ -22,7 +22,7 @@ impl Planted for Isolation {
             what: "Each statement gets a new snapshot.",
             scenario: "pattern isolation level=snapshot every=0ms\nat 1s input c0 get x\n\
                        at 2s input c1 put x=2, put y=2, commit\nat 3s input c0 get y, commit\nuntil 5s",
-            mutation: Mutation::<Self>::Params(|it| it.level = Level::ReadCommitted),
+            mutation: Mutation::<Self>::Params(|params| params.level = Level::ReadCommitted),
         },
         Bug {
             property: "serializable",
@@ -31,7 +31,7 @@ impl Planted for Isolation {
                        at 2s input c1 get y, put x=2, commit\nat 3s input c0 put y=1, commit\nuntil 5s",
             mutation: Mutation::<Self>::After(|_, node, _, (), _| {
                 if let Node::Database(db) = node {
-                    db.committed.iter_mut().for_each(|it| it.reads.clear());
+                    db.committed.iter_mut().for_each(|transaction| transaction.reads.clear());
                 }
             }),
         },
@@ -42,7 +42,7 @@ impl Planted for Isolation {
                        at 2s input c1 get y, put x=2, commit\nat 3s input c0 put y=1, commit\nuntil 5s",
             mutation: Mutation::<Self>::After(|_, node, _, (), _| {
                 if let Node::Database(db) = node {
-                    db.active.iter_mut().for_each(|it| it.reads.clear());
+                    db.active.iter_mut().for_each(|transaction| transaction.reads.clear());
                 }
             }),
         },
@@ -51,9 +51,9 @@ impl Planted for Isolation {
             what: "The transaction of a crashed client keeps its locks.",
             scenario: "pattern isolation idle_timeout=1s every=0ms\nat 1s input c0 put x=1\n\
                        at 1.2s crash c0\nat 1.5s input c1 put x=2, commit\nat 1.6s restart c0\nuntil 10s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 if !matches!(timer, Timer::Idle(_)) {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },

@@ -1,37 +1,22 @@
-//! Isolation levels: clients interleave transactions on one multi-version (MVCC) store.
-//!
-//! Read committed, snapshot isolation and serializable snapshot isolation (SSI) follow PostgreSQL. The fourth
-//! level is strict two-phase locking with predicate locks. `doc.md` has the sources and the differences.
-//!
-//! | module | what it is |
-//! |---|---|
-//! | `statement` | the language of inputs, and the workload |
-//! | `client` | sends statements, one at a time |
-//! | `database` | sessions: begins, resumes and ends transactions |
-//! | `execution` | what a statement reads, locks and writes at each level |
-//! | `table` | the versions of rows |
-//! | `ssi` | finds the transactions that SSI aborts |
-//! | `testimony` | what clients have read and written |
+//! Isolation levels, as the page and the command line know them. The algorithms are in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-mod client;
-mod database;
-mod execution;
 mod figure;
 mod properties;
-mod ssi;
-mod statement;
-mod table;
+mod protocol;
 mod testimony;
+mod view;
 
-use client::Client;
-use database::{Database, Reason, Server};
-use pattern::clients::{Evidence, Testimony};
+pub use protocol::{Disk, Kind, Message, Node, Request, Timer};
+
+use check::versioned::Key;
 use pattern::prelude::*;
-use properties::{Audit, PROPERTIES};
-use statement::{Input, Statement, Values};
-use table::Table;
+use properties::Audit;
+use protocol::client::Session;
+use protocol::statement::{Condition, Rows, Statement, Values, Verb};
+
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Isolation>;
 
 choices! {
     /// An isolation level.
@@ -76,65 +61,7 @@ params! {
     }
 }
 
-/// Identifies a statement among those of its client.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Request {
-    /// The client's number for the transaction.
-    transaction: u32,
-    /// The number of earlier statements in it.
-    index: u32,
-}
-
-messages! {
-    /// A message between a client and the database.
-    #[derive(Clone, Debug, Hash)]
-    pub enum Message as Kind {
-        /// A client sends its next statement, and resends it until it has a response.
-        Execute(Request, Statement) = "Execute", Square, Leading;
-        /// The database returns the rows that a statement has read or changed.
-        Rows(Request, Values) = "Rows", HollowSquare, Quiet;
-        /// The database reports that a statement waits for a lock.
-        Blocked(Request) = "Blocked", Ring, Trying;
-        /// The database has made all writes of the transaction durable and visible.
-        Committed(Request) = "Committed", Diamond, Good;
-        /// The database has rolled the transaction back, and says why.
-        Aborted(Request, Reason) = "Aborted", BarredRing, Bad;
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// The transaction of this client has been idle for too long.
-        Idle(NodeId) = "idle timeout";
-        /// A statement has had no response.
-        Request = "request timeout";
-        /// The next statement in the queue is due.
-        Think = "think time";
-        /// A random transaction is due.
-        Workload = "next transaction";
-    }
-}
-
 states! { enum Serving { Up: Quiet at (50, 50); } moves {} }
-
-states! {
-    /// The state of a client's session.
-    enum Session {
-        Idle: Quiet at (12, 50);
-        /// It is in a transaction.
-        Active: Leading at (50, 14);
-        /// Its statement waits for a lock.
-        Blocked: Trying at (88, 50);
-        /// Its transaction was aborted, and it skips the remaining statements.
-        Failed: Bad at (50, 86);
-    }
-    moves {
-        Idle -> Active: "statement";
-        Active -> Idle: "ended"; Active -> Blocked: "locked"; Active -> Failed: "aborted";
-        Blocked -> Active: "granted"; Blocked -> Failed: "aborted";
-        Failed -> Idle: "ended";
-    }
-}
 
 metrics! {
     enum Metric {
@@ -159,6 +86,38 @@ roles! {
 
 /// There is one database, and it comes first.
 const THE_DATABASE: NodeId = NodeId(0);
+
+#[derive(Clone, Debug)]
+pub enum Input {
+    /// The first rows of the table.
+    Load(Values),
+    /// Statements for a client to send.
+    Run(Vec<Statement>),
+}
+
+const INPUTS: &[InputSpec] = &[
+    of_client(
+        "get x",
+        "Reads rows: by name (get x y), by value (get where value>5), or all (get all).",
+    ),
+    of_client("get x for update", "Reads rows and locks them until the transaction ends."),
+    of_client("put x=1", "Updates a row, or inserts it."),
+    of_client("add 1 to x", "Adds a number to the value of rows, in one statement."),
+    of_client("delete x", "Deletes the rows, which are selected as for get."),
+    of_client("begin", "Optional: as in PostgreSQL, the first statement takes the snapshot."),
+    of_client("commit", "Commits the transaction, which began with its first statement."),
+    of_client("rollback", "Discards the writes of the transaction."),
+    of_client("get x, put y=1, commit", "Queues several statements, which are sent one at a time."),
+    InputSpec {
+        example: "load x=10 y=20",
+        help: "Fills the table, before the first transaction.",
+        roles: &[DATABASE],
+    },
+];
+
+const fn of_client(example: &'static str, help: &'static str) -> InputSpec {
+    InputSpec { example, help, roles: &[CLIENT] }
+}
 
 const INFO: Info = Info {
     id: "isolation",
@@ -193,86 +152,39 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-/// What a running node keeps in memory.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The database, with its transactions and their locks.
-    Database(Database),
-    /// A client.
-    Client(Client),
-}
-
-/// What survives a crash.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The number of transactions that the node has begun.
-    begun: u32,
-    /// Database: the rows.
-    table: Table,
-    /// Database: by client, the number of its latest transaction, and why that is aborted unless it commits.
-    outcomes: Vec<(u32, Option<Reason>)>,
-}
-
 common::entry!(Isolation);
 
 impl Pattern for Isolation {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Isolation>] = Isolation::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Isolation>] = Isolation::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Isolation>] = PROPERTIES;
-    const SCOPES: &'static [Scope<Isolation>] = Isolation::SCOPES;
-    const UNUSED: &'static [Unused] = &[Unused::with_zero("every").params(&["rows"])];
-    const INPUTS: &'static [InputSpec] = statement::INPUTS;
-    const FIGURE: Option<Illustration<Isolation>> = Illustration::by::<figure::Dependencies>();
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::PROPERTIES,
+        input: Input = INPUTS,
+        figure: figure::Dependencies,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
 
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = Audit;
+    const UNUSED: &'static [Unused] = &[Unused::with_zero("every").params(&["rows"])];
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.clients]
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Isolation>) -> Node {
-        if cx.role() == CLIENT {
-            return Node::Client(Client::boot(self, cx));
-        }
-        disk.table.recover();
-        disk.outcomes.resize(usize::from(self.clients) + 1, (0, None));
-        Node::Database(Database::default())
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Isolation>,
-    ) {
-        match node {
-            Node::Database(db) => Server::new(self, db, disk, cx).on_message(from, message),
-            Node::Client(client) => client.on_message(self, message, cx),
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Isolation>) {
-        match (node, timer) {
-            (Node::Database(db), Timer::Idle(client)) => {
-                Server::new(self, db, disk, cx).on_idle(client);
-            }
-            (Node::Client(client), Timer::Request) => client.send(self, cx),
-            (Node::Client(client), Timer::Think) => client.proceed(self, disk, cx),
-            (Node::Client(client), Timer::Workload) => client.on_workload(self, disk, cx),
-            _ => cx.bug("a timer of another role expired"),
-        }
-    }
-
     fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
+        if let Some(rows) = text.strip_prefix("load ") {
+            let rows = rows.split_whitespace().map(parse_assignment).collect::<Option<_>>();
+            return rows.map(Values).map(Input::Load).ok_or_else(|| syntax_error(text));
+        }
+
+        // `begin` takes neither a snapshot nor a lock, so the database need not hear of it.
+        let sent = text.split(',').filter(|part| part.trim() != "begin");
+        let statements = sent.map(|part| parse_statement(part).ok_or_else(|| syntax_error(part)));
+        statements.collect::<Result<_, _>>().map(Input::Run)
     }
 
     fn accepts(&self, node: NodeId, input: &Input) -> Result<(), String> {
@@ -282,57 +194,79 @@ impl Pattern for Isolation {
             _ => Ok(()),
         }
     }
+}
 
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Isolation>) {
-        match (node, input) {
-            (Node::Database(db), Input::Load(rows)) => Server::new(self, db, disk, cx).load(rows),
-            (Node::Client(_), Input::Run(all)) if all.is_empty() => {
-                cx.note("sends nothing for “begin”: a transaction starts with its first statement")
-            }
-            (Node::Client(client), Input::Run(all)) => client.enqueue(self, all, disk, cx),
-            _ => cx.bug("an input is for another role"),
+/// The words with which a client's statements begin. No row has such a name, so a missing comma is noticed.
+const KEYWORDS: [&str; 6] = ["get", "put", "add", "delete", "commit", "rollback"];
+
+fn parse_statement(text: &str) -> Option<Statement> {
+    let (rows, verb) = match &collect(text.split_whitespace())[..] {
+        ["commit"] => return Some(Statement::Commit),
+        ["rollback"] => return Some(Statement::Rollback),
+        ["put", row] => {
+            let (key, value) = parse_assignment(row)?;
+            (Rows::Named(vec![key]), Verb::Put(value))
+        }
+        ["get", rows @ .., "for", "update"] => (parse_rows(rows)?, Verb::GetForUpdate),
+        ["get", rows @ ..] => (parse_rows(rows)?, Verb::Get),
+        ["add", amount, "to", rows @ ..] => (parse_rows(rows)?, Verb::Add(amount.parse().ok()?)),
+        ["delete", rows @ ..] => (parse_rows(rows)?, Verb::Delete),
+        _ => return None,
+    };
+    Some(Statement::On(rows, verb))
+}
+
+fn parse_rows(words: &[&str]) -> Option<Rows> {
+    match words {
+        [] => None,
+        ["all"] => Some(Rows::Where(Condition::All)),
+        ["where", condition @ ..] => {
+            let condition = condition.concat();
+            let (sign, number) = condition.strip_prefix("value")?.split_at_checked(1)?;
+            let compare = match sign {
+                "<" => Condition::Below,
+                "=" => Condition::Equal,
+                ">" => Condition::Above,
+                _ => return None,
+            };
+            Some(Rows::Where(compare(number.parse().ok()?)))
+        }
+        names => {
+            let mut keys: Vec<Key> =
+                names.iter().map(|name| parse_key(name)).collect::<Option<_>>()?;
+            kernel::order::by_key(&mut keys, |key| *key);
+            keys.dedup();
+            Some(Rows::Named(keys))
         }
     }
+}
 
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Database(_) => Serving::Up as u8,
-            Node::Client(client) => client.session as u8,
-        }
-    }
+fn parse_assignment(text: &str) -> Option<(Key, i32)> {
+    let (name, value) = text.split_once('=')?;
+    Some((parse_key(name)?, value.parse().ok()?))
+}
 
-    fn observe(&self, audit: &mut Audit, cluster: &Cluster<Isolation>, id: NodeId) {
-        audit.observe(cluster, id);
-    }
+/// A row's key is the bytes of its name, padded with zeros, so that keys sort alphabetically.
+fn parse_key(name: &str) -> Option<Key> {
+    let mut letters = [0; 8];
+    letters.get_mut(..name.len())?.copy_from_slice(name.as_bytes());
+    let is_reserved = KEYWORDS.contains(&name) || ["", "all", "where", "for"].contains(&name);
+    let is_lowercase = name.bytes().all(|letter| letter.is_ascii_lowercase());
+    (is_lowercase && !is_reserved).then_some(Key::from_be_bytes(letters))
+}
 
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = self.view_disk(disk);
-        match node {
-            Node::Database(db) => db.view(self, &disk.table, &mut view),
-            Node::Client(client) => client.view(&mut view),
-        }
-        view
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        view.field("transactions", disk.begun);
-        if !disk.outcomes.is_empty() {
-            view.field("committed rows", disk.table.committed());
-        }
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        match message {
-            Message::Execute(_, statement) => MessageView::labelled(statement),
-            Message::Rows(_, rows) => MessageView::labelled(rows),
-            Message::Aborted(_, reason) => MessageView::labelled(reason.text()),
-            Message::Blocked(_) | Message::Committed(_) => MessageView::default(),
-        }
+fn syntax_error(text: &str) -> String {
+    let mut words = text.split([' ', '=']).filter(|word| !word.is_empty()).skip(1);
+    let text = text.trim();
+    match words.find(|word| KEYWORDS.contains(word)) {
+        Some(word) => format!(
+            "“{text}” is not a statement, because “{word}” cannot name a row: separate statements with \
+             commas, as in “get x, commit”"
+        ),
+        None => format!(
+            "“{text}” is not a statement: write get ROWS, get ROWS for update, put x=1, add 1 to ROWS, delete \
+             ROWS, begin, commit, rollback or load x=1, where ROWS is all, where value>5, or names of up to 8 \
+             lower-case letters"
+        ),
     }
 }

@@ -1,25 +1,30 @@
-//! The properties of each isolation level, which the transaction checker judges from the versions that were read
-//! and written, and the progress of statements.
+//! What each isolation level guarantees, and that statements finish.
+//!
+//! The audit feeds the database's journal into a checker, which builds the dependency graph (Adya 1999) from the
+//! versions that were read and written. It reports anomalies as transactions end, and each level forbids some of them.
 
-use super::database::{Database, Entry, Reason};
-use super::statement::{Condition, name};
-use super::{Isolation, Level, Node, Request, THE_DATABASE};
+use super::protocol::database::{Database, Entry};
+use super::protocol::{Reason, TxId};
+use super::view::name;
+use super::{Condition, Isolation, Level, Node, Request, THE_DATABASE};
 use check::versioned::{Anomaly, Conflict, Dependency, History, Phenomenon};
 use pattern::prelude::*;
+
+pub(super) type Cluster<'a> = pattern::declare::Cluster<'a, Isolation>;
 
 /// What the checks remember of the run.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     pub(super) history: History<Condition>,
     /// The transactions that have not ended.
-    active: Vec<u32>,
+    active: Vec<TxId>,
     /// The anomalies that the last event has completed.
     anomalies: Vec<Anomaly>,
     /// Whether a transaction has ended while another was active.
     has_overlap: bool,
 }
 
-pub(super) fn database<'a>(cluster: &'a Cluster<Isolation>) -> Option<&'a Database> {
+pub(super) fn database<'a>(cluster: &'a Cluster) -> Option<&'a Database> {
     match cluster.node(THE_DATABASE)? {
         Node::Database(db) => Some(db),
         Node::Client(_) => None,
@@ -27,23 +32,23 @@ pub(super) fn database<'a>(cluster: &'a Cluster<Isolation>) -> Option<&'a Databa
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, cluster: &Cluster<Isolation>, id: NodeId) {
+    pub(super) fn observe(&mut self, _: &Isolation, cluster: &Cluster, id: NodeId) {
         self.anomalies.clear();
         if id == THE_DATABASE {
-            for entry in self.news(cluster) {
+            for entry in self.journal(cluster) {
                 let found = self.apply(entry);
                 self.anomalies.extend(found);
             }
         }
     }
 
-    /// What the database did in its last event. If it is down, its transactions have ended.
-    pub(super) fn news(&mut self, cluster: &Cluster<Isolation>) -> Vec<Entry> {
+    /// What the database did in its last event. If it is down, the crash has aborted its transactions.
+    pub(super) fn journal(&mut self, cluster: &Cluster) -> Vec<Entry> {
         // After the loss of the disk, the numbers of transactions begin again.
         if cluster.disk(THE_DATABASE).begun == 0 {
             (self.history, self.active) = Default::default();
         }
-        let lost = || collect(self.active.iter().map(|it| Entry::Ended(*it, Some(Reason::Crash))));
+        let lost = || collect(self.active.iter().map(|id| Entry::Ended(*id, Some(Reason::Crash))));
         database(cluster).map_or_else(lost, |db| db.journal.0.clone())
     }
 
@@ -54,7 +59,7 @@ impl Audit {
             Entry::Read(id, read) => self.history.read(id, read),
             Entry::Wrote(version, before) => self.history.write(version, before),
             Entry::Ended(id, reason) => {
-                self.active.retain(|it| *it != id);
+                self.active.retain(|other| *other != id);
                 self.has_overlap |= !self.active.is_empty();
                 return self.history.finish(id, reason.is_none());
             }
@@ -76,7 +81,7 @@ properties! {
     /// Snapshot isolation: no lost update, read skew or phantom
     "snapshot-isolation" from "Berenson et al. 1995, section 4.2":
         always(|_, audit, cluster, _| none_up_to(Phenomenon::LongFork, audit, cluster))
-        .only_if("not at level=read-committed", |it| it.level != Level::ReadCommitted)
+        .only_if("not at level=read-committed", |params| params.level != Level::ReadCommitted)
         .subject("no transactions have overlapped", has_overlap);
 
     /// Serializability: the committed transactions have no cycle of dependencies
@@ -86,7 +91,7 @@ properties! {
 
     /// Some serial order explains the committed transactions
     "serial-order" from "Adya 1999, level PL-3": always(no_anomaly)
-        .only_if("only at level=read-committed and snapshot", |it| !is_serializable(it))
+        .only_if("only at level=read-committed and snapshot", |params| !is_serializable(params))
         .subject("no transactions have overlapped", has_overlap),
         limitation "this level does not check whether what a transaction has read is still true when it commits";
 
@@ -95,29 +100,25 @@ properties! {
         each(unfinished, awaited, within);
 }
 
-fn is_serializable(it: &Isolation) -> bool {
-    matches!(it.level, Level::Serializable | Level::Locking)
+fn is_serializable(params: &Isolation) -> bool {
+    matches!(params.level, Level::Serializable | Level::Locking)
 }
 
-fn has_overlap(_: &Isolation, audit: &Audit, _: &Cluster<Isolation>, _: NodeId) -> bool {
+fn has_overlap(_: &Isolation, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
     audit.has_overlap
 }
 
-fn no_anomaly(
-    _: &Isolation,
-    audit: &mut Audit,
-    cluster: &Cluster<Isolation>,
-    _: NodeId,
-) -> Verdict {
+fn no_anomaly(_: &Isolation, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     none_up_to(Phenomenon::PredicateSkew, audit, cluster)
 }
 
-/// Fails on this phenomenon and on all worse ones.
-fn none_up_to(mildest: Phenomenon, audit: &Audit, cluster: &Cluster<Isolation>) -> Verdict {
-    cluster.violation_if(audit.anomalies.iter().find(|it| it.phenomenon <= mildest), |it| {
+/// Phenomena are ordered from the worst to the mildest. This fails on the given one and on all worse ones.
+fn none_up_to(mildest: Phenomenon, audit: &Audit, cluster: &Cluster) -> Verdict {
+    let forbidden = audit.anomalies.iter().find(|anomaly| anomaly.phenomenon <= mildest);
+    cluster.violation_if(forbidden, |anomaly| {
         cluster.blame(THE_DATABASE);
-        let (title, code) = it.phenomenon.names();
-        format!("{title} ({code}): {}", explain(it))
+        let (title, code) = anomaly.phenomenon.names();
+        format!("{title} ({code}): {}", explain(anomaly))
     })
 }
 
@@ -140,17 +141,17 @@ pub(super) fn explain(anomaly: &Anomaly) -> String {
     join(anomaly.edges.iter().map(edge), if anomaly.edges.len() > 2 { "; " } else { ", and " })
 }
 
-/// A statement without a response, and the latest statements of the transactions that it waits for. When one of
-/// those changes, the wait begins anew.
-type Unfinished = (NodeId, Request, Vec<(u32, u32)>);
+/// A client, its statement without a response, and the transactions that it waits for, each with the index of its
+/// latest statement. When one of those makes progress, this is another value and gets a new deadline.
+type Unfinished = (NodeId, Request, Vec<(TxId, u32)>);
 
-fn unfinished(it: &Isolation, _: &Audit, cluster: &Cluster<Isolation>) -> Vec<Unfinished> {
+fn unfinished(params: &Isolation, _: &Audit, cluster: &Cluster) -> Vec<Unfinished> {
     let blockers = |client| {
         let db = database(cluster)?;
         let id = db.active[db.index_of(client)?].id;
-        let waits = db.waits_from(it, &cluster.disk(THE_DATABASE).table, id);
-        let latest = |id| db.active.iter().find(|it| it.id == id).map(|it| (id, it.request.index));
-        Some(collect(waits.iter().filter_map(|it| latest(it.to))))
+        let waits = db.waits_from(params, &cluster.disk(THE_DATABASE).table, id);
+        let latest = |id| Some((id, db.transaction(id)?.request.index));
+        Some(collect(waits.iter().filter_map(|wait| latest(wait.to))))
     };
     collect(cluster.ids().filter_map(|id| match cluster.node(id)? {
         Node::Client(client) if client.pending.is_some() => {
@@ -160,7 +161,7 @@ fn unfinished(it: &Isolation, _: &Audit, cluster: &Cluster<Isolation>) -> Vec<Un
     }))
 }
 
-fn awaited(_: &Isolation, cluster: &Cluster<Isolation>, (id, _, blockers): Unfinished) -> String {
+fn awaited(_: &Isolation, cluster: &Cluster, (id, _, blockers): Unfinished) -> String {
     match blockers.first() {
         Some((holder, _)) => format!("{} waits for a lock of T{holder}", cluster.name(id)),
         None => format!("{} gets no response to its statement", cluster.name(id)),
@@ -168,6 +169,6 @@ fn awaited(_: &Isolation, cluster: &Cluster<Isolation>, (id, _, blockers): Unfin
 }
 
 /// The holder of a lock may stay idle until its timeout.
-fn within(it: &Isolation) -> Duration {
-    it.idle_timeout + it.request_timeout * 4 + secs(1)
+fn within(params: &Isolation) -> Duration {
+    params.idle_timeout + params.request_timeout * 4 + secs(1)
 }

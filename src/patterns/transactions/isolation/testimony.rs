@@ -1,23 +1,30 @@
-//! For the observer and the exported history: the rows that clients have read and written, and the commits on the disk.
+//! What the observer and the exported history learn: the rows that clients have read and written, the outcomes of their
+//! requests, and the commits on the database's disk.
 
-use super::statement::{Rows, Statement, Values, Verb};
-use super::{Isolation, Level, Request, THE_DATABASE};
+use std::collections::VecDeque;
+
+use super::protocol::Reason;
+use super::*;
 use check::versioned;
-use kernel::history::Key;
-use pattern::clients::{Access, Evidence, Row, Rule, Testimony};
-use pattern::prelude::*;
+use kernel::history::{Call, Key, Outcome};
+use kernel::ids::OpId;
+use pattern::clients::{Access, Evidence, Row, Rule, Sighting, Testimony, witness};
+use pattern::ledger::{self, Class};
 
-/// The set of transactions in the history, and the effect of a commit.
-pub(super) const TRANSACTIONS: Key = Key(b't');
+/// In the history, a transaction is an operation that adds its number to this set.
+const TRANSACTIONS: Key = Key(b't');
+/// The ledger's key for a client's current *batch*: the statements of one transaction that a user has entered together.
+/// The ledger counts batches, so that an open transaction does not count as waiting while its user thinks.
+const BATCH: u32 = 0;
 
-pub(super) fn give(rules: &Isolation, evidence: &Evidence<Isolation>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Isolation, evidence: &Evidence<Isolation>, testimony: &mut Testimony) {
     testimony.exports_transactions = true;
     let properties = &["no-dirty-data", "snapshot-isolation", "serializable", "serial-order"];
     testimony
         .count("update", Rule::LostUpdates, properties)
-        .allowed_by((rules.level == Level::ReadCommitted).then_some("level=read-committed"));
+        .allowed_by((params.level == Level::ReadCommitted).then_some("level=read-committed"));
 
-    // The table counts the commits since it was empty.
+    // The table's timestamp counts the commits since the disk was last empty, so only these are still on it.
     let commits = evidence.journal.effects(TRANSACTIONS);
     let kept = evidence.cluster.disk(THE_DATABASE).table.now as usize;
     let held = collect(commits.into_iter().rev().take(kept));
@@ -25,7 +32,7 @@ pub(super) fn give(rules: &Isolation, evidence: &Evidence<Isolation>, testimony:
 }
 
 /// The number of a transaction in the history: 21 is the second one of c1.
-pub(super) fn number(client: NodeId, request: Request) -> u32 {
+fn number(client: NodeId, request: Request) -> u32 {
     request.transaction * 10 + u32::from(client.0 - 1)
 }
 
@@ -33,32 +40,114 @@ pub(super) fn row(key: versioned::Key, value: Option<i32>) -> Row {
     Row { name: key.to_be_bytes(), value }
 }
 
-/// The steps of a statement that its client knows without a response.
-pub(super) fn requested(statement: &Statement) -> Vec<Access> {
-    let Statement::On(Rows::Named(keys), Verb::Put(value)) = statement else { return Vec::new() };
-    collect(keys.iter().map(|key| Access::Write(row(*key, Some(*value)))))
+pub(super) fn commit(client: NodeId, request: Request) -> Sighting {
+    Sighting::Effect(TRANSACTIONS, number(client, request))
 }
 
-/// The steps that its response reveals.
-pub(super) fn revealed(statement: &Statement, Values(returned): &Values) -> Vec<Access> {
+/// Follows a client's statements, and reports them to the history and the ledger.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Recorder {
+    /// The open transaction in the history.
+    operation: Option<OpId>,
+    /// The number of statements in each queued batch.
+    batches: VecDeque<usize>,
+    /// How many statements of the current batch are still queued.
+    unsent: usize,
+}
+
+impl Recorder {
+    pub(super) fn enqueued(&mut self, statements: &[Statement], cx: &mut Context) {
+        for batch in statements.split_inclusive(Statement::is_end) {
+            self.batches.push_back(batch.len());
+            ledger::enqueue(cx, Class::Request);
+        }
+    }
+
+    /// A statement leaves the queue. If it is skipped because of an abort, its batch shares that outcome.
+    pub(super) fn dequeued(&mut self, abort: Option<&Message>, cx: &mut Context) {
+        if self.unsent == 0 {
+            self.unsent = self.batches.pop_front().unwrap_or(1);
+            ledger::open(cx, BATCH, Class::Request);
+        }
+        self.unsent -= 1;
+        if let Some(abort) = abort {
+            self.end_batch(abort, cx);
+        }
+    }
+
+    pub(super) fn began(&mut self, request: Request, cx: &mut Context) {
+        let call = Call::Add(TRANSACTIONS, number(cx.me(), request));
+        self.operation = Some(ledger::internal(cx, call));
+    }
+
+    /// Only a put is known in full before its response.
+    pub(super) fn sent(&self, statement: &Statement, cx: &mut Context) {
+        if let Statement::On(Rows::Named(keys), Verb::Put(value)) = statement {
+            keys.iter().for_each(|key| self.record(Access::Write(row(*key, Some(*value))), cx));
+        }
+    }
+
+    pub(super) fn received(&mut self, statement: &Statement, response: &Message, cx: &mut Context) {
+        match response {
+            Message::Rows(_, rows) => {
+                revealed(statement, rows).into_iter().for_each(|access| self.record(access, cx));
+            }
+            Message::Committed(_) => self.complete(Outcome::Done(None), cx),
+            Message::Aborted(_, Reason::Crash) => self.complete(Outcome::Failed, cx),
+            Message::Aborted(..) => self.complete(Outcome::Refused, cx),
+            Message::Execute(..) | Message::Blocked(_) => {}
+        }
+        self.end_batch(response, cx);
+    }
+
+    fn record(&self, access: Access, cx: &mut Context) {
+        if let Some(operation) = self.operation {
+            witness(cx, Sighting::Accessed(operation, access));
+        }
+    }
+
+    fn complete(&mut self, outcome: Outcome, cx: &mut Context) {
+        if let Some(operation) = self.operation.take() {
+            cx.complete(operation, outcome);
+        }
+    }
+
+    /// Ends the current batch, if this response is its last.
+    fn end_batch(&self, response: &Message, cx: &mut Context) {
+        let outcome = match response {
+            Message::Rows(..) if self.unsent > 0 => return,
+            Message::Execute(..) | Message::Blocked(_) => return,
+            Message::Rows(..) | Message::Committed(_) | Message::Aborted(_, Reason::Rollback) => {
+                ledger::Outcome::Succeeded
+            }
+            Message::Aborted(_, Reason::Crash | Reason::IdleTimeout) => ledger::Outcome::Failed,
+            // Aborting one of two conflicting transactions is the database's job.
+            Message::Aborted(..) => ledger::Outcome::Declined,
+        };
+        ledger::close(cx, BATCH, outcome);
+    }
+}
+
+/// The reads and writes that a statement's response reveals. A named row that is not returned was read as absent.
+fn revealed(statement: &Statement, Values(returned): &Values) -> Vec<Access> {
     let Statement::On(rows, verb) = statement else { return Vec::new() };
-    let mut steps = Vec::new();
+    let mut accesses = Vec::new();
     for &(key, value) in returned {
         let read = |value| Access::Read(row(key, Some(value)));
         let write = |value| Access::Write(row(key, value));
         match *verb {
             Verb::Put(_) => {}
-            Verb::Get | Verb::GetForUpdate => steps.push(read(value)),
+            Verb::Get | Verb::GetForUpdate => accesses.push(read(value)),
             Verb::Add(amount) => {
-                steps.extend([read(value.wrapping_sub(amount)), write(Some(value))])
+                accesses.extend([read(value.wrapping_sub(amount)), write(Some(value))])
             }
-            Verb::Delete => steps.extend([read(value), write(None)]),
+            Verb::Delete => accesses.extend([read(value), write(None)]),
         }
     }
 
     if let Rows::Named(keys) = rows {
         let absent = keys.iter().filter(|key| returned.iter().all(|(other, _)| other != *key));
-        steps.extend(absent.map(|key| Access::Read(row(*key, None))));
+        accesses.extend(absent.map(|key| Access::Read(row(*key, None))));
     }
-    steps
+    accesses
 }

@@ -1,12 +1,12 @@
-//! The properties of a lock in Redis: the storage keeps the counter right, and workers make progress. The
-//! lock alone does not keep workers apart.
+//! What the lock in Redis guarantees: the storage keeps the counter right, and workers make progress. The lock alone
+//! does not keep workers apart.
 
+use super::server::{Server, State};
 use super::worker::{Stage, Worker};
-use super::{Fence, Kind, Message, Node, RedisLock, Token, server};
-use crate::shared::lock::Holders;
+use super::{Cluster, Kind, Message, Node, RedisLock};
+use crate::shared::lock::{Attempt as Token, Fence, Holders};
 use common::lease::{Lease, LeaseExt};
 use common::unhashed::Unhashed;
-use kernel::ids::RecordId;
 use kernel::prose::count;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
@@ -16,12 +16,20 @@ use pattern::prelude::*;
 pub struct Audit {
     holders: Holders,
     /// How many increments were acknowledged, and the event that has last raised that number.
-    increments: (u32, Option<RecordId>),
+    increments: u32,
+    last_increment: Option<RecordId>,
     received: Unhashed<Acknowledgements>,
-    /// The last write that the storage has accepted: its fencing token, its worker and its event.
-    accepted: Option<(Fence, NodeId, RecordId)>,
+    /// The first accepted write with the highest fencing token.
+    highest: Option<AcceptedWrite>,
     /// The lock of each server after its last event, and the event that has set it.
     locks: VecMap<NodeId, (Lease<Token>, RecordId)>,
+}
+
+#[derive(Clone, Copy, Debug, Hash)]
+struct AcceptedWrite {
+    fence: Fence,
+    worker: NodeId,
+    record: RecordId,
 }
 
 /// The acknowledgements that workers have received, including those that they have forgotten with a disk.
@@ -32,8 +40,8 @@ struct Acknowledgements {
 }
 
 impl Acknowledgements {
-    fn count(&mut self, all: &Cluster<RedisLock>) -> u32 {
-        let on_disks: u32 = all.ids().map(|id| all.disk(id).worker.done).sum();
+    fn count(&mut self, cluster: &Cluster) -> u32 {
+        let on_disks: u32 = cluster.ids().map(|id| cluster.disk(id).worker.done).sum();
         self.total += on_disks.saturating_sub(self.on_disks);
         self.on_disks = on_disks;
         self.total
@@ -41,46 +49,46 @@ impl Acknowledgements {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, all: &Cluster<RedisLock>, id: NodeId) {
-        self.holders.update(all, id, worker(all, id).is_some_and(|it| it.stage.is_inside()));
+    pub(super) fn observe(&mut self, _: &RedisLock, cluster: &Cluster, id: NodeId) {
+        let holds = worker(cluster, id).is_some_and(|worker| worker.stage.is_inside());
+        self.holders.update(cluster, id, holds);
     }
 }
 
+/// The index of "lock-freed" below.
+pub(super) const LOCK_FREED: usize = 3;
+
 properties! {
-    pub const PROPERTIES: [Property<RedisLock>];
+    pub(super) const PROPERTIES: [Property<RedisLock>];
 
     /// No lost update: the counter equals the number of acknowledged increments
     "no-lost-update" from "Kleppmann 2016: Making the lock safe with fencing":
         always(no_lost_update)
         .after_crashes()
-        .subject("no increment has been acknowledged", |_, audit, _, _| audit.increments.0 > 0);
+        .subject("no increment has been acknowledged", |_, audit, _, _| audit.increments > 0);
 
     /// The fencing tokens of accepted writes never decrease
     "tokens-rise" from "Kleppmann 2016: Making the lock safe with fencing": always(tokens_rise)
-        .subject("no write has followed an accepted one", |it, _, all, _| {
-            let (last, written) = (last_stored(it, all), all.message().map(|(_, it)| *it));
-            all.disk(it.storage()).storage.writes.count > 1
-                || matches!(written, Some(Message::Write(_, fence, _)) if last > 0 && fence != last)
-        });
+        .subject("no write has followed an accepted one", has_second_write);
 
     /// Safe release: only its holder deletes a lock
     "own-release"
         from "Redis: Distributed Locks, Correct Implementation with a Single Instance":
         always(own_release)
-        .subject("no lock has been released", |_, _, all, _| {
-            all.received(Kind::Release) || all.received(Kind::Delete)
+        .subject("no lock has been released", |_, _, cluster, _| {
+            cluster.received(Kind::Release) || cluster.received(Kind::Delete)
         });
 
     /// Deadlock freedom: a lock that no watchdog renews is released or expires
     "lock-freed" from "Redis: Distributed Locks, Liveness property A":
         each(held, not_freed, freed_within, overhang)
-        .despite(|_, _, all| all.has_only_crashes());
+        .despite(|_, _, cluster| cluster.has_only_crashes());
 
     /// At most one worker believes it holds the lock
     "one-at-a-time" from "Kleppmann 2016: Protecting a resource with a lock": always(one_at_a_time)
-        .only_if("only with several workers", |it| it.workers > 1)
-        .subject("no two workers have wanted the lock", |_, audit, all, _| {
-            !audit.holders.is_empty() && all.ids().filter(|id| all.disk(*id).worker.attempts > 0).count() > 1
+        .only_if("only with several workers", |params| params.workers > 1)
+        .subject("no two workers have wanted the lock", |_, audit, cluster, _| {
+            !audit.holders.is_empty() && cluster.ids().filter(|id| cluster.disk(*id).worker.attempts > 0).count() > 1
         }),
         limitation "a worker is not told when the lock server grants its lock to another",
         until one_at_a_time;
@@ -88,152 +96,128 @@ properties! {
     /// Increments keep being stored while workers try
     "increments-stored" from "Redis: Distributed Locks, Liveness property A":
         each(unstored, not_stored, stored_within, overhang)
-        .subject("no increment has been stored", |it, _, all, _| last_stored(it, all) > 0)
+        .subject("no increment has been stored", |params, _, cluster, _| last_stored(params, cluster) > 0)
         .assumes(outlasts_the_work)
-        .despite(|it, _, all| {
-            let runs = |id| all.node(id).is_some();
-            let (has_server, has_worker) =
-                (all.ids().take(it.servers().into()).any(runs), all.ids().any(|id| worker(all, id).is_some()));
-            all.has_only_crashes() && has_server && runs(it.storage()) && has_worker
-        });
-}
-
-pub(super) fn worker<'a>(all: &'a Cluster<RedisLock>, id: NodeId) -> Option<&'a Worker> {
-    match all.node(id)? {
-        Node::Worker(worker) => Some(worker),
-        Node::Server(_) | Node::Storage(_) => None,
-    }
-}
-
-/// The lock of a running master.
-pub(super) fn lock(all: &Cluster<RedisLock>, id: NodeId) -> Option<Lease<Token>> {
-    match all.node(id)? {
-        Node::Server(server) if server.state != server::State::Replica => server.data.lock,
-        _ => None,
-    }
-}
-
-/// The fencing token of the last write that is stored; 0 if there is none.
-fn last_stored(it: &RedisLock, all: &Cluster<RedisLock>) -> Fence {
-    all.disk(it.storage()).storage.writes.latest.last().map_or(0, |(fence, _)| *fence)
+        .despite(can_increment);
 }
 
 /// An increment counts as soon as the storage or its worker knows that it was accepted.
-fn no_lost_update(
-    it: &RedisLock,
-    audit: &mut Audit,
-    all: &Cluster<RedisLock>,
-    _: NodeId,
-) -> Verdict {
-    let storage = &all.disk(it.storage()).storage;
-    let (before, earlier) = audit.increments;
-    let increments = before.max(storage.writes.count).max(audit.received.0.count(all));
-    if increments > before {
-        audit.increments = (increments, Some(all.record));
+fn no_lost_update(params: &RedisLock, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    let storage = &cluster.disk(params.storage()).storage;
+    let earlier = audit.last_increment;
+    let known = storage.writes.count.max(audit.received.0.count(cluster));
+    if known > audit.increments {
+        audit.increments = known;
+        audit.last_increment = Some(cluster.record);
     }
-    if storage.counter == increments {
+
+    let counter = storage.counter;
+    if counter == audit.increments {
         return Ok(());
     }
-    let (name, counter) = (all.name(it.storage()), storage.counter);
-    let acknowledged = count(increments, "increment");
-    all.violation_since(
-        format!("{name} has acknowledged {acknowledged}, but its counter is {counter}"),
-        earlier,
-    )
+    let name = cluster.name(params.storage());
+    let acknowledged = count(audit.increments, "increment");
+    let reason = format!("{name} has acknowledged {acknowledged}, but its counter is {counter}");
+    cluster.violation_since(reason, earlier)
 }
 
-fn tokens_rise(_: &RedisLock, audit: &mut Audit, all: &Cluster<RedisLock>, id: NodeId) -> Verdict {
-    let Some(&(fence, (token, _))) = all.disk(id).storage.writes.latest.last() else {
+fn tokens_rise(_: &RedisLock, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(&(fence, write)) = cluster.disk(id).storage.writes.latest.last() else {
         return Ok(());
     };
-    match audit.accepted {
-        Some((higher, first, record)) if higher > fence => {
-            let (storage, late, first) = (all.name(id), all.name(token.client), all.name(first));
+    let worker = write.token.client;
+    match audit.highest {
+        Some(highest) if highest.fence > fence => {
+            let (storage, late) = (cluster.name(id), cluster.name(worker));
             let reason = format!(
-                "{storage} accepted a stale write from {late}: fencing token {fence}, after token {higher} \
-                 from {first}"
+                "{storage} accepted a stale write from {late}: fencing token {fence}, after token {} from {}",
+                highest.fence,
+                cluster.name(highest.worker)
             );
-            return all.violation_since(reason, Some(record));
+            return cluster.violation_since(reason, Some(highest.record));
         }
-        Some((same, ..)) if same == fence => {}
-        _ => audit.accepted = Some((fence, token.client, all.record)),
+        Some(highest) if highest.fence == fence => {}
+        _ => audit.highest = Some(AcceptedWrite { fence, worker, record: cluster.record }),
     }
     Ok(())
 }
 
-/// A lock that has not expired is gone after the request of another attempt.
-fn own_release(_: &RedisLock, audit: &mut Audit, all: &Cluster<RedisLock>, id: NodeId) -> Verdict {
-    let (before, after) = (audit.locks.remove(&id), lock(all, id));
-    if let Some(after) = after {
-        let same = before.filter(|(before, _)| before.holder == after.holder);
-        audit.locks.insert(id, (after, same.map_or(all.record, |(_, record)| record)));
+/// Whether two writes were accepted, or one with another fencing token has arrived after the first.
+fn has_second_write(params: &RedisLock, _: &Audit, cluster: &Cluster, _: NodeId) -> bool {
+    let last = last_stored(params, cluster);
+    cluster.disk(params.storage()).storage.writes.count > 1
+        || matches!(cluster.message(), Some((_, Message::Write(_, fence, _))) if last > 0 && *fence != last)
+}
+
+/// Fails if a lock that has not expired is gone after the request of another attempt.
+fn own_release(_: &RedisLock, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let before = audit.locks.remove(&id);
+    if let Some(lock) = lock(cluster, id) {
+        let set_in = match before {
+            Some((earlier, record)) if earlier.holder == lock.holder => record,
+            _ => cluster.record,
+        };
+        audit.locks.insert(id, (lock, set_in));
+        return Ok(());
     }
-    match (all.message(), before, after) {
-        (Some((_, Message::Release(by) | Message::Delete(by))), Some((held, record)), None)
-            if held.holder != *by && !held.is_over(all.clock(id)) =>
+    match (cluster.message(), before) {
+        (Some((_, Message::Release(by) | Message::Delete(by))), Some((held, record)))
+            if held.holder != *by && !held.is_over(cluster.clock(id)) =>
         {
-            let (by, holder) = (all.name(by.client), all.name(held.holder.client));
-            let reason = match by == holder {
-                true => format!("a late release of {by} has deleted its next lock"),
-                false => format!("{by} has deleted the lock of {holder}"),
+            let (by, holder) = (cluster.name(by.client), cluster.name(held.holder.client));
+            let reason = if by == holder {
+                format!("a late release of {by} has deleted its next lock")
+            } else {
+                format!("{by} has deleted the lock of {holder}")
             };
-            all.violation_since(reason, Some(record))
+            cluster.violation_since(reason, Some(record))
         }
         _ => Ok(()),
     }
 }
 
-fn one_at_a_time(
-    _: &RedisLock,
-    audit: &mut Audit,
-    all: &Cluster<RedisLock>,
-    id: NodeId,
-) -> Verdict {
-    audit.holders.at_most_one(all, id, "believe they hold the lock")
+fn one_at_a_time(_: &RedisLock, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    audit.holders.at_most_one(cluster, id, "believe they hold the lock")
 }
 
 /// The locks that no watchdog renews, each with its fencing token.
-fn held(it: &RedisLock, _: &Audit, all: &Cluster<RedisLock>) -> Vec<(Token, Fence)> {
+fn held(params: &RedisLock, _: &Audit, cluster: &Cluster) -> Vec<(Token, Fence)> {
     let is_renewed = |token: Token| {
-        let holder = worker(all, token.client).filter(|it| it.token == token);
-        it.renew > Duration::ZERO && holder.is_some_and(|it| it.stage.is_inside())
+        let holds = |worker: &Worker| worker.token == token && worker.stage.is_inside();
+        params.renew > Duration::ZERO && worker(cluster, token.client).is_some_and(holds)
     };
-    let held = all.ids().filter_map(|id| match all.node(id)? {
-        Node::Server(server) => Some((lock(all, id)?.holder, server.data.fence)),
-        Node::Storage(_) | Node::Worker(_) => None,
-    });
+    let masters = cluster.ids().filter_map(|id| master(cluster, id));
+    let held = masters.filter_map(|master| Some((master.data.lock?.holder, master.data.fence)));
     collect(held.filter(|(token, _)| !is_renewed(*token)))
 }
 
-fn not_freed(_: &RedisLock, all: &Cluster<RedisLock>, (holder, _): (Token, Fence)) -> String {
-    format!("the lock of {} is neither released nor expired", all.name(holder.client))
+fn not_freed(_: &RedisLock, cluster: &Cluster, (holder, _): (Token, Fence)) -> String {
+    format!("the lock of {} is neither released nor expired", cluster.name(holder.client))
 }
 
-fn freed_within(it: &RedisLock) -> Duration {
-    it.ttl + secs(1)
+fn freed_within(params: &RedisLock) -> Duration {
+    params.ttl + secs(1)
 }
 
-/// A replica counts too: it may take over with a lock that expires by the clock of the old master.
-fn overhang(it: &RedisLock, all: &Cluster<RedisLock>) -> Duration {
-    let overhang = |id| match all.node(id)? {
-        Node::Server(server) => Some(server.data.lock?.overhang(all.clock(id), it.ttl)),
-        Node::Storage(_) | Node::Worker(_) => None,
-    };
-    all.ids().filter_map(overhang).max().unwrap_or(Duration::ZERO)
+/// How much longer than a TTL a lock lasts, because a clock was set back. A replica counts too: it may take over with a
+/// lock that expires by the clock of the old master.
+fn overhang(params: &RedisLock, cluster: &Cluster) -> Duration {
+    let overhang =
+        |id| Some(server(cluster, id)?.data.lock?.overhang(cluster.clock(id), params.ttl));
+    cluster.ids().filter_map(overhang).max().unwrap_or(Duration::ZERO)
 }
 
-/// The number of stored increments, if the next is overdue: a worker is busy, or has held the lock without
-/// storing one.
-fn unstored(it: &RedisLock, _: &Audit, all: &Cluster<RedisLock>) -> Option<u32> {
-    let stored = last_stored(it, all);
-    let tries =
-        |it: &Worker| it.stage != Stage::Resting || it.waits.is_some() || it.granted > stored;
-    let is_overdue = all.ids().filter_map(|id| worker(all, id)).any(tries);
-    is_overdue.then(|| all.disk(it.storage()).storage.writes.count)
+/// The number of stored increments, if the next is overdue: a worker is busy, or has held the lock without storing one.
+fn unstored(params: &RedisLock, _: &Audit, cluster: &Cluster) -> Option<u32> {
+    let stored = last_stored(params, cluster);
+    let is_overdue = cluster.ids().filter_map(|id| worker(cluster, id)).any(|worker| {
+        worker.stage != Stage::Resting || worker.waiting_since.is_some() || worker.granted > stored
+    });
+    is_overdue.then(|| cluster.disk(params.storage()).storage.writes.count)
 }
 
-fn not_stored(it: &RedisLock, all: &Cluster<RedisLock>, stored: u32) -> String {
-    let name = all.name(it.storage());
+fn not_stored(params: &RedisLock, cluster: &Cluster, stored: u32) -> String {
+    let name = cluster.name(params.storage());
     match stored {
         0 => format!("{name} has stored no increment"),
         _ => format!("{name} has stored nothing since increment {stored}"),
@@ -242,20 +226,59 @@ fn not_stored(it: &RedisLock, all: &Cluster<RedisLock>, stored: u32) -> String {
 
 /// After a failover, the lock of a failed worker has to expire, and one whose grant was lost. A worker that
 /// was rejected rests before it tries again.
-fn stored_within(it: &RedisLock) -> Duration {
-    let attempt = it.retry + it.work + it.request_timeout * 4;
-    it.failover * it.replicas.into() + it.ttl * 2 + it.rest.1 + attempt * 2 + secs(1)
+fn stored_within(params: &RedisLock) -> Duration {
+    let attempt = params.retry + params.work + params.request_timeout * 4;
+    params.failover * params.replicas.into()
+        + params.ttl * 2
+        + params.rest.1
+        + attempt * 2
+        + secs(1)
 }
 
-/// Otherwise each worker can be fenced off by the next, or miss the grant of its lock.
-fn outlasts_the_work(it: &RedisLock, network: Network) -> Result<(), String> {
-    network.outlasts("request_timeout", it.request_timeout, 1)?;
+/// Assumes that a grant arrives in time and a lock outlasts the work, or each worker can be fenced off by the next.
+fn outlasts_the_work(params: &RedisLock, network: Network) -> Result<(), String> {
+    network.outlasts("request_timeout", params.request_timeout, 1)?;
     let round_trip = network.round_trip();
-    match it.renew {
-        _ if it.workers == 1 => Ok(()),
-        renew if renew > Duration::ZERO && renew < it.work => {
-            longer("ttl", it.ttl, "renew plus a round trip", renew + round_trip)
+    match params.renew {
+        _ if params.workers == 1 => Ok(()),
+        renew if renew > Duration::ZERO && renew < params.work => {
+            longer("ttl", params.ttl, "renew plus a round trip", renew + round_trip)
         }
-        _ => longer("ttl", it.ttl, "the work and two round trips", it.work + round_trip * 2),
+        _ => {
+            longer("ttl", params.ttl, "the work and two round trips", params.work + round_trip * 2)
+        }
     }
+}
+
+/// Whether the only faults are crashes, and they have spared a server, the storage and a worker.
+fn can_increment(params: &RedisLock, _: &Audit, cluster: &Cluster) -> bool {
+    cluster.has_only_crashes()
+        && cluster.ids().any(|id| server(cluster, id).is_some())
+        && cluster.node(params.storage()).is_some()
+        && cluster.ids().any(|id| worker(cluster, id).is_some())
+}
+
+// The state of the running nodes, for the checks and the figure.
+
+pub(super) fn worker<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Worker> {
+    let Node::Worker(worker) = cluster.node(id)? else { return None };
+    Some(worker)
+}
+
+fn server<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Server> {
+    let Node::Server(server) = cluster.node(id)? else { return None };
+    Some(server)
+}
+
+pub(super) fn master<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Server> {
+    server(cluster, id).filter(|server| server.state != State::Replica)
+}
+
+pub(super) fn lock(cluster: &Cluster, id: NodeId) -> Option<Lease<Token>> {
+    master(cluster, id)?.data.lock
+}
+
+/// The fencing token of the last write that is stored; 0 if there is none.
+fn last_stored(params: &RedisLock, cluster: &Cluster) -> Fence {
+    cluster.disk(params.storage()).storage.writes.latest.last().map_or(0, |(fence, _)| *fence)
 }

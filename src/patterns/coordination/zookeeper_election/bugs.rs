@@ -13,33 +13,33 @@ impl Planted for ZookeeperElection {
             property: "one-notified",
             what: "The list of children ends after its first znode",
             scenario: LEADER_CRASHES,
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Answer(_, Answer::Reply(Reply::Children(znodes))) = &mut message {
                     znodes.truncate(1);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "lowest-leads",
             what: "A candidate assumes that the numbers of znodes have no gaps",
             scenario: "pattern zookeeper-election\nat 2s crash c1\nuntil 8s",
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Node::Candidate(candidate) = node
                     && let Message::Answer(_, Answer::Reply(Reply::Children(znodes))) = &mut message
                 {
                     znodes.retain(|znode| znode + 1 == candidate.znode);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "leader-found",
             what: "A candidate ignores its watch",
             scenario: LEADER_CRASHES,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
                 if !matches!(message, Message::Answer(_, Answer::Reply(Reply::Deleted(_)))) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -47,11 +47,11 @@ impl Planted for ZookeeperElection {
             property: "stops-in-time",
             what: "A candidate renews its session when it sends a ping, without a response",
             scenario: "pattern zookeeper-election\nat 2s partition c0 | s0 s1 s2 c1 c2\nuntil 8s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if let (Node::Candidate(candidate), Timer::Request) = (&mut *node, timer) {
-                    candidate.connection.until = cx.monotonic() + it.session_timeout;
+                    candidate.connection.until = cx.monotonic() + params.session_timeout;
                 }
-                it.on_timer(node, disk, timer, cx);
+                params.on_timer(node, disk, timer, cx);
             }),
         },
     ];

@@ -1,6 +1,9 @@
-//! The figure of an election in ZooKeeper: the znodes with their owners and watches, and who leads over time.
+//! The figure of the ZooKeeper election. One panel shows the znodes with their owners, and each watch as an arrow. The
+//! other is a timeline of who has the lowest znode, and who believes it is the leader.
 
-use super::{Candidate, Electing, Message, Node, Reply, ZookeeperElection};
+use super::properties::{leads, leads_with};
+use super::protocol::{Message, Znode};
+use super::{Cluster, Electing, Node, Reply, ZookeeperElection};
 use crate::shared::lock::service_trouble;
 use crate::shared::service::{Answer, Session};
 use common::tenure::{Tenures, Terms, title};
@@ -16,130 +19,110 @@ const LOWEST: LaneId = LaneId(NodeId(0), 1);
 #[derive(Clone, Default)]
 pub(super) struct Election {
     tenures: Tenures,
-    /// The most entries of the log that a server has applied.
+    /// The most log entries that any server has applied, and the znodes at that server.
     applied: u32,
-    /// The znodes after these, the lowest first.
-    znodes: Vec<(u32, Session)>,
+    znodes: Vec<Znode>,
     /// The last deleted znode of each candidate, and until when it is shown.
     deleted: VecMap<NodeId, (u32, Time)>,
-    /// The znode whose deletion has last woken each candidate.
+    /// For each candidate, the znode whose deletion last woke it.
     woken: VecMap<NodeId, u32>,
-}
-
-fn terms(it: &ZookeeperElection) -> Terms {
-    Terms { grant: "znode", holders: "leaders", first_client: it.servers }
-}
-
-fn candidate<'a>(cluster: &'a Cluster<ZookeeperElection>, id: NodeId) -> Option<&'a Candidate> {
-    match cluster.node(id)? {
-        Node::Candidate(it) => Some(it),
-        Node::Server(_) => None,
-    }
-}
-
-fn path(znode: u32) -> String {
-    format!("n_{znode:04}")
 }
 
 impl Illustrator<ZookeeperElection> for Election {
     fn observe(
         &mut self,
-        it: &ZookeeperElection,
-        cluster: &Cluster<ZookeeperElection>,
+        params: &ZookeeperElection,
+        cluster: &Cluster,
         step: &Step<ZookeeperElection>,
     ) {
-        let (node, now) = (step.node, cluster.now);
-        match cluster.node(node) {
-            Some(Node::Server(server)) if server.replica.applied > self.applied => {
-                self.applied = server.replica.applied;
-                let before = std::mem::replace(&mut self.znodes, server.store.list.clone());
-                for (znode, session) in before.into_iter().filter(|it| !self.znodes.contains(it)) {
-                    self.deleted.insert(session.client, (znode, now + it.session_timeout * 2));
-                }
-                let chip = self
-                    .znodes
-                    .first()
-                    .map(|(znode, owner)| terms(it).chip(owner.client, path(*znode)));
-                self.tenures.timeline.hold(LOWEST, now, chip, None);
+        let terms = Terms { grant: "znode", holders: "leaders", first_client: params.servers };
+        let now = cluster.now;
+        if step.node.0 >= params.servers {
+            let here = (step.node, now);
+            if let Some((_, Message::Answer(_, Answer::Reply(Reply::Deleted(znode))))) =
+                step.received()
+                && self.woken.insert(step.node, *znode) != Some(*znode)
+            {
+                self.tenures.mark(here, "woken", wake_hue(self.woken_by(*znode) > 1));
             }
-            _ if node.0 < it.servers => {}
-            _ => {
-                if let Some((_, Message::Answer(_, Answer::Reply(Reply::Deleted(znode))))) =
-                    step.received()
-                    && self.woken.insert(node, *znode) != Some(*znode)
-                {
-                    let hue = if self.herd(*znode) > 1 { Hue::Violation } else { Hue::Trying };
-                    self.tenures.mark((node, now), "woken", hue);
-                }
-                let leads = candidate(cluster, node).is_some_and(|it| it.state == Electing::Leader);
-                self.tenures.believe(terms(it), (node, now), leads.then(|| "leader".into()), None);
+            let bar = leads(cluster, step.node).then(|| "leader".into());
+            self.tenures.believe(terms, here, bar, None);
+        } else if let Some(Node::Server(server)) = cluster.node(step.node)
+            && server.replica.applied > self.applied
+        {
+            self.applied = server.replica.applied;
+            let before = std::mem::replace(&mut self.znodes, server.store.list.clone());
+            let shown_until = now + params.session_timeout * 2;
+            for deleted in before.iter().filter(|znode| !self.znodes.contains(znode)) {
+                self.deleted.insert(deleted.session.client, (deleted.number, shown_until));
             }
+            let lowest = self.znodes.first();
+            let chip = lowest.map(|znode| terms.chip(znode.session.client, path(znode.number)));
+            self.tenures.timeline.hold(LOWEST, now, chip, None);
         }
     }
 
-    fn figure(&self, it: &ZookeeperElection, cluster: &Cluster<ZookeeperElection>) -> Figure {
-        let candidates = || cluster.ids().skip(it.servers.into());
-        let existing =
-            self.znodes.iter().map(|(znode, owner)| self.row(cluster, *znode, owner.client));
-        let mut rows = collect(existing.chain(
-            self.gone(cluster).map(|deleted| gone(cluster, deleted, self.tenures.holders.len())),
-        ));
-        kernel::order::by_key(&mut rows, |it| it.child.unwrap_or(0).into());
-        let lanes = candidates().map(|id| Lane::new(id, cluster.name(id)));
-        let lanes = collect([Lane::new(LOWEST, "lowest znode|lowest")].into_iter().chain(lanes));
+    fn figure(&self, params: &ZookeeperElection, cluster: &Cluster) -> Figure {
+        let mut rows = collect(self.znodes.iter().map(|znode| self.row(cluster, znode)));
+        for (znode, owner) in self.shown_deleted(cluster) {
+            rows.push(self.deleted_row(cluster, znode, owner));
+        }
+        kernel::order::by_key(&mut rows, |row| row.child.unwrap_or(0).into());
         let tree = Content::Tree(Tree { root: "/election".into(), rows });
-        Figure::new(
-            &title(cluster, it.servers, "Znodes and watches"),
-            tree,
-            self.sentence(it, cluster),
-        )
-        .and("Who leads", self.tenures.timeline.show(lanes, it.session_timeout * 3))
+
+        let candidates = cluster.ids().skip(params.servers.into());
+        let mut lanes = vec![Lane::new(LOWEST, "lowest znode|lowest")];
+        lanes.extend(candidates.map(|id| Lane::new(id, cluster.name(id))));
+
+        let title = title(cluster, params.servers, "Znodes and watches");
+        Figure::new(&title, tree, self.caption(params, cluster))
+            .and("Who leads", self.tenures.timeline.show(lanes, params.session_timeout * 3))
     }
-}
-
-/// Whether a candidate leads with this znode.
-fn leads(cluster: &Cluster<ZookeeperElection>, id: NodeId, znode: u32) -> bool {
-    candidate(cluster, id).is_some_and(|it| it.state == Electing::Leader && it.znode == znode)
-}
-
-/// The row of a deleted znode, while so many candidates believe they lead.
-fn gone(cluster: &Cluster<ZookeeperElection>, (znode, node): (u32, NodeId), leaders: usize) -> Row {
-    let name = cluster.name(node);
-    let remark = match leads(cluster, node, znode) {
-        true => {
-            (format!("{name}: still leads"), if leaders > 1 { Hue::Violation } else { Hue::Bad })
-        }
-        false => (format!("{name}: session ended|{name}: gone"), Hue::Bad),
-    };
-    let chip = Chip::new(path(znode), remark.1, Fill::Dashed);
-    Row { child: Some(znode), node, chip, remark, watches: Vec::new() }
 }
 
 impl Election {
-    /// The deleted znodes that are shown, with their owners: recent ones, and those with which someone leads.
-    fn gone<'a>(
-        &'a self,
-        cluster: &'a Cluster<ZookeeperElection>,
-    ) -> impl Iterator<Item = (u32, NodeId)> + 'a {
-        self.deleted.iter().filter_map(|&(id, (znode, until))| {
-            (cluster.now < until || leads(cluster, id, znode)).then_some((znode, id))
-        })
+    /// The deleted znodes that are shown, with their owners: recent ones, and those whose owner still leads with them.
+    fn shown_deleted(&self, cluster: &Cluster) -> Vec<(u32, NodeId)> {
+        collect(self.deleted.iter().filter_map(|&(owner, (znode, until))| {
+            let is_shown = cluster.now < until || leads_with(cluster, owner) == Some(znode);
+            is_shown.then_some((znode, owner))
+        }))
     }
 
-    /// How many candidates the deletion of a znode has woken.
-    fn herd(&self, znode: u32) -> usize {
-        self.woken.iter().filter(|it| it.1 == znode).count()
+    /// How many candidates the deletion of a znode has woken. More than one is a herd.
+    fn woken_by(&self, znode: u32) -> usize {
+        self.woken.iter().filter(|(_, by)| *by == znode).count()
     }
 
-    fn row(&self, cluster: &Cluster<ZookeeperElection>, znode: u32, node: NodeId) -> Row {
-        let owner = candidate(cluster, node).filter(|it| it.znode == znode);
-        let is_lowest = self.znodes.first().is_some_and(|it| it.0 == znode);
-        let woken = self.woken.get(&node).copied();
-        let woken = woken.filter(|by| {
-            owner.is_some() && *by < znode && self.gone(cluster).any(|it| it.0 == *by)
-        });
-        let in_herd = woken.is_some_and(|by| self.herd(by) > 1);
-        let (words, hue, fill) = match owner.map(|it| it.state) {
+    /// The row of an existing znode: what its owner is doing, and arrows for the owner's fired and pending watch.
+    fn row(&self, cluster: &Cluster, znode: &Znode) -> Row {
+        let Znode { number, session: Session { client: node, .. } } = *znode;
+        // An owner that has crashed or rejoined leaves its znode unused until the session expires.
+        let owner = match cluster.node(node) {
+            Some(Node::Candidate(candidate)) if candidate.znode == number => Some(candidate),
+            _ => None,
+        };
+
+        let mut watches = Vec::new();
+        let mut in_herd = false;
+        if owner.is_some()
+            && let Some(&fired) = self.woken.get(&node)
+            && fired < number
+            && self.shown_deleted(cluster).iter().any(|(deleted, _)| *deleted == fired)
+        {
+            in_herd = self.woken_by(fired) > 1;
+            watches.push((fired, Chip::new("watch fired", wake_hue(in_herd), Fill::Solid)));
+        }
+        if let Some(owner) = owner
+            && owner.state == Electing::Watching
+            && !in_herd
+        {
+            watches.push((owner.watched, Chip::new("watch", Hue::Quiet, Fill::Solid)));
+        }
+
+        // A remark has a long and a short wording.
+        let is_lowest = self.znodes.first() == Some(znode);
+        let (wordings, hue, fill) = match owner.map(|owner| owner.state) {
             Some(Electing::Leader) if is_lowest => (["leader"; 2], Hue::Leading, Fill::Solid),
             Some(Electing::Leader) => (["second leader", "leads too"], Hue::Violation, Fill::Solid),
             Some(Electing::Watching) if in_herd => {
@@ -151,32 +134,54 @@ impl Election {
             }
             None => (["session still open", "unused"], Hue::Trying, Fill::Light),
         };
-        let fired = if in_herd { Hue::Violation } else { Hue::Trying };
-        let fired = woken.map(|by| (by, Chip::new("watch fired", fired, Fill::Solid)));
-        let watch = owner.filter(|it| it.state == Electing::Watching && !in_herd);
-        let watch = watch.map(|it| (it.watched, Chip::new("watch", Hue::Quiet, Fill::Solid)));
-        let remark = join(words.map(|it| format!("{}: {it}", cluster.name(node))), "|");
-        let (chip, watches) =
-            (Chip::new(path(znode), hue, fill), collect(fired.into_iter().chain(watch)));
-        Row { child: Some(znode), node, chip, remark: (remark, hue), watches }
+        let remark = join(wordings.map(|text| format!("{}: {text}", cluster.name(node))), "|");
+        let chip = Chip::new(path(number), hue, fill);
+        Row { child: Some(number), node, chip, remark: (remark, hue), watches }
     }
 
-    fn sentence(&self, it: &ZookeeperElection, cluster: &Cluster<ZookeeperElection>) -> String {
-        let (name, owner) = (|id| cluster.name(id), self.znodes.first().map(|it| it.1.client));
-        let herd = self.gone(cluster).map(|it| self.herd(it.0)).find(|it| *it > 1);
+    fn deleted_row(&self, cluster: &Cluster, znode: u32, node: NodeId) -> Row {
+        let name = cluster.name(node);
+        let (remark, hue) = if leads_with(cluster, node) == Some(znode) {
+            let has_rival = self.tenures.holders.len() > 1;
+            (format!("{name}: still leads"), if has_rival { Hue::Violation } else { Hue::Bad })
+        } else {
+            (format!("{name}: session ended|{name}: gone"), Hue::Bad)
+        };
+        let chip = Chip::new(path(znode), hue, Fill::Dashed);
+        Row { child: Some(znode), node, chip, remark: (remark, hue), watches: Vec::new() }
+    }
+
+    /// The gravest of: a wrong leader, a fault that blocks the election, a herd, and who has the lowest znode.
+    fn caption(&self, params: &ZookeeperElection, cluster: &Cluster) -> String {
+        let name = |id| cluster.name(id);
+        let owner = self.znodes.first().map(|lowest| lowest.session.client);
         if let Some(zombie) = self.tenures.zombie(owner) {
             let truth = owner.map(|id| format!("{} has the lowest znode", name(id)));
             let truth = truth.as_deref().unwrap_or("its znode is gone");
             return format!("{} believes it is the leader, but {truth}", name(zombie));
         }
-        match (service_trouble(cluster, it.servers, owner, "session"), herd, owner) {
-            (Some(trouble), ..) => trouble,
-            (_, Some(herd), _) => format!("Herd effect: one deleted znode woke {herd} candidates"),
-            (.., Some(owner)) if self.tenures.holders.is_empty() => {
+        if let Some(trouble) = service_trouble(cluster, params.servers, owner, "session") {
+            return trouble;
+        }
+        let mut woken =
+            self.shown_deleted(cluster).into_iter().map(|(znode, _)| self.woken_by(znode));
+        if let Some(herd) = woken.find(|count| *count > 1) {
+            return format!("Herd effect: one deleted znode woke {herd} candidates");
+        }
+        match owner {
+            Some(owner) if self.tenures.holders.is_empty() => {
                 format!("{} has the lowest znode, but is not acting as the leader", name(owner))
             }
-            (.., Some(owner)) => format!("{} has the lowest znode and leads", name(owner)),
-            (.., None) => "There is no znode, and the first to create one will lead".into(),
+            Some(owner) => format!("{} has the lowest znode and leads", name(owner)),
+            None => "There is no znode, and the first to create one will lead".into(),
         }
     }
+}
+
+fn path(znode: u32) -> String {
+    format!("n_{znode:04}")
+}
+
+fn wake_hue(in_herd: bool) -> Hue {
+    if in_herd { Hue::Violation } else { Hue::Trying }
 }

@@ -1,6 +1,6 @@
 //! The properties of the election: only the candidate with the lowest znode leads, and there is no herd.
 
-use super::{Candidate, Electing, Node, ZookeeperElection};
+use super::{Candidate, Cluster, Electing, Node, ZookeeperElection};
 use crate::shared::lock::one_at_most;
 use common::checked::Committed;
 use common::replicated::failover;
@@ -8,10 +8,8 @@ use kernel::ids::RecordId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, ZookeeperElection>;
-
 properties! {
-    pub const PROPERTIES: [Property<ZookeeperElection>];
+    pub(super) const PROPERTIES: [Property<ZookeeperElection>];
 
     /// No herd effect: a deleted znode wakes at most one candidate
     "one-notified" from "Hunt et al. 2010, section 2.4: locks without herd effect": always(one_notified)
@@ -26,9 +24,9 @@ properties! {
     /// Some candidate leads
     "leader-found" from "ZooKeeper Recipes, Leader Election": eventually(vacant, awaited, within)
         .subject("no candidate has led", |_, _, cluster, id| leads(cluster, id))
-        .assumes(|it, network| it.terms().suit(["tick", "session_timeout"], network))
-        .despite(|it, _, cluster| it.terms().is_available(cluster))
-        .limitation_if(|rules, _, cluster| rules.terms().limitation(cluster));
+        .assumes(|params, network| params.sessions().suit(["tick", "session_timeout"], network))
+        .despite(|params, _, cluster| params.sessions().is_available(cluster))
+        .limitation_if(|params, _, cluster| params.sessions().limitation(cluster));
 
     /// At most one candidate believes it is the leader
     "one-leader" from "Kleppmann 2016, How to do distributed locking": always(one_leader)
@@ -41,23 +39,30 @@ properties! {
         .subject("the lowest znode has not changed", has_successor);
 }
 
-/// What the checks remember.
+/// What the checks remember of the run.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The znode that each candidate was last seen to watch.
     watching: VecMap<NodeId, u32>,
-    /// The first candidate that the deletion of each znode has woken.
+    /// For each deleted znode, the first candidate that it woke, and when.
     woken: VecMap<u32, (NodeId, RecordId)>,
-    /// The number of the lowest znode, and its candidate. Without znodes it is the next number.
-    lowest: Committed<(u32, Option<NodeId>)>,
+    /// According to the server that has applied the most of the log.
+    lowest: Committed<Lowest>,
+}
+
+/// The lowest znode. If there is none, it has no owner, and the number that the next znode will get.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Hash)]
+struct Lowest {
+    number: u32,
+    owner: Option<NodeId>,
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, cluster: &Cluster, id: NodeId) {
+    pub(super) fn observe(&mut self, _: &ZookeeperElection, cluster: &Cluster, id: NodeId) {
         let Some(Node::Server(server)) = cluster.node(id) else { return };
         let lowest = || match server.store.list.first() {
-            Some((znode, session)) => (*znode, Some(session.client)),
-            None => (server.store.created + 1, None),
+            Some(znode) => Lowest { number: znode.number, owner: Some(znode.session.client) },
+            None => Lowest { number: server.store.created + 1, owner: None },
         };
         self.lowest.learn(server.replica.applied, cluster.record, lowest);
     }
@@ -66,29 +71,37 @@ impl Audit {
 /// A running candidate, if it is in this state.
 fn candidate<'a>(cluster: &'a Cluster, id: NodeId, state: Electing) -> Option<&'a Candidate> {
     match cluster.node(id) {
-        Some(Node::Candidate(it)) if it.state == state => Some(it),
+        Some(Node::Candidate(candidate)) if candidate.state == state => Some(candidate),
         _ => None,
     }
 }
 
-fn leads(cluster: &Cluster, id: NodeId) -> bool {
-    candidate(cluster, id, Electing::Leader).is_some()
+pub(super) fn leads(cluster: &Cluster, id: NodeId) -> bool {
+    leads_with(cluster, id).is_some()
 }
 
-/// A candidate is woken if it stops watching, and keeps its session.
+/// The znode of a candidate that believes it is the leader.
+pub(super) fn leads_with(cluster: &Cluster, id: NodeId) -> Option<u32> {
+    candidate(cluster, id, Electing::Leader).map(|leader| leader.znode)
+}
+
 fn one_notified(
     _: &ZookeeperElection,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let Some(Node::Candidate(it)) = cluster.node(id) else { return Ok(()) };
-    if it.state == Electing::Watching {
-        audit.watching.insert(id, it.watched);
+    let Some(Node::Candidate(candidate)) = cluster.node(id) else { return Ok(()) };
+    if candidate.state == Electing::Watching {
+        audit.watching.insert(id, candidate.watched);
         return Ok(());
     }
-    let watched = audit.watching.remove(&id).filter(|_| it.state != Electing::Joining);
-    let Some(znode) = watched else { return Ok(()) };
+
+    // A candidate that has stopped watching was woken, unless it has lost its session.
+    let Some(znode) = audit.watching.remove(&id) else { return Ok(()) };
+    if candidate.state == Electing::Joining {
+        return Ok(());
+    }
     let (first, record) = *audit.woken.get_or_insert_with(znode, || (id, cluster.record));
     if first == id {
         return Ok(());
@@ -98,68 +111,61 @@ fn one_notified(
     cluster.violation_since(reason, Some(record))
 }
 
-/// The znode of a candidate that leads.
-fn leads_with(cluster: &Cluster, id: NodeId) -> Option<u32> {
-    candidate(cluster, id, Electing::Leader).map(|it| it.znode)
-}
-
 fn lowest_leads(
     _: &ZookeeperElection,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let lowest = &audit.lowest;
-    match (leads_with(cluster, id), lowest.state) {
-        (Some(own), (lower, Some(owner))) if lower < own => {
+    match (leads_with(cluster, id), audit.lowest.state) {
+        (Some(own), Lowest { number: lower, owner: Some(owner) }) if lower < own => {
             let (name, other) = (cluster.name(id), cluster.name(owner));
             let reason = format!("{name} leads with znode {own}, but {other} has znode {lower}");
-            cluster.violation_since(reason, lowest.since)
+            cluster.violation_since(reason, audit.lowest.since)
         }
         _ => Ok(()),
     }
 }
 
-/// A candidate that has just handled an event could have looked at its clock.
+fn one_leader(_: &ZookeeperElection, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    one_at_most(cluster, id, |id| leads(cluster, id), "believe they are the leader")
+}
+
+/// Judges only the candidate that has just handled an event: unlike a paused one, it could have checked its clock.
 fn stops_in_time(
     _: &ZookeeperElection,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let lowest = &audit.lowest;
-    let Some(own) = leads_with(cluster, id).filter(|own| *own < lowest.state.0) else {
-        return Ok(());
-    };
+    let deleted = leads_with(cluster, id).filter(|own| *own < audit.lowest.state.number);
+    let Some(own) = deleted else { return Ok(()) };
     let reason = format!("{} still leads, but its znode {own} is deleted", cluster.name(id));
-    cluster.violation_since(reason, lowest.since)
+    cluster.violation_since(reason, audit.lowest.since)
 }
 
+/// Whether the first znode of the run is gone, and another one is the lowest.
 fn has_successor(_: &ZookeeperElection, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
-    matches!(audit.lowest.state, (2.., Some(_)))
+    matches!(audit.lowest.state, Lowest { number: 2.., owner: Some(_) })
 }
 
-/// If no running candidate leads: who has the lowest znode.
+/// `Some` while no running candidate leads. It holds the owner of the lowest znode, if there is one.
 fn vacant(_: &ZookeeperElection, audit: &Audit, cluster: &Cluster) -> Option<Option<NodeId>> {
-    let vacant = !cluster.ids().any(|id| leads(cluster, id) && !cluster.is_paused(id));
-    vacant.then_some(audit.lowest.state.1)
+    let is_vacant = !cluster.ids().any(|id| leads(cluster, id) && !cluster.is_paused(id));
+    is_vacant.then_some(audit.lowest.state.owner)
 }
 
-fn awaited(it: &ZookeeperElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
+fn awaited(params: &ZookeeperElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
     match owner {
         Some(owner) => format!("{} has the lowest znode, but does not lead", cluster.name(owner)),
         None => {
-            cluster.ids().skip(it.servers.into()).for_each(|id| cluster.blame(id));
+            cluster.ids().skip(params.servers.into()).for_each(|id| cluster.blame(id));
             "no candidate has a znode".into()
         }
     }
 }
 
 /// The znodes of failed candidates have to expire, at worst under a new leading server.
-fn within(it: &ZookeeperElection) -> Duration {
-    it.session_timeout * 3 + failover(it.tick) + secs(1)
-}
-
-fn one_leader(_: &ZookeeperElection, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    one_at_most(cluster, id, |id| leads(cluster, id), "believe they are the leader")
+fn within(params: &ZookeeperElection) -> Duration {
+    params.session_timeout * 3 + failover(params.tick) + secs(1)
 }

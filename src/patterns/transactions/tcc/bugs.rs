@@ -21,9 +21,9 @@ impl Planted for Tcc {
             property: "sum-constant",
             what: "A service does not put a cancelled unit back.",
             scenario: REFUSED_TRIP,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 let free = disk.free;
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
                 disk.free = disk.free.min(free);
             }),
         },
@@ -31,25 +31,25 @@ impl Planted for Tcc {
             property: "none-left",
             what: "A service acknowledges Cancel, and keeps the reservation.",
             scenario: REFUSED_TRIP,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Cancel(tid) => cx.send(from, Message::Cancelled(tid)),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "one-outcome",
             what: "One service takes Confirm for Cancel.",
             scenario: ONE_TRIP,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Confirm(tid) if cx.index() == 1 => {
-                        it.on_message(node, disk, from, Message::Cancel(tid), cx);
+                        params.on_message(node, disk, from, Message::Cancel(tid), cx);
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "ended",
@@ -61,9 +61,9 @@ at 0.1s input k0 book
 at 0.125s cut s2>k0
 at 0.2s heal
 until 3s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if disk.bookings.get(&message.tid()) != Some(&Booking::Booked) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -77,14 +77,14 @@ at 0.1s input k0 book
 at 0.122s partition k0 | s0 s1 s2
 at 2s heal
 until 4s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Expired(tid) => {
-                        it.on_message(node, disk, from, Message::Confirmed(tid), cx)
+                        params.on_message(node, disk, from, Message::Confirmed(tid), cx)
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "released",
@@ -95,9 +95,9 @@ network latency=10ms
 at 0.1s input k0 book
 at 0.115s crash k0
 until 2s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 if !matches!(timer, Timer::Hold(_)) {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -105,12 +105,12 @@ until 2s",
             property: "progress",
             what: "Services refuse every Try.",
             scenario: "pattern tcc stock=50\nuntil 8s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Try(tid) => cx.send(from, Message::Refused(tid)),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
     ];
 }

@@ -1,8 +1,7 @@
-//! For the observer: the trips that all services have booked, and the units that each has sold.
+//! For the observer: the trips that all services have booked, and the units that each has sold. From these it counts
+//! the trips that were reported as booked but are lost, and those that were booked twice.
 
-use super::properties::services;
-use super::{Booking, Tcc};
-use common::transaction::Tid;
+use super::{Booking, Context, Tcc, Tid};
 use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Sighting, Testimony, witness};
 use pattern::prelude::*;
@@ -10,28 +9,30 @@ use pattern::prelude::*;
 /// The set of trips in the history.
 pub(super) const TRIPS: Key = Key(b't');
 
-pub(super) fn give(rules: &Tcc, evidence: &Evidence<Tcc>, testimony: &mut Testimony) {
-    let bookings = |id| &evidence.cluster.disk(id).bookings;
+pub(super) fn give(params: &Tcc, evidence: &Evidence<Tcc>, testimony: &mut Testimony) {
+    let disks = collect(params.service_ids().map(|id| evidence.cluster.disk(id)));
     let is_booked =
-        |tid: &Tid| services(rules).all(|id| bookings(id).get(tid) == Some(&Booking::Booked));
-    let known = services(rules).take(1).flat_map(|id| bookings(id).iter().map(|(tid, _)| *tid));
-    let held = collect(known.filter(is_booked).map(|tid| (TRIPS, tid.0)));
-    testimony.count("trip", Rule::LostItems(Some(held)), &["reported"]);
+        |tid: &Tid| disks.iter().all(|disk| disk.booking(*tid) == Some(Booking::Booked));
+    let known = disks[0].bookings.iter().map(|(tid, _)| *tid);
+    let booked = collect(known.filter(is_booked).map(|tid| (TRIPS, tid.0)));
+    testimony.count("trip", Rule::LostItems(Some(booked)), &["reported"]);
 
-    let sold = |id| {
+    let sold_by = |id| {
         collect(evidence.journal.effects(sales(id)).into_iter().map(|(_, trip)| (TRIPS, trip)))
     };
+    let sold = collect(params.service_ids().map(sold_by));
     testimony
-        .count("trip", Rule::Duplicated(collect(services(rules).map(sold))), &["sum-constant"])
+        .count("trip", Rule::Duplicated(sold), &["sum-constant"])
         .verb("booked more than once");
 }
 
-/// A service has sold a unit for a trip.
-pub(super) fn witness_sale(cx: &mut Cx<Tcc>, tid: Tid) {
-    witness(cx, Sighting::Effect(sales(cx.me()), tid.0));
+/// Writes into the observer's journal that a service has sold a unit for a trip.
+pub(super) fn witness_sale(tid: Tid, cx: &mut Context) {
+    let key = sales(cx.me());
+    witness(cx, Sighting::Effect(key, tid.0));
 }
 
-/// The key of a service's effects.
+/// The journal's key for a service's sales: one letter for each node.
 fn sales(service: NodeId) -> Key {
     Key(b'a' + service.0 as u8)
 }

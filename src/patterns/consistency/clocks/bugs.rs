@@ -12,8 +12,8 @@ impl Planted for Clocks {
             scenario: "pattern clocks every=0ms\nat 0s clock n0 offset=+5s\nat 1s input n0 write\n\
                        at 1.1s clock n0 offset=0ms\nat 1.2s input n0 write\nat 1.2s input n0 write\n\
                        at 1.2s input n0 write\nat 2s input n1 write\nuntil 3s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
-                it.on_message(node, disk, from, message, cx);
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                params.on_message(node, disk, from, message, cx);
                 disk.clocks.hybrid.counter = 0;
             }),
         },
@@ -23,14 +23,14 @@ impl Planted for Clocks {
             scenario: "pattern clocks clock=truetime every=0ms\nat 0s clock n0 offset=+90ms\n\
                        at 0s clock n1 offset=-90ms\nat 1s input n0 write\nat 1.15s input n1 write\n\
                        at 2s input n1 write\nuntil 3s",
-            mutation: Mutation::Params(|it| it.uncertainty = ms(50)),
+            mutation: Mutation::Params(|params| params.uncertainty = ms(50)),
         },
         Bug {
             property: "unique-ids",
             what: "The sequence number never advances.",
             scenario: "pattern clocks clock=snowflake tick=1s every=200ms\nuntil 3s",
             mutation: Mutation::<Self>::After(|_, _, disk, (), _| {
-                disk.last_id.iter_mut().for_each(|it| it.sequence = 0);
+                disk.last_id.iter_mut().for_each(|id| id.sequence = 0);
             }),
         },
         Bug {
@@ -39,7 +39,7 @@ impl Planted for Clocks {
             scenario: "pattern clocks clock=truetime every=0ms\nat 0.2s input n0 write\n\
                        at 1s input n0 write\nat 1.05s crash n0\nat 1.1s restart n0\nuntil 5s",
             mutation: Mutation::<Self>::After(|_, _, disk, (), cx| {
-                if disk.waiting.first().is_some_and(|it| it.wall < cx.now()) {
+                if disk.waiting.first().is_some_and(|write| write.wall < cx.now()) {
                     cx.cancel_timer(Timer::CommitWait);
                 }
             }),
@@ -49,11 +49,11 @@ impl Planted for Clocks {
             what: "The write that arrives last wins, whatever its timestamp.",
             scenario: "pattern clocks nodes=2 every=0ms\nat 1s input n0 write\nat 1s input n1 write\n\
                        until 8s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let Message::Replicate(Stamped(write)) = &message {
                     disk.register = vec![write.clone()];
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

@@ -2,7 +2,8 @@
 //! below that, the same writes by every clock.
 
 use super::properties::{Fresh, Order};
-use super::stamps::{Snowflake, Write};
+use super::protocol::{Snowflake, Write};
+use super::view::register_text;
 use super::{Clock, Clocks, Message, Stamped, Timer};
 use crate::shared::exchange::{broadcast, first_cut};
 use common::steps::stopped;
@@ -16,14 +17,16 @@ use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Clocks>;
 
-/// The clocks that stamp every write, and their columns.
+/// The clocks that stamp every write, and their columns with widths. `|` separates ever shorter forms of a text.
 const CLOCKS: [Clock; 5] =
     [Clock::Wall, Clock::Lamport, Clock::Vector, Clock::Hybrid, Clock::TrueTime];
 const STAMPS: &[(&str, u8)] =
     &[("wall", 3), ("Lamport|Lam.", 3), ("vector", 4), ("hybrid", 4), ("TrueTime|TT", 3)];
+/// The columns of the table of Snowflake ids.
 const IDS: &[(&str, u8)] = &[("true time", 2), ("its clock", 2), ("id: ms-node-sequence|id", 5)];
+const ID_COLUMN: usize = 2;
 
-/// The number of writes among which an id is looked for.
+/// A duplicate id is looked for among this many of the latest.
 const RECENT_MAX: usize = 128;
 
 #[derive(Clone, Default)]
@@ -36,149 +39,160 @@ pub(super) struct Timestamps {
     rows: u64,
     /// The latest ids, with their rows.
     ids: Vec<(Snowflake, u64)>,
-    /// What is wrong with the last write, as a label, and what has happened to it, as a sentence.
+    /// What is wrong with the last write, as a label.
     wrong: Option<String>,
-    sentence: Option<String>,
+    /// What has happened to the last write, as a caption.
+    last_write: Option<String>,
 }
 
 impl Illustrator<Clocks> for Timestamps {
-    fn observe(&mut self, it: &Clocks, cluster: &Cluster, step: &Step<Clocks>) {
-        let (node, disk) = (step.node, cluster.disk(step.node));
-        self.order.observe(it.clock, cluster, node, step.received());
-        let is_asked = matches!(step.event, Some(Event::Input(_) | Event::Timer(Timer::Write)));
+    fn observe(&mut self, params: &Clocks, cluster: &Cluster, step: &Step<Clocks>) {
+        self.order.observe(params.clock, cluster, step.node, step.received());
         match self.order.fresh.take() {
-            Some(fresh) if it.clock == Clock::Snowflake => self.observe_id(cluster, &fresh.write),
-            Some(fresh) => self.observe_write(it, cluster, &fresh),
-            None if is_asked => {
-                let name = cluster.name(node);
-                let is_behind = disk.last_id.is_some_and(|it| cluster.clock(node) < it.time);
-                let (reason, label) = match is_behind {
-                    true => {
-                        ("its clock was behind its last id", "rejected: clock is behind|rejected")
-                    }
-                    false => ("it had no id left in that tick", "rejected: no ids left|rejected"),
-                };
-                self.sentence = Some(format!("{name} has rejected a write, because {reason}"));
-                let chip = marked(label, Hue::Good);
-                self.add_id(cluster, node, String::new(), chip);
+            Some(fresh) if params.clock == Clock::Snowflake => {
+                self.observe_id(cluster, &fresh.write)
             }
+            Some(fresh) => self.observe_write(params, cluster, &fresh),
+            None if is_request(step) => self.observe_rejection(cluster, step.node),
             None => {}
         }
-        if let Some((from, Message::Replicate(Stamped(write)))) = step.received() {
-            self.observe_receipt(it, cluster, step, (from, write));
-        }
-        let waiting = disk.waiting.first().filter(|_| cluster.node(node).is_some());
-        let wait = |it| Chip::new(format!("{it} waits|{it}"), Hue::Trying, Fill::Solid);
-        self.timeline.hold(node.into(), cluster.now, waiting.map(wait), None);
-        if it.clock == Clock::TrueTime
-            && let Some(write) = &disk.acknowledged
-            && (step.expired() == Some(Timer::CommitWait) || is_asked && !it.waits)
-            && step.sent().next().is_some()
-        {
-            let chip =
-                Chip::new(format!("{write} acknowledged|{write} done"), Hue::Good, Fill::Solid);
-            self.timeline.mark(node.into(), cluster.now, chip);
-        }
+        self.observe_receipt(params, cluster, step);
+        self.observe_commit_wait(params, cluster, step);
     }
 
-    fn figure(&self, it: &Clocks, cluster: &Cluster) -> Figure {
-        let sentence = self.sentence(it, cluster);
-        let (title, content) = match it.clock {
+    fn figure(&self, params: &Clocks, cluster: &Cluster) -> Figure {
+        let caption = self.caption(params, cluster);
+        let (title, content) = match params.clock {
             Clock::Snowflake => {
-                return Figure::new("Snowflake ids", self.table.show(IDS, Vec::new()), sentence);
+                return Figure::new("Snowflake ids", self.table.show(IDS, Vec::new()), caption);
             }
-            Clock::TrueTime => ("TrueTime intervals, in true time", self.intervals(it, cluster)),
+            Clock::TrueTime => {
+                ("TrueTime intervals, in true time", self.intervals(params, cluster))
+            }
             Clock::Wall => ("Writes by wall clock", self.writes(cluster)),
             Clock::Lamport => ("Writes by Lamport clock", self.writes(cluster)),
             Clock::Vector => ("Writes by vector clock", self.writes(cluster)),
             Clock::Hybrid => ("Writes by hybrid logical clock", self.writes(cluster)),
         };
-        Figure::new(title, content, sentence)
+        Figure::new(title, content, caption)
             .and("The same writes by every clock", self.table.show(STAMPS, Vec::new()))
     }
 }
 
 impl Timestamps {
-    fn observe_write(&mut self, it: &Clocks, cluster: &Cluster, fresh: &Fresh) {
-        let (write, now) = (&fresh.write, cluster.now);
-        let (node, name, stamp) = (write.node, cluster.name(write.node), it.stamp(write));
-        let earlier = fresh.cause.as_ref().or(fresh.predecessor.as_ref()).map(|it| &it.0);
-        let verb = |earlier| match it.clock.order(write, earlier) {
-            Some(_) => "loses to",
-            None => "does not replace",
-        };
-        self.wrong = earlier.map(|it| format!("{write} is later, but {} {it}", verb(it)));
-        self.sentence = Some(match earlier {
-            Some(earlier) => format!(
-                "{name} wrote {write} after {earlier}, but its timestamp {stamp} {} {}",
-                verb(earlier),
-                it.stamp(earlier)
-            ),
-            None => format!("{name} has stamped {write} with {stamp}"),
-        });
+    fn observe_write(&mut self, params: &Clocks, cluster: &Cluster, fresh: &Fresh) {
+        let write = &fresh.write;
+        let node = write.node;
+        let name = cluster.name(node);
+        let stamp = params.stamp(write);
+
+        // The write is a violation if its timestamp does not exceed that of an earlier one.
+        let earlier = fresh.cause.as_ref().or(fresh.predecessor.as_ref()).map(|old| &old.write);
+        if let Some(earlier) = earlier {
+            let is_concurrent = params.clock.order(write, earlier).is_none();
+            let verb = if is_concurrent { "does not replace" } else { "loses to" };
+            let other = params.stamp(earlier);
+            self.wrong = Some(format!("{write} is later, but {verb} {earlier}"));
+            self.last_write = Some(format!(
+                "{name} wrote {write} after {earlier}, but its timestamp {stamp} {verb} {other}"
+            ));
+        } else {
+            self.wrong = None;
+            self.last_write = Some(format!("{name} has stamped {write} with {stamp}"));
+        }
         let hue = if earlier.is_some() { Hue::Violation } else { Hue::of(node) };
-        let cell = |clock: Clock| match clock.stamp(write, it.nodes) {
-            text if clock != it.clock => plain(text),
-            text => marked(text, hue),
+        let cell = |clock: Clock| {
+            let text = params.stamp_by(clock, write);
+            if clock == params.clock { marked(text, hue) } else { plain(text) }
         };
         self.add_row(node, write.to_string(), CLOCKS.map(cell).into());
-        if it.clock != Clock::TrueTime {
+
+        if params.clock == Clock::TrueTime {
+            let lane = interval_lane(node);
+            let interval = Interval::around(write.wall, params.uncertainty);
+            self.timeline.add(interval.bar(lane, Chip::new("±ε", Hue::of(node), Fill::Light)));
+            let text = match earlier {
+                Some(_) => format!("{write}: later, but stamped {stamp}|{write} stamped earlier"),
+                None => format!("{write} stamped {stamp}|{write}"),
+            };
+            self.timeline.mark(lane, write.commit, Chip::new(text, hue, Fill::Solid));
+        } else {
             let chip = Chip::new(write.to_string(), hue, Fill::Solid);
-            return broadcast(
-                self.events.add((node, now), None, chip, stamp),
-                write.number,
-                cluster,
-            );
+            let event = self.events.add((node, cluster.now), None, chip, stamp);
+            broadcast(event, write.number, cluster);
         }
-        let (lane, interval) = (interval_lane(node), Interval::around(write.wall, it.uncertainty));
-        self.timeline.add(interval.bar(lane, Chip::new("±ε", Hue::of(node), Fill::Light)));
-        let text = match earlier {
-            Some(_) => format!("{write}: later, but stamped {stamp}|{write} stamped earlier"),
-            None => format!("{write} stamped {stamp}|{write}"),
-        };
-        self.timeline.mark(lane, write.commit, Chip::new(text, hue, Fill::Solid));
     }
 
-    fn observe_receipt(
-        &mut self,
-        it: &Clocks,
-        cluster: &Cluster,
-        step: &Step<Clocks>,
-        (from, write): (NodeId, &Write),
-    ) {
-        let (node, disk) = (step.node, cluster.disk(step.node));
+    fn observe_receipt(&mut self, params: &Clocks, cluster: &Cluster, step: &Step<Clocks>) {
+        let Some((from, Message::Replicate(Stamped(write)))) = step.received() else { return };
+        let node = step.node;
+        let disk = cluster.disk(node);
         let verb = if disk.register.contains(write) { "gets" } else { "drops" };
         let chip = Chip::new(format!("{verb} {write}"), Hue::of(from), Fill::Outline);
+
+        // Only logical clocks give the receipt a timestamp of its own.
         let receipt = Write { logical: disk.clocks.clone(), ..write.clone() };
-        let is_logical = matches!(it.clock, Clock::Lamport | Clock::Vector | Clock::Hybrid);
-        let value = if is_logical { it.stamp(&receipt) } else { String::new() };
-        // The write itself, not the last event of its node: it may have been repeated since.
+        let is_logical = matches!(params.clock, Clock::Lamport | Clock::Vector | Clock::Hybrid);
+        let value = if is_logical { params.stamp(&receipt) } else { String::new() };
+
+        // The arrow starts at the write, not at the sender's last event: the message may have been resent since.
         let mut events = self.events.events.iter();
-        let sent = events.rfind(|it| (it.node, it.number) == (from, write.number));
-        let cause = sent.map(|it| (from, it.column));
+        let sent = events.rfind(|event| (event.node, event.number) == (from, write.number));
+        let cause = sent.map(|event| (from, event.column));
         self.events.add((node, cluster.now), Some((from, step.sent_at)), chip, value).cause = cause;
         self.events.reach(node, &|writer, number| writer == from && number <= write.number);
+    }
+
+    /// Draws a bar while a write waits, and a mark when it is acknowledged.
+    fn observe_commit_wait(&mut self, params: &Clocks, cluster: &Cluster, step: &Step<Clocks>) {
+        let node = step.node;
+        let disk = cluster.disk(node);
+        let waiting = if cluster.node(node).is_some() { disk.waiting.first() } else { None };
+        let bar = |write| Chip::new(format!("{write} waits|{write}"), Hue::Trying, Fill::Solid);
+        self.timeline.hold(node.into(), cluster.now, waiting.map(bar), None);
+
+        let may_commit =
+            step.expired() == Some(Timer::CommitWait) || (is_request(step) && !params.waits);
+        let has_committed = may_commit && step.sent().next().is_some();
+        if params.clock == Clock::TrueTime
+            && has_committed
+            && let Some(write) = &disk.acknowledged
+        {
+            let text = format!("{write} acknowledged|{write} done");
+            self.timeline.mark(node.into(), cluster.now, Chip::new(text, Hue::Good, Fill::Solid));
+        }
     }
 
     fn observe_id(&mut self, cluster: &Cluster, write: &Write) {
         let Some(id) = write.id else { return };
         let name = cluster.name(write.node);
-        let first = self.ids.iter().find(|it| it.0 == id).map(|it| it.1);
-        self.wrong = first.map(|_| format!("{id} issued twice|{id}"));
-        let chip = match first.zip(self.wrong.as_ref()) {
-            Some((row, wrong)) => {
-                self.table.set(row, 2, marked(id.to_string(), Hue::Violation));
-                marked(wrong, Hue::Violation)
-            }
-            None => marked(id.to_string(), Hue::of(write.node)),
+        let first_row = self.ids.iter().find(|(old, _)| *old == id).map(|(_, row)| *row);
+        let chip = if let Some(row) = first_row {
+            self.table.set(row, ID_COLUMN, marked(id.to_string(), Hue::Violation));
+            marked(&*self.wrong.insert(format!("{id} issued twice|{id}")), Hue::Violation)
+        } else {
+            self.wrong = None;
+            marked(id.to_string(), Hue::of(write.node))
         };
-        let again = if first.is_some() { " for the second time" } else { "" };
-        self.sentence = Some(format!("{name} has issued the id {id}{again}"));
+        let again = if first_row.is_some() { " for the second time" } else { "" };
+        self.last_write = Some(format!("{name} has issued the id {id}{again}"));
+
         if self.ids.len() == RECENT_MAX {
             self.ids.remove(0);
         }
         self.ids.push((id, self.rows));
         self.add_id(cluster, write.node, format!(": {write}"), chip);
+    }
+
+    fn observe_rejection(&mut self, cluster: &Cluster, node: NodeId) {
+        let is_behind = cluster.disk(node).last_id.is_some_and(|id| cluster.clock(node) < id.time);
+        let (reason, label) = match is_behind {
+            true => ("its clock was behind its last id", "rejected: clock is behind|rejected"),
+            false => ("it had no id left in that tick", "rejected: no ids left|rejected"),
+        };
+        let name = cluster.name(node);
+        self.last_write = Some(format!("{name} has rejected a write, because {reason}"));
+        self.add_id(cluster, node, String::new(), marked(label, Hue::Good));
     }
 
     fn add_id(&mut self, cluster: &Cluster, node: NodeId, suffix: String, id: Chip) {
@@ -200,29 +214,29 @@ impl Timestamps {
                 [write] => (Hue::of(write.node), ""),
                 _ => (Hue::Trying, "siblings"),
             };
-            let state = Chip::new(disk.value(), hue, Fill::Light);
+            let state = Chip::new(register_text(disk), hue, Fill::Light);
             causality::Lane { node, label: cluster.name(node).into(), state, remark }
         };
         self.events.show(collect(cluster.ids().map(lane)), self.wrong.clone())
     }
 
-    fn intervals(&self, it: &Clocks, cluster: &Cluster) -> Content {
+    fn intervals(&self, params: &Clocks, cluster: &Cluster) -> Content {
         let lanes = cluster.ids().flat_map(|id| {
             [Lane::new(id, cluster.name(id)), Lane::new(interval_lane(id), "TT.now()|TT")]
         });
-        self.timeline.show(collect(lanes), (it.uncertainty * 10).max(ms(100)))
+        self.timeline.show(collect(lanes), (params.uncertainty * 10).max(ms(100)))
     }
 
-    fn sentence(&self, it: &Clocks, cluster: &Cluster) -> String {
+    fn caption(&self, params: &Clocks, cluster: &Cluster) -> String {
         let name = |id| cluster.name(id);
-
         let halted = cluster.ids().find_map(|id| Some((id, stopped(cluster, id)?)));
         let waiting = cluster.ids().find_map(|id| cluster.disk(id).waiting.first());
         let siblings = cluster.ids().find(|id| cluster.disk(*id).register.len() > 1);
-        if let Some(sentence) = self.sentence.clone().filter(|_| self.wrong.is_some()) {
-            sentence
+
+        if let (Some(_), Some(caption)) = (&self.wrong, &self.last_write) {
+            caption.clone()
         } else if let Some((a, b)) = first_cut(cluster) {
-            let outcome = match it.clock {
+            let outcome = match params.clock {
                 Clock::Vector => "both sides' writes will be kept as siblings",
                 _ => "only the highest timestamp will survive",
             };
@@ -230,16 +244,19 @@ impl Timestamps {
         } else if let Some((id, state)) = halted {
             format!("{} {state}, so it neither accepts nor receives writes", name(id))
         } else if let Some(write) = waiting {
-            let (name, stamp) = (name(write.node), it.stamp(write));
+            let name = name(write.node);
+            let stamp = params.stamp(write);
             format!("{name} holds {write} back until its timestamp {stamp} has certainly passed")
         } else if let Some(id) = siblings {
-            format!(
-                "{} keeps concurrent writes as siblings: {}",
-                name(id),
-                cluster.disk(id).value()
-            )
+            let values = register_text(cluster.disk(id));
+            format!("{} keeps concurrent writes as siblings: {values}", name(id))
         } else {
-            self.sentence.clone().unwrap_or_else(|| "Nothing has been written yet".into())
+            self.last_write.clone().unwrap_or_else(|| "Nothing has been written yet".into())
         }
     }
+}
+
+/// Whether a user has requested a write in this step.
+fn is_request(step: &Step<Clocks>) -> bool {
+    matches!(step.event, Some(Event::Input(_) | Event::Timer(Timer::Write)))
 }

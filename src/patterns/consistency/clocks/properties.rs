@@ -2,8 +2,8 @@
 
 use std::cmp::Ordering;
 
-use super::stamps::{Snowflake, Write};
-use super::{Clock, Clocks, Message, RESEND, Stamped};
+use super::protocol::{RESEND, Snowflake, Write};
+use super::{Clock, Clocks, Kind, Message, Stamped};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
@@ -14,31 +14,31 @@ properties! {
 
     /// Causality: a write gets a higher timestamp than every write that its node has seen
     "causality" from "Lamport 1978, the Clock Condition": always(causality)
-        .only_if("not with wall clocks or Snowflake ids", |it| !matches!(it.clock, Clock::Wall | Clock::Snowflake))
+        .only_if("not with wall clocks or Snowflake ids", |params| !matches!(params.clock, Clock::Wall | Clock::Snowflake))
         .subject("no node has written after receiving a write", follows_a_receipt);
 
     /// External consistency: a write that begins after another was acknowledged gets a higher timestamp
     "external-consistency" from "Corbett et al. 2012, section 4.1.2": always(real_time_order)
-        .only_if("only with clock=truetime", |it| it.clock == Clock::TrueTime)
+        .only_if("only with clock=truetime", |params| params.clock == Clock::TrueTime)
         .subject("no write has followed an acknowledged one", follows_an_acknowledgement);
 
     /// No Snowflake id is issued twice
     "unique-ids" from "Twitter Snowflake, System Clock Dependency": always(unique_ids)
-        .only_if("only with clock=snowflake", |it| it.clock == Clock::Snowflake)
+        .only_if("only with clock=snowflake", |params| params.clock == Clock::Snowflake)
         .subject("fewer than two ids have been issued", |_, audit, _, _| audit.ids.len() > 1);
 
     /// Every commit wait ends
     "writes-finish" from "Corbett et al. 2012, section 4.1.2": each(waiting, still_waiting, wait_within)
-        .only_if("only with clock=truetime", |it| it.clock == Clock::TrueTime)
+        .only_if("only with clock=truetime", |params| params.clock == Clock::TrueTime)
         .subject("no write has been acknowledged", |_, audit, _, _| audit.order.acknowledged.is_some());
 
     /// Convergence: every replica gets each acknowledged write, or one with a higher timestamp
     "converges" from "Johnson and Thomas 1975, RFC 677": each(behind, still_behind, |_| RESEND * 4)
-        .subject("no write has been replicated", |_, _, cluster, _| cluster.received(super::Kind::Replicate));
+        .subject("no write has been replicated", |_, _, cluster, _| cluster.received(Kind::Replicate));
 
     /// The last writer wins: a write never loses to one that was acknowledged before it began
     "last-writer-wins" from "Kingsbury 2013, The trouble with timestamps": always(real_time_order)
-        .only_if("not with TrueTime or vector clocks", |it| !matches!(it.clock, Clock::TrueTime | Clock::Vector))
+        .only_if("not with TrueTime or vector clocks", |params| !matches!(params.clock, Clock::TrueTime | Clock::Vector))
         .subject("no write has followed an acknowledged one", follows_an_acknowledgement),
         limitation "wall clocks disagree, and logical clocks only order writes that a message connects; real-time \
                     order takes commit wait";
@@ -47,7 +47,7 @@ properties! {
 /// What the checks remember.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    pub(super) order: Order,
+    order: Order,
     /// Every id, and the event that has issued it.
     ids: VecMap<Snowflake, RecordId>,
     /// The last write that each node has acknowledged, even if it has lost its disk since.
@@ -55,7 +55,8 @@ pub struct Audit {
 }
 
 impl Audit {
-    pub(super) fn remember_acknowledged(&mut self, cluster: &Cluster, id: NodeId) {
+    pub(super) fn observe(&mut self, params: &Clocks, cluster: &Cluster, id: NodeId) {
+        self.order.observe(params.clock, cluster, id, cluster.message());
         if let Some(write) = &cluster.disk(id).acknowledged {
             self.acknowledged.insert(id, write.clone());
         }
@@ -63,7 +64,11 @@ impl Audit {
 }
 
 /// A write, and the event in which it was seen or acknowledged.
-type Witnessed = (Write, RecordId);
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Witnessed {
+    pub(super) write: Write,
+    record: RecordId,
+}
 
 /// What really came before each write, whatever its timestamps say. The figure keeps one too.
 #[derive(Clone, Debug, Default, Hash)]
@@ -90,7 +95,7 @@ pub(super) struct Fresh {
 }
 
 impl Order {
-    /// Sees a node after an event, with the message that it has received.
+    /// Looks at a node after an event, with the message that it has received.
     pub(super) fn observe(
         &mut self,
         clock: Clock,
@@ -103,20 +108,13 @@ impl Order {
         if disk.stamped.is_none() {
             self.numbers.remove(&id);
         }
-        let is_new = |it: &&Write| self.numbers.insert(id, it.number) != Some(it.number);
+        let is_new = |write: &&Write| self.numbers.insert(id, write.number) != Some(write.number);
         let stamped = disk.stamped.as_ref().filter(is_new);
-        self.fresh = stamped.map(|write| {
-            let mut seen = self.seen.iter().filter(|it| it.0.0 == id).map(|it| &it.1);
-            let is_higher = |it: &Witnessed| clock.order(write, &it.0) == Some(Ordering::Less);
-            Fresh {
-                write: write.clone(),
-                cause: seen.find(|it| !clock.covers(write, &it.0)).cloned(),
-                predecessor: self.acknowledged.clone().filter(is_higher),
-                has_predecessor: self.acknowledged.is_some(),
-            }
-        });
+        self.fresh = stamped.map(|write| self.compare(clock, id, write));
+
+        let witnessed = |write: &Write| Witnessed { write: write.clone(), record: cluster.record };
         let raises = |old: Option<&Witnessed>, write: &Write| {
-            old.is_none_or(|it| clock.order(write, &it.0) == Some(Ordering::Greater))
+            old.is_none_or(|old| clock.order(write, &old.write) == Some(Ordering::Greater))
         };
         let arrived = match received {
             Some((_, Message::Replicate(Stamped(write)))) => Some(write),
@@ -125,12 +123,24 @@ impl Order {
         if let Some(write) = stamped.or(arrived)
             && raises(self.seen.get(&(id, write.node)), write)
         {
-            self.seen.insert((id, write.node), (write.clone(), cluster.record));
+            self.seen.insert((id, write.node), witnessed(write));
         }
         if let Some(write) = &disk.acknowledged
             && raises(self.acknowledged.as_ref(), write)
         {
-            self.acknowledged = Some((write.clone(), cluster.record));
+            self.acknowledged = Some(witnessed(write));
+        }
+    }
+
+    /// Compares a node's new write with those that came before it.
+    fn compare(&self, clock: Clock, id: NodeId, write: &Write) -> Fresh {
+        let mut seen = self.seen.iter().filter(|((node, _), _)| *node == id).map(|(_, seen)| seen);
+        let is_higher = |old: &Witnessed| clock.order(write, &old.write) == Some(Ordering::Less);
+        Fresh {
+            write: write.clone(),
+            cause: seen.find(|seen| !clock.covers(write, &seen.write)).cloned(),
+            predecessor: self.acknowledged.clone().filter(is_higher),
+            has_predecessor: self.acknowledged.is_some(),
         }
     }
 }
@@ -141,35 +151,36 @@ fn follows_a_receipt(_: &Clocks, audit: &Audit, _: &Cluster, id: NodeId) -> bool
 }
 
 fn follows_an_acknowledgement(_: &Clocks, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
-    audit.order.fresh.as_ref().is_some_and(|it| it.has_predecessor)
+    audit.order.fresh.as_ref().is_some_and(|fresh| fresh.has_predecessor)
 }
 
-fn causality(it: &Clocks, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some(Fresh { write, cause: Some((cause, record)), .. }) = &audit.order.fresh else {
-        return Ok(());
-    };
-    let (name, stamp, other) = (cluster.name(id), it.stamp(write), it.stamp(cause));
+fn causality(params: &Clocks, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(Fresh { write, cause: Some(seen), .. }) = &audit.order.fresh else { return Ok(()) };
+    let Witnessed { write: cause, record } = seen;
+    let name = cluster.name(id);
+    let [stamp, other] = [write, cause].map(|write| params.stamp(write));
     let reason = format!(
         "{name} wrote {write} after it had seen {cause}, but the timestamp {stamp} is not after {other}"
     );
     cluster.violation_since(reason, Some(*record))
 }
 
-fn real_time_order(it: &Clocks, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some(Fresh { write, predecessor: Some((earlier, record)), .. }) = &audit.order.fresh else {
-        return Ok(());
-    };
-    let (name, other) = (cluster.name(id), cluster.name(earlier.node));
+fn real_time_order(params: &Clocks, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(Fresh { write, predecessor, .. }) = &audit.order.fresh else { return Ok(()) };
+    let Some(Witnessed { write: earlier, record }) = predecessor else { return Ok(()) };
+    let [name, other] = [id, earlier.node].map(|id| cluster.name(id));
     let reason = format!(
         "{name} wrote {write} after {other} had acknowledged {earlier}, but its timestamp {} loses to {}",
-        it.stamp(write),
-        it.stamp(earlier)
+        params.stamp(write),
+        params.stamp(earlier)
     );
     cluster.violation_since(reason, Some(*record))
 }
 
 fn unique_ids(_: &Clocks, audit: &mut Audit, cluster: &Cluster, node: NodeId) -> Verdict {
-    let Some(id) = audit.order.fresh.as_ref().and_then(|it| it.write.id) else { return Ok(()) };
+    let Some(id) = audit.order.fresh.as_ref().and_then(|fresh| fresh.write.id) else {
+        return Ok(());
+    };
     let Some(first) = audit.ids.insert(id, cluster.record) else { return Ok(()) };
     let reason = format!("{} has issued the id {id} twice", cluster.name(node));
     cluster.violation_since(reason, Some(first))
@@ -185,20 +196,21 @@ fn still_waiting(_: &Clocks, cluster: &Cluster, (id, number): (NodeId, u32)) -> 
 }
 
 /// The wait is 2ε, and 2ε more if the clock is set back from one end of its range to the other.
-fn wait_within(it: &Clocks) -> Duration {
-    it.uncertainty * 4 + secs(1)
+fn wait_within(params: &Clocks) -> Duration {
+    params.uncertainty * 4 + secs(1)
 }
 
-/// A replica, a node whose write it lacks, and the latest write of that node or another that it has instead.
+/// A replica, a node whose last write it lacks, and the node and number of the write that it has instead.
 type Lag = (NodeId, NodeId, Option<(NodeId, u32)>);
 
-fn behind(it: &Clocks, audit: &Audit, cluster: &Cluster) -> Vec<Lag> {
+fn behind(params: &Clocks, audit: &Audit, cluster: &Cluster) -> Vec<Lag> {
     let pairs = cluster.ids().flat_map(|id| cluster.ids().map(move |writer| (id, writer)));
     collect(pairs.filter_map(|(id, writer)| {
-        let (disk, write) = (cluster.disk(id), audit.acknowledged.get(&writer)?);
-        let rival = |own: &&Write| it.clock.order(own, write).is_some();
-        let instead = disk.register.iter().find(rival).map(|it| (it.node, it.number));
-        (!disk.covers(it.clock, write)).then_some((id, writer, instead))
+        let disk = cluster.disk(id);
+        let write = audit.acknowledged.get(&writer)?;
+        let is_comparable = |own: &&Write| params.clock.order(own, write).is_some();
+        let instead = disk.register.iter().find(is_comparable).map(|own| (own.node, own.number));
+        (!disk.covers(params.clock, write)).then_some((id, writer, instead))
     }))
 }
 

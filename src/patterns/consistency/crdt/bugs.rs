@@ -10,9 +10,9 @@ impl Planted for Crdt {
             property: "converges",
             what: "one replica never merges, while users go on typing",
             scenario: "pattern crdt data_type=rga change_every=100ms\nuntil 5s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if cx.index() != 2 {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -29,11 +29,11 @@ impl Planted for Crdt {
             property: "nothing-lost",
             what: "a replica counts an increment twice when it merges it, and all agree on the wrong total",
             scenario: "pattern crdt data_type=g-counter change_every=100ms\nuntil 5s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 let before = disk.contents.known.get(from);
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
                 if before == 0 && disk.contents.known.get(from) > 0 {
-                    disk.contents.count(it, cx.me(), true);
+                    disk.contents.increment(params, cx.me());
                 }
             }),
         },

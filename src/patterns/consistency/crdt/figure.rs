@@ -1,7 +1,7 @@
 //! The figure of CRDTs: the changes of each replica, the merges that spread them, and the value of each replica.
+//! In a text, `|` separates ever shorter forms for narrow places.
 
-use super::data::Contents;
-use super::{Crdt, Input, Type};
+use super::{Contents, Crdt, Input, Type};
 use crate::shared::exchange::{broadcast, interruption};
 use kernel::vec_map::VecMap;
 use pattern::figure::causality::{Causality, Lane};
@@ -28,116 +28,165 @@ struct Seen {
 }
 
 impl Illustrator<Crdt> for Merges {
-    fn observe(&mut self, it: &Crdt, cluster: &Cluster, step: &Step<Crdt>) {
-        let (node, disk) = (step.node, cluster.disk(step.node));
-        let (now, seen) = (&disk.contents, self.replicas.get_or_insert_with(node, Seen::default));
-        if !now.known.covers(&seen.contents.known) {
+    fn observe(&mut self, params: &Crdt, cluster: &Cluster, step: &Step<Crdt>) {
+        let node = step.node;
+        let current = &cluster.disk(node).contents;
+        let seen = self.replicas.get_or_insert_with(node, Seen::default);
+        // The replica has lost its disk.
+        if !current.known.covers(&seen.contents.known) {
             *seen = Seen::default();
         }
-        let before = &seen.contents;
-        if now.known == before.known && now.items == before.items {
+        if current.known == seen.contents.known && current.items == seen.contents.items {
             return;
         }
-        let error = seen.count - before.total();
-        for (origin, count) in now.known.iter() {
-            let new = cluster
-                .disk(origin)
-                .done
-                .iter()
-                .take(count as usize)
-                .skip(before.known.get(origin) as usize);
-            seen.count += new
-                .map(|it| i64::from(*it == Input::Increment) - i64::from(*it == Input::Decrement))
-                .sum::<i64>();
-        }
-        let mut added = now.items.iter().filter(|(id, _)| before.items.get(id).is_none());
-        let back = added.find(|(id, _)| id.number <= before.known.get(id.node)).map(|it| it.1);
-        seen.resurrected =
-            back.or(seen.resurrected).filter(|item| now.items.iter().any(|it| it.1 == *item));
-        let message = step.received().map(|it| (it.0, step.sent_at));
-        let chip = match (message, back) {
-            (_, Some(item)) => marked(format!("{item} is back"), Hue::Violation),
-            (Some(_), _) if seen.count - now.total() != error => {
+
+        let error_before = seen.counter_error();
+        let resurrected = seen.update(cluster, current);
+        let sender = step.received().map(|(from, _)| (from, step.sent_at));
+        let chip = match (resurrected, sender) {
+            (Some(item), _) => marked(format!("{item} is back"), Hue::Violation),
+            (None, Some(_)) if seen.counter_error() != error_before => {
                 marked("update lost|lost", Hue::Violation)
             }
-            (Some((from, _)), _) => marked("merge", Hue::of(from)),
-            (None, _) => {
-                let text = match disk.done.last() {
-                    Some(Input::Increment) => "+1".into(),
-                    Some(Input::Decrement) => "−1".into(),
-                    Some(Input::Remove(item)) => format!("remove {item}|−{item}"),
-                    input => join(input, ""),
-                };
-                Chip::new(text, Hue::of(node), Fill::Solid)
-            }
+            (None, Some((from, _))) => marked("merge", Hue::of(from)),
+            (None, None) => Chip::new(last_change(cluster, node), Hue::of(node), Fill::Solid),
         };
-        let value = match it.data_type {
-            Type::GCounter | Type::PnCounter if it.own_entries => {
-                format!("[{}]", join(now.entries(it), ","))
+        let value = match params.data_type {
+            Type::GCounter | Type::PnCounter if params.own_entries => {
+                format!("[{}]", join(current.entries(params), ","))
             }
-            Type::GCounter if message.is_some() => format!("max = {0}|{0}", value(it, now)),
-            _ => value(it, now),
+            Type::GCounter if sender.is_some() => format!("max = {0}|{0}", value(params, current)),
+            _ => value(params, current),
         };
-        seen.contents = now.clone();
-        let event = self.events.add((node, cluster.now), message, chip, value);
-        if message.is_none() {
-            broadcast(event, now.known.get(node), cluster);
+
+        let event = self.events.add((node, cluster.now), sender, chip, value);
+        if sender.is_none() {
+            broadcast(event, current.known.get(node), cluster);
         }
-        self.events.reach(node, &|origin, number| now.known.get(origin) >= number);
+        self.events.reach(node, &|origin, number| current.known.get(origin) >= number);
     }
 
-    fn figure(&self, it: &Crdt, cluster: &Cluster) -> Figure {
-        let (mut sentence, mut violation) = (None, None);
-        let lanes = collect(cluster.ids().map(|node| {
-            let (own, name) = (&cluster.disk(node).contents, cluster.name(node));
-            let others = || cluster.ids().map(|id| (cluster.name(id), &cluster.disk(id).contents));
-            let (seen, mut text) = (self.replicas.get(&node), value(it, own));
-            let rival = others().find(|(_, other)| other.known == own.known && value(it, other) != text);
-            let wrong = match (seen, rival) {
-                (Some(Seen { count, .. }), _) if *count != own.total() => {
-                    violation = Some(match it.data_type {
-                        Type::GCounter => format!("lost update: {count} increments counted as {text}"),
-                        _ => format!("lost update: the count is {text}, not {count}"),
-                    });
-                    text = format!("{text}, not {count}|{text}");
-                    Some(format!("Lost update: {name} shows {}, but the changes that it has merged add up to {count}", own.total()))
-                }
-                (Some(Seen { resurrected: Some(item), .. }), _) => Some(format!("{name} had removed {item}, and a merge has brought it back")),
-                (_, Some((other, _))) => Some(format!("{name} and {other} have merged the same changes, but show different values")),
-                _ => None,
-            };
-            let state = match wrong {
-                Some(_) => marked(text, Hue::Violation),
-                None if others().all(|it| own.known.covers(&it.1.known)) => marked(text, Hue::Good),
-                None => Chip::new(text, Hue::Trying, Fill::Dashed),
-            };
-            let remark = if state.hue == Hue::Trying { "stale" } else if rival.is_some() { "diverged" } else { "" };
-            sentence = sentence.take().or(wrong);
-            Lane { node, label: name.into(), state, remark }
-        }));
-        let sentence = sentence.or_else(|| interruption(cluster, "changes")).unwrap_or_else(|| {
-            match lanes.iter().find(|it| it.state.hue != Hue::Good) {
+    fn figure(&self, params: &Crdt, cluster: &Cluster) -> Figure {
+        let lanes = collect(cluster.ids().map(|node| self.lane(params, cluster, node)));
+        let violation = cluster.ids().rev().find_map(|node| {
+            let count = self.lost_update(cluster, node)?;
+            let text = value(params, &cluster.disk(node).contents);
+            Some(match params.data_type {
+                Type::GCounter => format!("lost update: {count} increments counted as {text}"),
+                _ => format!("lost update: the count is {text}, not {count}"),
+            })
+        });
+
+        let flaw = cluster.ids().find_map(|node| self.flaw(params, cluster, node));
+        let caption = flaw.or_else(|| interruption(cluster, "changes")).unwrap_or_else(|| {
+            match lanes.iter().find(|lane| lane.state.hue != Hue::Good) {
                 Some(lane) => format!("{} has not merged every change yet", lane.label),
                 None => {
                     "All replicas have merged the same changes, so they show the same value".into()
                 }
             }
         });
-        let title = match it.data_type {
+        let title = match params.data_type {
             Type::GCounter => "G-counter: changes and merges",
             Type::PnCounter => "PN-counter: changes and merges",
             Type::OrSet => "OR-set: changes and merges",
             Type::LwwRegister => "LWW-register: changes and merges",
             Type::Rga => "RGA text: changes and merges",
         };
-        Figure::new(title, self.events.show(lanes, violation), sentence)
+        Figure::new(title, self.events.show(lanes, violation), caption)
+    }
+}
+
+impl Seen {
+    /// Catches up with the replica's state. Returns a removed item that this state has brought back.
+    fn update(&mut self, cluster: &Cluster, current: &Contents) -> Option<char> {
+        let before = std::mem::replace(&mut self.contents, current.clone());
+        for (origin, count) in current.known.iter() {
+            let merged = cluster.disk(origin).done.iter().take(count as usize);
+            for change in merged.skip(before.known.get(origin) as usize) {
+                self.count += i64::from(*change == Input::Increment);
+                self.count -= i64::from(*change == Input::Decrement);
+            }
+        }
+
+        // An item is back if it is new, although its addition was known before.
+        let mut new = current.items.iter().filter(|(id, _)| before.items.get(id).is_none());
+        let back =
+            new.find(|(id, _)| id.number <= before.known.get(id.node)).map(|(_, item)| *item);
+        let is_in_set = |item: &char| current.items.iter().any(|(_, other)| other == item);
+        self.resurrected = back.or(self.resurrected).filter(is_in_set);
+        back
+    }
+
+    fn counter_error(&self) -> i64 {
+        self.count - self.contents.total()
+    }
+}
+
+impl Merges {
+    fn lane(&self, params: &Crdt, cluster: &Cluster, node: NodeId) -> Lane {
+        let own = &cluster.disk(node).contents;
+        let mut text = value(params, own);
+        if let Some(count) = self.lost_update(cluster, node) {
+            text = format!("{text}, not {count}|{text}");
+        }
+        let (state, remark) = if self.flaw(params, cluster, node).is_some() {
+            let has_diverged = rival(params, cluster, node).is_some();
+            (marked(text, Hue::Violation), if has_diverged { "diverged" } else { "" })
+        } else if cluster.ids().all(|other| own.known.covers(&cluster.disk(other).contents.known)) {
+            (marked(text, Hue::Good), "")
+        } else {
+            (Chip::new(text, Hue::Trying, Fill::Dashed), "stale")
+        };
+        Lane { node, label: cluster.name(node).into(), state, remark }
+    }
+
+    /// What a replica's counter should be, if it shows something else.
+    fn lost_update(&self, cluster: &Cluster, node: NodeId) -> Option<i64> {
+        let count = self.replicas.get(&node)?.count;
+        (count != cluster.disk(node).contents.total()).then_some(count)
+    }
+
+    /// A sentence about what is wrong with a replica's value, if anything is.
+    fn flaw(&self, params: &Crdt, cluster: &Cluster, node: NodeId) -> Option<String> {
+        let name = cluster.name(node);
+        if let Some(count) = self.lost_update(cluster, node) {
+            let total = cluster.disk(node).contents.total();
+            return Some(format!(
+                "Lost update: {name} shows {total}, but the changes that it has merged add up to {count}"
+            ));
+        }
+        if let Some(Seen { resurrected: Some(item), .. }) = self.replicas.get(&node) {
+            return Some(format!("{name} had removed {item}, and a merge has brought it back"));
+        }
+        let other = cluster.name(rival(params, cluster, node)?);
+        Some(format!("{name} and {other} have merged the same changes, but show different values"))
+    }
+}
+
+/// A replica that has the same changes as this one, but another value.
+fn rival(params: &Crdt, cluster: &Cluster, node: NodeId) -> Option<NodeId> {
+    let own = &cluster.disk(node).contents;
+    let text = value(params, own);
+    cluster.ids().find(|id| {
+        let other = &cluster.disk(*id).contents;
+        other.known == own.known && value(params, other) != text
+    })
+}
+
+fn last_change(cluster: &Cluster, node: NodeId) -> String {
+    match cluster.disk(node).done.last() {
+        Some(Input::Increment) => "+1".into(),
+        Some(Input::Decrement) => "−1".into(),
+        Some(Input::Remove(item)) => format!("remove {item}|−{item}"),
+        input => join(input, ""),
     }
 }
 
 /// A value as it is usually written.
-fn value(it: &Crdt, contents: &Contents) -> String {
-    let value = contents.value(it.data_type);
-    match it.data_type {
+fn value(params: &Crdt, contents: &Contents) -> String {
+    let value = contents.value(params.data_type);
+    match params.data_type {
         Type::OrSet => format!("{{{}}}|{value}", join(value.chars(), ",")),
         _ if value.is_empty() => "empty".into(),
         _ => value,

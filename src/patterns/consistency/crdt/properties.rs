@@ -1,7 +1,7 @@
 //! The properties. Both are judged change by change, so users may go on changing the data.
 
-use super::data::{Contents, in_order};
-use super::{Crdt, Disk, Input, Type};
+use super::protocol::sorted_set;
+use super::{Contents, Crdt, Disk, Input, Type};
 use crate::shared::gossip::OperationId;
 use crate::shared::spread::{Spread, WriteId};
 use crate::shared::versions::VersionVector;
@@ -20,8 +20,8 @@ properties! {
 
     /// No lost updates: every replica shows the effect of every increment, decrement, addition and removal
     "nothing-lost" from "Shapiro et al. 2011, sections 3.1 and 3.3": each(losses, awaited, within)
-        .only_if("only for counters and sets", |it| {
-            !matches!(it.data_type, Type::LwwRegister | Type::Rga)
+        .only_if("only for counters and sets", |params| {
+            !matches!(params.data_type, Type::LwwRegister | Type::Rga)
         });
 }
 
@@ -29,9 +29,16 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     spread: Spread,
-    /// The changes of each replica's users, each with the additions that it removes.
-    changes: VecMap<NodeId, Vec<(Input, Vec<WriteId>)>>,
+    /// The changes of each replica's users, in their order.
+    changes: VecMap<NodeId, Vec<Change>>,
     replicas: VecMap<NodeId, Expected>,
+}
+
+#[derive(Clone, Debug, Hash)]
+struct Change {
+    input: Input,
+    /// The additions that it removes from the set.
+    removes: Vec<WriteId>,
 }
 
 /// What a replica has to show, by the changes that have reached it.
@@ -45,38 +52,42 @@ struct Expected {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, it: &Crdt, cluster: &Cluster, id: NodeId) {
+    pub(super) fn observe(&mut self, params: &Crdt, cluster: &Cluster, id: NodeId) {
         let Disk { contents: Contents { known, .. }, done } = cluster.disk(id);
         let expected = self.replicas.get_or_insert_with(id, Expected::default);
+        // The replica has lost its disk.
         if !known.covers(&expected.known) {
             *expected = Expected::default();
             self.spread.wipe(id);
         }
+
+        // New to the replica are the latest changes of its users, and those that it has just merged.
         let mut new = Vec::new();
-        for input in &done[expected.own..] {
+        for &input in &done[expected.own..] {
             let number = expected.known.increment(id);
-            new.push(self.spread.write(OperationId { node: id, number }, it.replicas));
-            let removed = expected.items.iter().filter(|it| *input == Input::Remove(it.1));
-            let change = (*input, collect(removed.map(|it| it.0)));
-            self.changes.get_or_insert_with(id, Vec::new).push(change);
+            new.push(self.spread.write(OperationId { node: id, number }, params.replicas));
+            let removed = expected.items.iter().filter(|(_, item)| input == Input::Remove(*item));
+            let removes = collect(removed.map(|(addition, _)| *addition));
+            self.changes.get_or_insert_with(id, Vec::new).push(Change { input, removes });
         }
         expected.own = done.len();
         for (node, count) in known.iter() {
-            let merged =
-                (expected.known.get(node) + 1..=count).map(|number| OperationId { node, number });
-            new.extend(merged.filter_map(|operation| self.spread.deliver(id, operation)));
+            for number in expected.known.get(node) + 1..=count {
+                new.extend(self.spread.deliver(id, OperationId { node, number }));
+            }
         }
         expected.known.merge(known);
 
+        // Removals are applied last, because a merge can bring an addition together with its removal.
         let mut removed: Vec<WriteId> = Vec::new();
-        for write in new {
-            let Some(changes) = self.changes.get(&write.0) else { continue };
-            let (input, removes) = &changes[write.1 as usize - 1];
+        for write @ (origin, position) in new {
+            let Some(changes) = self.changes.get(&origin) else { continue };
+            let Change { input, removes } = &changes[position as usize - 1];
             removed.extend(removes);
             match input {
                 Input::Increment => expected.count += 1,
                 Input::Decrement => expected.count -= 1,
-                Input::Add(item) => drop(expected.items.insert(write, *item)),
+                Input::Add(item) => _ = expected.items.insert(write, *item),
                 _ => {}
             }
         }
@@ -97,38 +108,40 @@ enum Divergence {
     Lacks(NodeId, WriteId),
     /// Two replicas would show different values even if each had the other's changes.
     Diverged(NodeId, NodeId),
-    /// A replica shows another value than its changes amount to, which is this one.
+    /// A replica does not show this value, which is what its changes amount to.
     Wrong(NodeId, Unhashed<String>),
 }
 
-fn divergences(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
+fn divergences(params: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
     let merged_value = |own: NodeId, other: NodeId| {
-        let (mut own, other) = (cluster.disk(own).contents.clone(), &cluster.disk(other).contents);
+        let mut own = cluster.disk(own).contents.clone();
+        let other = &cluster.disk(other).contents;
         if !own.known.covers(&other.known) {
-            own.merge(other, it);
+            own.merge(other, params);
         }
-        own.value(it.data_type)
+        own.value(params.data_type)
     };
     let pairs = cluster.ids().zip(cluster.ids().skip(1));
     let diverged = pairs.filter(|(a, b)| merged_value(*a, *b) != merged_value(*b, *a));
     collect(diverged.map(|(a, b)| Divergence::Diverged(a, b)).chain(audit.lacking()))
 }
 
-fn losses(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
+fn losses(params: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
     let wrong = audit.replicas.iter().filter_map(|(id, Expected { count, items, .. })| {
-        let right: String = match it.data_type {
-            Type::OrSet => in_order(items.iter().map(|it| it.1).collect()).into_iter().collect(),
+        let right = match params.data_type {
+            Type::OrSet => sorted_set(items.iter().map(|(_, item)| *item)),
             _ => count.to_string(),
         };
-        let is_wrong = cluster.disk(*id).contents.value(it.data_type) != right;
+        let is_wrong = cluster.disk(*id).contents.value(params.data_type) != right;
         is_wrong.then_some(Divergence::Wrong(*id, Unhashed(right)))
     });
     collect(wrong.chain(audit.lacking()))
 }
 
-fn awaited(it: &Crdt, cluster: &Cluster, flaw: Divergence) -> String {
+fn awaited(params: &Crdt, cluster: &Cluster, flaw: Divergence) -> String {
     let shows = |id: NodeId| {
-        format!("{} shows “{}”", cluster.name(id), cluster.disk(id).contents.value(it.data_type))
+        let value = cluster.disk(id).contents.value(params.data_type);
+        format!("{} shows “{value}”", cluster.name(id))
     };
     match flaw {
         Divergence::Lacks(id, (origin, position)) => {
@@ -141,7 +154,7 @@ fn awaited(it: &Crdt, cluster: &Cluster, flaw: Divergence) -> String {
     }
 }
 
-/// Time to reach all others.
-fn within(it: &Crdt) -> Duration {
-    it.gossip_every * (it.replicas + 1).into() + secs(1)
+/// A replica needs this long to gossip with all others.
+fn within(params: &Crdt) -> Duration {
+    params.gossip_every * (params.replicas + 1).into() + secs(1)
 }

@@ -7,7 +7,7 @@ use kernel::history::Key;
 use pattern::clients::{Evidence, Sighting, Testimony, witness};
 use pattern::prelude::*;
 
-pub(super) fn give(evidence: &Evidence<Crdt>, testimony: &mut Testimony) {
+pub(super) fn give(_: &Crdt, evidence: &Evidence<Crdt>, testimony: &mut Testimony) {
     let mut known = VersionVector::default();
     for id in evidence.cluster.ids() {
         known.merge(&evidence.cluster.disk(id).contents.known);
@@ -17,11 +17,14 @@ pub(super) fn give(evidence: &Evidence<Crdt>, testimony: &mut Testimony) {
     }
 
     // A wiped replica reuses its numbers. Both changes with one number may have been merged, so both count as kept.
-    let kept = evidence.journal.entries().iter().filter(|entry| matches!(entry.sighting, Sighting::Effect(_, number) if number <= known.get(entry.node)));
+    let kept = evidence.journal.entries().iter().filter(|entry| match entry.sighting {
+        Sighting::Effect(_, number) => number <= known.get(entry.node),
+        _ => false,
+    });
     lag::count_destroyed(testimony, "change", kept.count() as u32);
 }
 
 /// A replica has made a change, which `known` includes.
-pub(super) fn witness_change(cx: &mut Cx<Crdt>, known: &VersionVector) {
+pub(super) fn witness_change(known: &VersionVector, cx: &mut Cx<Crdt>) {
     witness(cx, Sighting::Effect(Key(b'c'), known.get(cx.me())));
 }

@@ -10,13 +10,13 @@ impl Planted for Eventual {
             property: "converges",
             what: "a replica never stores the second write of another one, while users go on writing",
             scenario: "pattern eventual write_every=100ms\nuntil 6s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 match &mut message {
                     Message::Change(change) if change.id.number == 2 => return,
-                    Message::Missed(changes) => changes.retain(|it| it.id.number != 2),
+                    Message::Missed(changes) => changes.retain(|change| change.id.number != 2),
                     _ => {}
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -28,11 +28,11 @@ network latency=20ms
 at 0.1s input n0 title A
 at 0.11s input n1 title B
 until 5s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let Message::Change(_) = message {
                     disk.title = None;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -43,12 +43,12 @@ pattern eventual write_every=0ms
 at 0.05s link n0>n2 latency=2s
 at 0.1s input n0 like
 until 4s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let Message::Missed(changes) = &message {
-                    let known = changes.iter().filter(|it| disk.operations.has(it.id));
-                    disk.likes += known.filter(|it| it.what == Change::Like).count() as u32;
+                    let known = changes.iter().filter(|change| disk.operations.has(change.id));
+                    disk.likes += known.filter(|like| like.what == Change::Like).count() as u32;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

@@ -1,7 +1,9 @@
 //! The figure of eventual consistency: the writes of each replica, how they spread, and what each replica shows.
+//! In a text, `|` separates ever shorter forms for narrow places.
 
-use super::properties::is_publishing;
-use super::{Change, Disk, Eventual, Message, Title};
+use super::properties::{CONVERGES, is_publishing};
+use super::protocol::Title;
+use super::{Change, Disk, Eventual, Message};
 use crate::shared::exchange::{broadcast, interruption};
 use crate::shared::gossip::OperationId;
 use crate::shared::versions::VersionVector;
@@ -33,28 +35,33 @@ pub(super) struct Spreading {
 #[derive(Clone, Copy, Default)]
 struct Seen {
     operations: usize,
-    /// The likes that it counted, and the different ones that it had.
-    likes: (u32, u32),
+    counted_likes: u32,
+    distinct_likes: u32,
     title: Option<Title>,
 }
 
 impl Illustrator<Eventual> for Spreading {
     fn observe(&mut self, _: &Eventual, cluster: &Cluster, step: &Step<Eventual>) {
         self.observe_publishing(cluster, step);
-        let (node, disk) = (step.node, cluster.disk(step.node));
-        let (all, message) =
-            (disk.operations.all(), step.received().map(|it| (it.0, step.sent_at)));
+        let node = step.node;
+        let disk = cluster.disk(node);
+        let log = disk.operations.all();
+
+        // The log only shrinks if the replica loses its disk.
         let seen = self.replicas.get_or_insert_with(node, Seen::default);
-        let before = if all.len() < seen.operations { Seen::default() } else { *seen };
-        let new = &all[before.operations..];
-        let likes = new.iter().filter(|it| it.what == Change::Like).count() as u32;
+        let before = if log.len() < seen.operations { Seen::default() } else { *seen };
+        let new = &log[before.operations..];
+        let new_likes =
+            new.iter().filter(|operation| operation.what == Change::Like).count() as u32;
         *seen = Seen {
-            operations: all.len(),
-            likes: (disk.likes, before.likes.1 + likes),
+            operations: log.len(),
+            counted_likes: disk.likes,
+            distinct_likes: before.distinct_likes + new_likes,
             title: disk.title,
         };
+
         let mut chip = match (new, step.received()) {
-            _ if disk.likes > before.likes.0 + likes => {
+            _ if disk.likes > before.counted_likes + new_likes => {
                 marked("counted twice|twice", Hue::Violation)
             }
             ([], Some((_, Message::Change(_)))) => {
@@ -63,35 +70,31 @@ impl Illustrator<Eventual> for Spreading {
             ([], _) => return,
             (_, Some((from, Message::Missed(_)))) => marked("anti-entropy|sync", Hue::of(from)),
             (_, Some((from, _))) => marked("", Hue::of(from)),
-            ([first, ..], None) => {
-                let text = match first.what {
-                    Change::Like => "like".into(),
-                    Change::Title(letter, _) => format!("title {letter}|{letter}"),
-                };
-                Chip::new(text, Hue::of(node), Fill::Solid)
+            ([own, ..], None) => {
+                let text = Title::of(own).map(|title| format!("title {0}|{0}", title.letter));
+                Chip::new(text.unwrap_or("like".into()), Hue::of(node), Fill::Solid)
             }
         };
         let mut value = shows(disk);
-        for operation in new {
-            let Change::Title(letter, at) = operation.what else { continue };
-            if message.is_none() {
-                self.titles.push((operation.id, disk.operations.vector().clone()));
+        let sender = step.received().map(|(from, _)| (from, step.sent_at));
+        for title in new.iter().filter_map(Title::of) {
+            if sender.is_none() {
+                self.titles.push((title.id, disk.operations.vector().clone()));
                 self.titles.drain(..self.titles.len().saturating_sub(TITLES_MAX));
-                (self.lost, value) = (None, format!("stamp {0}|{0}", Time(at.0 - at.0 % 1_000)));
+                self.lost = None;
+                value = format!("stamp {0}|{0}", Time(title.at.0 - title.at.0 % ms(1).0));
             }
+            // A title that loses on arrival was never shown here, so it is not marked as lost here.
             let Some(old) = before.title else { continue };
-            let (loser, winner) =
-                (old.min((at, operation.id, letter)), old.max((at, operation.id, letter)));
-            let mut authors = self.titles.iter().filter(|it| it.0 == winner.1);
-            if authors.any(|it| it.1.get(loser.1.node) < loser.1.number)
-                && (loser == old || message.is_none())
-            {
-                self.lost = Some((loser.2, winner.2));
-                chip = marked(format!("title {0} lost|{0} lost", loser.2), Hue::Violation);
+            let [loser, winner] = [old.min(title), old.max(title)];
+            if (loser == old || sender.is_none()) && self.was_unseen(loser, winner) {
+                self.lost = Some((loser.letter, winner.letter));
+                chip = marked(format!("title {0} lost|{0} lost", loser.letter), Hue::Violation);
             }
         }
-        let event = self.events.add((node, cluster.now), message, chip, value);
-        if let (None, [operation]) = (message, new) {
+
+        let event = self.events.add((node, cluster.now), sender, chip, value);
+        if let (None, [operation]) = (sender, new) {
             match cluster.options().publish_delay {
                 Duration::ZERO => broadcast(event, operation.id.number, cluster),
                 _ => *self.unpublished.get_or_insert_with(node, || 0) += 1,
@@ -100,24 +103,25 @@ impl Illustrator<Eventual> for Spreading {
         self.events.reach(node, &|node, number| disk.operations.has(OperationId { node, number }));
     }
 
-    fn figure(&self, rules: &Eventual, cluster: &Cluster) -> Figure {
-        let mut all = VersionVector::default();
-        cluster.ids().for_each(|id| all.merge(cluster.disk(id).operations.vector()));
-        let lacks = |id: &NodeId| !cluster.disk(*id).operations.vector().covers(&all);
-        let miscounts =
-            |id: &NodeId| self.replicas.get(id).is_some_and(|it| it.likes.0 != it.likes.1);
-        // The first property is that replicas converge.
-        let is_stuck = cluster.is_stuck(0);
+    fn figure(&self, params: &Eventual, cluster: &Cluster) -> Figure {
+        let mut written = VersionVector::default();
+        cluster.ids().for_each(|id| written.merge(cluster.disk(id).operations.vector()));
+        let is_stale = |id: &NodeId| !cluster.disk(*id).operations.vector().covers(&written);
+        let miscounts = |id: &NodeId| {
+            self.replicas.get(id).is_some_and(|seen| seen.counted_likes != seen.distinct_likes)
+        };
+        // A replica has diverged if it lacks a write that is overdue, or that nothing will send again.
         let has_diverged = |id: &NodeId| {
             let has = cluster.disk(*id).operations.vector();
-            let has_missed =
-                |origin| has.get(origin) < all.get(origin) && !is_publishing(cluster, origin, *id);
-            is_stuck && lacks(id) || !rules.anti_entropy && cluster.ids().any(has_missed)
+            let has_missed = |origin| {
+                has.get(origin) < written.get(origin) && !is_publishing(cluster, origin, *id)
+            };
+            (cluster.is_stuck(CONVERGES) && is_stale(id))
+                || (!params.anti_entropy && cluster.ids().any(has_missed))
         };
-        let diverged = cluster.ids().find(has_diverged);
         let lanes = cluster.ids().map(|node| {
             let text = shows(cluster.disk(node));
-            let (state, remark) = match lacks(&node) {
+            let (state, remark) = match is_stale(&node) {
                 _ if miscounts(&node) => (marked(text, Hue::Violation), "too many"),
                 true if has_diverged(&node) => (marked(text, Hue::Violation), "diverged"),
                 true => (Chip::new(text, Hue::Trying, Fill::Dashed), "stale"),
@@ -125,39 +129,40 @@ impl Illustrator<Eventual> for Spreading {
             };
             Lane { node, label: cluster.name(node).into(), state, remark }
         });
-        let (behind, cut) = (
-            diverged.or(cluster.ids().find(lacks)).map(|id| cluster.name(id)),
-            interruption(cluster, "writes"),
-        );
-        let sentence = match (cluster.ids().find(miscounts), cut, behind, self.lost) {
-            (Some(id), ..) => format!("{} has counted the same like twice", cluster.name(id)),
-            (_, Some(sentence), ..) => sentence,
-            (.., Some(name), _) if diverged.is_some() => {
-                format!("{name} has missed a write, and nothing sends it again")
-            }
-            (.., Some((lost, won))) => format!(
+
+        let diverged = cluster.ids().find(has_diverged).map(|id| cluster.name(id));
+        let caption = if let Some(id) = cluster.ids().find(miscounts) {
+            format!("{} has counted the same like twice", cluster.name(id))
+        } else if let Some(caption) = interruption(cluster, "writes") {
+            caption
+        } else if let Some(name) = diverged {
+            format!("{name} has missed a write, and nothing sends it again")
+        } else if let Some((lost, won)) = self.lost {
+            format!(
                 "Last writer wins: title {won} has the later timestamp, so title {lost} is lost"
-            ),
-            (.., Some(name), _) => {
-                format!("{name} has not received every write yet, so it is stale for now")
-            }
-            _ => "All replicas have the same writes, so they have converged".into(),
+            )
+        } else if let Some(name) = cluster.ids().find(is_stale).map(|id| cluster.name(id)) {
+            format!("{name} has not received every write yet, so it is stale for now")
+        } else {
+            "All replicas have the same writes, so they have converged".into()
         };
-        let violation = behind
-            .filter(|_| diverged.is_some())
-            .map(|name| format!("{name} never gets the lost write|a write never arrives"));
-        Figure::new(
-            "Writes and how they spread",
-            self.events.show(collect(lanes), violation),
-            sentence,
-        )
+        let violation =
+            diverged.map(|name| format!("{name} never gets the lost write|a write never arrives"));
+        let content = self.events.show(collect(lanes), violation);
+        Figure::new("Writes and how they spread", content, caption)
     }
 }
 
 impl Spreading {
+    /// Whether the author of the winning title had not seen the losing one.
+    fn was_unseen(&self, loser: Title, winner: Title) -> bool {
+        let OperationId { node, number } = loser.id;
+        self.titles.iter().any(|(id, had)| *id == winner.id && had.get(node) < number)
+    }
+
     /// Adds an event if a replica publishes an earlier write, or has crashed before it could.
     fn observe_publishing(&mut self, cluster: &Cluster, step: &Step<Eventual>) {
-        let Some(count) = self.unpublished.get_mut(&step.node).filter(|it| **it > 0) else {
+        let Some(count) = self.unpublished.get_mut(&step.node).filter(|count| **count > 0) else {
             return;
         };
         let at = (step.node, cluster.now);
@@ -176,9 +181,9 @@ impl Spreading {
 /// What a replica shows, with a shorter form.
 fn shows(disk: &Disk) -> String {
     let likes = format!("{} {}", disk.likes, noun(disk.likes, "like"));
-    match (disk.likes, disk.title) {
+    match (disk.likes, disk.title.map(|title| title.letter)) {
         (count, None) => format!("{likes}|{count}"),
-        (0, Some((.., letter))) => format!("title {letter}|{letter}"),
-        (count, Some((.., letter))) => format!("{letter}, {likes}|{letter}, {count}"),
+        (0, Some(letter)) => format!("title {letter}|{letter}"),
+        (count, Some(letter)) => format!("{letter}, {likes}|{letter}, {count}"),
     }
 }

@@ -2,9 +2,13 @@
 
 use std::convert::Infallible;
 
-use super::{Disk, Eventual, Node};
-use crate::shared::gossip::OperationId;
+use super::protocol::Pending;
+use super::{Context, Disk, Eventual, Node};
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Eventual>;
 
 params! {
     /// The further parameters.
@@ -13,13 +17,6 @@ params! {
         publish_delay: Duration = Duration::ZERO, "Publish delay", in Duration::ZERO..=secs(1);
     }
     safeguards {}
-}
-
-timers! {
-    pub enum Pending {
-        /// The replica's write with this number is due to be sent to the others.
-        Publish(u32) = "publish", ring;
-    }
 }
 
 impl Extensible for Eventual {
@@ -31,18 +28,7 @@ impl Extensible for Eventual {
     const INFO_WITH: &'static Info = &super::INFO;
     const ADDED_TIMERS: &'static [pattern::declare::TimerKind] = Pending::ALL;
 
-    fn on_added_timer(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        timer: Pending,
-        cx: &mut Cx<Eventual>,
-    ) {
-        let Pending::Publish(number) = timer;
-        node.unpublished.0 -= 1;
-        let id = OperationId { node: cx.me(), number };
-        if let Some(operation) = disk.operations.all().iter().rfind(|it| it.id == id) {
-            super::publish(operation, cx);
-        }
+    fn on_added_timer(&self, node: &mut Node, disk: &mut Disk, timer: Pending, cx: &mut Cx<Self>) {
+        node.on_publish(timer, &mut Context::new(self, disk, cx));
     }
 }

@@ -1,5 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
+use super::protocol::Lock;
 use super::{Message, Strong};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -16,9 +17,9 @@ at 0.1s input c0 move 20 a0 a1
 at 0.135s cut c0>a1
 at 0.3s input c1 move 10 a2 a3
 until 1s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 let before = disk.balance;
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
                 if cx.me() == NodeId(3) {
                     disk.balance = before;
                 }
@@ -28,10 +29,10 @@ until 1s",
             property: "ended",
             what: "an account keeps its lock after the write",
             scenario: "pattern strong\nuntil 6s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
-                it.on_message(node, disk, from, message, cx);
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                params.on_message(node, disk, from, message, cx);
                 if let Message::Write(tid, _) = message {
-                    disk.lock = Some((tid, from));
+                    disk.lock = Some(Lock { tid, client: from });
                 }
             }),
         },
@@ -43,11 +44,11 @@ pattern strong every=0ms history=balances
 at 0.1s input c0 move 20 a0 a1
 at 0.5s input c1 move 10 a0 a2
 until 1s\n# needs options",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 let balance = disk.balance;
                 let is_lock = matches!(message, Message::Lock(_));
-                disk.balance = if is_lock { Some(it.balance.into()) } else { balance };
-                it.on_message(node, disk, from, message, cx);
+                disk.balance = if is_lock { Some(params.balance.into()) } else { balance };
+                params.on_message(node, disk, from, message, cx);
                 disk.balance = if is_lock { balance } else { disk.balance };
             }),
         },

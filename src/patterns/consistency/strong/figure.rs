@@ -1,7 +1,9 @@
 //! The figure of strong consistency: the accounts with their locks and their total, and what each transfer has
-//! read and written.
+//! read and written. In a text, `|` separates ever shorter forms for narrow places.
 
-use super::{Message, Node, Order, Strong, Transfer, money};
+use super::properties::money;
+use super::protocol::{Lock, Transfer};
+use super::{Message, Node, Order, Strong};
 use kernel::vec_map::VecMap;
 use pattern::figure::ledger::{Ledger, Row, marked, plain};
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
@@ -9,191 +11,244 @@ use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Strong>;
 
+/// Columns of the table of transfers.
+const READ: usize = 1;
+const STATUS: usize = 2;
+
 #[derive(Clone, Default)]
 pub(super) struct Books {
     transfers: Ledger,
-    /// The balance of each account after its last event, and the client that wrote it.
-    balances: VecMap<NodeId, (Option<u32>, NodeId)>,
-    /// The last transfer of each client that each account has written.
+    /// The latest write to each account.
+    latest: VecMap<NodeId, Write>,
+    /// For each account and client, the last transfer that was written.
     written: VecMap<(NodeId, NodeId), u32>,
-    /// The last lost update: the account, and the client whose write was overwritten.
-    lost: Option<(NodeId, NodeId)>,
-    /// The balance that was lost, and the one that replaced it.
-    overwritten: (Option<u32>, Option<u32>),
-    /// The last client that had to wait for a lock, and its account.
+    lost: Option<LostUpdate>,
+    /// The last client that had to wait for a lock, and the account.
     waited: Option<(NodeId, NodeId)>,
+}
+
+#[derive(Clone, Copy)]
+struct Write {
+    balance: Option<u32>,
+    by: NodeId,
+}
+
+#[derive(Clone, Copy)]
+struct LostUpdate {
+    account: NodeId,
+    overwritten: Write,
+    replacement: u32,
 }
 
 impl Illustrator<Strong> for Books {
     fn observe(&mut self, _: &Strong, cluster: &Cluster, step: &Step<Strong>) {
-        let (node, disk) = (step.node, cluster.disk(step.node));
-        if let Some(Transfer { tid, order: Order { amount, from, to }, balances, .. }) = disk.open {
-            let [from, to] = [from, to].map(|id| cluster.name(NodeId(id)));
-            let order = plain(format!("{amount}: {from} → {to}|{from} → {to}"));
-            let cells =
-                vec![order, plain(""), Chip::new("in progress|open", Hue::Trying, Fill::Dashed)];
-            self.transfers.add(Row::new(tid.0.into(), Some(node), cluster.name(node), cells));
-            let read = balances.map(|it| it.map_or("?".into(), |it| it.to_string()));
-            self.transfers.set(tid.0.into(), 1, plain(join(read, ", ")));
-        } else if let Some((_, Message::Written(tid))) = step.received()
-            && let Some(row) = self.transfers.rows.iter_mut().find(|it| it.key == u64::from(tid.0))
-            && row.cells[2].hue == Hue::Trying
-        {
-            let has_waited = row.cells[2].fill == Fill::Light;
-            row.cells[2] =
-                marked(if has_waited { "waited, done|waited" } else { "done" }, Hue::Good);
+        self.observe_transfer(cluster, step);
+        let Some(Node::Account(account)) = cluster.node(step.node) else { return };
+        for Lock { tid, client } in account.waiting.iter() {
+            self.waited = Some((*client, step.node));
+            self.transfers.set(tid.0.into(), STATUS, marked("waits for lock|waits", Hue::Trying));
         }
-        let Some(Node::Account(account)) = cluster.node(node) else { return };
-        for (tid, client) in account.waiting.iter() {
-            self.waited = Some((*client, node));
-            self.transfers.set(tid.0.into(), 2, marked("waits for lock|waits", Hue::Trying));
-        }
-        let last = self.balances.get_or_insert_with(node, || (disk.balance, node));
-        if let Some((client, Message::Write(tid, balance))) = step.received()
-            && let Some(transfer) = cluster.disk(client).open.filter(|it| it.tid == *tid)
-            && disk.balance == Some(*balance)
-// The same write may arrive again, even after others have restored its balance.
-&& self.written.insert((node, client), tid.0) != Some(tid.0)
-        {
-            let read = transfer.balances[usize::from(node.0 == transfer.order.to)];
-            if read != last.0 && last.1 != client {
-                (self.lost, self.overwritten) = (Some((node, last.1)), (last.0, disk.balance));
-                self.transfers.set(tid.0.into(), 2, marked("stale read|stale", Hue::Violation));
-            }
-            last.1 = client;
-        }
-        last.0 = disk.balance;
+        self.observe_write(cluster, step);
     }
 
-    fn figure(&self, it: &Strong, cluster: &Cluster) -> Figure {
-        let accounts = || (0..it.accounts).map(NodeId);
-        let initial = i64::from(it.balance) * i64::from(it.accounts);
-        let total = money(it, cluster).unwrap_or(initial);
-        let row = |id: NodeId| {
-            let (disk, is_deadlocked) = (cluster.disk(id), is_deadlocked(it, cluster, id));
-            let hue = |usual| if is_deadlocked { Hue::Violation } else { usual };
-            let lock = disk.lock.map(|(_, client)| {
-                marked(format!("held by {0}|{0}", cluster.name(client)), hue(Hue::Leading))
-            });
-            let names = join(waiting(cluster, id).into_iter().map(|it| cluster.name(it)), ", ");
-            let queue = Chip::new(
-                format!("{names}|{}", waiting(cluster, id).len()),
-                hue(Hue::Trying),
-                Fill::Dashed,
-            );
-            let mut cells = vec![
-                plain(join(disk.balance, "")),
-                lock.unwrap_or(plain("–")),
-                if names.is_empty() { plain("") } else { queue },
-            ];
-            if let Some((client, _)) = self.waited.filter(|it| it.1 == id && disk.lock.is_none()) {
-                cells[1] = plain("released");
-                cells[2] = marked(format!("{} waited|waited", cluster.name(client)), Hue::Good);
+    fn figure(&self, params: &Strong, cluster: &Cluster) -> Figure {
+        let money = Money::of(params, cluster);
+        let remark = match money.total - money.stored {
+            _ if money.is_wrong() => {
+                let text = format!("should be {0}|not {0}", money.initial);
+                Chip::new(text, Hue::Violation, Fill::Outline)
             }
-            if total != initial && self.lost.is_some_and(|it| it.0 == id) {
-                let (now, old) = (join(disk.balance, ""), join(self.overwritten.0, ""));
-                let text = match disk.balance == self.overwritten.1 {
-                    true => format!(
-                        "{now} overwrote {old}|{now} replaced {old}|{old} lost: {now}|{now}"
-                    ),
-                    false => now,
-                };
-                cells[0] = marked(text, Hue::Violation);
-                if disk.lock.is_none() {
-                    cells[1] = Chip::new("no lock", Hue::Violation, Fill::Outline);
-                }
-            }
-            Row::new(id.0.into(), Some(id), cluster.name(id), cells)
-        };
-        let stored: i64 = accounts().filter_map(|id| cluster.disk(id).balance).map(i64::from).sum();
-        let deadlock = accounts().find(|id| is_deadlocked(it, cluster, *id));
-        let remark = match total - stored {
-            _ if total != initial => Chip::new(
-                format!("should be {initial}|not {initial}"),
-                Hue::Violation,
-                Fill::Outline,
-            ),
-            _ if deadlock.is_some() => marked("deadlock", Hue::Violation),
+            _ if has_deadlock(params, cluster) => marked("deadlock", Hue::Violation),
             0 => plain(""),
             moving => {
                 Chip::new(format!("{moving:+} in transit|{moving:+}"), Hue::Trying, Fill::Dashed)
             }
         };
-        let sum =
-            marked(total.to_string(), if total == initial { Hue::Good } else { Hue::Violation });
-        let ledger =
-            Ledger { rows: collect(accounts().map(row)), is_of_nodes: true, ..Ledger::default() };
-        let totals = vec![Row::new(0, None, "total", vec![sum, remark])];
-        let queue = accounts()
-            .find_map(|id| Some((id, cluster.disk(id).lock?.1, *waiting(cluster, id).first()?)));
-        let works = |id| cluster.node(id).is_some() && !cluster.is_paused(id);
-        let stalled = accounts().find_map(|id| {
-            let holder = cluster.disk(id).lock?.1;
-            (!works(holder) || cluster.is_cut(holder, id)).then_some((id, holder))
-        });
-        let cut = cluster.ids().skip(it.accounts.into()).find_map(|client| {
-            Some((client, accounts().find(|id| !works(*id) || cluster.is_cut(client, *id))?))
-        });
-        let name = |id| cluster.name(id);
-        let sentence = match (self.lost, stalled, cut, queue) {
-            (Some((id, victim)), ..) if total != initial => {
-                format!(
-                    "Lost update: what {} wrote to {} was overwritten, and the total is {total}, not {initial}",
-                    name(victim),
-                    name(id)
-                )
-            }
-            _ if total != initial => format!("The total is {total}, but it should be {initial}"),
-            _ if deadlock.is_some() => {
-                "Deadlock: each client holds a lock that another one is waiting for".into()
-            }
-            (_, Some((id, holder)), ..) => format!(
-                "{} holds the lock of {} and cannot release it, so everyone else has to wait",
-                name(holder),
-                name(id)
-            ),
-            (.., Some((client, id)), _) => format!(
-                "{} cannot reach {}, so any transfer with that account waits{}",
-                name(client),
-                name(id),
-                if it.locks { " and keeps its locks" } else { "" }
-            ),
-            (.., Some((id, holder, next))) => format!(
-                "{} waits for the lock of {}, which {} holds",
-                name(next),
-                name(id),
-                name(holder)
-            ),
-            _ if total != stored => format!(
-                "The balances add up to {stored}, and to {total} once the open transfers are written"
-            ),
-            _ => format!("The balances add up to {total}, as they did at the start"),
-        };
-        let transfers = self
-            .transfers
-            .show(&[("transfer", 4), ("balances read|read", 3), ("status", 3)], Vec::new());
-        Figure::new(
-            if it.locks { "Accounts and locks" } else { "Accounts, without locks" },
-            ledger.show(&[("balance", 9), ("lock", 6), ("waiting", 4)], totals),
-            sentence,
-        )
-        .and("Transfers", transfers)
+        let hue = if money.is_wrong() { Hue::Violation } else { Hue::Good };
+        let total = Row::new(0, None, "total", vec![marked(money.total.to_string(), hue), remark]);
+
+        let rows = collect(accounts(params).map(|id| self.row(params, cluster, id, money)));
+        let ledger = Ledger { rows, is_of_nodes: true, ..Ledger::default() };
+        let table = ledger.show(&[("balance", 9), ("lock", 6), ("waiting", 4)], vec![total]);
+        let title = if params.locks { "Accounts and locks" } else { "Accounts, without locks" };
+        let columns = &[("transfer", 4), ("balances read|read", 3), ("status", 3)];
+        Figure::new(title, table, self.caption(params, cluster, money))
+            .and("Transfers", self.transfers.show(columns, Vec::new()))
     }
+}
+
+impl Books {
+    /// Updates the row of a client's transfer.
+    fn observe_transfer(&mut self, cluster: &Cluster, step: &Step<Strong>) {
+        let client = step.node;
+        if let Some(Transfer { tid, order, balances, .. }) = cluster.disk(client).open {
+            let Order { amount, from, to } = order;
+            let [from, to] = [from, to].map(|id| cluster.name(NodeId(id)));
+            let order = plain(format!("{amount}: {from} → {to}|{from} → {to}"));
+            let status = Chip::new("in progress|open", Hue::Trying, Fill::Dashed);
+            let cells = vec![order, plain(""), status];
+            self.transfers.add(Row::new(tid.0.into(), Some(client), cluster.name(client), cells));
+            let read = balances.map(|known| known.map_or("?".into(), |known| known.to_string()));
+            self.transfers.set(tid.0.into(), READ, plain(join(read, ", ")));
+        } else if let Some((_, Message::Written(tid))) = step.received()
+            && let Some(row) =
+                self.transfers.rows.iter_mut().find(|row| row.key == u64::from(tid.0))
+            && row.cells[STATUS].hue == Hue::Trying
+        {
+            // The status was "in progress", which is dashed, or "waits for lock", which is light.
+            let has_waited = row.cells[STATUS].fill == Fill::Light;
+            let text = if has_waited { "waited, done|waited" } else { "done" };
+            row.cells[STATUS] = marked(text, Hue::Good);
+        }
+    }
+
+    /// Finds a lost update: a write that is not based on the balance that another client wrote last.
+    fn observe_write(&mut self, cluster: &Cluster, step: &Step<Strong>) {
+        let account = step.node;
+        let balance = cluster.disk(account).balance;
+        let latest = self.latest.get_or_insert_with(account, || Write { balance, by: account });
+        if let Some((client, &Message::Write(tid, replacement))) = step.received()
+            && let Some(transfer) = cluster.disk(client).open.filter(|open| open.tid == tid)
+            && balance == Some(replacement)
+            // The same write may arrive again, even after others have restored its balance.
+            && self.written.insert((account, client), tid.0) != Some(tid.0)
+        {
+            if transfer.balances[transfer.side(account)] != latest.balance && latest.by != client {
+                self.lost = Some(LostUpdate { account, overwritten: *latest, replacement });
+                let status = marked("stale read|stale", Hue::Violation);
+                self.transfers.set(tid.0.into(), STATUS, status);
+            }
+            latest.by = client;
+        }
+        latest.balance = balance;
+    }
+
+    fn row(&self, params: &Strong, cluster: &Cluster, id: NodeId, money: Money) -> Row {
+        let disk = cluster.disk(id);
+        let hue = |usual| if is_deadlocked(params, cluster, id) { Hue::Violation } else { usual };
+        let waiting = collect(waiting(cluster, id).into_iter().map(|client| cluster.name(client)));
+        let mut queue = plain("");
+        if !waiting.is_empty() {
+            let text = format!("{}|{}", waiting.join(", "), waiting.len());
+            queue = Chip::new(text, hue(Hue::Trying), Fill::Dashed);
+        }
+        let mut lock = plain("–");
+        if let Some(Lock { client, .. }) = disk.lock {
+            lock = marked(format!("held by {0}|{0}", cluster.name(client)), hue(Hue::Leading));
+        } else if let Some((client, _)) = self.waited.filter(|(_, account)| *account == id) {
+            lock = plain("released");
+            queue = marked(format!("{} waited|waited", cluster.name(client)), Hue::Good);
+        }
+
+        let now = join(disk.balance, "");
+        let mut balance = plain(&now);
+        if let Some(lost) = self.lost.filter(|lost| lost.account == id && money.is_wrong()) {
+            let old = join(lost.overwritten.balance, "");
+            let text = match disk.balance == Some(lost.replacement) {
+                true => {
+                    format!("{now} overwrote {old}|{now} replaced {old}|{old} lost: {now}|{now}")
+                }
+                false => now,
+            };
+            balance = marked(text, Hue::Violation);
+            if disk.lock.is_none() {
+                lock = Chip::new("no lock", Hue::Violation, Fill::Outline);
+            }
+        }
+        Row::new(id.0.into(), Some(id), cluster.name(id), vec![balance, lock, queue])
+    }
+
+    fn caption(&self, params: &Strong, cluster: &Cluster, money: Money) -> String {
+        let Money { initial, total, stored } = money;
+        if money.is_wrong()
+            && let Some(lost) = self.lost
+        {
+            let [victim, account] = [lost.overwritten.by, lost.account].map(|id| cluster.name(id));
+            format!(
+                "Lost update: what {victim} wrote to {account} was overwritten, and the total is {total}, not {initial}"
+            )
+        } else if money.is_wrong() {
+            format!("The total is {total}, but it should be {initial}")
+        } else if has_deadlock(params, cluster) {
+            "Deadlock: each client holds a lock that another one is waiting for".into()
+        } else if let Some(caption) = why_waiting(params, cluster) {
+            caption
+        } else if total != stored {
+            format!(
+                "The balances add up to {stored}, and to {total} once the open transfers are written"
+            )
+        } else {
+            format!("The balances add up to {total}, as they did at the start")
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Money {
+    initial: i64,
+    /// The sum of the balances, with and without the money in transit.
+    total: i64,
+    stored: i64,
+}
+
+impl Money {
+    fn of(params: &Strong, cluster: &Cluster) -> Money {
+        let initial = i64::from(params.balance) * i64::from(params.accounts);
+        let balances = accounts(params).filter_map(|id| cluster.disk(id).balance);
+        let stored = balances.map(i64::from).sum();
+        Money { initial, total: money(params, cluster).unwrap_or(initial), stored }
+    }
+
+    fn is_wrong(self) -> bool {
+        self.total != self.initial
+    }
+}
+
+/// What holds a transfer up: a holder that cannot release its lock, an unreachable account, or just a lock.
+fn why_waiting(params: &Strong, cluster: &Cluster) -> Option<String> {
+    let works = |id| cluster.node(id).is_some() && !cluster.is_paused(id);
+    let locks = || accounts(params).filter_map(|id| Some((id, cluster.disk(id).lock?.client)));
+    if let Some((id, holder)) = locks().find(|&(id, by)| !works(by) || cluster.is_cut(by, id)) {
+        let [holder, account] = [holder, id].map(|id| cluster.name(id));
+        return Some(format!(
+            "{holder} holds the lock of {account} and cannot release it, so everyone else has to wait"
+        ));
+    }
+    for client in cluster.ids().skip(params.accounts.into()) {
+        if let Some(id) = accounts(params).find(|id| !works(*id) || cluster.is_cut(client, *id)) {
+            let [client, account] = [client, id].map(|id| cluster.name(id));
+            let keeps = if params.locks { " and keeps its locks" } else { "" };
+            return Some(format!(
+                "{client} cannot reach {account}, so any transfer with that account waits{keeps}"
+            ));
+        }
+    }
+    let nodes =
+        locks().find_map(|(id, holder)| Some([*waiting(cluster, id).first()?, id, holder]))?;
+    let [next, account, holder] = nodes.map(|id| cluster.name(id));
+    Some(format!("{next} waits for the lock of {account}, which {holder} holds"))
+}
+
+fn accounts(params: &Strong) -> impl Iterator<Item = NodeId> {
+    (0..params.accounts).map(NodeId)
 }
 
 /// The clients that wait for the lock of an account.
 fn waiting(cluster: &Cluster, id: NodeId) -> Vec<NodeId> {
-    match cluster.node(id) {
-        Some(Node::Account(account)) => collect(account.waiting.iter().map(|it| it.1)),
-        _ => Vec::new(),
-    }
+    let Some(Node::Account(account)) = cluster.node(id) else { return Vec::new() };
+    collect(account.waiting.iter().map(|lock| lock.client))
+}
+
+fn has_deadlock(params: &Strong, cluster: &Cluster) -> bool {
+    accounts(params).any(|id| is_deadlocked(params, cluster, id))
 }
 
 /// Whether an account is on a cycle of the wait-for graph.
-fn is_deadlocked(it: &Strong, cluster: &Cluster, id: NodeId) -> bool {
+fn is_deadlocked(params: &Strong, cluster: &Cluster, id: NodeId) -> bool {
     let awaited = |account: &NodeId| {
-        let holder = cluster.disk(*account).lock?.1;
-        (0..it.accounts).map(NodeId).find(|other| waiting(cluster, *other).contains(&holder))
+        let holder = cluster.disk(*account).lock?.client;
+        accounts(params).find(|other| waiting(cluster, *other).contains(&holder))
     };
-    std::iter::successors(awaited(&id), awaited).take(it.accounts.into()).any(|it| it == id)
+    let chain = std::iter::successors(awaited(&id), awaited);
+    chain.take(params.accounts.into()).any(|account| account == id)
 }

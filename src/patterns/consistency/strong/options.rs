@@ -3,8 +3,11 @@
 use std::convert::Infallible;
 
 use super::Strong;
-use kernel::history::Key;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Strong>;
 
 choices! {
     /// The operations of the history.
@@ -33,9 +36,4 @@ impl Extensible for Strong {
     type AddedInput = Infallible;
 
     const INFO_WITH: &'static Info = &super::INFO;
-}
-
-/// The key of an account in the history: the initial of its owner.
-pub(super) fn key(account: u16) -> Key {
-    Key(b'a' + account as u8)
 }

@@ -1,0 +1,83 @@
+//! For the observer: what each transfer reads and writes. It is kept in the history and in the ledger.
+
+use super::options::History;
+use super::protocol::{Transfer, Update};
+use super::{Context, Metric, Strong};
+use common::{transaction::Tid, unhashed::Unhashed};
+use kernel::history::{Call, Key, Outcome};
+use kernel::ids::OpId;
+use pattern::clients::{Access, Evidence, Row, Rule, Sighting, Testimony, witness};
+use pattern::ledger;
+use pattern::prelude::*;
+
+/// The ledger's key for the one transfer that a client has open.
+const TRANSFER: u32 = 0;
+
+pub(super) fn give(params: &Strong, evidence: &Evidence<Strong>, testimony: &mut Testimony) {
+    testimony.count("update", Rule::LostUpdates, &["total"]);
+
+    // A balance does not say which transfers it includes, and a wipe of all accounts even restores the total.
+    let entries = evidence.journal.entries().iter();
+    let mut wipes = entries.filter(|entry| matches!(entry.sighting, Sighting::Wiped));
+    if wipes.any(|wipe| wipe.node.0 < params.accounts) {
+        testimony.count("transfer", Rule::LostItems(None), &[]);
+    }
+}
+
+pub(super) fn account_opened(balance: u32, cx: &mut Cx<Strong>) {
+    let account = cx.index();
+    if cx.options().history == History::Balances {
+        let deposit = ledger::internal(cx, Call::Write(key(account), balance));
+        cx.complete(deposit, Outcome::Done(None));
+    }
+    witness(cx, Sighting::Loaded(row(account, balance)));
+}
+
+/// An open transfer is resumed from the disk, so only a wipe makes it fail.
+pub(super) fn client_booted(cx: &mut Context) {
+    ledger::survive_crashes(cx);
+    if cx.disk.open.is_none() {
+        ledger::close(cx, TRANSFER, ledger::Outcome::Failed);
+    }
+}
+
+pub(super) fn transfer_began(tid: Tid, cx: &mut Cx<Strong>) -> Unhashed<[Option<OpId>; 2]> {
+    ledger::open(cx, TRANSFER, ledger::Class::Write);
+    let is_recorded = cx.options().history == History::Transfers;
+    Unhashed([is_recorded.then(|| ledger::internal(cx, Call::Add(Key(b't'), tid.0))), None])
+}
+
+/// A transfer has read a balance. Once it has both, it is known what it will write.
+pub(super) fn balance_read(transfer: &mut Transfer, cx: &mut Cx<Strong>) {
+    let Some(updates) = transfer.updates() else { return };
+    if cx.options().history == History::Balances {
+        let call = |Update { account, old, new }| Call::CompareAndSet(key(account), old, new);
+        transfer.ops.0 = updates.map(|update| Some(ledger::internal(cx, call(update))));
+    }
+    let [Some(op), _] = transfer.ops.0 else { return };
+    for Update { account, old, new } in updates {
+        witness(cx, Sighting::Accessed(op, Access::Read(row(account, old))));
+        witness(cx, Sighting::Accessed(op, Access::Write(row(account, new))));
+    }
+}
+
+pub(super) fn transfer_ended(transfer: &Transfer, cx: &mut Cx<Strong>) {
+    let is_covered = transfer.amount() == Some(transfer.order.amount);
+    let outcome = if is_covered { ledger::Outcome::Succeeded } else { ledger::Outcome::Declined };
+    ledger::close(cx, TRANSFER, outcome);
+    for op in transfer.ops.0.into_iter().flatten() {
+        cx.complete(op, Outcome::Done(None));
+    }
+    cx.measure(Metric::Done, 1);
+    cx.measure(Metric::Took, (cx.monotonic().since(transfer.since.0).0 / 1_000) as u32);
+}
+
+/// The key of an account in the history: the initial of its owner.
+fn key(account: u16) -> Key {
+    Key(b'a' + account as u8)
+}
+
+/// An account as the observer knows it.
+fn row(account: u16, balance: u32) -> Row {
+    Row { name: u64::from(key(account).0).to_le_bytes(), value: balance.try_into().ok() }
+}

@@ -1,19 +1,18 @@
 //! Planted bugs, which the properties must catch.
 
-use super::SessionGuarantees;
-use super::message::Message;
+use super::{Message, Node, SessionGuarantees, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
 /// A response to a read loses its oldest value.
 const DROPS_FIRST_VALUE: Mutation<SessionGuarantees> =
-    Mutation::<SessionGuarantees>::Message(|it, node, disk, (from, mut message), cx| {
+    Mutation::<SessionGuarantees>::Message(|params, node, disk, (from, mut message), cx| {
         if let Message::ReadResponse { posts, .. } = &mut message
             && posts.len() > 1
         {
             posts.remove(0);
         }
-        it.on_message(node, disk, from, message, cx);
+        params.on_message(node, disk, from, message, cx);
     });
 
 impl Planted for SessionGuarantees {
@@ -26,11 +25,11 @@ pattern session lag=600ms request_every=0ms
 at 0.2s input c0 append 1 to t
 at 0.4s input c0 get t
 until 1s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Read { token, .. } = &mut message {
                     *token = 0;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -72,11 +71,11 @@ until 2s",
             property: "consistent-prefix",
             what: "a replica stores another value than the primary has sent",
             scenario: "pattern session request_every=0ms\nat 0.1s input c0 append 1 to t\nuntil 1s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Replicate { entries, .. } = &mut message {
                     entries.iter_mut().for_each(|entry| entry.value += 1);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -89,7 +88,7 @@ at 0.3s input c0 append 2 to t
 at 1s input c1 get t
 until 2s",
             mutation: Mutation::<Self>::After(|_, node, _, (), _| {
-                if let super::Node::Client(client) = node {
+                if let Node::Client(client) = node {
                     client.shown.iter_mut().for_each(|(_, values)| values.truncate(1));
                 }
             }),
@@ -98,22 +97,22 @@ until 2s",
             property: "requests-served",
             what: "every server is too old for every read, so that all reads fail while writes succeed",
             scenario: "pattern session\nuntil 6s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Read { serial, .. } => {
                         cx.send(from, Message::TooOld { serial, lsn: 0 })
                     }
-                    message => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    message => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "replicated",
             what: "the primary never sends a lost entry again, while clients go on writing",
             scenario: "pattern session\nat 0.2s cut p0>r1\nat 1s heal\nuntil 6s",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
-                if timer != super::Timer::Resend {
-                    it.on_timer(node, disk, timer, cx);
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
+                if timer != Timer::Resend {
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },

@@ -1,57 +1,36 @@
-//! Session guarantees with a primary and replicas that lag behind it.
-//!
-//! After D. Terry, A. Demers, K. Petersen, M. Spreitzer, M. Theimer and B. Welch, *Session
-//! Guarantees for Weakly Consistent Replicated Data* (1994).
-//!
-//! # How it works
-//!
-//! One **primary** takes all writes and appends them to a log ([`log`], [`primary`]). **Replicas**
-//! receive the log asynchronously, replay it some time later, and answer reads from what they have
-//! replayed ([`replica`]). A client that reads from one replica and then from another may see older
-//! data the second time, unless its **session** remembers what it has seen.
-//!
-//! Terry's session has two sets: the writes that it has made, and the writes that its reads depend
-//! on. A server may answer a read only if it has both sets; this gives *read your writes* and
-//! *monotonic reads*. A server may take a write only if it has both sets, and must keep that order;
-//! this gives *monotonic writes* and *writes follow reads*. With a single log, a set of writes is a
-//! log position, and the primary always has all writes. So for the last two guarantees it is enough
-//! that replicas replay the log in order.
-//!
-//! The parameter `mechanism` selects what a session remembers ([`memory`]): a **token** with the
-//! log position that a server must have reached; a **cache** of what was written and read; or a
-//! **sticky** session, which always uses the same replica. The [`client`] does the rest.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Session guarantees, as the page and the command line know them. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
 mod figure;
-pub mod log;
-pub mod memory;
-pub mod message;
 mod options;
-pub mod primary;
 pub mod properties;
-pub mod replica;
+mod protocol;
 mod testimony;
+mod view;
 
-use client::Client;
-use log::{Log, Lsn};
-use memory::{Mechanism, Memory};
+pub use options::WithOptions;
+pub use protocol::{Disk, Node, Request, Timer, client, log, memory, message, primary, replica};
+
+use common::client::{numbered, parse_call};
+use kernel::history::Call;
 use message::{Kind, Message};
-use primary::Primary;
-use replica::Replica;
-
-use common::client::{Workload, numbered, parse_call};
-use common::context;
-use kernel::history::{Call, Key};
-use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
+use properties::Audit;
 
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<SessionGuarantees>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, SessionGuarantees>;
+
+choices! {
+    /// How a session gets its guarantees.
+    pub enum Mechanism {
+        /// The session sends a token: the log position that a server must have reached to serve a read.
+        Token = "token";
+        /// The client stores what it has written and read, and adds it to the servers' responses.
+        Cache = "cache";
+        /// The session uses the same replica for all reads and writes.
+        Sticky = "sticky";
+    }
+}
 
 params! {
     /// The parameters.
@@ -90,21 +69,6 @@ params! {
         /// The replica of a sticky session keeps its writes in memory, and loses them when it crashes.
         stored_writes = "stored-writes", "Writes of sticky sessions are stored",
             breaks "read-your-writes";
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// A replica has not acknowledged entries in time.
-        Resend = "retransmission timeout", ring;
-        /// A replica has replayed what it received.
-        Replay = "replay delay", ring;
-        /// The server has not answered the request with this number.
-        Request(u32) = "request timeout", ring;
-        /// The client has looked long enough for a server that is new enough.
-        Patience(u32) = "patience";
-        /// A client's next request of its own is due.
-        Workload = "next question";
     }
 }
 
@@ -154,15 +118,6 @@ inputs! {
     }
 }
 
-/// A request of a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Request {
-    /// Appends a value to a list.
-    Append(Key, u32),
-    /// Reads a list.
-    Get(Key),
-}
-
 const INFO: Info = Info {
     id: "session",
     name: "Session guarantees",
@@ -210,54 +165,23 @@ at 1s input c0 append 2 to t",
     ..Info::EMPTY
 };
 
-/// The volatile state of a running node.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The primary.
-    Primary(Primary),
-    /// A replica.
-    Replica(Replica),
-    /// A client.
-    Client(Client),
-}
-
-/// The data that survives a crash: the log of a server, or the session of a client.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The entries that a server has.
-    log: Log,
-    /// The entries that a replica has replayed, in the order of replay.
-    replayed: Vec<Lsn>,
-    /// What a client's session remembers.
-    memory: Memory,
-    /// The number of the session's last request.
-    serial: u32,
-}
-
-type Context<'a, 'w> = context::Context<'a, 'w, SessionGuarantees>;
-
-impl SessionGuarantees {
-    /// The mechanism of the sessions; `None` if they have no guarantees.
-    fn mechanism(&self) -> Option<Mechanism> {
-        self.sessions.then_some(self.mechanism)
-    }
-
-    /// The replica with this index.
-    fn replica(&self, index: u16) -> NodeId {
-        NodeId(1 + index)
-    }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.request_every }
-    }
-}
-
 common::entry!(WithOptions);
 
 impl Pattern for SessionGuarantees {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<SessionGuarantees>] = SessionGuarantees::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<SessionGuarantees>] = SessionGuarantees::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: common::without_options!(INFO),
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Sessions,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::unless("mechanism", &["cache"])
             .params(&["cache_ttl"])
@@ -265,65 +189,9 @@ impl Pattern for SessionGuarantees {
         Unused::ALWAYS.while_on("merged-cache").params(&["cache_ttl"]),
         Unused::unless("mechanism", &["sticky"]).safeguards(&["stored-writes"]),
     ];
-    const PROPERTIES: &'static [Property<SessionGuarantees>] = properties::ALL;
-    const SCOPES: &'static [Scope<SessionGuarantees>] = SessionGuarantees::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<SessionGuarantees>> = Illustration::by::<figure::Sessions>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.replicas, self.clients]
-    }
-
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<SessionGuarantees>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        match ctx.cx.role() {
-            PRIMARY => Node::Primary(Primary::boot(ctx)),
-            REPLICA => Node::Replica(Replica::boot(ctx)),
-            _ => Node::Client(Client::boot(ctx)),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<SessionGuarantees>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Primary(it) => it.on_message(ctx, from, message),
-            Node::Replica(it) => it.on_message(ctx, from, message),
-            Node::Client(it) => it.on_message(ctx, from, message),
-        }
-    }
-
-    fn on_timer(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        timer: Timer,
-        cx: &mut Cx<SessionGuarantees>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Primary(it), Timer::Resend) => it.on_resend(ctx),
-            (Node::Replica(it), Timer::Replay) => it.on_replay(ctx),
-            (Node::Client(it), Timer::Request(_)) => it.on_timeout(ctx),
-            (Node::Client(it), Timer::Patience(_)) => it.on_read_deadline(ctx),
-            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
-            (Node::Primary(_) | Node::Replica(_) | Node::Client(_), _) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
@@ -339,72 +207,25 @@ impl Pattern for SessionGuarantees {
         }
     }
 
-    fn on_input(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        input: &Input,
-        cx: &mut Cx<SessionGuarantees>,
-    ) {
-        match (node, input) {
-            (Node::Client(it), Input::Append(request) | Input::Get(request)) => {
-                it.ask(&mut Context::new(self, disk, cx), *request);
-            }
-            (Node::Primary(_), Input::TakeOver(replica)) => {
-                primary::take_over(&mut Context::new(self, disk, cx), *replica);
-            }
-            (Node::Client(_) | Node::Primary(_) | Node::Replica(_), _) => {
-                cx.note("is asked by clients only");
-            }
-        }
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<SessionGuarantees>, id: NodeId) {
-        audit.observe(cluster, id);
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Primary(it) => it.state() as u8,
-            Node::Replica(it) => it.state() as u8,
-            Node::Client(it) => it.state() as u8,
-        }
-    }
-
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; CLIENT in client::State {
             HeldBack: self.mechanism() == Some(Mechanism::Token);
         })
     }
+}
 
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(evidence, testimony);
+impl SessionGuarantees {
+    /// The mechanism of the sessions; `None` if they have no guarantees.
+    fn mechanism(&self) -> Option<Mechanism> {
+        self.sessions.then_some(self.mechanism)
     }
 
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Primary(it) => it.show(self, disk, &mut view),
-            Node::Replica(it) => it.show(disk, &mut view),
-            Node::Client(it) => it.show(self, disk, &mut view),
-        }
-        view
+    /// The replica with this index.
+    fn replica(&self, index: u16) -> NodeId {
+        NodeId(1 + index)
     }
 
-    /// A disk does not know its role, so the part that was used is shown.
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if disk.serial > 0 {
-            view.field("last request", disk.serial);
-        } else if disk.replayed.is_empty() {
-            disk.log.show(&mut view);
-        } else {
-            replica::show_replayed(disk, &mut view);
-        }
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe(self)
+    fn replica_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (1..=self.replicas).map(NodeId)
     }
 }

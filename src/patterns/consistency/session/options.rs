@@ -5,6 +5,10 @@ use std::convert::Infallible;
 use super::SessionGuarantees;
 use pattern::prelude::*;
 
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<SessionGuarantees>;
+
 params! {
     /// The further parameters.
     pub struct Options {

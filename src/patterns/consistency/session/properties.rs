@@ -3,10 +3,9 @@
 
 use super::client::Client;
 use super::log::Lsn;
-use super::memory::Mechanism;
-use super::{Node, Request, SessionGuarantees, THE_PRIMARY};
-use check::session::Guarantee;
-use check::session::SessionChecker;
+use super::primary::BATCH;
+use super::{Mechanism, Node, Request, SessionGuarantees, THE_PRIMARY};
+use check::session::{Guarantee, SessionChecker};
 use common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
@@ -52,20 +51,20 @@ properties! {
     /// Every read gets a result
     "available" from "Terry et al. 1994, 4; Bailis et al. 2013, 4.1: sticky availability":
         always(available)
-        .subject("no read has ended", |_, _, cluster, id| client(cluster, id).is_some_and(|it| it.shown.is_some())),
+        .subject("no read has ended", |_, _, cluster, id| client(cluster, id).is_some_and(|client| client.shown.is_some())),
         limitation "a client gives up a read if no server that its session may use responds in time";
 
     /// The cache hides nothing that the server has sent
     "nothing-hidden" from "Bailis et al. 2013: client caches": always(nothing_hidden)
-        .only_if("only with mechanism=cache", |it| it.mechanism == Mechanism::Cache)
+        .only_if("only with mechanism=cache", |params| params.mechanism == Mechanism::Cache)
         .subject("no server has sent a value", |_, _, cluster, id| {
-            client(cluster, id).is_some_and(|it| !it.received.is_empty())
+            client(cluster, id).is_some_and(|client| !client.received.is_empty())
         });
 
     /// Every write is acknowledged, and reads do not keep failing
     "requests-served" from "Terry et al. 1994, 4": each(unserved, awaited_request, request_time, request_backlog)
         .subject("no request has succeeded", |_, _, cluster, id| {
-            client(cluster, id).is_some_and(|it| it.succeeded.0.is_some())
+            client(cluster, id).is_some_and(|client| client.succeeded.0.is_some())
         })
         .assumes(is_patient);
 
@@ -86,13 +85,14 @@ pub struct Audit {
     seen: Unhashed<Subjects>,
 }
 
-/// Which of the situations that the session guarantees are about have occurred.
+/// Which situations have occurred that put a session guarantee to the test. The checks themselves use the history.
 #[derive(Clone, Debug, Default)]
 struct Subjects {
     /// The number of each client's last request that succeeded.
     serials: VecMap<NodeId, u32>,
-    /// Whether a session has written to a list, and whether it has seen a value in it.
-    sessions: VecMap<(NodeId, Key), (bool, bool)>,
+    /// The lists that each session has written to, and those in which it has seen a value.
+    written: VecMap<(NodeId, Key), ()>,
+    read: VecMap<(NodeId, Key), ()>,
     read_after_write: bool,
     read_after_read: bool,
     write_after_read: Dependent,
@@ -107,17 +107,14 @@ struct Dependent {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, cluster: &Cluster, id: NodeId) {
+    pub(super) fn observe(&mut self, _: &SessionGuarantees, cluster: &Cluster, id: NodeId) {
         if id == THE_PRIMARY {
             self.logged = self.logged.max(cluster.disk(id).log.gapless());
         }
-        let Some(Client { succeeded: Unhashed(Some((serial, request))), shown, .. }) =
-            client(cluster, id)
-        else {
-            return;
-        };
-        if self.seen.0.serials.insert(id, *serial) != Some(*serial) {
-            self.seen.0.note(id, *request, shown.as_ref().map_or(&[], |(_, values)| values));
+        let Some(Client { succeeded, shown, .. }) = client(cluster, id) else { return };
+        let Some((serial, request)) = succeeded.0 else { return };
+        if self.seen.0.serials.insert(id, serial) != Some(serial) {
+            self.seen.0.note(id, request, shown.as_ref().map_or(&[], |(_, values)| values));
         }
     }
 }
@@ -126,27 +123,32 @@ impl Subjects {
     /// A request has succeeded. If it is a read, it has shown these values.
     fn note(&mut self, client: NodeId, request: Request, shown: &[u32]) {
         let (Request::Append(key, _) | Request::Get(key)) = request;
-        let (wrote, saw) = self.sessions.get_or_insert_with((client, key), Default::default);
-        let dependents =
-            [(&mut self.write_after_write, *wrote), (&mut self.write_after_read, *saw)];
-        for (dependent, depends) in dependents.into_iter().filter(|(it, _)| !it.is_shown) {
-            match request {
-                Request::Append(_, value) if depends => {
-                    dependent.writes.insert((key, value), ());
-                }
-                Request::Append(..) => {}
-                Request::Get(_) => {
-                    dependent.is_shown =
-                        shown.iter().any(|it| dependent.writes.get(&(key, *it)).is_some());
-                }
-            }
+        let has_written = self.written.get(&(client, key)).is_some();
+        let has_read = self.read.get(&(client, key)).is_some();
+        self.write_after_write.note(request, has_written, shown);
+        self.write_after_read.note(request, has_read, shown);
+
+        if let Request::Append(..) = request {
+            self.written.insert((client, key), ());
+            return;
         }
-        if let Request::Get(_) = request {
-            self.read_after_write |= *wrote;
-            self.read_after_read |= *saw;
-            *saw |= !shown.is_empty();
-        } else {
-            *wrote = true;
+        self.read_after_write |= has_written;
+        self.read_after_read |= has_read;
+        if !shown.is_empty() {
+            self.read.insert((client, key), ());
+        }
+    }
+}
+
+impl Dependent {
+    fn note(&mut self, request: Request, depends: bool, shown: &[u32]) {
+        match request {
+            _ if self.is_shown => {}
+            Request::Append(key, value) if depends => _ = self.writes.insert((key, value), ()),
+            Request::Append(..) => {}
+            Request::Get(key) => {
+                self.is_shown = shown.iter().any(|value| self.writes.get(&(key, *value)).is_some());
+            }
         }
     }
 }
@@ -158,33 +160,35 @@ fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
     }
 }
 
-/// The positions at which a server has logged or replayed something new have the same entries at the primary and
-/// the replicas.
-fn prefix(it: &SessionGuarantees, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+/// The n-th entry that a replica has replayed is the primary's n-th. Only what is new at this server is compared.
+fn prefix(params: &SessionGuarantees, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let log = &cluster.disk(THE_PRIMARY).log;
     let (end, replicas) = match cluster.node(id) {
-        Some(Node::Primary(_)) => (log.gapless(), 1..=it.replicas),
+        Some(Node::Primary(_)) => (log.gapless(), 1..=params.replicas),
         Some(Node::Replica(_)) => (cluster.disk(id).replayed.len() as Lsn, id.0..=id.0),
         Some(Node::Client(_)) | None => return Ok(()),
     };
     let new = audit.checked.insert(id, end).unwrap_or_default() + 1..=end;
-    let wrong = replicas.map(NodeId).find_map(|replica| {
+
+    for replica in replicas.map(NodeId) {
         let disk = cluster.disk(replica);
-        new.clone().find_map(|index| {
-            let lsn = *disk.replayed.get(index as usize - 1)?;
-            (lsn != index || disk.log.entry(lsn) != log.entry(index))
-                .then_some((replica, index, lsn))
-        })
-    });
-    cluster.violation_if(wrong, |(replica, index, lsn)| match cluster.name(replica) {
-        name if lsn != index => {
-            format!("{name} replays the log out of order: entry {lsn} instead of entry {index}")
+        for index in new.clone() {
+            let Some(&lsn) = disk.replayed.get(index as usize - 1) else { break };
+            if lsn != index {
+                let name = cluster.name(replica);
+                return cluster.violation(format!(
+                    "{name} replays the log out of order: entry {lsn} instead of entry {index}"
+                ));
+            }
+            if disk.log.entry(lsn) != log.entry(lsn) {
+                let [name, primary] = [replica, THE_PRIMARY].map(|id| cluster.name(id));
+                return cluster.violation(format!(
+                    "{name} has replayed an entry {lsn} that is not in the log of {primary}"
+                ));
+            }
         }
-        name => format!(
-            "{name} has replayed an entry {lsn} that is not in the log of {}",
-            cluster.name(THE_PRIMARY)
-        ),
-    })
+    }
+    Ok(())
 }
 
 /// After an event of a client: it has not given up a read.
@@ -192,10 +196,8 @@ fn available(_: &SessionGuarantees, audit: &mut Audit, cluster: &Cluster, id: No
     let Some(client) = client(cluster, id) else { return Ok(()) };
     let before = audit.turned_away.insert(id, client.turned_away).unwrap_or_default();
     cluster.violation_if((client.turned_away > before).then_some(id), |id| {
-        format!(
-            "{} gives up a read: it reached no server that has caught up with its session",
-            cluster.name(id)
-        )
+        let name = cluster.name(id);
+        format!("{name} gives up a read: it reached no server that has caught up with its session")
     })
 }
 
@@ -205,7 +207,8 @@ fn nothing_hidden(_: &SessionGuarantees, _: &mut Audit, cluster: &Cluster, id: N
         return Ok(());
     };
     let mut shown = shown.iter();
-    cluster.violation_if(received.iter().find(|value| !shown.any(|it| it == *value)), |value| {
+    let hidden = received.iter().find(|value| !shown.any(|next| next == *value));
+    cluster.violation_if(hidden, |value| {
         format!("{} does not see {value}, which the server has sent", cluster.name(id))
     })
 }
@@ -218,17 +221,18 @@ enum Unserved {
     Reads(NodeId, u32),
 }
 
-fn unserved(it: &SessionGuarantees, _: &Audit, cluster: &Cluster) -> Vec<Unserved> {
-    let clients = cluster.ids().filter_map(|id| Some((id, client(cluster, id)?)));
-    collect(clients.flat_map(|(id, client)| {
-        let writes = matches!(client.request(), Some(Request::Append(..)));
-        let reads =
-            matches!(client.request(), Some(Request::Get(_))) || it.request_every > Duration::ZERO;
-        let write = writes.then(|| Unserved::Write(id, cluster.disk(id).serial));
-        write
-            .into_iter()
-            .chain(client.unread_since.filter(|_| reads).map(|first| Unserved::Reads(id, first)))
-    }))
+fn unserved(params: &SessionGuarantees, _: &Audit, cluster: &Cluster) -> Vec<Unserved> {
+    let mut unserved = Vec::new();
+    for (id, client) in cluster.ids().filter_map(|id| Some((id, client(cluster, id)?))) {
+        if let Some(Request::Append(..)) = client.request() {
+            unserved.push(Unserved::Write(id, cluster.disk(id).serial));
+        }
+        let is_reading = matches!(client.request(), Some(Request::Get(_)));
+        if is_reading || params.request_every > Duration::ZERO {
+            unserved.extend(client.unread_since.map(|first| Unserved::Reads(id, first)));
+        }
+    }
+    unserved
 }
 
 fn awaited_request(_: &SessionGuarantees, cluster: &Cluster, unserved: Unserved) -> String {
@@ -242,39 +246,36 @@ fn awaited_request(_: &SessionGuarantees, cluster: &Cluster, unserved: Unserved)
 
 /// A read that a fault has hit fails, a write comes between, and the next read succeeds. The write of a sticky
 /// session waits for its replica.
-fn request_time(it: &SessionGuarantees) -> Duration {
+fn request_time(params: &SessionGuarantees) -> Duration {
     let replication =
-        if it.mechanism == Mechanism::Sticky { replication_time(it) } else { secs(1) };
-    (it.patience + it.request_every + it.request_timeout) * 2 + replication
+        if params.mechanism == Mechanism::Sticky { replication_time(params) } else { secs(1) };
+    (params.patience + params.request_every + params.request_timeout) * 2 + replication
 }
 
 /// A read may need a response from every server.
-fn request_backlog(it: &SessionGuarantees, cluster: &Cluster) -> Duration {
-    let failures = cluster.network().retries(2 * (it.replicas + 1));
-    let attempt = it.patience.min(it.request_timeout) + it.request_every + it.request_timeout;
-    attempt * failures + replication_backlog(it, cluster)
+fn request_backlog(params: &SessionGuarantees, cluster: &Cluster) -> Duration {
+    let failures = cluster.network().retries(2 * (params.replicas + 1));
+    let attempt =
+        params.patience.min(params.request_timeout) + params.request_every + params.request_timeout;
+    attempt * failures + replication_backlog(params, cluster)
 }
 
 /// With a token, all replicas may be too old, and the primary is asked last.
-fn is_patient(it: &SessionGuarantees, network: Network) -> Result<(), String> {
-    match it.mechanism() {
+fn is_patient(params: &SessionGuarantees, network: Network) -> Result<(), String> {
+    match params.mechanism() {
         Some(Mechanism::Token) => {
-            let search = network.round_trip().min(it.request_timeout) * it.replicas.into();
-            longer(
-                "patience",
-                it.patience,
-                "the time to ask every server",
-                search + network.round_trip(),
-            )
+            let per_replica = network.round_trip().min(params.request_timeout);
+            let search = per_replica * params.replicas.into() + network.round_trip();
+            longer("patience", params.patience, "the time to ask every server", search)
         }
         Some(Mechanism::Cache) => Ok(()),
-        Some(Mechanism::Sticky) | None => network.outlasts("patience", it.patience, 1),
+        Some(Mechanism::Sticky) | None => network.outlasts("patience", params.patience, 1),
     }
 }
 
 /// Each replica with each position that it has yet to replay.
-fn unreplayed(it: &SessionGuarantees, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Lsn)> {
-    collect((0..it.replicas).map(|index| it.replica(index)).flat_map(|id| {
+fn unreplayed(params: &SessionGuarantees, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Lsn)> {
+    collect(params.replica_ids().flat_map(|id| {
         (cluster.disk(id).replayed.len() as Lsn + 1..=audit.logged).map(move |lsn| (id, lsn))
     }))
 }
@@ -284,17 +285,16 @@ fn awaited_replay(_: &SessionGuarantees, cluster: &Cluster, (id, lsn): (NodeId, 
 }
 
 /// An entry may be sent again, and arrive just after a replay.
-fn replication_time(it: &SessionGuarantees) -> Duration {
-    it.resend * 2 + it.lag.1 * 2 + secs(1)
+fn replication_time(params: &SessionGuarantees) -> Duration {
+    let (_, longest_lag) = params.lag;
+    params.resend * 2 + longest_lag * 2 + secs(1)
 }
 
 /// A replica that is far behind gets one batch in each round trip, or in each timeout if messages are lost.
-fn replication_backlog(it: &SessionGuarantees, cluster: &Cluster) -> Duration {
+fn replication_backlog(params: &SessionGuarantees, cluster: &Cluster) -> Duration {
     let received = |id| cluster.disk(id).log.gapless();
-    let slowest =
-        (0..it.replicas).map(|index| received(it.replica(index))).min().unwrap_or_default();
-    let batches =
-        u64::from(received(THE_PRIMARY).saturating_sub(slowest)) / super::primary::BATCH as u64;
+    let slowest = params.replica_ids().map(received).min().unwrap_or_default();
+    let batches = u64::from(received(THE_PRIMARY).saturating_sub(slowest)) / BATCH as u64;
     let network = cluster.network();
-    network.round_trip() * batches + it.resend * network.retries(2) * (batches + 1)
+    network.round_trip() * batches + params.resend * network.retries(2) * (batches + 1)
 }

@@ -1,10 +1,10 @@
 //! For the observer: the primary's log. No session guarantee is about the writes of other sessions.
 
-use super::{SessionGuarantees, THE_PRIMARY};
+use super::{SessionGuarantees as Params, THE_PRIMARY};
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
-pub(super) fn give(evidence: &Evidence<SessionGuarantees>, testimony: &mut Testimony) {
+pub(super) fn give(_: &Params, evidence: &Evidence<Params>, testimony: &mut Testimony) {
     let entries = evidence.cluster.disk(THE_PRIMARY).log.entries();
     let log = collect(entries.map(|(_, entry)| (entry.key, entry.value)));
 

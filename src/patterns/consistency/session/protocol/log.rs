@@ -1,24 +1,21 @@
-//! The replicated log: the writes with their log sequence numbers. The primary appends entries;
-//! replicas store them in the order in which they arrive.
+//! The replicated log: the writes with their log sequence numbers. The primary appends entries. A replica stores each
+//! at its position when it arrives, so its log can have gaps.
 
-use kernel::history::Key;
-use pattern::prelude::*;
+use super::*;
 
-/// A log sequence number: a position in the primary's log, from 1. 0 is the position before the
-/// first entry.
+/// A log sequence number: a position in the primary's log, from 1. 0 is the position before the first entry.
 pub type Lsn = u32;
 
 /// A write in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Entry {
     /// The client whose session wrote it.
-    pub(super) client: NodeId,
+    pub(crate) client: NodeId,
     /// The number of the write within its session. Retries have the same number.
-    pub(super) serial: u32,
+    pub(crate) serial: u32,
     /// The list to which the value is appended.
-    pub(super) key: Key,
-    /// The value that is appended.
-    pub(super) value: u32,
+    pub(crate) key: Key,
+    pub(crate) value: u32,
 }
 
 /// A log, with gaps where entries have not arrived.
@@ -31,7 +28,7 @@ pub struct Log {
 }
 
 impl Log {
-    /// Appends an entry, and returns its number.
+    /// Appends an entry, and returns its position.
     pub(super) fn append(&mut self, entry: Entry) -> Lsn {
         let lsn = self.gapless + 1;
         self.store(lsn, entry);
@@ -53,25 +50,23 @@ impl Log {
         true
     }
 
-    /// The last position before the first gap.
-    pub(super) fn gapless(&self) -> Lsn {
+    pub(crate) fn gapless(&self) -> Lsn {
         self.gapless
     }
 
-    /// The entry with this number.
-    pub(super) fn entry(&self, lsn: Lsn) -> Option<&Entry> {
+    pub(crate) fn entry(&self, lsn: Lsn) -> Option<&Entry> {
         self.slots.get((lsn as usize).checked_sub(1)?)?.as_ref()
     }
 
-    /// The stored entries with their numbers.
-    pub(super) fn entries(&self) -> impl DoubleEndedIterator<Item = (Lsn, &Entry)> + Clone {
+    /// The stored entries with their positions.
+    pub(crate) fn entries(&self) -> impl DoubleEndedIterator<Item = (Lsn, &Entry)> + Clone {
         let last = self.slots.len() as Lsn;
         (1..=last).filter_map(|lsn| Some((lsn, self.entry(lsn)?)))
     }
 
-    /// At most `most` entries from a number on, up to the first gap.
-    pub(super) fn from(&self, first: Lsn, most: usize) -> Vec<Entry> {
-        collect((first..).map_while(|lsn| self.entry(lsn).copied()).take(most))
+    /// At most `limit` entries from a position on, up to the first gap.
+    pub(super) fn from(&self, first: Lsn, limit: usize) -> Vec<Entry> {
+        collect((first..).map_while(|lsn| self.entry(lsn).copied()).take(limit))
     }
 
     /// The last write of a session: its serial number and its position.
@@ -81,45 +76,22 @@ impl Log {
     }
 
     /// The list that results from the entries at these positions.
-    pub(super) fn list(&self, key: Key, indexes: impl Iterator<Item = Lsn>) -> Vec<Post> {
+    pub(super) fn list(&self, key: Key, positions: impl Iterator<Item = Lsn>) -> Vec<Post> {
         // Long lists are made for every read, so there is room for all entries from the start.
-        let mut list = Vec::with_capacity(indexes.size_hint().0);
-        let entries = indexes.filter_map(|lsn| Some((lsn, self.entry(lsn)?)));
-        let posts = entries.filter(|(_, entry)| entry.key == key);
-        posts.for_each(|(lsn, entry)| list.push(Post { lsn, value: entry.value }));
+        let mut list = Vec::with_capacity(positions.size_hint().0);
+        list.extend(positions.filter_map(|lsn| {
+            let entry = self.entry(lsn)?;
+            (entry.key == key).then_some(Post { lsn, value: entry.value })
+        }));
         list
     }
-
-    /// Shows how many entries there are, and the newest.
-    pub(super) fn show(&self, view: &mut NodeView) {
-        let count = self.entries().count();
-        view.field("log", format_args!("{count} entries"));
-        let newest = self.entries().skip(count.saturating_sub(8));
-        view.list("newest", newest.map(|(lsn, it)| format!("{lsn}: {} + {}", it.key, it.value)));
-    }
-
-    /// The key and the value of an entry.
-    pub(super) fn chip(&self, lsn: Lsn) -> String {
-        self.entry(lsn).map_or("gap".into(), |entry| format!("{}: {}", entry.key, entry.value))
-    }
 }
 
-/// A value of a list with the position of its entry. Lists of several servers are merged by
-/// position.
+/// A value of a list with the position of its entry. Lists of several servers are merged by position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Post {
-    /// The entry's number.
-    pub(super) lsn: Lsn,
-    /// The value.
-    pub(super) value: u32,
-}
-
-/// A list as text: `1 2 3`, or `nothing`.
-pub(super) fn in_words(posts: &[Post]) -> String {
-    match posts {
-        [] => "nothing".into(),
-        posts => join(posts.iter().map(|post| post.value), " "),
-    }
+    pub(crate) lsn: Lsn,
+    pub(crate) value: u32,
 }
 
 #[cfg(test)]
@@ -141,8 +113,8 @@ mod tests {
     fn a_session_is_known_by_its_last_write() {
         let mut log = Log::default();
         let other = Entry { client: NodeId(4), ..ENTRY };
-        let indexes = [ENTRY, Entry { serial: 3, ..ENTRY }, other].map(|entry| log.append(entry));
-        assert_eq!(indexes, [1, 2, 3]);
+        let positions = [ENTRY, Entry { serial: 3, ..ENTRY }, other].map(|entry| log.append(entry));
+        assert_eq!(positions, [1, 2, 3]);
         assert_eq!(log.last_of(NodeId(3)), Some((3, 2)));
         assert_eq!(log.last_of(NodeId(4)), Some((1, 3)));
         assert_eq!(log.last_of(NodeId(5)), None);

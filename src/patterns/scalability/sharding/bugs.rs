@@ -20,11 +20,11 @@ impl Planted for Sharding {
             property: "one-owner",
             what: "the old owner sends its keys away, but does not adopt the new map",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
-                if matches!(message, Message::NewMap(_)) && cx.me() == it.shard_node(1) {
-                    it.on_message(&mut node.clone(), &mut disk.clone(), from, message, cx);
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                if matches!(message, Message::NewMap(_)) && cx.me() == params.shard_node(1) {
+                    params.on_message(&mut node.clone(), &mut disk.clone(), from, message, cx);
                 } else {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -32,50 +32,48 @@ impl Planted for Sharding {
             property: "no-key-lost",
             what: "the new owner acknowledges keys without storing them",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
-                    Message::Transfer(epoch, items) => {
-                        let keys = items.iter().map(|(key, _)| *key).collect();
-                        cx.send(from, Message::TransferResponse(epoch, keys));
-                    }
-                    message => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                let Message::Transfer(epoch, items) = message else {
+                    return params.on_message(node, disk, from, message, cx);
+                };
+                let keys = items.iter().map(|(key, _)| *key).collect();
+                cx.send(from, Message::TransferResponse(epoch, keys));
+            }),
         },
         Bug {
             property: "linearizable",
             what: "keys move without their values",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Transfer(_, items) = &mut message {
                     items.iter_mut().for_each(|(_, item)| item.value = None);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "whole-scan",
             what: "a router leaves out the part of the new shard",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Gathered(_, keys) = &mut message
-                    && from == it.shard_node(4)
+                    && from == params.shard_node(4)
                 {
                     keys.clear();
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "moves-end",
             what: "a shard reports that it has settled, and moves no key",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 match (&node, message) {
                     (Node::Shard(_), Message::NewMap(map)) => {
                         cx.send(from, Message::Settled(map.epoch))
                     }
-                    (_, message) => it.on_message(node, disk, from, message, cx),
+                    (_, message) => params.on_message(node, disk, from, message, cx),
                 }
             }),
         },
@@ -83,9 +81,9 @@ impl Planted for Sharding {
             property: "requests-answered",
             what: "a router drops scans",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if !matches!(message, Message::Request(request) if request.op == Op::Scan) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },

@@ -1,63 +1,25 @@
-//! Sharding: every key lives on one of many shards, and shards come and go while clients go on.
-//!
-//! # How it works
-//!
-//! A **map** says which shard owns which key ([`map`]). Five strategies compute it
-//! ([`placement`](common::placement)): a hash ring with virtual nodes, hash modulo N, jump hash,
-//! ranges of the key order, a directory.
-//! **Routers** hold copies of the map and send each request to its key's shard ([`router`]); a query
-//! of all keys is scattered to all shards and gathered again.
-//!
-//! Every change of the map is a new **epoch**. The [`controller`] announces it, and each [`shard`]
-//! that takes it over stops at once to serve what it does not own any more, hands those keys to
-//! their new owners, and deletes them when those have acknowledged. The new owner serves a key from
-//! when it has it; requests that come earlier wait there. The controller begins the next change when
-//! all shards have settled. So a key is served by one shard at most, and is on a disk at every moment.
-//!
-//! A router whose map is out of date asks the wrong shard. That one sends the request back, with
-//! its epoch, and the router fetches the map: old copies cost a detour and do no harm.
-//!
-//! # Where it comes from
-//!
-//! The ring is that of D. Karger et al., *Consistent Hashing and Random Trees* (1997); jump hash that
-//! of J. Lamping and E. Veach, *A Fast, Minimal Memory, Consistent Hash Algorithm* (2014). Ranges,
-//! routers with copies of the map and an authority that changes it are those of Bigtable (Chang et
-//! al. 2006) and of MongoDB's sharded clusters. That a shard moves through the epochs one by one, and that
-//! the record of which puts were carried out moves with the keys, is how the shard controller of
-//! MIT's course on distributed systems (6.5840, Lab 5) has it.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Sharding, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
-pub mod controller;
 mod figure;
-pub mod map;
-pub mod message;
 mod options;
 pub mod properties;
-pub mod router;
-pub mod shard;
+mod protocol;
 mod testimony;
+mod view;
 
-use client::Client;
-use controller::Controller;
-use map::{Change, KeyId, KeySet, Map, ShardId, Strategy, letter, name};
-use message::{Kind, Message, Op};
-use router::Router;
-use shard::{Item, Shard};
+pub use options::WithOptions;
+pub use protocol::{Disk, Node, Timer, client, controller, map, message, router, shard};
 
-use common::client::{Workload, numbered, parse_call};
-use common::queue::Queue;
+use common::client::{numbered, parse_call};
 use kernel::history::Call;
-use kernel::vec_map::VecMap;
-use pattern::clients::{Evidence, Testimony};
+use map::{KeyId, ShardId, letter, name};
+use message::{Kind, Message};
 use pattern::prelude::*;
+use properties::Audit;
 
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<Sharding>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Sharding>;
 
 params! {
     /// The parameters.
@@ -101,26 +63,24 @@ params! {
     }
 }
 
-/// The most shards there can be, spare ones included.
-const MAX_SHARDS: usize = 8;
-
-timers! {
-    pub enum Timer {
-        /// Not all shards have settled: the controller announces the map again.
-        Announcement = "announcement timeout", ring;
-        /// The controller has not responded: the router asks for the map again.
-        Refresh = "map timeout", ring;
-        /// Keys were not acknowledged: the shard sends them again.
-        Handover = "handover timeout", ring;
-        /// A client's request with this number has timed out.
-        Request(u32) = "request timeout", ring;
-        /// A client's next request of its own is due.
-        Workload = "next request";
+choices! {
+    /// How keys are placed.
+    pub enum Strategy {
+        /// On the hash ring, at the next virtual node.
+        Ring = "ring";
+        /// By the hash modulo the number of shards.
+        Modulo = "modulo";
+        /// By jump consistent hash.
+        Jump = "jump";
+        /// In ranges of the keys' order.
+        Range = "range";
+        /// By a directory with an entry for every key.
+        Directory = "directory";
     }
 }
 
 metrics! {
-    /// What is measured. Metrics that every shard has follow on that of `s0`, in the order of the shards.
+    /// A shard finds its own metrics by adding its index to those of `s0`.
     enum Metric {
         KeysOnS0 = "keys on s0"; KeysOnS1 = "keys on s1";
         KeysOnS2 = "keys on s2"; KeysOnS3 = "keys on s3";
@@ -145,25 +105,10 @@ roles! {
         diagram: controller::State::DIAGRAM,
         ..Role::NODE
     };
-    ROUTER = Role {
-        name: "router",
-        prefix: "r",
-        tier: 1,
-        diagram: router::State::DIAGRAM,
-        ..Role::NODE
-    };
-    SHARD = Role {
-        name: "shard",
-        prefix: "s",
-        tier: 2,
-        diagram: shard::State::DIAGRAM,
-        ..Role::NODE
-    };
+    ROUTER = Role { name: "router", prefix: "r", tier: 1, diagram: router::State::DIAGRAM, ..Role::NODE };
+    SHARD = Role { name: "shard", prefix: "s", tier: 2, diagram: shard::State::DIAGRAM, ..Role::NODE };
     CLIENT = Role { diagram: client::State::DIAGRAM, ..Role::CLIENT };
 }
-
-/// There is one controller, and it comes first.
-const THE_CONTROLLER: NodeId = NodeId(0);
 
 inputs! {
     pub enum Input {
@@ -196,7 +141,7 @@ at 1s input k0 add s4
 at 2s input k0 remove s1
 at 3s input k0 add s1
 at 4s input k0 remove s4",
-    // Retries must come after the key has moved, and several clients must put the same.
+    // Retries must come after the key has moved, and several clients must put the same key.
     trials: &[
         (
             "puts-move",
@@ -261,47 +206,20 @@ at 1s input c0 get a",
     ..Info::EMPTY
 };
 
-/// The volatile state of a running node.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The controller.
-    Controller(Controller),
-    /// A router.
-    Router(Router),
-    /// A shard.
-    Shard(Shard),
-    /// A client.
-    Client(Client),
-}
-
-/// What survives a crash.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The map: of the controller the one in force, of a shard the one it has taken over.
-    map: Map,
-    /// The changes that the controller has yet to begin.
-    changes: Queue<Change>,
-    /// A shard's keys, with what is kept of them.
-    items: VecMap<KeyId, Item>,
-    /// The number of a client's last request.
-    serial: u32,
-}
-
-impl Disk {
-    /// The keys that a shard has.
-    fn keys(&self) -> KeySet {
-        map::set(self.items.iter().map(|(key, _)| *key))
-    }
-}
-
-type Context<'a, 'w> = common::context::Context<'a, 'w, Sharding>;
-
 common::entry!(WithOptions);
 
 impl Pattern for Sharding {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<Sharding>] = Sharding::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Sharding>] = Sharding::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: common::without_options!(INFO),
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Placement,
+        view: view::node,
+        view_disk: view::disk,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::unless("strategy", &["ring"]).params(&["virtual_nodes"]),
         Unused::with("strategy", &["range", "directory"])
@@ -310,98 +228,14 @@ impl Pattern for Sharding {
         Unused::unless("strategy", &["modulo"]).safeguards(&["unsigned-hash"]),
         Unused::with_zero("request_every").params(&["skew"]),
     ];
-    const PROPERTIES: &'static [Property<Sharding>] = properties::ALL;
-    const SCOPES: &'static [Scope<Sharding>] = Sharding::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Sharding>> = Illustration::by::<figure::Placement>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.routers, self.all_shards(), self.clients]
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Sharding>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        match ctx.cx.role() {
-            CONTROLLER => Node::Controller(Controller::boot(ctx)),
-            ROUTER => Node::Router(Router::boot(ctx)),
-            SHARD => Node::Shard(Shard::boot(ctx)),
-            _ => Node::Client(Client::boot(ctx)),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Sharding>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, message) {
-            (Node::Controller(_), Message::MapRequest) => {
-                ctx.cx.send(from, Message::NewMap(ctx.disk.map.clone()));
-            }
-            (Node::Controller(it), Message::Settled(epoch)) => it.on_settled(ctx, from, epoch),
-
-            (Node::Router(it), Message::Request(request)) => it.route(ctx, request),
-            (Node::Router(_), answer @ Message::Response(client, ..)) => {
-                ctx.cx.send(client, answer);
-            }
-            (Node::Router(it), Message::WrongShard(request, epoch)) => {
-                it.on_wrong_shard(ctx, from, request, epoch);
-            }
-            (Node::Router(it), Message::Gathered(request, keys)) => {
-                it.on_gathered(ctx, from, request, &keys);
-            }
-            (Node::Router(it), Message::NewMap(map)) => it.on_map(ctx, map),
-
-            (Node::Shard(it), Message::Request(request) | Message::Gather(request)) => {
-                it.ask(ctx, from, request);
-            }
-            (Node::Shard(it), Message::NewMap(map)) => it.adopt(ctx, map),
-            (Node::Shard(it), Message::Transfer(epoch, items)) => {
-                it.take_over(ctx, from, epoch, items);
-            }
-            (Node::Shard(it), Message::TransferResponse(epoch, keys)) => {
-                it.release_keys(ctx, epoch, &keys);
-            }
-
-            (Node::Client(it), Message::Response(_, serial, value)) => {
-                it.end(ctx, serial, Metric::Latency, value);
-            }
-            (Node::Client(it), Message::ScanResponse(serial, keys)) => {
-                it.on_scan(ctx, serial, keys);
-            }
-            // All other messages are for other roles.
-            (Node::Controller(_) | Node::Router(_) | Node::Shard(_) | Node::Client(_), _) => {}
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Sharding>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Controller(it), Timer::Announcement) => it.announce(ctx),
-            (Node::Router(_), Timer::Refresh) => router::refresh(ctx),
-            (Node::Shard(it), Timer::Handover) => it.hand_over(ctx),
-            (Node::Client(it), Timer::Request(_)) => it.on_timeout(ctx),
-            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
-            (Node::Controller(_) | Node::Router(_) | Node::Shard(_) | Node::Client(_), _) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
-    }
-
     fn parse_input(&self, text: &str) -> Result<Input, String> {
         let spelled = |key| letter(key as KeyId).to_string();
-        let key = |word: &str| numbered("key", word, self.keys, &spelled).map(|it| it as KeyId);
+        let key = |word: &str| numbered("key", word, self.keys, &spelled).map(|key| key as KeyId);
         let shard = |word: &str| numbered("shard", word, self.all_shards(), &name);
         if let Some(Call::Write(name, value)) = parse_call(text) {
             return Ok(Input::Put(key(&name.to_string())?, value));
@@ -417,53 +251,8 @@ impl Pattern for Sharding {
         })
     }
 
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Sharding>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, *input) {
-            (Node::Client(it), Input::Put(key, value)) => it.submit(ctx, Op::Put(key, value)),
-            (Node::Client(it), Input::Get(key)) => it.submit(ctx, Op::Get(key)),
-            (Node::Client(it), Input::Scan) => it.submit(ctx, Op::Scan),
-            (Node::Controller(it), Input::Add(shard)) => it.change(ctx, Change::Add(shard)),
-            (Node::Controller(it), Input::Remove(shard)) => it.change(ctx, Change::Remove(shard)),
-            (Node::Controller(it), Input::Move(key, to)) => it.change(ctx, Change::Move(key, to)),
-            // Other roles do not accept these inputs.
-            (Node::Controller(_) | Node::Router(_) | Node::Shard(_) | Node::Client(_), _) => {}
-        }
-    }
-
     fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Controller(it) => it.state(self) as u8,
-            Node::Router(it) => it.state() as u8,
-            Node::Shard(it) => it.state as u8,
-            Node::Client(it) => it.state() as u8,
-        }
-    }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Controller(it) => it.show(disk, &mut view),
-            Node::Router(it) => it.show(&mut view),
-            Node::Shard(it) => it.show(disk, &mut view),
-            Node::Client(it) => it.show(disk, &mut view),
-        }
-        view
-    }
-
-    /// Routers have no disk, and nothing is shown of a client's.
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if !disk.items.is_empty() {
-            shard::show_items(disk, &mut view);
-        } else if disk.map.epoch > 0 {
-            disk.map.show(&mut view);
-        }
-        view
+        view::state(self, node)
     }
 
     fn describe(&self, message: &Message) -> MessageView {
@@ -471,23 +260,24 @@ impl Pattern for Sharding {
     }
 }
 
+/// Nodes are numbered in the order of the topology, so the controller is the first.
+const THE_CONTROLLER: NodeId = NodeId(0);
+
 impl Sharding {
     /// How many shards there are, spare ones included.
     fn all_shards(&self) -> u16 {
         self.shards + self.spares
     }
 
-    /// The node of a shard.
     fn shard_node(&self, shard: ShardId) -> NodeId {
         NodeId(1 + self.routers + shard)
     }
 
-    /// The shard of a node.
     fn shard_id(&self, node: NodeId) -> ShardId {
         node.0 - 1 - self.routers
     }
 
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.request_every }
+    fn router_node(&self, index: u16) -> NodeId {
+        NodeId(1 + index)
     }
 }

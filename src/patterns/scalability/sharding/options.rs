@@ -1,11 +1,14 @@
-//! The further parameters of sharding: how the hash of a key becomes the index of a shard.
+//! A parameter and a safeguard that are declared apart from the others, because the released struct [`Sharding`] cannot
+//! gain fields. They decide how a key is hashed in `protocol/map.rs`.
 
 use std::convert::Infallible;
 
 use super::Sharding;
-use super::map::KeyId;
-use common::placement::{hash, modulo};
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Sharding>;
 
 params! {
     /// The further parameters.
@@ -24,22 +27,6 @@ choices! {
     pub enum MinHashKey {
         None = "none";
         A = "a";
-    }
-}
-
-impl Options {
-    /// The hash of a key, by the hash function with this seed.
-    pub(super) fn hash(&self, key: KeyId, seed: u64) -> u64 {
-        let is_minimum = self.min_hash_key == MinHashKey::A && key == 0;
-        if is_minimum { i64::MIN as u64 } else { hash(seed | u64::from(key)) }
-    }
-
-    /// Hash mod N; `None` if the result is negative.
-    pub(super) fn index(&self, hash: u64, shards: usize) -> Option<usize> {
-        if self.unsigned_hash {
-            return Some(modulo(hash, shards));
-        }
-        usize::try_from((hash as i64).wrapping_abs() % shards.max(1) as i64).ok()
     }
 }
 

@@ -6,15 +6,16 @@ use super::message::Message;
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
-pub(super) fn give(rules: &Sharding, evidence: &Evidence<Sharding>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Sharding, evidence: &Evidence<Sharding>, testimony: &mut Testimony) {
     let mut held = Vec::new();
-    for key in 0..rules.keys as KeyId {
+    for key in 0..params.keys as KeyId {
         held.extend(copies(evidence, key).into_iter().map(|value| (letter(key), value)));
     }
     testimony.count("write", Rule::LostWrites(held), &["no-key-lost", "one-owner", "linearizable"]);
     testimony.count("read", Rule::StaleValues { tombstone: None }, &["linearizable"]);
 }
 
+/// The value of each copy of a key.
 fn copies(evidence: &Evidence<Sharding>, key: KeyId) -> Vec<Option<u32>> {
     let cluster = evidence.cluster;
     let mut values =
@@ -24,9 +25,8 @@ fn copies(evidence: &Evidence<Sharding>, key: KeyId) -> Vec<Option<u32>> {
         values.push(None);
         for message in &evidence.in_flight {
             let Message::Transfer(_, items) = message else { continue };
-            values.extend(
-                items.iter().filter(|(moved, _)| *moved == key).map(|(_, item)| item.value),
-            );
+            let carried = items.iter().filter(|(moved, _)| *moved == key);
+            values.extend(carried.map(|(_, item)| item.value));
         }
     }
     values

@@ -1,7 +1,8 @@
-//! The figure of Redlock: whose key each master has, and which majorities clients count on.
+//! The figure: a timeline of which clients believe they hold the lock, and whose key each master has. In a label, `|`
+//! separates a long and a short form.
 
-use super::properties::stage;
-use super::{Node, Redlock, Stage};
+use super::properties::{held_until, stage};
+use super::{Clock, Cluster, Message, Node, Redlock, Stage};
 use common::quorum::{NodeSet, majority};
 use common::tenure::{Tenures, Terms, silence};
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
@@ -14,132 +15,128 @@ pub(super) struct Keys {
     acquiring: NodeSet,
 }
 
-fn terms(it: &Redlock) -> Terms {
-    Terms { grant: "key", holders: "holders", first_client: it.masters }
-}
-
 impl Illustrator<Redlock> for Keys {
-    fn observe(&mut self, it: &Redlock, cluster: &Cluster<Redlock>, step: &Step<Redlock>) {
-        if step.node.0 < it.masters {
-            self.observe_master(it, cluster, step);
+    fn observe(&mut self, params: &Redlock, cluster: &Cluster, step: &Step<Redlock>) {
+        if step.node.0 < params.masters {
+            self.observe_master(params, cluster, step);
         } else {
-            self.observe_client(it, cluster, step);
+            self.observe_client(params, cluster, step);
         }
     }
 
-    fn figure(&self, it: &Redlock, cluster: &Cluster<Redlock>) -> Figure {
-        let nodes =
-            cluster.ids().skip(it.masters.into()).chain(cluster.ids().take(it.masters.into()));
-        let timeline =
-            self.tenures.show(cluster, nodes, (it.work * 2).max((it.ttl * 2).min(secs(2))));
-        Figure::new("The key at each master", timeline, self.sentence(it, cluster))
-    }
-}
-
-/// The client whose key a master has.
-fn owner(cluster: &Cluster<Redlock>, master: NodeId) -> Option<NodeId> {
-    match cluster.node(master)? {
-        Node::Master(key) => Some((*key)?.holder?.client),
-        Node::Client(_) => None,
+    fn figure(&self, params: &Redlock, cluster: &Cluster) -> Figure {
+        let lanes = params.client_ids().chain(params.master_ids());
+        let span = (params.ttl * 2).min(secs(2)).max(params.work * 2);
+        let timeline = self.tenures.show(cluster, lanes, span);
+        Figure::new("The key at each master", timeline, self.caption(params, cluster))
     }
 }
 
 impl Keys {
-    fn observe_master(&mut self, it: &Redlock, cluster: &Cluster<Redlock>, step: &Step<Redlock>) {
-        let (node, now) = (step.node, cluster.now);
-        let key = match cluster.node(node) {
+    fn observe_master(&mut self, params: &Redlock, cluster: &Cluster, step: &Step<Redlock>) {
+        let master = step.node;
+        let here = (master, cluster.now);
+        let key = match cluster.node(master) {
             Some(Node::Master(key)) => *key,
             _ => None,
         };
-        let due = key.map(|key| match it.clock {
-            super::Clock::Wall => cluster.when(node, key.until),
-            super::Clock::Monotonic => {
-                cluster.after(node, key.until.since(cluster.monotonic(node)))
-            }
+        let expiry = key.map(|key| match params.clock {
+            Clock::Wall => cluster.when(master, key.until),
+            Clock::Monotonic => true_time(cluster, master, key.until),
         });
-        if key.is_some_and(|it| it.holder.is_none()) {
+        if key.is_some_and(|key| key.holder.is_none()) {
             let chip = Chip::new("delayed restart|silent", Hue::Trying, Fill::Light);
-            return self.tenures.timeline.hold(node.into(), now, Some(chip), due);
+            return self.tenures.timeline.hold(master.into(), cluster.now, Some(chip), expiry);
         }
-        let holder = owner(cluster, node).map(|id| (id, cluster.name(id)));
-        let Some(client) = self.tenures.grant(terms(it), (node, now), holder, due) else {
-            return;
-        };
-        let Some(Stage::Holder(until, agreed)) = stage(cluster, client) else { return };
-        if !agreed.contains(node) {
-            // The key is from an earlier attempt, and its client does not count on it.
-            return;
-        }
-        if step.event.is_none() {
-            self.tenures.mark((node, now), "key lost", Hue::Bad);
-        } else if until > cluster.monotonic(client) {
-            self.tenures.mark((node, now), "expired early|early", Hue::Violation);
-        }
-    }
+        let holder = owner(cluster, master).map(|id| (id, cluster.name(id)));
+        let former_holder = self.tenures.grant(terms(params), here, holder, expiry);
 
-    fn observe_client(&mut self, it: &Redlock, cluster: &Cluster<Redlock>, step: &Step<Redlock>) {
-        let (node, here) = (step.node, (step.node, cluster.now));
-        let stage = stage(cluster, node);
-        let was_acquiring = self.acquiring.contains(node);
-        self.acquiring = match stage {
-            Some(Stage::Acquiring(..)) => self.acquiring.or(NodeSet::of(node)),
-            _ => self.acquiring.without(NodeSet::of(node)),
-        };
-        if was_acquiring && matches!(stage, Some(Stage::Delayed)) {
-            let is_late = matches!(step.received(), Some((_, super::Message::Agreed(_))));
-            let text = if is_late { "too late: gives up|too late" } else { "no majority" };
-            self.tenures.mark(here, text, Hue::Bad);
-        }
-        let (text, due) = match stage {
-            Some(Stage::Holder(until, _)) => {
-                let due = cluster.after(node, until.since(cluster.monotonic(node)));
-                (Some("holds the lock|holder".into()), Some(due))
+        // The end of a key is marked if its client still counts on it. A step without an event is a fault.
+        if let Some(client) = former_holder
+            && let Some(Stage::Holder(until, agreed)) = stage(cluster, client)
+            && agreed.contains(master)
+        {
+            if step.event.is_none() {
+                self.tenures.mark(here, "key lost", Hue::Bad);
+            } else if until > cluster.monotonic(client) {
+                self.tenures.mark(here, "expired early|early", Hue::Violation);
             }
-            _ => (None, None),
-        };
-        self.tenures.believe(terms(it), here, text, due);
+        }
     }
 
-    fn sentence(&self, it: &Redlock, cluster: &Cluster<Redlock>) -> String {
-        let (all, needed) = (it.masters, usize::from(majority(it.masters)));
-        let masters = || cluster.ids().take(all.into());
-        let keys = |client| masters().filter(|id| owner(cluster, *id) == Some(client)).count();
-        let reached =
-            |client| masters().filter(|id| silence(cluster, *id, client).is_none()).count();
-        let stranded = cluster
-            .ids()
-            .skip(all.into())
-            .find(|id| cluster.node(*id).is_some() && reached(*id) < it.quorum().into());
+    fn observe_client(&mut self, params: &Redlock, cluster: &Cluster, step: &Step<Redlock>) {
+        let client = step.node;
+        let here = (client, cluster.now);
+        let was_acquiring = self.acquiring.contains(client);
+        self.acquiring = self.acquiring.without(NodeSet::of(client));
+        match stage(cluster, client) {
+            Some(Stage::Acquiring(..)) => self.acquiring.insert(client),
+            // An attempt that fails on an OK has had its majority, but no validity time.
+            Some(Stage::Delayed) if was_acquiring => {
+                let is_late = matches!(step.received(), Some((_, Message::Agreed(_))));
+                let text = if is_late { "too late: gives up|too late" } else { "no majority" };
+                self.tenures.mark(here, text, Hue::Bad);
+            }
+            _ => {}
+        }
+
+        let expiry = held_until(cluster, client).map(|until| true_time(cluster, client, until));
+        let text = expiry.map(|_| "holds the lock|holder".into());
+        self.tenures.believe(terms(params), here, text, expiry);
+    }
+
+    fn caption(&self, params: &Redlock, cluster: &Cluster) -> String {
+        let masters = params.masters;
+        let quorum = usize::from(params.quorum());
+        let keys =
+            |client| params.master_ids().filter(|id| owner(cluster, *id) == Some(client)).count();
+        let reached = |client| {
+            params.master_ids().filter(|id| silence(cluster, *id, client).is_none()).count()
+        };
+        let stranded =
+            params.client_ids().find(|id| cluster.node(*id).is_some() && reached(*id) < quorum);
         match (&self.tenures.holders[..], stranded) {
             (&[first, second, ..], _) => format!(
-                "{} and {} both believe they hold the lock, with keys at {} and {} of {all} masters",
+                "{} and {} both believe they hold the lock, with keys at {} and {} of {masters} masters",
                 cluster.name(first),
                 cluster.name(second),
                 keys(first),
                 keys(second)
             ),
-            (&[holder], _) if keys(holder) < needed => format!(
-                "{} believes it holds the lock, but has its key at only {} of {all} masters",
+            (&[holder], _) if keys(holder) < majority(masters).into() => format!(
+                "{} believes it holds the lock, but has its key at only {} of {masters} masters",
                 cluster.name(holder),
                 keys(holder)
             ),
             (_, Some(client)) => format!(
-                "{} reaches {} of {all} masters, which is not a majority",
+                "{} reaches {} of {masters} masters, which is not a majority",
                 cluster.name(client),
                 reached(client)
             ),
-            (&[holder], None) => {
-                format!(
-                    "{} holds the lock, with its key at {} of {all} masters",
-                    cluster.name(holder),
-                    keys(holder)
-                )
-            }
-            ([], None) if all == 1 => "Nobody holds the lock".into(),
+            (&[holder], None) => format!(
+                "{} holds the lock, with its key at {} of {masters} masters",
+                cluster.name(holder),
+                keys(holder)
+            ),
+            ([], None) if masters == 1 => "Nobody holds the lock".into(),
             ([], None) => format!(
-                "Nobody holds the lock, and a client needs {} of the {all} masters to acquire it",
-                it.quorum()
+                "Nobody holds the lock, and a client needs {quorum} of the {masters} masters to acquire it"
             ),
         }
     }
+}
+
+fn terms(params: &Redlock) -> Terms {
+    Terms { grant: "key", holders: "holders", first_client: params.masters }
+}
+
+/// The client whose key a master has.
+fn owner(cluster: &Cluster, master: NodeId) -> Option<NodeId> {
+    let Node::Master(Some(key)) = cluster.node(master)? else { return None };
+    Some(key.holder?.client)
+}
+
+/// When the monotonic clock of a node will show a reading.
+fn true_time(cluster: &Cluster, id: NodeId, reading: Time) -> Time {
+    cluster.after(id, reading.since(cluster.monotonic(id)))
 }

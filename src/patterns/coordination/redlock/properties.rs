@@ -1,9 +1,11 @@
-//! The properties of Redlock, and the errors of clocks that it does not survive.
+//! What Redlock guarantees, and which errors of clocks are outside its fault model.
 
-use super::{Clock, Node, Redlock, Stage};
+use super::{Clock, Cluster, Node, Redlock, Stage};
 use crate::shared::lock::Holders;
+use common::quorum::{first, is_reached_by};
 use kernel::action::{Action, Timed};
 use kernel::vec_map::VecMap;
+use pattern::clients::{Evidence, Testimony, obstacle};
 use pattern::fault_model::drift_above;
 use pattern::prelude::*;
 
@@ -15,12 +17,12 @@ pub struct Audit {
     valid_until: VecMap<NodeId, Time>,
     /// How often a client has finished its work within that time.
     finished: u32,
-    /// Whether one has had to stop since.
+    /// Whether the last holder has crashed, or had to stop at the end of that time.
     was_cut_short: bool,
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, cluster: &Cluster<Redlock>, id: NodeId) {
+    pub(super) fn observe(&mut self, _: &Redlock, cluster: &Cluster, id: NodeId) {
         let held = held_until(cluster, id);
         self.holders.update(cluster, id, held.is_some());
         if let Some(until) = held {
@@ -33,152 +35,170 @@ impl Audit {
 }
 
 properties! {
-    pub const PROPERTIES: [Property<Redlock>];
+    pub(super) const PROPERTIES: [Property<Redlock>];
 
     /// Mutual exclusion: no two clients are within the validity time of their locks
     "one-holder" from "Redis: Distributed Locks, safety property": always(one_holder)
-        .only_if("only with several clients", |it| it.clients > 1)
+        .only_if("only with several clients", |params| params.clients > 1)
         .subject("no two clients have wanted the lock", is_contended);
 
     /// A client gets the lock, even if the last holder has failed
     "lock-granted" from "Redis: Distributed Locks, liveness properties A and B":
         eventually(waiting, not_granted, granted_within)
         .subject("no client has held the lock", |_, audit, _, _| !audit.holders.is_empty())
-        .assumes(|it, network| can_acquire(it, network, Duration::ZERO))
+        .assumes(|params, network| can_acquire(params, network, Duration::ZERO))
         .despite(reaches_a_majority);
 
     /// At most one client believes it holds the lock
     "one-at-a-time" from "Kleppmann 2016: Making the lock safe with fencing": always(one_at_a_time)
-        .only_if("only with several clients", |it| it.clients > 1)
+        .only_if("only with several clients", |params| params.clients > 1)
         .subject("no two clients have wanted the lock", is_contended),
         limitation "a client is not told when the masters grant the lock to another, and has no fencing token",
         until one_at_a_time;
 
     /// Clients keep finishing their work within the validity time
     "work-finishes" from "Redis: Distributed Locks, Safety Arguments":
-        each(unfinished, not_finished, |it| it.every + granted_within(it) + it.work * 2)
+        each(unfinished, not_finished, |params| params.every + granted_within(params) + params.work * 2)
         .subject("no client has finished its work", |_, audit, _, _| audit.finished > 0)
-        .assumes(|it, network| can_acquire(it, network, it.work))
+        .assumes(|params, network| can_acquire(params, network, params.work))
         .despite(reaches_a_majority);
 }
 
-pub(super) fn stage(cluster: &Cluster<Redlock>, id: NodeId) -> Option<Stage> {
-    match cluster.node(id)? {
-        Node::Client(stage) => Some(*stage),
-        Node::Master(_) => None,
-    }
+pub(super) fn stage(cluster: &Cluster, id: NodeId) -> Option<Stage> {
+    let Node::Client(stage) = cluster.node(id)? else { return None };
+    Some(*stage)
 }
 
 /// The end of the lock that a client believes it holds, by its own clock.
-fn held_until(cluster: &Cluster<Redlock>, id: NodeId) -> Option<Time> {
-    match stage(cluster, id)? {
-        Stage::Holder(until, _) => Some(until),
-        _ => None,
-    }
+pub(super) fn held_until(cluster: &Cluster, id: NodeId) -> Option<Time> {
+    let Stage::Holder(until, _) = stage(cluster, id)? else { return None };
+    Some(until)
 }
 
 /// Whether a client would find its lock valid if it read its clock now.
-fn is_valid(cluster: &Cluster<Redlock>, id: NodeId) -> bool {
+fn is_valid(cluster: &Cluster, id: NodeId) -> bool {
     held_until(cluster, id).is_some_and(|until| until > cluster.monotonic(id))
 }
 
-fn is_contended(it: &Redlock, audit: &Audit, cluster: &Cluster<Redlock>, _: NodeId) -> bool {
-    let clients = cluster.ids().skip(it.masters.into());
-    !audit.holders.is_empty() && clients.filter(|id| *cluster.disk(*id) > 0).count() > 1
+fn is_contended(params: &Redlock, audit: &Audit, cluster: &Cluster, _: NodeId) -> bool {
+    let have_tried = params.client_ids().filter(|id| *cluster.disk(*id) > 0);
+    !audit.holders.is_empty() && have_tried.count() > 1
 }
 
-fn one_holder(_: &Redlock, audit: &mut Audit, cluster: &Cluster<Redlock>, id: NodeId) -> Verdict {
+fn one_holder(_: &Redlock, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     audit.holders.at_most_one_of(cluster, id, &|id| is_valid(cluster, id), "hold a valid lock")
 }
 
-fn one_at_a_time(
-    _: &Redlock,
-    audit: &mut Audit,
-    cluster: &Cluster<Redlock>,
-    id: NodeId,
-) -> Verdict {
+fn one_at_a_time(_: &Redlock, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     audit.holders.at_most_one(cluster, id, "believe they hold the lock")
 }
 
 /// A client that wants the lock, if nobody has a valid one.
-fn waiting(_: &Redlock, _: &Audit, cluster: &Cluster<Redlock>) -> Option<NodeId> {
-    let wants =
-        |id: &NodeId| matches!(stage(cluster, *id), Some(Stage::Acquiring(..) | Stage::Delayed));
-    cluster.ids().find(wants).filter(|_| !cluster.ids().any(|id| is_valid(cluster, id)))
+fn waiting(params: &Redlock, _: &Audit, cluster: &Cluster) -> Option<NodeId> {
+    if params.client_ids().any(|id| is_valid(cluster, id)) {
+        return None;
+    }
+    params
+        .client_ids()
+        .find(|id| matches!(stage(cluster, *id), Some(Stage::Acquiring(..) | Stage::Delayed)))
 }
 
-fn not_granted(_: &Redlock, cluster: &Cluster<Redlock>, client: NodeId) -> String {
+fn not_granted(_: &Redlock, cluster: &Cluster, client: NodeId) -> String {
     format!("neither {} nor another client gets the lock", cluster.name(client))
 }
 
 /// Masters may wait for a time to live after a crash, and keep what was set before that for another one;
 /// then clients may split the masters among them several times.
-fn granted_within(it: &Redlock) -> Duration {
-    it.ttl * 2 + (it.answer_timeout + it.retry.1) * 10 + secs(1)
+fn granted_within(params: &Redlock) -> Duration {
+    params.ttl * 2 + (params.answer_timeout + params.retry.1) * 10 + secs(1)
 }
 
 /// How much work is finished, if more is overdue: a client is busy, or one has failed and more will come.
-fn unfinished(it: &Redlock, audit: &Audit, cluster: &Cluster<Redlock>) -> Option<u32> {
+fn unfinished(params: &Redlock, audit: &Audit, cluster: &Cluster) -> Option<u32> {
     let is_busy = |id| !matches!(stage(cluster, id), None | Some(Stage::Idle));
-    let has_failed = it.every > Duration::ZERO && audit.was_cut_short;
+    let has_failed = params.every > Duration::ZERO && audit.was_cut_short;
     (has_failed || cluster.ids().any(is_busy)).then_some(audit.finished)
 }
 
-fn not_finished(it: &Redlock, cluster: &Cluster<Redlock>, _: u32) -> String {
-    cluster.ids().skip(it.masters.into()).for_each(|client| cluster.blame(client));
+fn not_finished(params: &Redlock, cluster: &Cluster, _: u32) -> String {
+    params.client_ids().for_each(|client| cluster.blame(client));
     "no client finishes its work while its lock is valid".into()
 }
 
 /// Assumes that an attempt can succeed and leave time for some work, and that clients which have split the
 /// masters among them do not meet again and again.
-fn can_acquire(it: &Redlock, network: Network, work: Duration) -> Result<(), String> {
+fn can_acquire(params: &Redlock, network: Network, work: Duration) -> Result<(), String> {
     let what = match work {
         Duration::ZERO => "a round trip and the margin for drift",
         _ => "the work, a round trip and the margin for drift",
     };
-    longer("ttl", it.ttl, what, work + network.round_trip() + it.margin())?;
-    network.outlasts("answer_timeout", it.answer_timeout, 1)?;
-    match (it.retry.1, network.round_trip()) {
-        (delay, round_trip) if it.clients > 1 && delay <= round_trip => Err(format!(
-            "a retry waits at most {delay}, which is not longer than a round trip ({round_trip}), so \
-             clients keep splitting the masters among them"
-        )),
-        _ => Ok(()),
+    longer("ttl", params.ttl, what, work + network.round_trip() + params.margin())?;
+    network.outlasts("answer_timeout", params.answer_timeout, 1)?;
+
+    let (_, delay) = params.retry;
+    let round_trip = network.round_trip();
+    if params.clients == 1 || delay > round_trip {
+        return Ok(());
     }
+    Err(format!(
+        "a retry waits at most {delay}, which is not longer than a round trip ({round_trip}), so \
+         clients keep splitting the masters among them"
+    ))
 }
 
 /// Whether some clients run, and all of those reach the same majority.
-fn reaches_a_majority(it: &Redlock, _: &Audit, cluster: &Cluster<Redlock>) -> bool {
-    let masters = collect(cluster.ids().take(it.masters.into()));
-    let clients = collect(cluster.ids().filter(|id| stage(cluster, *id).is_some()));
-    !clients.is_empty() && cluster.majority_reaches(&masters, &clients)
+fn reaches_a_majority(params: &Redlock, _: &Audit, cluster: &Cluster) -> bool {
+    let clients = collect(params.client_ids().filter(|id| cluster.node(*id).is_some()));
+    !clients.is_empty() && cluster.majority_reaches(&collect(params.master_ids()), &clients)
+}
+
+/// Tells the observer of a run why no work gets done, if the reason is that no client can get a majority.
+pub(super) fn testify(params: &Redlock, evidence: &Evidence<Redlock>, testimony: &mut Testimony) {
+    let cluster = evidence.cluster;
+    let may_finish = |client| {
+        cluster.is_paused(client)
+            || held_until(cluster, client).is_some()
+            || is_reached_by(cluster, client, first(params.masters), params.quorum())
+    };
+    if params.majority && !params.client_ids().any(may_finish) {
+        obstacle(testimony, "no client reaches a majority");
+    }
 }
 
 /// Why a fault is an error of a clock that Redlock does not survive, if it is.
-pub(super) fn wrong_clock(it: &Redlock, fault: &Action) -> Option<String> {
+pub(super) fn wrong_clock(params: &Redlock, fault: &Action) -> Option<String> {
     let Action::Clock(node, change) = fault else { return None };
     let jumps = change.offset.is_some_and(|offset| offset.0 != 0);
-    if jumps && it.clock == Clock::Wall && node.0 < it.masters {
-        return Some(format!("the clock of {} jumps, and its keys expire by it", it.name(*node)));
+    if jumps && params.clock == Clock::Wall && node.0 < params.masters {
+        return Some(format!(
+            "the clock of {} jumps, and its keys expire by it",
+            params.name(*node)
+        ));
     }
-    drift_above("drift", it.drift, fault)
+    drift_above("drift", params.drift, fault)
 }
 
-/// The same for a clock that is within the bound, while another one drifts in the opposite direction.
-pub(super) fn drifting_apart(it: &Redlock, earlier: &[Timed], fault: &Action) -> Option<String> {
-    let drift = |action: &Action| match action {
-        Action::Clock(node, change) => Some((*node, change.drift?.0)),
-        _ => None,
+/// Why a drift that is within the bound is too much, because another clock drifts in the opposite direction.
+pub(super) fn drifting_apart(
+    params: &Redlock,
+    earlier: &[Timed],
+    fault: &Action,
+) -> Option<String> {
+    let Action::Clock(node, change) = fault else { return None };
+    let drift = change.drift?.0;
+    let drift_of = |other| {
+        earlier.iter().rev().find_map(|timed| match &timed.action {
+            Action::Clock(id, change) if *id == other => change.drift,
+            _ => None,
+        })
     };
-    let (node, own) = drift(fault)?;
-    let latest =
-        |other| earlier.iter().rev().filter_map(|it| drift(&it.action)).find(|it| it.0 == other);
-    let others = (0..it.masters + it.clients).map(NodeId).filter(|other| *other != node);
-    let apart = others.filter_map(latest).map(|(other, drift)| (Ppm(drift.abs_diff(own)), other));
-    let (apart, other) = apart.max().filter(|(apart, _)| *apart > it.drift)?;
-    let (name, other) = (it.name(node), it.name(other));
+    let others = params.master_ids().chain(params.client_ids()).filter(|other| other != node);
+    let distances =
+        others.filter_map(|other| Some((Ppm(drift_of(other)?.0.abs_diff(drift)), other)));
+    let (apart, other) = distances.max().filter(|(apart, _)| *apart > params.drift)?;
+    let (name, other) = (params.name(*node), params.name(other));
     Some(format!(
         "the clocks of {name} and {other} drift apart by {apart}, which is above drift={}",
-        it.drift
+        params.drift
     ))
 }

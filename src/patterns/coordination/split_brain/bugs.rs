@@ -10,25 +10,23 @@ impl Planted for SplitBrain {
             property: "one-side",
             what: "A node stores a second value under a version.",
             scenario: "pattern split-brain nodes=3\nat 1s cut n0-n1\nuntil 3s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let Message::Store(write) = message {
                     disk.stored = write;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "agreement",
             what: "A node does not read what a beat says is committed.",
             scenario: "pattern split-brain\nuntil 3s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
-                    Message::Beat(_) => {
-                        it.on_message(node, disk, from, Message::Beat(disk.committed), cx)
-                    }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
+                if let Message::Beat(committed) = &mut message {
+                    *committed = disk.committed;
+                }
+                params.on_message(node, disk, from, message, cx);
+            }),
         },
         Bug {
             property: "writes-commit",

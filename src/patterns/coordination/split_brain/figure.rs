@@ -1,6 +1,9 @@
-//! The figure of split brain: who was the primary when, and the value that each node has for each version.
+//! The figure: a timeline of who was the primary when, and a grid of the value that each node has for each version.
+//! In a label, `|` separates a long and a short form.
 
-use super::{Message, SplitBrain, State, Write};
+use super::properties::state;
+use super::protocol::VALUE_STEP;
+use super::{Cluster, Message, SplitBrain, State, Write};
 use common::logs::talk;
 use common::pool_figure::{axis, solid};
 use common::quorum::{NodeSet, majority};
@@ -11,7 +14,8 @@ use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
 /// How many versions are remembered, besides the first that was committed twice.
-const WINDOW: usize = 10;
+const WINDOW: u32 = 10;
+const NO_QUORUM: &str = "no quorum: no writes|no quorum";
 
 #[derive(Clone, Default)]
 pub(super) struct Versions {
@@ -21,224 +25,235 @@ pub(super) struct Versions {
     primaries: NodeSet,
 }
 
+/// One value of a version, and the nodes in whose rows it is shown.
 #[derive(Clone)]
 struct Stored {
     value: u32,
-    /// The nodes that have had it last.
     nodes: NodeSet,
     is_committed: bool,
 }
 
+/// A version that was committed with two values.
+struct Conflict<'a> {
+    version: u32,
+    first: &'a Stored,
+    second: &'a Stored,
+}
+
 impl Illustrator<SplitBrain> for Versions {
-    fn observe(&mut self, it: &SplitBrain, cluster: &Cluster<SplitBrain>, step: &Step<SplitBrain>) {
-        let (id, disk) = (step.node, cluster.disk(step.node));
-        let pending = cluster.node(id).and_then(|it| it.pending).map(|it| it.0);
-        let stored = step.sent().find_map(|(_, message)| match message {
-            Message::Stored(write) => Some(*write),
-            _ => None,
-        });
+    fn observe(&mut self, params: &SplitBrain, cluster: &Cluster, step: &Step<SplitBrain>) {
+        let id = step.node;
         let had_conflict = self.conflict().is_some();
-        pending.into_iter().chain(stored).for_each(|write| self.note(id, write, false));
-        self.note(id, disk.committed, true);
-        if let Some((version, _)) = self.conflict().filter(|_| !had_conflict) {
-            let chip = solid(format!("v{version} committed twice|committed twice"), Hue::Violation);
-            self.timeline.mark(id.into(), cluster.now, chip);
+        if let Some(pending) = cluster.node(id).and_then(|node| node.pending) {
+            self.record(id, pending.write, false);
         }
-        self.observe_role(it, cluster, id);
+        for (_, message) in step.sent() {
+            if let Message::Stored(write) = message {
+                self.record(id, *write, false);
+            }
+        }
+        self.record(id, cluster.disk(id).committed, true);
+
+        if !had_conflict && let Some(conflict) = self.conflict() {
+            self.timeline.mark(id.into(), cluster.now, solid(conflict.label(), Hue::Violation));
+        }
+        self.observe_role(params, cluster, id);
     }
 
-    fn figure(&self, it: &SplitBrain, cluster: &Cluster<SplitBrain>) -> Figure {
-        let last = self.values.iter().next_back().map_or(0, |it| it.0);
-        let versions = self.values.iter().map(|it| it.0).chain(last + 1..last + 10);
+    fn figure(&self, params: &SplitBrain, cluster: &Cluster) -> Figure {
+        let caption = match self.conflict() {
+            Some(Conflict { version, first, second }) if version + WINDOW > self.latest() => {
+                format!(
+                    "Split brain: version {version} was committed as {} on one side and as {} on the other",
+                    first.value, second.value
+                )
+            }
+            _ => caption(params, cluster),
+        };
+        let lanes = collect(cluster.ids().map(|id| Lane::new(id, cluster.name(id))));
+        Figure::new("Who is the primary", self.timeline.show(lanes, axis(cluster.now)), caption)
+            .and("Value of each version", Content::Grid(self.grid(params, cluster)))
+    }
+}
+
+impl Versions {
+    /// Remembers that a node has a write, and forgets the versions that fall out of the window.
+    fn record(&mut self, id: NodeId, Write { version, value }: Write, is_committed: bool) {
+        let latest = self.latest();
+        if version == 0 || version + WINDOW <= latest {
+            return;
+        }
+        let values = self.values.get_or_insert_with(version, Vec::new);
+        if values.iter().all(|stored| stored.value != value) {
+            values.push(Stored { value, nodes: NodeSet::default(), is_committed });
+        }
+        // What a node had committed stays in sight when it learns of the other side's value.
+        let is_pinned = committed(values).any(|stored| stored.nodes.contains(id));
+        for stored in values {
+            stored.is_committed |= is_committed && stored.value == value;
+            if !is_pinned && stored.value == value {
+                stored.nodes.insert(id);
+            } else if !is_pinned {
+                stored.nodes = stored.nodes.without(NodeSet::of(id));
+            }
+        }
+        if version > latest {
+            let conflict = self.conflict().map(|conflict| conflict.version);
+            self.values.retain(|old, _| old + WINDOW > version || Some(*old) == conflict);
+        }
+    }
+
+    fn observe_role(&mut self, params: &SplitBrain, cluster: &Cluster, id: NodeId) {
+        self.primaries = self.primaries.without(NodeSet::of(id));
+        let chip = match state(cluster, id) {
+            Some(State::Primary) => {
+                self.primaries.insert(id);
+                Some(solid("primary", Hue::of(id)))
+            }
+            Some(State::Stalled) => Some(Chip::new(NO_QUORUM, Hue::Trying, Fill::Light)),
+            Some(State::Standby) | None => None,
+        };
+        self.timeline.hold(id.into(), cluster.now, chip, None);
+
+        let text = if self.primaries.len() > 2 { "several primaries" } else { "two primaries" };
+        let hue = if params.quorum { Hue::Trying } else { Hue::Violation };
+        // With a quorum, a handover between two that hear each other is not worth a band.
+        let are_rivals = |a, b| a != b && !(params.quorum && talk(cluster, a, b));
+        let is_split =
+            self.primaries.iter().any(|a| self.primaries.iter().any(|b| are_rivals(a, b)));
+        self.timeline.band(cluster.now, is_split.then_some((text, hue)));
+    }
+
+    fn latest(&self) -> u32 {
+        self.values.iter().next_back().map_or(0, |(version, _)| *version)
+    }
+
+    /// The first version that was committed with two values.
+    fn conflict(&self) -> Option<Conflict<'_>> {
+        self.values.iter().find_map(|(version, values)| {
+            let mut committed = committed(values);
+            Some(Conflict {
+                version: *version,
+                first: committed.next()?,
+                second: committed.next()?,
+            })
+        })
+    }
+
+    /// A column for each version, with empty ones for those to come. An outline marks both sides of a conflict, or else
+    /// the nodes that have the latest committed write.
+    fn grid(&self, params: &SplitBrain, cluster: &Cluster) -> Grid {
+        let upcoming = self.latest() + 1..self.latest() + WINDOW;
+        let versions = self.values.iter().map(|(version, _)| *version).chain(upcoming);
         let mut columns = vec![Column::new(0, "hears")];
-        columns.extend(versions.map(|it| Column::new(it.into(), format!("v{it}"))));
+        columns.extend(versions.map(|version| Column::new(version.into(), format!("v{version}"))));
         let mut grid = Grid {
             heading: "version".into(),
             columns,
             fixed: 1,
             is_sequence: true,
             letters: 4,
-            rows: collect(cluster.ids().map(|id| self.row(it, cluster, id))),
+            rows: collect(cluster.ids().map(|id| self.row(params, cluster, id))),
             legend: vec![
                 Chip::new("committed", Hue::Quiet, Fill::Light),
                 Chip::new("not committed", Hue::Quiet, Fill::Dashed),
             ],
             ..Grid::default()
         };
+
         let rows = |stored: &Stored| collect(stored.nodes.iter().map(NodeId::index));
-        let conflict = self.conflict();
-        if let Some((version, [a, b])) = conflict {
-            grid.outline(version.into(), rows(a), "", Hue::Violation);
-            grid.outline(
-                version.into(),
-                rows(b),
-                format!("v{version} committed twice|committed twice"),
-                Hue::Violation,
-            );
-        } else if let Some((version, stored)) =
-            self.values.iter().rev().find_map(|it| Some((it.0, committed(&it.1).next()?)))
-        {
+        let mut commits = self
+            .values
+            .iter()
+            .filter_map(|(version, values)| Some((*version, committed(values).next()?)));
+        if let Some(conflict) = self.conflict() {
+            let column = conflict.version.into();
+            grid.outline(column, rows(conflict.first), "", Hue::Violation);
+            grid.outline(column, rows(conflict.second), conflict.label(), Hue::Violation);
+        } else if let Some((version, stored)) = commits.next_back() {
             let count = stored.nodes.len();
-            let (word, hue) = if count >= majority(it.nodes) {
-                ("majority", Hue::Good)
-            } else {
-                ("minority", Hue::Bad)
-            };
-            grid.outline(
-                version.into(),
-                rows(stored),
-                format!("{word}: {count} of {}|{word}", it.nodes),
-                hue,
-            );
+            let is_majority = count >= majority(params.nodes);
+            let (word, hue) =
+                if is_majority { ("majority", Hue::Good) } else { ("minority", Hue::Bad) };
+            let text = format!("{word}: {count} of {}|{word}", params.nodes);
+            grid.outline(version.into(), rows(stored), text, hue);
         }
-        let conflict = conflict.filter(|it| it.0 + WINDOW as u32 > last).map(|(version, [a, b])| {
-            format!("Split brain: version {version} was committed as {} on one side and as {} on the other", a.value, b.value)
-        });
-        let lanes = collect(cluster.ids().map(|id| Lane::new(id, cluster.name(id))));
-        let roles = self.timeline.show(lanes, axis(cluster.now));
-        Figure::new("Who is the primary", roles, conflict.unwrap_or_else(|| sentence(it, cluster)))
-            .and("Value of each version", Content::Grid(grid))
-    }
-}
-
-impl Versions {
-    fn observe_role(&mut self, it: &SplitBrain, cluster: &Cluster<SplitBrain>, id: NodeId) {
-        self.primaries = self.primaries.without(NodeSet::of(id));
-        let chip = match cluster.node(id).map(|it| it.state) {
-            Some(State::Primary) => {
-                self.primaries.insert(id);
-                Some(solid("primary", Hue::of(id)))
-            }
-            Some(State::Stalled) => {
-                Some(Chip::new("no quorum: no writes|no quorum", Hue::Trying, Fill::Light))
-            }
-            Some(State::Standby) | None => None,
-        };
-        self.timeline.hold(id.into(), cluster.now, chip, None);
-        let text = if self.primaries.len() > 2 { "several primaries" } else { "two primaries" };
-        let hue = if it.quorum { Hue::Trying } else { Hue::Violation };
-        // With a quorum, a handover between two that hear each other is not worth a band.
-        let are_rivals = |a, b| a != b && !(it.quorum && talk(cluster, a, b));
-        let is_split =
-            self.primaries.iter().any(|a| self.primaries.iter().any(|b| are_rivals(a, b)));
-        self.timeline.band(cluster.now, is_split.then_some((text, hue)));
+        grid
     }
 
-    fn note(&mut self, id: NodeId, Write { version, value }: Write, is_committed: bool) {
-        let last = self.values.iter().next_back().map_or(0, |it| it.0);
-        if version == 0 || version + WINDOW as u32 <= last {
-            return;
-        }
-        let values = self.values.get_or_insert_with(version, Vec::new);
-        if values.iter().all(|it| it.value != value) {
-            values.push(Stored { value, nodes: NodeSet::default(), is_committed });
-        }
-        // What a node had committed stays in sight when it learns of the other side's value.
-        let is_bound = values.iter().any(|it| it.is_committed && it.nodes.contains(id));
-        for it in values {
-            it.is_committed |= is_committed && it.value == value;
-            if !is_bound {
-                it.nodes = if it.value == value {
-                    it.nodes.or(NodeSet::of(id))
-                } else {
-                    it.nodes.without(NodeSet::of(id))
-                };
-            }
-        }
-        if version > last {
-            let first = self.conflict().map(|it| it.0);
-            self.values.retain(|it, _| it + WINDOW as u32 > version || Some(*it) == first);
-        }
-    }
-
-    /// The first version that was committed with two values.
-    fn conflict(&self) -> Option<(u32, [&Stored; 2])> {
-        self.values.iter().find_map(|(version, values)| {
-            Some((*version, [committed(values).next()?, committed(values).nth(1)?]))
-        })
-    }
-
-    fn row(&self, it: &SplitBrain, cluster: &Cluster<SplitBrain>, id: NodeId) -> Row {
+    /// How many nodes this one hears, and then its value of each version in the colour of the writer.
+    fn row(&self, params: &SplitBrain, cluster: &Cluster, id: NodeId) -> Row {
         let node = cluster.node(id);
-        let (status, hue, fill) = match node.map(|it| it.state) {
+        let state = state(cluster, id);
+        let (status, hue, fill) = match state {
             Some(State::Primary) => ("primary", Hue::Leading, Fill::Solid),
             Some(State::Stalled) => ("stalled", Hue::Bad, Fill::Dashed),
             Some(State::Standby) | None => ("standby", Hue::Quiet, Fill::Outline),
         };
-        let mut cells =
-            vec![node.map(|node| {
-                Cell::new(format!("{0}/{1}|{0}", node.reachable, it.nodes), hue, fill)
-            })];
+        let hears = node.map(|node| format!("{0}/{1}|{0}", node.reachable, params.nodes));
+        let mut cells = vec![hears.map(|text| Cell::new(text, hue, fill))];
         cells.extend(self.values.iter().map(|(_, values)| {
-            let Stored { value, is_committed, .. } =
-                values.iter().find(|it| it.nodes.contains(id))?;
-            let (writer, fill) = (
-                NodeId((value % 10) as u16),
-                if *is_committed { Fill::Light } else { Fill::Dashed },
-            );
-            Some(
-                Cell::new(value, Hue::of(writer), fill)
-                    .with(format!("by {0}|{0}", cluster.name(writer))),
-            )
+            let stored = values.iter().find(|stored| stored.nodes.contains(id))?;
+            let writer = NodeId((stored.value % VALUE_STEP) as u16);
+            let fill = if stored.is_committed { Fill::Light } else { Fill::Dashed };
+            let cell = Cell::new(stored.value, Hue::of(writer), fill);
+            Some(cell.with(format!("by {0}|{0}", cluster.name(writer))))
         }));
         Row {
             status: node.map(|_| (status.into(), hue)),
-            note: (hue == Hue::Bad).then(|| ("no quorum: no writes|no quorum".into(), Hue::Bad)),
+            note: (state == Some(State::Stalled)).then(|| (NO_QUORUM.into(), Hue::Bad)),
             ..Row::of(id, cluster.name(id), cells)
         }
     }
 }
 
-fn committed(values: &[Stored]) -> impl Iterator<Item = &Stored> {
-    values.iter().filter(|it| it.is_committed)
+impl Conflict<'_> {
+    fn label(&self) -> String {
+        format!("v{} committed twice|committed twice", self.version)
+    }
 }
 
-fn sentence(it: &SplitBrain, cluster: &Cluster<SplitBrain>) -> String {
-    let all = |state| {
-        cluster.ids().filter(move |id| cluster.node(*id).is_some_and(|it| it.state == state))
-    };
+fn committed(values: &[Stored]) -> impl Iterator<Item = &Stored> {
+    values.iter().filter(|stored| stored.is_committed)
+}
+
+fn caption(params: &SplitBrain, cluster: &Cluster) -> String {
+    let nodes = params.nodes;
+    let needed = usize::from(majority(nodes));
     let reach = |id| cluster.ids().filter(|other| talk(cluster, id, *other)).count();
-    let (nodes, needed) = (it.nodes, usize::from(majority(it.nodes)));
-    let (primary, stalled) = (all(State::Primary).next(), all(State::Stalled).next());
-    match (primary, all(State::Primary).nth(1)) {
-        (Some(id), _) if cluster.is_paused(id) => {
-            format!(
-                "{} is paused, and will still believe it is the primary when it resumes",
-                cluster.name(id)
-            )
+    let in_state = |wanted| cluster.ids().filter(move |id| state(cluster, *id) == Some(wanted));
+    let Some(primary) = in_state(State::Primary).next() else {
+        if params.quorum && cluster.ids().all(|id| reach(id) < needed) {
+            return format!(
+                "No side has {needed} of the {nodes} nodes, so nobody can commit a write"
+            );
         }
-        (Some(a), Some(b)) => {
-            let outcome = if it.quorum {
-                "only one can get a majority for each version"
-            } else {
-                "both can commit"
-            };
-            format!(
-                "{} and {} both believe they are the primary, and {outcome}",
-                cluster.name(a),
-                cluster.name(b)
-            )
-        }
-        (Some(id), None) => match (cluster.name(id), reach(id), stalled) {
-            (name, count, _) if count < needed && it.quorum => {
-                format!(
-                    "{name} still believes it is the primary, but it reaches only {count} of {nodes} and cannot commit"
-                )
-            }
-            (name, count, Some(other)) => {
-                format!(
-                    "{name} commits with {count} of {nodes}; {} has no quorum and accepts no writes",
-                    cluster.name(other)
-                )
-            }
-            (name, count, None) => {
-                format!("{name} is the primary, and reaches {count} of {nodes} nodes")
-            }
-        },
-        _ if it.quorum && cluster.ids().all(|id| reach(id) < needed) => {
-            format!("No side has {needed} of the {nodes} nodes, so nobody can commit a write")
-        }
-        _ => "There is no primary: a node takes over when it hears from no lower-numbered node"
-            .into(),
+        return "There is no primary: a node takes over when it hears from no lower-numbered node"
+            .into();
+    };
+
+    let name = cluster.name(primary);
+    let count = reach(primary);
+    if cluster.is_paused(primary) {
+        format!("{name} is paused, and will still believe it is the primary when it resumes")
+    } else if let Some(rival) = in_state(State::Primary).nth(1) {
+        let outcome = if params.quorum {
+            "only one can get a majority for each version"
+        } else {
+            "both can commit"
+        };
+        let rival = cluster.name(rival);
+        format!("{name} and {rival} both believe they are the primary, and {outcome}")
+    } else if params.quorum && count < needed {
+        format!(
+            "{name} still believes it is the primary, but it reaches only {count} of {nodes} and cannot commit"
+        )
+    } else if let Some(stalled) = in_state(State::Stalled).next() {
+        let stalled = cluster.name(stalled);
+        format!(
+            "{name} commits with {count} of {nodes}; {stalled} has no quorum and accepts no writes"
+        )
+    } else {
+        format!("{name} is the primary, and reaches {count} of {nodes} nodes")
     }
 }

@@ -1,11 +1,12 @@
 //! The properties of a register with a quorum: one value for each version, and progress on the side that has
 //! a majority. Neither availability everywhere nor a single primary is guaranteed.
 
-use super::{SplitBrain, State, Write};
+use super::{Cluster, SplitBrain, State, Write};
 use crate::shared::lock::{Holders, is_silent};
-use common::quorum::{NodeSet, first, hubs, majority};
-use kernel::ids::RecordId;
+use common::quorum::{NodeSet, first, hubs, majority, testify_majority};
 use kernel::vec_map::VecMap;
+use pattern::clients::{Evidence, Rule, Testimony};
+use pattern::ledger;
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
@@ -27,14 +28,13 @@ struct Known {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, cluster: &Cluster<SplitBrain>, id: NodeId) {
-        let is_primary = cluster.node(id).is_some_and(|node| node.state == State::Primary);
-        self.primaries.update(cluster, id, is_primary);
+    pub(super) fn observe(&mut self, _: &SplitBrain, cluster: &Cluster, id: NodeId) {
+        self.primaries.update(cluster, id, state(cluster, id) == Some(State::Primary));
     }
 }
 
 properties! {
-    pub const PROPERTIES: [Property<SplitBrain>];
+    pub(super) const PROPERTIES: [Property<SplitBrain>];
 
     /// No version is committed with two values
     "one-side"
@@ -44,7 +44,7 @@ properties! {
 
     /// Every running node learns of the latest committed write
     "agreement" from "Davidson, Garcia-Molina and Skeen 1985, section 1":
-        each(behind, not_learned, |it| it.beat * 4 + secs(1))
+        each(behind, not_learned, |params| params.beat * 4 + secs(1))
         .subject("no write has been committed", has_committed)
         .despite(|_, _, cluster| cluster.has_only_crashes());
 
@@ -69,29 +69,29 @@ properties! {
     "writes-commit" from "Gifford 1979, section 2":
         each(uncommitted, not_committed, committed_within)
         .subject("no write has been committed", has_committed)
-        .assumes(|it, network| {
-            longer("timeout", it.timeout, "beat plus a message delay", it.beat + network.delay())
+        .assumes(|params, network| {
+            longer("timeout", params.timeout, "beat plus a message delay", params.beat + network.delay())
         })
-        .despite(|it, _, cluster| majority_side(it, cluster).is_some())
+        .despite(|params, _, cluster| majority_side(params, cluster).is_some())
         .limitation_if(why_no_primary);
 }
 
-fn has_committed(_: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>, id: NodeId) -> bool {
+/// The role of a node, unless it is down.
+pub(super) fn state(cluster: &Cluster, id: NodeId) -> Option<State> {
+    cluster.node(id).map(|node| node.state)
+}
+
+fn has_committed(_: &SplitBrain, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
     cluster.disk(id).committed.version > 0
 }
 
-fn one_side(
-    _: &SplitBrain,
-    audit: &mut Audit,
-    cluster: &Cluster<SplitBrain>,
-    id: NodeId,
-) -> Verdict {
+fn one_side(_: &SplitBrain, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Write { version, value } = cluster.disk(id).committed;
     if version == 0 {
         return Ok(());
     }
-    let now = Known { value, node: id, record: cluster.record };
-    let first = *audit.committed.get_or_insert_with(version, || now);
+    let known = Known { value, node: id, record: cluster.record };
+    let first = *audit.committed.get_or_insert_with(version, || known);
     if first.value == value {
         return Ok(());
     }
@@ -103,31 +103,21 @@ fn one_side(
     cluster.violation_since(reason, Some(first.record))
 }
 
-fn always_writable(
-    it: &SplitBrain,
-    _: &mut Audit,
-    cluster: &Cluster<SplitBrain>,
-    id: NodeId,
-) -> Verdict {
+fn always_writable(params: &SplitBrain, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let stalled = cluster.node(id).filter(|node| node.state == State::Stalled);
     cluster.violation_if(stalled, |node| {
-        let (name, count, all) = (cluster.name(id), node.reachable, it.nodes);
-        format!("{name} reaches {count} of {all} nodes and accepts no writes")
+        let name = cluster.name(id);
+        format!("{name} reaches {} of {} nodes and accepts no writes", node.reachable, params.nodes)
     })
 }
 
 /// A short overlap is how one primary hands over to another: it takes that long to notice who can be heard.
-fn one_primary(
-    it: &SplitBrain,
-    audit: &mut Audit,
-    cluster: &Cluster<SplitBrain>,
-    id: NodeId,
-) -> Verdict {
+fn one_primary(params: &SplitBrain, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if !audit.primaries.contains(id) {
         audit.since.remove(&id);
         return Ok(());
     }
-    let handover = it.timeout + it.beat * 2;
+    let handover = params.timeout + params.beat * 2;
     let deadline = *audit.since.get_or_insert_with(id, || cluster.now) + handover;
     if cluster.now < deadline {
         cluster.check_at(deadline);
@@ -137,24 +127,17 @@ fn one_primary(
 }
 
 /// Since when there are two primaries, of which one has yet to step down.
-fn oldest_overlap(
-    _: &SplitBrain,
-    audit: &Audit,
-    cluster: &Cluster<SplitBrain>,
-) -> Option<(Time, String)> {
-    let primaries = || {
-        let current = audit.since.iter().filter(|(id, _)| audit.primaries.contains(*id));
-        current.map(|(id, since)| (*since, *id))
-    };
-    let (_, first) = primaries().min()?;
-    let (since, second) = primaries().filter(|(_, id)| *id != first).min()?;
-
-    let [first, second] = [first, second].map(|id| cluster.name(id));
+fn oldest_overlap(_: &SplitBrain, audit: &Audit, cluster: &Cluster) -> Option<(Time, String)> {
+    let current = audit.since.iter().filter(|(id, _)| audit.primaries.contains(*id));
+    let primaries = current.map(|(id, since)| (*since, *id));
+    let (_, first) = primaries.clone().min()?;
+    let (since, second) = primaries.filter(|(_, id)| *id != first).min()?;
+    let (first, second) = (cluster.name(first), cluster.name(second));
     Some((since, format!("{first} and {second} both believe they are the primary")))
 }
 
 /// The running nodes that know less than another, each with what it knows.
-fn behind(_: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Vec<(NodeId, Write)> {
+fn behind(_: &SplitBrain, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Write)> {
     let running = cluster.ids().filter(|id| cluster.node(*id).is_some());
     let mut known = collect(running.map(|id| (id, cluster.disk(id).committed)));
     let latest = known.iter().map(|(_, write)| *write).max();
@@ -162,33 +145,31 @@ fn behind(_: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Vec<(Node
     known
 }
 
-fn not_learned(_: &SplitBrain, cluster: &Cluster<SplitBrain>, (id, _): (NodeId, Write)) -> String {
+fn not_learned(_: &SplitBrain, cluster: &Cluster, (id, _): (NodeId, Write)) -> String {
     format!("{} has not heard of the latest committed write", cluster.name(id))
 }
 
 /// A majority whose nodes are connected with each other, and hear nothing from the rest. A node that is heard
 /// but hears too few can keep all that come after it on standby.
-fn majority_side(it: &SplitBrain, cluster: &Cluster<SplitBrain>) -> Option<NodeSet> {
-    let around = |member| cluster.ids().filter(|id| cluster.are_connected(member, *id)).collect();
-    let is_apart = |side: &NodeSet| {
-        let fits = |from, to| match side.contains(from) {
-            true => cluster.carries(from, to),
-            false => is_silent(cluster, from, to),
+fn majority_side(params: &SplitBrain, cluster: &Cluster) -> Option<NodeSet> {
+    let side_of = |member| cluster.ids().filter(|id| cluster.are_connected(member, *id)).collect();
+    cluster.ids().map(side_of).find(|side: &NodeSet| {
+        let is_clean = |from, to| {
+            if side.contains(from) {
+                cluster.carries(from, to)
+            } else {
+                is_silent(cluster, from, to)
+            }
         };
-        side.len() >= majority(it.nodes)
-            && side.iter().all(|to| cluster.ids().all(|from| fits(from, to)))
-    };
-    cluster.ids().map(around).find(is_apart)
+        side.len() >= majority(params.nodes)
+            && side.iter().all(|to| cluster.ids().all(|from| is_clean(from, to)))
+    })
 }
 
 /// The known limitation, if some nodes reach a majority and all of those are on standby.
-fn why_no_primary(
-    rules: &SplitBrain,
-    _: &Audit,
-    cluster: &Cluster<SplitBrain>,
-) -> Option<&'static str> {
-    let hubs = hubs(cluster, first(rules.nodes));
-    let is_on_standby = |id| cluster.node(id).is_some_and(|node| node.state == State::Standby);
+fn why_no_primary(params: &SplitBrain, _: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    let hubs = hubs(cluster, first(params.nodes));
+    let is_on_standby = |id| state(cluster, id) == Some(State::Standby);
     (!hubs.is_empty() && hubs.iter().all(is_on_standby)).then_some(
         "a node stays on standby while it hears a lower-numbered node, even one that cannot commit",
     )
@@ -196,19 +177,22 @@ fn why_no_primary(
 
 /// The latest committed version, if the next is overdue: a write is in progress, or writes keep coming and no
 /// primary has committed its last one.
-fn uncommitted(it: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Option<u32> {
-    let side = majority_side(it, cluster).unwrap_or_else(|| cluster.ids().collect());
+fn uncommitted(params: &SplitBrain, _: &Audit, cluster: &Cluster) -> Option<u32> {
+    let side = majority_side(params, cluster).unwrap_or_else(|| cluster.ids().collect());
     let nodes = || side.iter().filter_map(|id| Some((cluster.node(id)?, cluster.disk(id))));
     let is_writing = nodes().any(|(node, _)| node.pending.is_some());
     let has_caught_up = nodes().any(|(node, disk)| {
         node.state == State::Primary && disk.stored.version <= disk.committed.version
     });
+    let is_overdue = is_writing || (params.every > Duration::ZERO && !has_caught_up);
+
+    // If all nodes are down, their disks still know the version.
     let on_disks = || cluster.ids().map(|id| cluster.disk(id).committed.version).max();
     let latest = nodes().map(|(_, disk)| disk.committed.version).max().or_else(on_disks);
-    (is_writing || it.every > Duration::ZERO && !has_caught_up).then(|| latest.unwrap_or(0))
+    is_overdue.then_some(latest.unwrap_or(0))
 }
 
-fn not_committed(_: &SplitBrain, cluster: &Cluster<SplitBrain>, latest: u32) -> String {
+fn not_committed(_: &SplitBrain, cluster: &Cluster, latest: u32) -> String {
     cluster.ids().filter(|id| cluster.node(*id).is_some()).for_each(|id| cluster.blame(id));
     match latest {
         0 => "no write is committed".into(),
@@ -217,6 +201,25 @@ fn not_committed(_: &SplitBrain, cluster: &Cluster<SplitBrain>, latest: u32) -> 
 }
 
 /// A primary has to be found. Its first two writes may be rejected, which tells it the versions in use.
-fn committed_within(it: &SplitBrain) -> Duration {
-    it.timeout + it.beat * 4 + it.every * 3 + secs(1)
+fn committed_within(params: &SplitBrain) -> Duration {
+    params.timeout + params.beat * 4 + params.every * 3 + secs(1)
+}
+
+/// Tells the observer of a run whether a majority is left, and whether acknowledged writes are missing.
+pub(super) fn testify(
+    params: &SplitBrain,
+    evidence: &Evidence<SplitBrain>,
+    testimony: &mut Testimony,
+) {
+    let cluster = evidence.cluster;
+    if !params.quorum || !params.own_votes {
+        return;
+    }
+    testify_majority(cluster, first(params.nodes), testimony);
+
+    // Each committed write has its own version. That can prove a loss, but cannot rule one out.
+    let latest = cluster.ids().map(|id| cluster.disk(id).stored.version).max().unwrap_or(0);
+    if ledger::of(testimony).outcomes().succeeded > latest.into() {
+        testimony.count("write", Rule::LostIncrements(latest), &[]);
+    }
 }

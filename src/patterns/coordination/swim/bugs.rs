@@ -10,13 +10,12 @@ impl Planted for Swim {
             property: "time-to-refute",
             what: "A member counts a suspicion from its own start, and acts on it in every period.",
             scenario: "pattern swim members=4\nat 5s crash n3\nuntil 14s",
-            mutation: Mutation::<Self>::Timer(|it, member, disk, timer, cx| {
-                it.on_timer(member, disk, timer, cx);
-                let suspected =
-                    member.known.iter().find(|(_, (it, _))| it.status == Status::Suspect);
-                if let Some(&(about, (opinion, _))) = suspected {
-                    member.known.insert(about, (opinion, Time::ZERO));
-                    member.confirm(it, about, cx);
+            mutation: Mutation::<Self>::Timer(|params, member, disk, timer, cx| {
+                params.on_timer(member, disk, timer, cx);
+                let suspect = member.members_with(Status::Suspect).next();
+                if let Some(about) = suspect {
+                    member.known.insert(about, (member.opinion(about), Time::ZERO));
+                    member.confirm(params, about, cx);
                 }
             }),
         },
@@ -24,9 +23,9 @@ impl Planted for Swim {
             property: "agreement",
             what: "A suspicion never ends.",
             scenario: "pattern swim members=4 reconnect=1\nat 1s crash n3\nuntil 20s",
-            mutation: Mutation::<Self>::Timer(|it, member, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, member, disk, timer, cx| {
                 if !matches!(timer, Timer::Suspicion(_)) {
-                    it.on_timer(member, disk, timer, cx);
+                    params.on_timer(member, disk, timer, cx);
                 }
             }),
         },
@@ -34,9 +33,9 @@ impl Planted for Swim {
             property: "agreement",
             what: "A member skips the updates about itself, so it never refutes.",
             scenario: "pattern swim members=4 reconnect=1\nat 1s pause n3\nat 10s resume n3\nuntil 29s",
-            mutation: Mutation::<Self>::Message(|it, member, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, member, disk, (from, mut message), cx| {
                 message.updates.retain(|update| update.member != cx.me());
-                it.on_message(member, disk, from, message, cx);
+                params.on_message(member, disk, from, message, cx);
             }),
         },
     ];

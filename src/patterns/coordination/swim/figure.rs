@@ -1,7 +1,9 @@
-//! The figure of SWIM: what each member believes of the others, and how the news about one of them spreads.
+//! The figure of SWIM. A grid shows what each member believes of each other one. A timeline follows one member, the
+//! *subject*: when it refutes, and how many others suspect it or consider it dead.
 
 use super::{MemberState, Message, Status, Swim, Verb};
 use common::logs::talk;
+use common::pool_figure::solid;
 use kernel::vec_map::VecMap;
 use pattern::figure::cause::with_cause;
 use pattern::figure::chart::{Chart, Curve};
@@ -10,211 +12,199 @@ use pattern::figure::timeline::{Lane, LaneId, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
-/// The grid has the opinions of so many members, about themselves and about the subject.
+/// The grid shows only this many members, and the subject.
 const GRID_MAX: u16 = 20;
+/// The index of the property "agreement".
+const AGREEMENT: usize = 1;
 
 #[derive(Clone, Default)]
 pub(super) struct Gossip {
-    /// The member whose news is followed.
-    subject: Option<NodeId>,
-    /// What each member believes of it, and how many have each status.
-    beliefs: Vec<Status>,
-    counts: [u32; 3],
-    /// How many suspect it, and how many consider it dead.
-    curves: [Curve; 2],
-    timeline: Timeline,
-    /// Until when the subject stays, although nobody doubts it any more.
-    kept_until: Time,
-    /// The last ack that was relayed: to whom, of whom, and until when it is shown.
-    relayed: Option<(NodeId, NodeId, Time)>,
+    spread: Spread,
+    last_relayed: Option<RelayedAck>,
     /// The members that were declared dead while they ran, and have not crashed since.
-    misjudged: VecMap<NodeId, Verdict>,
+    false_deaths: VecMap<NodeId, FalseDeath>,
 }
 
-/// How a running member was declared dead.
+/// How far the news about the subject has spread.
+#[derive(Clone, Default)]
+struct Spread {
+    subject: Option<NodeId>,
+    /// What each member believes of the subject, and how many members hold each `Status`.
+    beliefs: Vec<Status>,
+    counts: [u32; 3],
+    suspecting: Curve,
+    considering_dead: Curve,
+    timeline: Timeline,
+    /// The subject stays until this time after the last doubt about it, so that its refutation can be seen.
+    kept_until: Time,
+}
+
 #[derive(Clone, Copy)]
-struct Verdict {
+struct RelayedAck {
+    asker: NodeId,
+    target: NodeId,
+    shown_until: Time,
+}
+
+/// The first declaration that an incarnation of a running member is dead.
+#[derive(Clone, Copy)]
+struct FalseDeath {
     by: NodeId,
-    /// The incarnation that it is about.
     incarnation: u16,
-    /// For how long the member had been suspected.
-    suspected: Duration,
-    /// Why it was silent, if that was still so.
+    suspected_for: Duration,
+    /// Why the member was silent, if the fault still lasted.
     silence: Option<&'static str>,
 }
 
-fn belief(cluster: &Cluster<Swim>, by: NodeId, about: NodeId) -> Status {
-    cluster.node(by).map_or(Status::Alive, |it| it.opinion(about).status)
-}
-
-fn is_stopped(cluster: &Cluster<Swim>, id: NodeId) -> bool {
-    cluster.node(id).is_none() || cluster.is_paused(id)
-}
-
-fn span(it: &Swim) -> Duration {
-    (it.suspicion_timeout() + it.period * 6).min(it.period * 14)
-}
-
 impl Illustrator<Swim> for Gossip {
-    fn observe(&mut self, it: &Swim, cluster: &Cluster<Swim>, step: &Step<Swim>) {
-        let (node, now) = (step.node, cluster.now);
-        self.observe_verdict(cluster, step);
-        let is_free = self.subject.is_none_or(|it| !is_stopped(cluster, it));
-        let doubts = cluster.node(node).filter(|it| it.state != MemberState::AllAlive);
-        if is_free && is_stopped(cluster, node) || self.subject.is_none() {
-            self.follow(cluster, node);
-        } else if let Some(member) =
-            doubts.filter(|_| is_free && self.counts[1..] == [0, 0] && now >= self.kept_until)
-            && let Some((about, _)) = member.known.iter().find(|it| it.1.0.status != Status::Alive)
+    fn observe(&mut self, params: &Swim, cluster: &Cluster<Swim>, step: &Step<Swim>) {
+        self.observe_false_death(cluster, step);
+
+        if let Some(subject) = self.spread.next_subject(cluster, step.node)
+            && self.spread.subject != Some(subject)
         {
-            self.follow(cluster, *about);
+            self.spread = Spread::about(subject, cluster);
         }
-        let Some(subject) = self.subject else { return };
-        let status = belief(cluster, node, subject);
-        self.counts[std::mem::replace(&mut self.beliefs[node.index()], status) as usize] -= 1;
-        self.counts[status as usize] += 1;
-        for (curve, count) in self.curves.iter_mut().zip(&self.counts[1..]) {
-            curve.step_to(now, *count, span(it));
-        }
-        if status != Status::Alive {
-            self.kept_until = now + it.period * 4;
-        }
-        if node == subject {
-            let incarnation = cluster.node(node).map(|it| it.incarnation);
-            let chip = incarnation.map(|number| match number {
-                0 => Chip::new("running", Hue::Good, Fill::Light),
-                _ => Chip::new(
-                    format!("refutes: incarnation {number}|refutes"),
-                    Hue::Good,
-                    Fill::Solid,
-                ),
-            });
-            self.timeline.hold(node.into(), now, chip, None);
-        }
+        self.spread.observe(params, cluster, step.node);
+
         if let Some((from, &Message { verb: Verb::Ack, asker, target, .. })) = step.received()
-            && asker == node
+            && asker == step.node
             && from != target
         {
-            self.relayed = Some((asker, target, now + it.period * 2));
+            let shown_until = cluster.now + params.period * 2;
+            self.last_relayed = Some(RelayedAck { asker, target, shown_until });
         }
     }
 
-    fn figure(&self, it: &Swim, cluster: &Cluster<Swim>) -> Figure {
-        let subject = self.subject.unwrap_or(NodeId(0));
-        let (name, sentence) = (cluster.name(subject), self.sentence(cluster, subject));
-        let names = [("suspect it|suspect", Hue::Trying), ("consider it dead|dead", Hue::Bad)];
-        let curves = names
-            .iter()
-            .zip(&self.curves)
-            .map(|(it, curve)| (Chip::new(it.0, it.1, Fill::Light), curve.clone()));
-        let others = it.members - 1;
-        let chart = Chart::curves(collect(curves)).up_to(others.into(), format!("all {others}"));
+    fn figure(&self, params: &Swim, cluster: &Cluster<Swim>) -> Figure {
+        let subject = self.spread.subject.unwrap_or(NodeId(0));
+        let name = cluster.name(subject);
+        let caption = self.caption(cluster, subject);
+
+        let curve = |text, hue, curve: &Curve| (Chip::new(text, hue, Fill::Light), curve.clone());
+        let curves = vec![
+            curve("suspect it|suspect", Hue::Trying, &self.spread.suspecting),
+            curve("consider it dead|dead", Hue::Bad, &self.spread.considering_dead),
+        ];
+        let others = params.members - 1;
+        let chart = Chart::curves(curves).up_to(others.into(), format!("all {others}"));
         let lanes =
             vec![Lane::new(subject, name), Lane::new(LaneId(subject, 1), "members").with(chart)];
+
         let title = format!("How the news about {name} spreads|News about {name}");
-        let mut figure = Figure::new("Who believes what", self.grid(cluster, subject), sentence)
-            .and(&title, self.timeline.show(lanes, span(it)));
-        if it.members > GRID_MAX {
+        let mut figure = Figure::new("Who believes what", self.grid(cluster, subject), caption)
+            .and(&title, self.spread.timeline.show(lanes, time_axis(params)));
+        // The grid shows only part of a large group, so the timeline comes first.
+        if params.members > GRID_MAX {
             figure.panels.reverse();
         }
-        with_cause(figure, self.cause(it, cluster))
+        with_cause(figure, self.cause(params, cluster))
+    }
+}
+
+impl Spread {
+    fn about(subject: NodeId, cluster: &Cluster<Swim>) -> Spread {
+        let beliefs = collect(cluster.ids().map(|by| belief(cluster, by, subject)));
+        let mut counts = [0; 3];
+        beliefs.iter().for_each(|status| counts[*status as usize] += 1);
+        Spread { subject: Some(subject), beliefs, counts, ..Spread::default() }
+    }
+
+    fn count(&self, status: Status) -> u32 {
+        self.counts[status as usize]
+    }
+
+    /// The new subject after an event at `node`, if any. A stopped subject stays. A running one gives way to a member
+    /// that stops or, once nobody doubts it, to a member that `node` doubts.
+    fn next_subject(&self, cluster: &Cluster<Swim>, node: NodeId) -> Option<NodeId> {
+        match self.subject {
+            None => return Some(node),
+            Some(subject) if is_stopped(cluster, subject) => return None,
+            Some(_) if is_stopped(cluster, node) => return Some(node),
+            Some(_) => {}
+        }
+        let member = cluster.node(node)?;
+        let is_doubted = self.count(Status::Suspect) + self.count(Status::Dead) > 0;
+        if is_doubted || cluster.now < self.kept_until || member.state == MemberState::AllAlive {
+            return None;
+        }
+        let doubt = member.known.iter().find(|(_, (opinion, _))| opinion.status != Status::Alive);
+        doubt.map(|(about, _)| *about)
+    }
+
+    fn observe(&mut self, params: &Swim, cluster: &Cluster<Swim>, node: NodeId) {
+        let Some(subject) = self.subject else { return };
+        let now = cluster.now;
+        let status = belief(cluster, node, subject);
+        let before = std::mem::replace(&mut self.beliefs[node.index()], status);
+        self.counts[before as usize] -= 1;
+        self.counts[status as usize] += 1;
+        self.suspecting.step_to(now, self.count(Status::Suspect), time_axis(params));
+        self.considering_dead.step_to(now, self.count(Status::Dead), time_axis(params));
+        if status != Status::Alive {
+            self.kept_until = now + params.period * 4;
+        }
+
+        if node == subject {
+            let chip = cluster.node(node).map(|member| match member.incarnation {
+                0 => Chip::new("running", Hue::Good, Fill::Light),
+                number => solid(format!("refutes: incarnation {number}|refutes"), Hue::Good),
+            });
+            self.timeline.hold(node.into(), now, chip, None);
+        }
     }
 }
 
 impl Gossip {
-    fn observe_verdict(&mut self, cluster: &Cluster<Swim>, step: &Step<Swim>) {
+    fn observe_false_death(&mut self, cluster: &Cluster<Swim>, step: &Step<Swim>) {
         let by = step.node;
         let Some(member) = cluster.node(by) else {
-            self.misjudged.remove(&by);
+            self.false_deaths.remove(&by);
             return;
         };
-        let verdict = member
-            .verdict
-            .filter(|(about, _)| step.event.is_some() && cluster.node(*about).is_some());
-        let Some((about, suspected)) = verdict else { return };
+        let Some((about, suspected_for)) = member.verdict else { return };
+        if step.event.is_none() || cluster.node(about).is_none() {
+            return;
+        }
 
         let is_cut = cluster.is_cut(by, about) || cluster.is_cut(about, by);
         let unreachable = is_cut.then_some("unreachable");
         let silence = if cluster.is_paused(about) { Some("paused") } else { unreachable };
         let incarnation = member.opinion(about).incarnation;
-        if self.misjudged.get(&about).is_none_or(|first| first.incarnation != incarnation) {
-            self.misjudged.insert(about, Verdict { by, incarnation, suspected, silence });
+        if self.false_deaths.get(&about).is_none_or(|first| first.incarnation != incarnation) {
+            self.false_deaths.insert(about, FalseDeath { by, incarnation, suspected_for, silence });
         }
     }
 
-    /// Why a running member is considered dead, if one is.
-    fn cause(&self, it: &Swim, cluster: &Cluster<Swim>) -> Option<String> {
-        let believer = |about| cluster.ids().find(|by| belief(cluster, *by, about) == Status::Dead);
-        let (about, verdict, believer) = self
-            .misjudged
-            .iter()
-            .find_map(|&(about, verdict)| Some((about, verdict, believer(about)?)))?;
-        let [name, judge] = [about, verdict.by].map(|id| cluster.name(id));
-
-        if !it.reconnects
-            && talk(cluster, believer, about)
-            && belief(cluster, about, believer) == Status::Dead
-        {
-            return Some(format!(
-                "{name} and {} consider each other dead, and nobody pings the dead",
-                cluster.name(believer)
-            ));
-        }
-        let silence =
-            verdict.silence.map_or(String::new(), |why| format!(", but {name} was only {why}"));
-        Some(match verdict.suspected {
-            Duration::ZERO => {
-                format!("{judge} declared {name} dead after one missed ping{silence}")
-            }
-            _ => format!(
-                "{judge} declared {name} dead after {} without a refutation{silence}",
-                it.suspicion_timeout()
-            ),
-        })
-    }
-
-    fn follow(&mut self, cluster: &Cluster<Swim>, subject: NodeId) {
-        if self.subject != Some(subject) {
-            let beliefs = collect(cluster.ids().map(|by| belief(cluster, by, subject)));
-            *self = Gossip {
-                subject: Some(subject),
-                beliefs,
-                relayed: self.relayed,
-                misjudged: std::mem::take(&mut self.misjudged),
-                ..Gossip::default()
-            };
-            self.beliefs.iter().for_each(|it| self.counts[*it as usize] += 1);
-        }
-    }
-
+    /// The asker and the target of a recently relayed ack.
     fn relayed(&self, cluster: &Cluster<Swim>) -> Option<(NodeId, NodeId)> {
-        self.relayed.filter(|it| cluster.now < it.2).map(|it| (it.0, it.1))
+        let recent = self.last_relayed.filter(|ack| cluster.now < ack.shown_until);
+        recent.map(|ack| (ack.asker, ack.target))
     }
 
-    /// A row for each member, and a column for each that has an opinion of it.
+    /// A row for each member, with a cell for each other member's opinion of it. The first wrong death is outlined.
     fn grid(&self, cluster: &Cluster<Swim>, subject: NodeId) -> Content {
-        let first = || cluster.ids().take(GRID_MAX.into());
-        let rows = (subject.0 >= GRID_MAX).then_some(subject).into_iter().chain(first());
+        let shown = || cluster.ids().take(GRID_MAX.into());
         let row = |about| {
-            let cells = collect(first().map(|by| self.cell(cluster, by, about)));
-            let has = |hue| cells.iter().flatten().any(|it| it.chip.hue == hue);
-            let note =
+            let cells = collect(shown().map(|by| self.cell(cluster, by, about)));
+            let notes =
                 [("dead", Hue::Bad), ("suspected", Hue::Trying), ("via ping-req", Hue::Good)];
-            let note = note.into_iter().find(|it| has(it.1)).map(|it| (it.0.into(), it.1));
+            let gravest = notes.into_iter().find(|(_, hue)| first_with(&cells, *hue).is_some());
+            let note = gravest.map(|(text, hue)| (text.into(), hue));
             Row { note, ..Row::of(about, cluster.name(about), cells) }
         };
+        let extra_row = (subject.0 >= GRID_MAX).then_some(subject);
         let mut grid = Grid {
             heading: "seen by".into(),
-            columns: collect(first().map(|id| Column::new(id.0.into(), cluster.name(id)))),
+            columns: collect(shown().map(|id| Column::new(id.0.into(), cluster.name(id)))),
             letters: 2,
-            rows: collect(rows.map(row)),
+            rows: collect(extra_row.into_iter().chain(shown()).map(row)),
             ..Grid::default()
         };
-        let is_wrong =
-            |cell: &Option<Cell>| cell.as_ref().is_some_and(|it| it.chip.hue == Hue::Violation);
+
         let wrong = grid.rows.iter().enumerate().find_map(|(index, row)| {
-            let column = row.cells.iter().position(is_wrong)?;
-            let text = match self.misjudged.get(&row.node?) {
+            let column = first_with(&row.cells, Hue::Violation)?;
+            let text = match self.false_deaths.get(&row.node?) {
                 Some(_) => format!("{} wrongly declared dead|wrongly dead", row.label),
                 None => format!("{} is back, but counts as dead|still dead", row.label),
             };
@@ -227,13 +217,14 @@ impl Gossip {
     }
 
     fn cell(&self, cluster: &Cluster<Swim>, by: NodeId, about: NodeId) -> Option<Cell> {
-        let member = cluster.node(by).filter(|_| by != about)?;
+        if by == about {
+            return None;
+        }
+        let member = cluster.node(by)?;
+        // A member that has restarted was rightly declared dead. That is wrong only once news of its return is overdue.
+        let is_overdue = || cluster.node(about).is_some() && cluster.is_stuck(AGREEMENT);
         let (text, hue, fill) = match member.opinion(about).status {
-            // A member that has restarted was rightly declared dead. The second property is that all learn of its return.
-            Status::Dead
-                if self.misjudged.get(&about).is_some()
-                    || cluster.node(about).is_some() && cluster.is_stuck(1) =>
-            {
+            Status::Dead if self.false_deaths.get(&about).is_some() || is_overdue() => {
                 ("dead|×", Hue::Violation, Fill::Solid)
             }
             Status::Dead => ("dead|×", Hue::Bad, Fill::Solid),
@@ -249,53 +240,84 @@ impl Gossip {
         Some(Cell::new(text, hue, fill))
     }
 
-    fn sentence(&self, cluster: &Cluster<Swim>, subject: NodeId) -> String {
-        let (name, others) = (cluster.name(subject), self.beliefs.len().saturating_sub(1));
-        let cut = cluster.ids().filter(|id| cluster.is_cut(*id, subject)).count();
+    /// What the group believes of the subject or, if nobody doubts it, what else is going on.
+    fn caption(&self, cluster: &Cluster<Swim>, subject: NodeId) -> String {
+        let name = cluster.name(subject);
+        let is_cut_off = cluster.ids().any(|id| cluster.is_cut(id, subject));
         let state = match cluster.node(subject) {
             None => "is down",
             Some(_) if cluster.is_paused(subject) => "is only paused",
-            Some(_) if cut > 0 => "is only cut off",
+            Some(_) if is_cut_off => "is only cut off",
             Some(_) => "is running",
         };
-        match (self.counts, self.relayed(cluster)) {
-            ([_, _, dead @ (1..)], _) if dead as usize == others => {
-                format!("{name} {state}, and every other member has declared it dead")
-            }
-            ([_, _, dead @ (1..)], _) => {
-                format!("{name} {state}, and is considered dead by {dead} of the {others} others")
-            }
-            ([_, suspecting @ (1..), _], _) => {
-                format!("{name} {state}, and is suspected by {suspecting} of the {others} others")
-            }
-            _ if cluster
-                .ids()
-                .filter_map(|id| cluster.node(id))
-                .any(|it| it.state != MemberState::AllAlive) =>
-            {
-                "Some members are suspected or considered dead, and the news is spreading".into()
-            }
-            _ if cluster.now < self.kept_until
-                && cluster.node(subject).is_some_and(|it| it.incarnation > 0) =>
-            {
-                format!(
-                    "{name} has refuted the rumour of its failure with a higher incarnation number"
-                )
-            }
-            (_, Some((asker, target))) => {
-                format!(
-                    "{} got no ack from {}, but reached it through another member",
-                    cluster.name(asker),
-                    cluster.name(target)
-                )
-            }
-            _ if is_stopped(cluster, subject) => {
-                format!("{name} {state}, and nobody will notice until a ping fails")
-            }
-            _ if cut > 0 => {
-                "Links are cut, and members will be suspected if indirect pings fail too".into()
-            }
-            _ => "Nobody is suspected: each member pings one other per protocol period".into(),
+        let others = self.spread.beliefs.len().saturating_sub(1);
+        let dead = self.spread.count(Status::Dead);
+        let suspecting = self.spread.count(Status::Suspect);
+        let mut running = cluster.ids().filter_map(|id| cluster.node(id));
+        let has_refuted = cluster.node(subject).is_some_and(|member| member.incarnation > 0);
+
+        if dead > 0 && dead as usize == others {
+            format!("{name} {state}, and every other member has declared it dead")
+        } else if dead > 0 {
+            format!("{name} {state}, and is considered dead by {dead} of the {others} others")
+        } else if suspecting > 0 {
+            format!("{name} {state}, and is suspected by {suspecting} of the {others} others")
+        } else if running.any(|member| member.state != MemberState::AllAlive) {
+            "Some members are suspected or considered dead, and the news is spreading".into()
+        } else if has_refuted && cluster.now < self.spread.kept_until {
+            format!("{name} has refuted the rumour of its failure with a higher incarnation number")
+        } else if let Some((asker, target)) = self.relayed(cluster) {
+            let [asker, target] = [asker, target].map(|id| cluster.name(id));
+            format!("{asker} got no ack from {target}, but reached it through another member")
+        } else if is_stopped(cluster, subject) {
+            format!("{name} {state}, and nobody will notice until a ping fails")
+        } else if is_cut_off {
+            "Links are cut, and members will be suspected if indirect pings fail too".into()
+        } else {
+            "Nobody is suspected: each member pings one other per protocol period".into()
         }
     }
+
+    /// Why a running member is considered dead, if one is.
+    fn cause(&self, params: &Swim, cluster: &Cluster<Swim>) -> Option<String> {
+        let (about, death, believer) = self.false_deaths.iter().find_map(|&(about, death)| {
+            let believer = cluster.ids().find(|by| belief(cluster, *by, about) == Status::Dead)?;
+            Some((about, death, believer))
+        })?;
+        let [name, judge] = [about, death.by].map(|id| cluster.name(id));
+
+        let is_mutual = belief(cluster, about, believer) == Status::Dead;
+        if !params.reconnects && is_mutual && talk(cluster, believer, about) {
+            let other = cluster.name(believer);
+            return Some(format!(
+                "{name} and {other} consider each other dead, and nobody pings the dead"
+            ));
+        }
+        let silence =
+            death.silence.map_or(String::new(), |why| format!(", but {name} was only {why}"));
+        Some(if death.suspected_for == Duration::ZERO {
+            format!("{judge} declared {name} dead after one missed ping{silence}")
+        } else {
+            let timeout = params.suspicion_timeout();
+            format!("{judge} declared {name} dead after {timeout} without a refutation{silence}")
+        })
+    }
+}
+
+/// A member that is down doubts nobody.
+fn belief(cluster: &Cluster<Swim>, by: NodeId, about: NodeId) -> Status {
+    cluster.node(by).map_or(Status::Alive, |member| member.opinion(about).status)
+}
+
+fn is_stopped(cluster: &Cluster<Swim>, id: NodeId) -> bool {
+    cluster.node(id).is_none() || cluster.is_paused(id)
+}
+
+/// The length of the timeline: a suspicion with its probe and its gossip, but at most 14 periods.
+fn time_axis(params: &Swim) -> Duration {
+    (params.suspicion_timeout() + params.period * 6).min(params.period * 14)
+}
+
+fn first_with(cells: &[Option<Cell>], hue: Hue) -> Option<usize> {
+    cells.iter().position(|cell| cell.as_ref().is_some_and(|cell| cell.chip.hue == hue))
 }

@@ -1,37 +1,20 @@
-//! SWIM: the members of a group watch each other, and pass on in their messages who has failed.
-//!
-//! After A. Das, I. Gupta and A. Motivala, *SWIM: Scalable Weakly-consistent Infection-style Process
-//! Group Membership Protocol* (DSN 2002), with the shortest suspicion timeout of HashiCorp's memberlist.
-//!
-//! # How it works
-//!
-//! Once per **protocol period**, a member pings another one. If no answer comes in time, it asks `k`
-//! others to ping that member for it (**ping-req**). If there is no answer by the end of the period
-//! either, it **suspects** the member.
-//!
-//! Pings and their answers carry **updates**: who is suspected, dead or alive. So they spread like an
-//! epidemic, without messages of their own. A member that hears that it is suspected **refutes** it with
-//! a higher **incarnation** number, which only the member itself can raise. If it does not within the
-//! suspicion timeout, it is declared dead.
-//!
-//! # What it rests on
-//!
-//! An update replaces another one if its incarnation is higher, or if that is equal and it is worse:
-//! dead before suspected before alive. So all members come to the same result, in whatever order they
-//! hear of things.
-//!
-//! `doc.md` says where this differs from its sources.
+//! SWIM, as the page and the command line know it. The algorithm is in `protocol.rs`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod member;
 mod properties;
+mod protocol;
+mod view;
 
-use member::Member;
-use pattern::clients::{Evidence, Testimony};
+pub use protocol::{Kind, MemberState, Message, Opinion, Status, Timer, Verb};
+
 use pattern::prelude::*;
-use properties::{Audit, PROPERTIES};
+use properties::Audit;
+use protocol::Member as Node;
+
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Swim>;
+type Disk = ();
 
 params! {
     /// The parameters.
@@ -68,106 +51,6 @@ choices! {
     pub enum Target {
         RoundRobin = "round-robin";
         Random = "random";
-    }
-}
-
-/// What a message is for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Verb {
-    /// Do you run?
-    Ping,
-    /// Does that member run?
-    PingReq,
-    /// It runs.
-    Ack,
-}
-
-/// A message between members.
-#[derive(Clone, Debug, Hash)]
-pub struct Message {
-    verb: Verb,
-    /// Who wants to know.
-    asker: NodeId,
-    /// About whom.
-    target: NodeId,
-    /// In which of the asker's protocol periods.
-    period: u32,
-    /// The sender's own incarnation.
-    incarnation: u16,
-    updates: Vec<Update>,
-}
-
-/// What a member has to say of another one.
-#[derive(Clone, Copy, Debug, Hash)]
-struct Update {
-    member: NodeId,
-    opinion: Opinion,
-}
-
-/// An opinion of a member. A greater one replaces a smaller one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Opinion {
-    incarnation: u16,
-    status: Status,
-}
-
-/// The status of a member, as others see it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Status {
-    /// It answers.
-    Alive,
-    /// It did not answer, and can still refute that it has failed.
-    Suspect,
-    /// It has failed.
-    Dead,
-}
-
-impl Status {
-    fn word(self) -> &'static str {
-        ["alive", "suspected", "dead"][self as usize]
-    }
-}
-
-kinds! {
-    /// The kinds of message.
-    pub enum Kind of Message {
-        /// A member asks another one whether it is running.
-        Message { verb: Verb::Ping, updates, .. } if updates.is_empty() => Ping = "ping", Dot, Quiet;
-        /// The same ping, with updates about members.
-        Message { verb: Verb::Ping, .. } => NewsPing = "ping + updates", Dart, Leading;
-        /// A member that got no ack asks another one to ping the silent member.
-        Message { verb: Verb::PingReq, .. } => PingReq = "ping-req", Wedge, Trying;
-        /// A member confirms that it is running, or relays such an ack.
-        Message { verb: Verb::Ack, updates, .. } if updates.is_empty() => Ack = "ack", Ring, Quiet;
-        /// The same ack, with updates about members.
-        Message { verb: Verb::Ack, .. } => NewsAck = "ack + updates", Diamond, Leading;
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// The pinged member has sent no ack.
-        Ping = "ping timeout", ring;
-        /// A suspected member has not refuted.
-        Suspicion(NodeId) = "suspicion timeout", ring;
-        /// The next protocol period begins.
-        Period = "protocol period";
-    }
-}
-
-states! {
-    /// What a member knows of the others.
-    pub enum MemberState {
-        AllAlive = "All alive": Quiet at (15, 80);
-        /// At least one member is suspected.
-        Suspicion = "Suspecting": Trying at (50, 15);
-        /// At least one member is dead, and none is suspected.
-        Death = "Some dead": Leading at (85, 80);
-    }
-    moves {
-        AllAlive -> Suspicion: "suspects"; Suspicion -> AllAlive: "refuted";
-        Suspicion -> Death: "not refuted"; Death -> Suspicion: "suspects another";
-        AllAlive -> Death: "hears of a death"; Death -> AllAlive: "alive again";
     }
 }
 
@@ -216,127 +99,34 @@ const INFO: Info = Info {
 common::entry!(Swim);
 
 impl Pattern for Swim {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Swim>] = Swim::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Swim>] = Swim::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Swim>] = PROPERTIES;
-    const SCOPES: &'static [Scope<Swim>] = Swim::SCOPES;
-    const INPUTS: &'static [InputSpec] = &[];
-    const FIGURE: Option<Illustration<Swim>> = Illustration::by::<figure::Gossip>();
-
-    type Node = Member;
-    type Disk = ();
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = ();
-    type Audit = Audit;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::PROPERTIES,
+        figure: figure::Gossip,
+        state: view::state,
+        view: view::node,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: properties::testify,
+    }
 
     fn validate(&self) -> Result<(), String> {
         let Swim { ping_timeout, period, .. } = self;
-        let fits = ping_timeout < period;
-        fits.then_some(())
-            .ok_or(format!("ping_timeout={ping_timeout} is not shorter than period={period}"))
+        if ping_timeout < period {
+            return Ok(());
+        }
+        Err(format!("ping_timeout={ping_timeout} is not shorter than period={period}"))
     }
 
     fn topology(&self) -> Vec<u16> {
         vec![self.members]
     }
 
-    fn boot(&self, (): &mut (), cx: &mut Cx<Swim>) -> Member {
-        cx.set_staggered(Timer::Period, self.period);
-        Member::new(self, cx)
-    }
-
-    fn on_message(
-        &self,
-        member: &mut Member,
-        (): &mut (),
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Swim>,
-    ) {
-        member.verdict = None;
-        let Message { verb, asker, target, period, incarnation, updates } = message;
-        let sender = Opinion { incarnation, status: Status::Alive };
-        member.learn(self, from, sender, cx);
-        for Update { member: about, opinion } in updates {
-            member.learn(self, about, opinion, cx);
-        }
-        let probe = (asker, target, period);
-        match verb {
-            Verb::Ping => member.send(self, from, Verb::Ack, probe, cx),
-            Verb::PingReq => member.send(self, target, Verb::Ping, probe, cx),
-            Verb::Ack if asker != cx.me() => member.send(self, asker, Verb::Ack, probe, cx),
-            Verb::Ack if (member.awaited, member.period) == (Some(target), period) => {
-                member.awaited = None;
-                cx.cancel_timer(Timer::Ping);
-            }
-            // It comes too late, or again.
-            Verb::Ack => {}
-        }
-    }
-
-    fn on_timer(&self, member: &mut Member, (): &mut (), timer: Timer, cx: &mut Cx<Swim>) {
-        member.verdict = None;
-        match timer {
-            Timer::Period => {
-                cx.set_timer(Timer::Period, self.period);
-                member.end_period(self, cx);
-                member.begin_period(self, cx);
-            }
-            Timer::Ping => member.ask_others(self, cx),
-            Timer::Suspicion(about) => member.confirm(self, about, cx),
-        }
-    }
-
-    fn observe(&self, audit: &mut Audit, cluster: &Cluster<Swim>, id: NodeId) {
-        audit.observe(cluster, id);
-    }
-
-    fn testify(&self, evidence: &Evidence<Swim>, testimony: &mut Testimony) {
-        testimony.detection = properties::detection(evidence.audit, evidence.cluster);
-    }
-
-    fn state(&self, member: &Member) -> u8 {
-        member.state as u8
-    }
-
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; MEMBER in MemberState {
             Suspicion: self.suspects;
         })
-    }
-
-    fn view(&self, member: &Member, (): &()) -> NodeView {
-        let mut view = NodeView::default();
-        let with = |status| {
-            let known = member.known.iter().filter(move |(_, (it, _))| it.status == status);
-            known.map(|(id, _)| self.name(*id))
-        };
-        common::facts::nodes(&mut view, "dead:", &collect(with(Status::Dead)));
-        common::facts::nodes(&mut view, "suspects", &collect(with(Status::Suspect)));
-        if let Some(silent) = member.awaited.filter(|_| member.asks) {
-            common::fact!(view, "{} is silent", self.name(silent));
-        }
-        view.field("incarnation", member.incarnation);
-        view.list("suspects", with(Status::Suspect));
-        view.list("dead", with(Status::Dead));
-        view.list("passes on", member.news.iter().map(|(id, _)| self.name(*id)));
-        common::facts::or(view, "no suspects")
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        let Message { verb, target, incarnation, updates, .. } = message;
-        let updates = updates.iter().map(|Update { member, opinion }| {
-            let Opinion { incarnation, status } = opinion;
-            format!("{} {} ({incarnation})", self.name(*member), status.word())
-        });
-        let updates = join(updates, ", ");
-        let label = match verb {
-            Verb::PingReq => format!("ping {}", self.name(*target)),
-            Verb::Ping | Verb::Ack => updates.clone(),
-        };
-        MessageView::new(label, &[("incarnation", incarnation), ("updates", &updates)])
     }
 }
 
@@ -354,7 +144,7 @@ impl Swim {
     }
 }
 
-/// The decimal logarithm of a number in thousandths, rounded down.
+/// The decimal logarithm of a number in thousandths, rounded down. Patterns may not use floats.
 fn log10(n: u16) -> u64 {
     const ONE: u128 = 1_000_000_000;
     let (mut rest, mut log) = (u128::from(n) * ONE, 0);

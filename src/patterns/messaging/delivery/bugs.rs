@@ -28,20 +28,20 @@ until 1s",
             property: "effect-first",
             what: "The database confirms a transaction without writing it.",
             scenario: ONE_MESSAGE,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Transaction(number, ..) => cx.send(from, Message::Committed(number)),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "never-lost",
             what: "The broker ignores consumers that ask for messages.",
             scenario: ONE_MESSAGE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if !matches!(message, Message::Receive) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -49,22 +49,22 @@ until 1s",
             property: "durable",
             what: "The broker confirms a message without storing it.",
             scenario: ONE_MESSAGE,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Publish(item) => cx.send(from, Message::Published(item.number)),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "progress",
             what: "Consumers fail at every message, so that all become dead letters.",
             scenario: "pattern delivery\nuntil 10s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Deliver(item, ..) = &mut message {
                     item.poison = true;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

@@ -1,25 +1,23 @@
-//! For the observer: the effects of messages in each group. A dead letter is skipped, not lost.
+//! What the observer needs to count lost, duplicated and dead-lettered messages. A dead letter is skipped, not lost.
 
 use std::iter::repeat_n;
 
-use super::properties::consumers;
-use super::{Delivery, Message, Mode, Node, THE_BROKER};
+use super::properties::unfinished;
+use super::{Delivery, Message, Mode, THE_BROKER};
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
-pub(super) fn give(rules: &Delivery, evidence: &Evidence<Delivery>, testimony: &mut Testimony) {
-    let items = |copies: &Copies| {
-        collect(
-            copies
-                .iter()
-                .flat_map(|(number, times)| repeat_n((Key(b'q'), *number), (*times).into())),
-        )
-    };
+/// The history's name for the topic.
+const TOPIC: Key = Key(b'q');
 
+/// How many there are of each message, by its number.
+type Copies = VecMap<u32, u8>;
+
+pub(super) fn give(params: &Delivery, evidence: &Evidence<Delivery>, testimony: &mut Testimony) {
     // A message is lost if any group has lost it.
-    let groups = collect((0..rules.groups).map(|group| surviving(rules, evidence, group)));
+    let groups = collect((0..params.groups).map(|group| surviving(params, evidence, group)));
     let mut in_all = Copies::default();
     for (number, _) in groups[0].iter() {
         let fewest = groups.iter().map(|copies| copies.get(number).copied()).min().flatten();
@@ -28,52 +26,48 @@ pub(super) fn give(rules: &Delivery, evidence: &Evidence<Delivery>, testimony: &
     let properties = &["never-lost", "at-most-once-loses", "effect-first", "durable"];
     testimony
         .count("message", Rule::LostItems(Some(items(&in_all))), properties)
-        .allowed_by((rules.mode == Mode::AtMostOnce).then_some("mode=at-most-once"));
+        .allowed_by((params.mode == Mode::AtMostOnce).then_some("mode=at-most-once"));
 
-    let effects = |group| items(&evidence.cluster.disk(rules.database(group)).effects);
-    let duplicated = Rule::Duplicated(collect((0..rules.groups).map(effects)));
+    let effects = |group| items(&evidence.cluster.disk(params.database(group)).effects);
+    let duplicated = Rule::Duplicated(collect((0..params.groups).map(effects)));
     testimony
         .count("message", duplicated, &["never-twice", "at-least-once-repeats"])
-        .allowed_by((rules.mode == Mode::AtLeastOnce).then_some("mode=at-least-once"));
+        .allowed_by((params.mode == Mode::AtLeastOnce).then_some("mode=at-least-once"));
 
     // A slow consumer can still give effect to a message that the broker has given up.
     let cluster = evidence.cluster;
     let unprocessed = cluster.disk(THE_BROKER).topic.dead().iter().filter(|(group, item)| {
-        cluster.disk(rules.database(*group)).effects.get(&item.number).is_none()
+        cluster.disk(params.database(*group)).effects.get(&item.number).is_none()
     });
-    let due = collect(unprocessed.map(|(_, item)| (Key(b'q'), item.number)));
+    let due = collect(unprocessed.map(|(_, item)| (TOPIC, item.number)));
     testimony
         .count("message", Rule::Skipped { due, done: Vec::new() }, &[])
         .verb("left unprocessed in the dead-letter queue");
 }
 
-/// How many there are of each message, by its number.
-type Copies = VecMap<u32, u8>;
+fn items(copies: &Copies) -> Vec<(Key, u32)> {
+    collect(copies.iter().flat_map(|&(number, times)| repeat_n((TOPIC, number), times.into())))
+}
 
 /// The messages that have taken effect in a group, may still do so, or are its dead letters.
-fn surviving(rules: &Delivery, evidence: &Evidence<Delivery>, group: u16) -> Copies {
+fn surviving(params: &Delivery, evidence: &Evidence<Delivery>, group: u16) -> Copies {
     let cluster = evidence.cluster;
     let topic = &cluster.disk(THE_BROKER).topic;
-    let mut items =
-        collect(topic.dead().iter().filter(|(of, _)| *of == group).map(|(_, item)| *item));
+    let dead = topic.dead().iter().filter(|(of, _)| *of == group);
+    let mut items = collect(dead.map(|(_, item)| *item));
     for (of, progress) in topic.progress().iter().filter(|(of, _)| of.group == group) {
         items.extend(topic.partition(of.partition).iter().skip(progress.offset as usize));
     }
-    for id in consumers(rules, group) {
-        if let Some(Node::Consumer(consumer)) = cluster.node(id) {
-            items.extend(consumer.unfinished());
+    items.extend(params.members(group).flat_map(|id| unfinished(cluster, id)));
+    for message in evidence.in_flight.iter() {
+        if let Message::Deliver(item, of, _) | Message::Transaction(_, item, of, _) = message
+            && of.group == group
+        {
+            items.push(*item);
         }
     }
-    items.extend(evidence.in_flight.iter().filter_map(|message| match message {
-        Message::Deliver(item, of, _) | Message::Transaction(_, item, of, _)
-            if of.group == group =>
-        {
-            Some(*item)
-        }
-        _ => None,
-    }));
 
-    let mut copies = cluster.disk(rules.database(group)).effects.clone();
+    let mut copies = cluster.disk(params.database(group)).effects.clone();
     for item in items {
         let times = copies.get_or_insert_with(item.number, || 0);
         *times = times.saturating_add(1);

@@ -24,71 +24,72 @@ impl Planted for Idempotency {
             property: "effect-once",
             what: "The store forgets keys long before their time to live is over.",
             scenario: LOST_RESPONSE,
-            mutation: Mutation::Params(|it| it.key_ttl = ms(10)),
+            mutation: Mutation::Params(|params| params.key_ttl = ms(10)),
         },
         Bug {
             property: "same-response",
             what: "The response to a retry names another charge.",
             scenario: LOST_RESPONSE,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Response(Response { attempt: 2.., status, .. }) = &mut message {
                     *status = Status::Paid(2);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "one-request",
             what: "The store charges a dollar more than it is asked to.",
             scenario: ONE_PAYMENT,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Query(query) = &mut message {
                     query.amount += 1;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "one-request",
             what: "Servers reject every payment.",
             scenario: ONE_PAYMENT,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Request(request) => {
-                        let (serial, attempt, status) = (request.serial, 1, Status::Mismatch);
-                        cx.send(from, Message::Response(Response { serial, attempt, status }));
+                        let status = Status::Mismatch;
+                        let response = Response { serial: request.serial, attempt: 1, status };
+                        cx.send(from, Message::Response(response));
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "payments-answered",
             what: "The store refuses every claim.",
             scenario: ONE_PAYMENT,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Query(Query { token, ask: Ask::Claim, .. }) => {
                         cx.send(from, Message::Answer(Answer(token, Reply::Refused(None))));
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "receipt-for-charge",
             what: "The store acknowledges a charge without writing it.",
             scenario: ONE_PAYMENT,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Query(Query {
                         token, ask: Ask::Charge(Condition::Claimed), ..
                     }) => {
                         cx.send(from, Message::Answer(Answer(token, Reply::Charged(1))));
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
     ];
 }

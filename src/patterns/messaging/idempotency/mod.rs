@@ -1,50 +1,20 @@
-//! Idempotency: a payment that is asked for several times and made once. A client cannot know
-//! whether a request that was not answered took effect, so it sends it again; what keeps the second
-//! from charging again is the server's, and there is more than one way.
-//!
-//! After B. Leach, *Designing robust and predictable APIs with idempotency* (Stripe, 2017) and
-//! *Implementing Stripe-like Idempotency Keys in Postgres* (2017); the IETF draft *The
-//! Idempotency-Key HTTP Header Field*; RFC 9110, 9.2.2 for the methods and 13.1 for preconditions.
-//!
-//! # How it works
-//!
-//! [`client`]s send payments to app [`server`]s, which keep nothing; keys and the ledger are in one
-//! [`store`]. With an **idempotency key** a server first claims the key, by inserting it if it is
-//! absent. Whoever finds it claimed answers 409 while the first is at work, repeats the stored
-//! response when it is done, and 422 if the request is another. The charge and the response are
-//! written in one transaction, on condition that the claim still holds: a server that was given up
-//! for dead, and whose claim was taken over, charges nothing.
-//!
-//! A **natural key** (the number of an invoice) is a unique constraint on the charges themselves. A
-//! **version** lets a charge happen only to the account as the client has seen it. **Message
-//! deduplication** remembers the ids of messages, for a while, and no responses.
-//!
-//! Without any of them it is the method that decides: a PUT or a DELETE done twice is as if done
-//! once, a POST or a relative PATCH is not.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Idempotency, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
 mod figure;
-pub mod message;
 pub mod properties;
-pub mod server;
-pub mod store;
+mod protocol;
 mod testimony;
+mod view;
 
-use client::Client;
-use message::{Amount, Kind, Message, Payment, Status};
-use server::Server;
-use store::Books;
+pub use protocol::{Disk, Node, Timer, client, message, server, store};
 
-use common::client::Workload;
-use pattern::clients::{Evidence, Testimony};
+use message::{Amount, Kind, Message, Payment};
 use pattern::prelude::*;
+use properties::Audit;
 
-/// What a payment is if nothing else is said, in dollars.
-const USUAL: Amount = 100;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Idempotency>;
 
 params! {
     /// The parameters.
@@ -125,30 +95,6 @@ choices! {
         Delete = "delete";
         /// Reads the account.
         Get = "get";
-    }
-}
-
-impl Method {
-    /// Whether doing it twice is as if it were done once (RFC 9110, 9.2.2).
-    fn idempotent(self) -> bool {
-        matches!(self, Method::Put | Method::Delete | Method::Get)
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// A client's request has timed out.
-        Request = "request timeout", ring;
-        /// A client has waited for long enough to retry.
-        Retry = "retry", ring;
-        /// A client's next payment of its own is due.
-        Workload = "next payment";
-        /// The store has not responded to a server.
-        Store = "store timeout";
-        /// A server has done its work on a request.
-        Processing = "processing", ring;
-        /// A server is free for the next request.
-        Next = "next request";
     }
 }
 
@@ -235,81 +181,23 @@ at 1s input c1 pay 7",
     ..Info::EMPTY
 };
 
-/// The volatile state of a running machine.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// Makes payments.
-    Client(Client),
-    /// Handles requests.
-    Server(Server),
-    /// Has the keys and the ledger, all of it on its disk.
-    Store(store::State),
-}
-
-/// The data that survives a crash. Each role uses its own part.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The number of a client's last request, or of a server's last claim.
-    serial: u32,
-    /// How many payments a client has made by itself.
-    own: u32,
-    /// The data of the store.
-    books: Books,
-}
-
-type Context<'a, 'w> = common::context::Context<'a, 'w, Idempotency>;
-
-impl Idempotency {
-    /// The strategy that is in force. Without stored keys there is none.
-    fn strategy(&self) -> Strategy {
-        match self.strategy {
-            Strategy::Version => Strategy::Version,
-            _ if !self.store_key => Strategy::None,
-            strategy => strategy,
-        }
-    }
-
-    /// Whether servers store the response for a key before they make the charge.
-    fn responds_early(&self) -> bool {
-        self.strategy() == Strategy::IdempotencyKey && !self.response_with_charge
-    }
-
-    /// Whether requests contain something that identifies retries.
-    fn keyed(&self) -> bool {
-        self.strategy != Strategy::None
-    }
-
-    /// The method by which payments are made.
-    fn method(&self) -> Method {
-        match self.strategy {
-            Strategy::None => self.method,
-            Strategy::Version => Method::Put,
-            Strategy::IdempotencyKey | Strategy::NaturalKey | Strategy::MessageDedup => {
-                Method::Post
-            }
-        }
-    }
-
-    /// A server, by any number.
-    fn server(&self, number: u32) -> NodeId {
-        NodeId(self.clients + (number % u32::from(self.servers)) as u16)
-    }
-
-    fn store(&self) -> NodeId {
-        NodeId(self.clients + self.servers)
-    }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.request_every }
-    }
-}
-
 common::entry!(Idempotency);
 
 impl Pattern for Idempotency {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Idempotency>] = Idempotency::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Idempotency>] = Idempotency::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Attempts,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::with("strategy", &["none", "natural-key", "version"]).params(&["key_ttl"]),
         Unused::unless("strategy", &["idempotency-key"])
@@ -320,17 +208,6 @@ impl Pattern for Idempotency {
         Unused::with("strategy", &["none"]).safeguards(&["atomic-check-and-set"]),
         Unused::unless("strategy", &["none"]).params(&["method"]),
     ];
-    const PROPERTIES: &'static [Property<Idempotency>] = properties::ALL;
-    const SCOPES: &'static [Scope<Idempotency>] = Idempotency::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Idempotency>> = Illustration::by::<figure::Attempts>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn adjust(&mut self) -> Vec<String> {
         let (written, used) = (self.method, self.method());
@@ -347,100 +224,25 @@ impl Pattern for Idempotency {
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
-        let number = |text: &str, most| text.parse().ok().filter(|it| (1..=most).contains(it));
-        let payment = |text| number(text, Payment::MAX);
+        let number = |word: &str, max| word.parse().ok().filter(|value| (1..=max).contains(value));
+        let payment = |word| number(word, Payment::MAX);
         let words: Vec<&str> = text.split(' ').collect();
         let input = match words.as_slice() {
             ["fail"] => Some(Input::Fail),
-            ["pay", nth] => payment(nth).map(Input::Pay),
-            ["pay", nth, amount] => {
-                payment(nth).zip(number(amount, 999)).map(|(nth, it)| Input::PayAmount(nth, it))
+            ["pay", key] => payment(key).map(Input::Pay),
+            ["pay", key, amount] => {
+                let both = payment(key).zip(number(amount, 999));
+                both.map(|(payment, amount)| Input::PayAmount(payment, amount))
             }
             _ => None,
         };
         input.ok_or_else(|| Input::unknown(text))
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Idempotency>) -> Node {
-        match cx.role() {
-            CLIENT => Node::Client(Client::boot(&mut Context::new(self, disk, cx))),
-            SERVER => Node::Server(Server::default()),
-            _ => {
-                cx.measure(Metric::Charged, disk.books.total());
-                Node::Store(disk.books.state())
-            }
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Idempotency>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, message) {
-            (Node::Client(it), Message::Response(response)) => it.on_response(ctx, response),
-            (Node::Server(it), Message::Request(request)) => it.on_request(ctx, from, request),
-            (Node::Server(it), Message::Answer(answer)) => it.on_answer(ctx, answer),
-            (Node::Store(state), Message::Query(query)) => {
-                store::on_query(ctx, from, query);
-                *state = ctx.disk.books.state();
-            }
-            // These messages are for other roles.
-            (Node::Client(_) | Node::Server(_) | Node::Store(_), _) => {}
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Idempotency>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
-            (Node::Client(it), Timer::Request) => it.back_off(ctx),
-            (Node::Client(it), Timer::Retry) => it.send(ctx),
-            // The store may or may not have carried out the query.
-            (Node::Server(it), Timer::Store) => it.respond(ctx, Status::Failed),
-            (Node::Server(it), Timer::Processing) => it.finish(ctx),
-            (Node::Server(it), Timer::Next) => it.start_next(ctx),
-            (Node::Client(_) | Node::Server(_) | Node::Store(_), _) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
-    }
-
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
         match input {
             Input::Pay(_) | Input::PayAmount(..) => InputKind::REQUEST,
             Input::Fail => InputKind::MOMENTARY_FAULT,
-        }
-    }
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Idempotency>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, *input) {
-            (Node::Client(it), Input::Pay(payment)) => it.pay(ctx, payment, USUAL),
-            (Node::Client(it), Input::PayAmount(payment, amount)) => it.pay(ctx, payment, amount),
-            (Node::Server(it), Input::Fail) => it.failing = true,
-            (Node::Client(_) | Node::Store(_), Input::Fail) => {
-                ctx.cx.note("ignores the input: only a server can fail a request");
-            }
-            (Node::Server(_) | Node::Store(_), Input::Pay(_) | Input::PayAmount(..)) => {
-                ctx.cx.note("ignores the input: only clients make payments");
-            }
-        }
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Idempotency>, id: NodeId) {
-        audit.observe(self, cluster, id);
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Client(it) => it.state() as u8,
-            Node::Server(it) => it.state() as u8,
-            Node::Store(state) => *state as u8,
         }
     }
 
@@ -459,37 +261,20 @@ impl Pattern for Idempotency {
             Free -> Working: !checks_first;
         })
     }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Client(it) => it.show(disk, &mut view),
-            Node::Server(it) => it.show(self, disk, &mut view),
-            Node::Store(_) => disk.books.show(&mut view),
-        }
-        common::facts::or(view, "no request")
-    }
-
-    /// A disk does not know its role, so the part that was used is shown.
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if disk.books.are_unused() {
-            view.field("last request number", disk.serial);
-        } else {
-            disk.books.show(&mut view);
-        }
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe()
-    }
 }
 
-fn dollars(amount: u32) -> String {
-    format!("${amount}")
+/// Nodes are numbered in the order of the topology.
+impl Idempotency {
+    fn client_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.clients).map(NodeId)
+    }
+
+    /// The index wraps around.
+    fn server(&self, index: u32) -> NodeId {
+        NodeId(self.clients + (index % u32::from(self.servers)) as u16)
+    }
+
+    fn store(&self) -> NodeId {
+        NodeId(self.clients + self.servers)
+    }
 }

@@ -1,8 +1,7 @@
-//! The messages: requests and responses between clients and servers, questions and answers between
-//! servers and the store; their kinds and their words.
+//! The messages. Clients and servers exchange HTTP requests and responses; servers send queries to the store, which
+//! answers them.
 
-use super::Method;
-use super::store::{Record, Settled};
+use super::{Method, Record, Settled};
 use common::spans::SpanContext;
 use pattern::prelude::*;
 
@@ -12,8 +11,11 @@ pub type Payment = u16;
 pub type Amount = u16;
 /// The number of a charge in the ledger, from 1.
 pub type ChargeNumber = u32;
-/// A unique number that identifies a claim of a key.
+/// Identifies one handling of a request by a server. It is the fencing token of that server's claim on the key.
 pub type Token = u32;
+
+/// In place of a [`ChargeNumber`], in a response that does not name its charge.
+pub(crate) const UNNUMBERED: ChargeNumber = 0;
 
 /// A message. Its [`Kind`] says who sends it, when and why.
 #[derive(Clone, Debug, Hash)]
@@ -27,28 +29,27 @@ pub enum Message {
 /// What a client asks of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
-    /// The client's number for the payment.
-    pub(super) serial: u32,
-    pub(super) attempt: u32,
-    pub(super) method: Method,
-    pub(super) payment: Payment,
+    /// The client's own count of its payments, which matches a response to its request.
+    pub(crate) serial: u32,
+    pub(crate) attempt: u32,
+    pub(crate) method: Method,
+    pub(crate) payment: Payment,
     /// Whether the payment's number is sent as a key.
-    pub(super) keyed: bool,
-    pub(super) amount: Amount,
+    pub(crate) keyed: bool,
+    pub(crate) amount: Amount,
     /// The version of the account that it is meant for (`If-Match`).
-    pub(super) if_match: Option<u32>,
+    pub(crate) if_match: Option<u32>,
     /// The span of this attempt.
-    pub(super) span: SpanContext,
+    pub(crate) span: SpanContext,
 }
 
-/// What a server answers.
+/// A server's response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Response {
-    /// The client's number for the payment.
-    pub(super) serial: u32,
-    /// The attempt that it answers.
-    pub(super) attempt: u32,
-    pub(super) status: Status,
+    /// The client's own count of its payments, which matches a response to its request.
+    pub(crate) serial: u32,
+    pub(crate) attempt: u32,
+    pub(crate) status: Status,
 }
 
 /// What a response says: see the [`Kind`]s of message.
@@ -67,11 +68,10 @@ pub enum Status {
 /// What a server asks of the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Query {
-    /// The server's number for the query; also the token if it claims a key.
-    pub(super) token: Token,
-    pub(super) payment: Payment,
-    pub(super) amount: Amount,
-    pub(super) ask: Ask,
+    pub(crate) token: Token,
+    pub(crate) payment: Payment,
+    pub(crate) amount: Amount,
+    pub(crate) ask: Ask,
 }
 
 /// The operation: see the [`Kind`]s of message. The last two are not answered.
@@ -87,10 +87,9 @@ pub enum Ask {
 /// On which condition a charge is made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Condition {
-    /// None.
+    /// There is no condition.
     Always,
-    /// There is no charge with this number. If there is one, the result is the same as if it had
-    /// been made now.
+    /// The payment has no charge yet. If it has one, the store answers as if it had just made that.
     New,
     /// The key is absent, and is inserted with the charge.
     Absent,
@@ -100,7 +99,7 @@ pub enum Condition {
     Version(u32),
 }
 
-/// An answer of the store, with the number of the query.
+/// An answer of the store, with the token of the query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Answer(pub Token, pub Reply);
 
@@ -154,95 +153,5 @@ kinds! {
         /// A server stores a response for a key, or releases the key after a failure.
         Message::Query(Query { ask: Ask::Save(_) | Ask::Release, .. }) =>
             Settle = "SettleKey", Dot, Quiet;
-    }
-}
-
-impl Message {
-    pub(super) fn describe(&self) -> MessageView {
-        let (name, words) = match self {
-            Message::Request(request) => ("request", request.in_words()),
-            Message::Response(response) => ("status", response.status.in_words()),
-            Message::Query(query) => ("query", query.in_words()),
-            Message::Answer(Answer(_, reply)) => ("reply", reply.in_words()),
-        };
-        let mut view = MessageView::labelled(&words);
-        view.field(name, words);
-        if let Message::Request(request) = self {
-            view.field("attempt", request.attempt);
-            view.field("payment", request.payment);
-        }
-        view
-    }
-}
-
-impl Request {
-    /// In words: `POST $100, key 7`.
-    pub fn in_words(&self) -> String {
-        let Request { payment, amount, .. } = self;
-        let method = self.method.word().to_ascii_uppercase();
-        match (self.method, self.if_match) {
-            (Method::Get, _) => method,
-            (Method::Put, Some(version)) => {
-                format!("{method} {payment} ${amount}, if version {version}")
-            }
-            (Method::Put, None) => format!("{method} {payment} ${amount}"),
-            (Method::Delete, _) => format!("{method} {payment}"),
-            (Method::Post | Method::Patch, _) if self.keyed => {
-                format!("{method} ${amount}, key {payment}")
-            }
-            (Method::Post | Method::Patch, _) => format!("{method} ${amount}"),
-        }
-    }
-}
-
-impl Status {
-    /// With its code (RFC 9110, 15).
-    fn in_words(self) -> String {
-        match self {
-            Status::Paid(0) => "201".into(),
-            Status::Paid(charge) => format!("201, charge {charge}"),
-            Status::Account(version, None) => format!("200, version {version}"),
-            Status::Account(version, Some((charge, _))) => {
-                format!("200, version {version}, charge {charge}")
-            }
-            Status::InProgress => "409".into(),
-            Status::Stale => "412".into(),
-            Status::Mismatch => "422".into(),
-            Status::Failed => "503".into(),
-        }
-    }
-}
-
-impl Query {
-    fn in_words(self) -> String {
-        let Query { payment, amount, ask, .. } = self;
-        match ask {
-            Ask::Lookup | Ask::Claim => format!("key {payment}"),
-            Ask::Charge(Condition::Always) => format!("{payment}: ${amount}"),
-            Ask::Charge(Condition::New) => format!("{payment}: ${amount} if there is none"),
-            Ask::Charge(Condition::Absent) => format!("{payment}: ${amount} if the key is absent"),
-            Ask::Charge(Condition::Claimed) => format!("{payment}: ${amount} if the key is mine"),
-            Ask::Charge(Condition::Version(version)) => {
-                format!("{payment}: ${amount} if version {version}")
-            }
-            Ask::Save(settled) => format!("key {payment}: {}", settled.in_words()),
-            Ask::Release => format!("key {payment}: release"),
-        }
-    }
-}
-
-impl Reply {
-    fn in_words(self) -> String {
-        match self {
-            Reply::Found { record: Some(record), .. } | Reply::Refused(Some(record)) => {
-                record.in_words()
-            }
-            Reply::Found { version, charge: Some((charge, _)), .. } => {
-                format!("version {version}, charge {charge}")
-            }
-            Reply::Found { version, .. } => format!("nothing, version {version}"),
-            Reply::Refused(None) | Reply::Claimed => String::new(),
-            Reply::Charged(charge) => format!("charge {charge}"),
-        }
     }
 }

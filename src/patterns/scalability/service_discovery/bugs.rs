@@ -20,30 +20,32 @@ impl Planted for ServiceDiscovery {
             property: "old-list",
             what: "A cache keeps an answer for a fifth longer than its time to live.",
             scenario: STOP,
-            mutation: Mutation::Params(|it| it.ttl = ms(4_800)),
+            mutation: Mutation::Params(|params| params.ttl = ms(4_800)),
         },
         Bug {
             property: "dead-instance",
             what: "The registry waits three seconds too long for the response to a check.",
             scenario: CRASH,
-            mutation: Mutation::Params(|it| it.check_timeout = it.check_timeout + secs(3)),
+            mutation: Mutation::Params(|params| {
+                params.check_timeout = params.check_timeout + secs(3);
+            }),
         },
         Bug {
             property: "stopped-instance",
             what: "An instance drains as if its clients renewed their lists every moment.",
             scenario: STOP,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
-                let ttl = if let Message::Deregistered(_) = message { ms(100) } else { it.ttl };
-                ServiceDiscovery { ttl, ..*it }.on_message(node, disk, from, message, cx);
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
+                let ttl = if let Message::Deregistered(_) = message { ms(100) } else { params.ttl };
+                ServiceDiscovery { ttl, ..*params }.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "all-listed",
             what: "The registry accepts only the first registration of an instance.",
             scenario: CRASH,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
                 if !matches!(message, Message::Register(2..)) {
-                    it.on_message(node, disk, from, message, cx);
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
@@ -54,9 +56,9 @@ impl Planted for ServiceDiscovery {
 pattern service-discovery check_interval=1s check_timeout=500ms refresh=200ms every=100ms
 at 2s crash i1
 until 20s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Call {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -64,11 +66,11 @@ until 20s",
             property: "in-turn",
             what: "The round robin starts again with every refresh of the list.",
             scenario: "pattern service-discovery refresh=200ms every=100ms\nuntil 3s",
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
                 if let (Node::Client(_, copy), Message::Instances { .. }) = (&mut *node, message) {
                     copy.sent = 0;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

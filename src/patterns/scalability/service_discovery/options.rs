@@ -1,9 +1,14 @@
-//! A further safeguard of service discovery.
+//! A safeguard that is declared apart from the others, because the released struct [`ServiceDiscovery`] cannot gain a
+//! field. A directory reads it from `cx.options()`.
 
 use std::convert::Infallible;
 
 use super::ServiceDiscovery;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<ServiceDiscovery>;
 
 params! {
     /// The further parameters.

@@ -20,53 +20,54 @@ impl Planted for Tracing {
             property: "one-trace",
             what: "The database driver truncates the trace id.",
             scenario: MISSES,
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Some(context) = query_context(&mut message) {
                     context.trace &= 0xffff;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "one-root",
             what: "The database driver passes on the trace id without the parent.",
             scenario: MISSES,
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Some(context) = query_context(&mut message) {
                     context.parent = None;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "nested",
             what: "A call that times out counts as a success.",
             scenario: "pattern tracing every=0ms database=2s cache_hits=0%\nat 1s input c0 get\nuntil 5s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| match timer {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| match timer {
                 Timer::Call(job) => {
-                    it.on_message(node, disk, cx.me(), Message::Response { job, hit: true }, cx)
+                    let response = Message::Response { job, hit: true };
+                    params.on_message(node, disk, cx.me(), response, cx);
                 }
-                _ => it.on_timer(node, disk, timer, cx),
+                _ => params.on_timer(node, disk, timer, cx),
             }),
         },
         Bug {
             property: "whole-traces",
             what: "The database driver drops the sampled flag.",
             scenario: MISSES,
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Some(context) = query_context(&mut message) {
                     context.sampled = false;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "answered",
             what: "A client has no timeout.",
             scenario: "pattern tracing\nat 1s crash g0\nat 2s restart g0\nuntil 10s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Request {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -74,14 +75,14 @@ impl Planted for Tracing {
             property: "requests-succeed",
             what: "Services take the third response and all later ones for failures.",
             scenario: MISSES,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
                 let message = match (&*node, message) {
                     (Node::Service(_), Message::Response { job: job @ 3.., .. }) => {
                         Message::Failure { job }
                     }
                     _ => message,
                 };
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

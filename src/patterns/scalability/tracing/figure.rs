@@ -1,9 +1,8 @@
-//! The figure of tracing: a request as a waterfall, with the times that its machines have recorded. It is the first
-//! one whose trace is broken, or else the latest.
+//! The figure of tracing: a request as a waterfall of spans, with the times that its machines have recorded. It shows
+//! the first request whose trace is broken, or a recent one. Of a text `long|short`, the first that fits is drawn.
 
-use super::attributes::Attributes;
-use super::service::{self, Job};
-use super::{CLIENT, GATEWAY, Message, Node, Request, Tracing, Work};
+use super::service::{self, Attributes};
+use super::{CLIENT, GATEWAY, Message, Node, Request, TraceContext, Tracing, Work, properties};
 use common::pool_figure::{outage, silence, solid};
 use common::steps::stopped;
 use common::truetime::in_millis;
@@ -12,395 +11,403 @@ use pattern::figure::waterfall::{Part, Span, Waterfall};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
+type Cluster<'a> = pattern::declare::Cluster<'a, Tracing>;
+
 /// The most requests that are remembered.
 const FOLLOWED: usize = 12;
+/// A failed request is preferred while it is among this many that have ended last.
+const RECENTLY_ENDED: usize = 3;
 
 #[derive(Clone, Default)]
 pub(super) struct Traces {
-    /// The latest requests, the oldest first, each with its calls in the order of a tree.
-    requests: Vec<(Request, Vec<Call>)>,
-    /// The first request whose trace breaks a property. It is the one that the verdict names.
-    first_broken: Option<(Request, Vec<Call>)>,
+    /// The latest requests, the oldest first.
+    latest: Vec<Trace>,
+    /// The first trace that breaks a property. It is the one that the verdict names.
+    first_broken: Option<Trace>,
 }
 
-/// A call, and what its callee has recorded. Times are those of the machines' clocks.
+/// A request, and its calls in the order in which they were made. The first is the client's call to the gateway.
+#[derive(Clone)]
+struct Trace {
+    request: Request,
+    calls: Vec<Call>,
+}
+
+/// A call, and what its callee has recorded. Times are those of the machines' own clocks.
 #[derive(Clone)]
 struct Call {
-    node: NodeId,
+    callee: NodeId,
     work: Work,
-    /// The index of its caller's own call.
+    /// The index of the call that the caller was handling.
     parent: Option<usize>,
-    /// When it was made.
     made: Time,
-    /// Its trace and whether that is sampled, once it has arrived.
-    trace: Option<(u32, bool)>,
-    /// When the callee began to work or to wait, and whether it waits.
-    phases: Vec<(Time, bool)>,
-    /// When it ended, and whether it succeeded.
-    ended: Option<(Time, bool)>,
-    /// Whether it was at work after its parent had succeeded.
-    outlives: bool,
-    /// Those of its span, once that has ended.
+    /// The context in which the callee works; `None` until the call has arrived.
+    context: Option<TraceContext>,
+    phases: Vec<Phase>,
+    ended: Option<Time>,
+    has_failed: bool,
+    /// Whether the callee was still at work after the parent had succeeded.
+    outlives_parent: bool,
     attributes: Option<Attributes>,
+}
+
+/// A time in which the callee works, or waits for a call of its own. It lasts until the next phase.
+#[derive(Clone, Copy)]
+struct Phase {
+    from: Time,
+    is_waiting: bool,
 }
 
 /// What is wrong with a span.
 struct Flaw {
     note: Chip,
-    sentence: String,
-    /// Why, unless its note says all.
+    caption: String,
+    /// The reason, unless the note says all.
     cause: Option<String>,
 }
 
 impl Illustrator<Tracing> for Traces {
-    fn observe(&mut self, _: &Tracing, cluster: &Cluster<Tracing>, step: &Step<Tracing>) {
-        let (node, now) = (step.node, cluster.clock(step.node));
-        let call = |node, work, parent| Call {
-            node,
+    fn observe(&mut self, _: &Tracing, cluster: &Cluster, step: &Step<Tracing>) {
+        if let Some(Node::Client(_)) = cluster.node(step.node) {
+            return;
+        }
+        if let Some((_, &Message::Call { work: Work::Get, request, .. })) = step.received() {
+            self.latest.retain(|trace| trace.request != request);
+            if self.latest.len() == FOLLOWED {
+                self.latest.remove(0);
+            }
+            let root = Call::new(step.node, Work::Get, None, cluster.clock(step.node));
+            self.latest.push(Trace { request, calls: vec![root] });
+        }
+        self.latest.iter_mut().for_each(|trace| trace.observe(cluster, step));
+
+        // The first broken trace is kept up to date. Times are compared too, because a wiped client reuses its numbers.
+        let first_broken = self.latest.iter().find(|trace| match &self.first_broken {
+            Some(first) => {
+                first.request == trace.request && first.calls[0].made == trace.calls[0].made
+            }
+            None => violation(&trace.calls, cluster).is_some(),
+        });
+        if let Some(trace) = first_broken {
+            self.first_broken = Some(trace.clone());
+        }
+    }
+
+    fn figure(&self, params: &Tracing, cluster: &Cluster) -> Figure {
+        let gateway_outage = outage(cluster, Tracing::service(GATEWAY), params.clients);
+        let outage = gateway_outage.or_else(|| silent_callee(cluster));
+
+        // The broken trace comes first while traces keep breaking. Then a recent one is only added to show an outage.
+        let recent = ("A recent trace", self.recent(cluster));
+        let broken =
+            self.first_broken.as_ref().map(|trace| ("The first broken trace", &trace.calls[..]));
+        let keeps_breaking =
+            self.latest.iter().any(|trace| violation(&trace.calls, cluster).is_some());
+        let ((which, calls), second) = match broken {
+            Some(broken) if keeps_breaking => (broken, outage.is_some().then_some(recent)),
+            _ => (recent, broken),
+        };
+
+        let flaw = violation(calls, cluster).or_else(|| flaws(calls, cluster).last());
+        let (flaw_caption, cause) = flaw.map(|flaw| (flaw.caption, flaw.cause)).unzip();
+        let caption = outage.or(flaw_caption).unwrap_or_else(|| timing(calls, cluster));
+        let mut figure =
+            Figure::new(&title(which, calls), waterfall(params, cluster, calls), caption);
+        if let Some((which, calls)) = second {
+            figure = figure.and(&title(which, calls), waterfall(params, cluster, calls));
+        }
+        with_cause(figure, cause.flatten())
+    }
+}
+
+impl Trace {
+    /// Follows the call that the node of this event is handling for the request, and adds the calls that it makes.
+    fn observe(&mut self, cluster: &Cluster, step: &Step<Tracing>) {
+        let is_open = |call: &Call| call.callee == step.node && call.ended.is_none();
+        let Some(index) = self.calls.iter().position(is_open) else { return };
+        let parent = self.calls[index].parent.map(|parent| &self.calls[parent]);
+        let has_parent_succeeded =
+            parent.is_some_and(|parent| parent.ended.is_some() && !parent.has_failed);
+
+        let now = cluster.clock(step.node);
+        let service = properties::service(cluster, step.node);
+        let job =
+            service.and_then(|service| service.jobs.iter().find(|job| job.request == self.request));
+        let call = &mut self.calls[index];
+        if let Some(job) = job.filter(|job| !job.has_responded) {
+            call.context = Some(job.context);
+            call.outlives_parent = has_parent_succeeded;
+            if call.phases.last().is_none_or(|phase| phase.is_waiting != job.is_waiting) {
+                call.phases.push(Phase { from: now, is_waiting: job.is_waiting });
+            }
+        } else if call.context.is_some() {
+            // The service has responded, or crashed.
+            let is_failure =
+                |(_, message): (_, &Message)| matches!(message, Message::Failure { .. });
+            call.ended = Some(now);
+            call.has_failed = service.is_none() || step.sent().any(is_failure);
+            call.attributes = service.and_then(|service| service.attributes.0);
+        }
+
+        for (callee, message) in step.sent() {
+            if let Message::Call { work, request, .. } = *message
+                && request == self.request
+            {
+                self.calls.push(Call::new(callee, work, Some(index), now));
+            }
+        }
+    }
+}
+
+impl Traces {
+    /// The calls of the most interesting recent request; none before the first.
+    fn recent(&self, cluster: &Cluster) -> &[Call] {
+        let newest_first = || self.latest.iter().rev().map(|trace| &trace.calls[..]);
+        let ended = || newest_first().filter(|calls| calls[0].ended.is_some());
+        let failed = ended().take(RECENTLY_ENDED).find(|calls| calls[0].has_failed);
+        let recorded = ended().find(|calls| calls.iter().any(Call::is_sampled));
+        let best = failed.or(recorded).or(ended().next());
+
+        // The oldest open request replaces that once it has taken more than twice as long.
+        let is_slow = |root: &Call| {
+            best.is_none_or(|best| root.length(cluster) > best[0].length(cluster) * 2)
+        };
+        let slow = newest_first().rfind(|calls| calls[0].ended.is_none() && is_slow(&calls[0]));
+        slow.or(best).unwrap_or_default()
+    }
+}
+
+impl Call {
+    fn new(callee: NodeId, work: Work, parent: Option<usize>, made: Time) -> Call {
+        Call {
+            callee,
             work,
             parent,
-            made: now,
-            trace: None,
+            made,
+            context: None,
             phases: Vec::new(),
             ended: None,
-            outlives: false,
+            has_failed: false,
+            outlives_parent: false,
             attributes: None,
-        };
-        let (jobs, attributes): (&[Job], _) = match cluster.node(node) {
-            Some(Node::Service(service)) => (&service.jobs, service.attributes.0),
-            Some(Node::Client(_)) => return,
-            None => (&[], None),
-        };
-        if let Some((_, &Message::Call { work: Work::Get, request, .. })) = step.received() {
-            self.requests.retain(|it| it.0 != request);
-            if self.requests.len() == FOLLOWED {
-                self.requests.remove(0);
-            }
-            self.requests.push((request, vec![call(node, Work::Get, None)]));
-        }
-        let has_failed = cluster.node(node).is_none()
-            || step.sent().any(|it| matches!(it.1, Message::Failure { .. }));
-        for (own, calls) in &mut self.requests {
-            let Some(index) = calls.iter().position(|it| it.node == node && it.ended.is_none())
-            else {
-                continue;
-            };
-            let is_orphan =
-                calls[index].parent.is_some_and(|it| calls[it].ended.is_some_and(|it| it.1));
-            let (it, job) = (&mut calls[index], jobs.iter().find(|it| it.request == *own));
-            match job.filter(|it| !it.answered) {
-                Some(job) => {
-                    (it.trace, it.outlives) =
-                        (Some((job.context.trace, job.context.sampled)), is_orphan);
-                    if it.phases.last().is_none_or(|it| it.1 != job.waits) {
-                        it.phases.push((now, job.waits));
-                    }
-                }
-                None if it.trace.is_some() => {
-                    (it.ended, it.attributes) = (Some((now, !has_failed)), attributes)
-                }
-                None => {}
-            }
-            for (to, message) in step.sent() {
-                if let Message::Call { work, request, .. } = *message
-                    && request == *own
-                {
-                    calls.push(call(to, work, Some(index)));
-                }
-            }
-        }
-
-        let is_first = |(request, calls): &&(Request, Vec<Call>)| match &self.first_broken {
-            // A client that has lost its disk uses its numbers again.
-            Some((first, known)) => first == request && known[0].made == calls[0].made,
-            None => is_broken(calls, cluster),
-        };
-        if let Some(first) = self.requests.iter().find(is_first) {
-            self.first_broken = Some(first.clone());
         }
     }
 
-    fn figure(&self, it: &Tracing, cluster: &Cluster<Tracing>) -> Figure {
-        let latest = self.shown(cluster);
-        let first = self.first_broken.as_ref().map(|(_, calls)| &calls[..]);
-        let is_recent = self.requests.iter().any(|(_, calls)| is_broken(calls, cluster));
-        let main = first.filter(|_| is_recent).unwrap_or(latest);
+    fn is_sampled(&self) -> bool {
+        self.context.is_some_and(|context| context.sampled)
+    }
 
-        let trouble =
-            outage(cluster, Tracing::service(GATEWAY), it.clients).or_else(|| broken_call(cluster));
-        let flaw = worst_flaw(main, cluster);
-        let sentence = (trouble.clone())
-            .or(flaw.as_ref().map(|flaw| flaw.sentence.clone()))
-            .unwrap_or_else(|| timing(main, cluster));
-        let title = |calls: &[Call], which: &str| match calls.first() {
-            Some(root) => {
-                format!("{which}: the request at {0}|Request at {0}", in_millis(root.made))
-            }
-            None => "The spans of one request".into(),
-        };
-        let (broken, recent) = ("The first broken trace", "A recent trace");
+    fn until(&self, cluster: &Cluster) -> Time {
+        self.ended.unwrap_or(cluster.clock(self.callee))
+    }
 
-        let which = if first.is_some() && is_recent { broken } else { recent };
-        let figure = Figure::new(&title(main, which), waterfall(it, cluster, main), sentence);
-        let figure = match first {
-            Some(first) if !is_recent => {
-                figure.and(&title(first, broken), waterfall(it, cluster, first))
-            }
-            Some(_) if trouble.is_some() => {
-                figure.and(&title(latest, recent), waterfall(it, cluster, latest))
-            }
-            _ => figure,
-        };
-        with_cause(figure, flaw.and_then(|flaw| flaw.cause))
+    fn length(&self, cluster: &Cluster) -> Duration {
+        self.phases.first().map_or(Duration::ZERO, |first| self.until(cluster).since(first.from))
+    }
+
+    /// Each phase with its end, which is never before its start, even if the clock was set back.
+    fn periods(&self, cluster: &Cluster) -> impl Iterator<Item = (Phase, Time)> {
+        let ends = self.phases.iter().skip(1).map(|next| next.from).chain([self.until(cluster)]);
+        self.phases.iter().zip(ends).map(|(phase, end)| (*phase, end.max(phase.from)))
+    }
+
+    fn own_work(&self, cluster: &Cluster) -> Duration {
+        let working = self.periods(cluster).filter(|(phase, _)| !phase.is_waiting);
+        Duration(working.map(|(phase, end)| end.since(phase.from).0).sum())
     }
 }
 
-fn is_broken(calls: &[Call], cluster: &Cluster<Tracing>) -> bool {
-    calls
-        .iter()
-        .filter_map(|call| call.flaw(calls, cluster))
-        .any(|flaw| flaw.note.hue == Hue::Violation)
+// The drawing.
+
+fn title(which: &str, calls: &[Call]) -> String {
+    let Some(root) = calls.first() else { return "The spans of one request".into() };
+    format!("{which}: the request at {0}|Request at {0}", in_millis(root.made))
 }
 
-/// The first flaw that breaks a property, or else the last.
-fn worst_flaw(calls: &[Call], cluster: &Cluster<Tracing>) -> Option<Flaw> {
-    let flaws = || calls.iter().filter_map(|call| call.flaw(calls, cluster));
-    flaws().find(|flaw| flaw.note.hue == Hue::Violation).or_else(|| flaws().next_back())
-}
-
-/// A sentence about where the time of a request has gone.
-fn timing(calls: &[Call], cluster: &Cluster<Tracing>) -> String {
-    let Some(slowest) = calls.iter().max_by_key(|call| call.own_work(cluster)) else {
-        return "No request has reached the gateway yet".into();
-    };
-    let (own, all) = (rounded(slowest.own_work(cluster)), rounded(calls[0].length(cluster)));
-
-    if let Some(Call { node, parent: Some(parent), .. }) =
-        calls.iter().find(|call| call.trace.is_none()).filter(|_| calls[0].ended.is_none())
-    {
-        let [caller, callee] = [calls[*parent].node, *node].map(|id| cluster.name(id));
-        return format!(
-            "The request has taken {all}, and the call from {caller} has not reached {callee}"
-        );
-    }
-    let verb = if calls[0].ended.is_some() { "took" } else { "has taken" };
-    format!(
-        "The request {verb} {all}, and {} spent the most time on it: {own}",
-        cluster.name(slowest.node)
-    )
-}
-
-fn waterfall(it: &Tracing, cluster: &Cluster<Tracing>, calls: &[Call]) -> Content {
+fn waterfall(params: &Tracing, cluster: &Cluster, calls: &[Call]) -> Content {
     let mut spans: Vec<Span> = Vec::new();
     for call in calls {
-        let flaw = call.flaw(calls, cluster);
-        let is_root = call
-            .parent
-            .is_some_and(|it| calls[it].trace.zip(call.trace).is_some_and(|it| it.0.0 != it.1.0));
-        let depth = call.parent.filter(|_| !is_root).map_or(0, |it| spans[it].depth + 1);
-        let (parts, took) =
-            (call.parts(calls, flaw.as_ref(), cluster), rounded(call.length(cluster)));
-        let usual = match call.trace {
-            None => "called".into(),
-            Some((_, false)) => "not sampled".into(),
-            Some(_) => format!("{}: {took}|{took}", call.work.name()),
+        // A span that has started a separate trace is not indented below its caller.
+        let depth = match call.parent.map(|index| (index, calls[index].context, call.context)) {
+            Some((_, Some(parent), Some(own))) if parent.trace != own.trace => 0,
+            Some((index, ..)) => spans[index].depth + 1,
+            None => 0,
         };
-        let mut note = flaw.map_or(solid(usual, Hue::Quiet), |flaw| flaw.note);
-        if let Some(attributes) = call.attributes.filter(|_| note.hue != Hue::Violation) {
-            // In a small figure, a note of the gateway would cover its bar.
-            let forms = note.text.split('|').take(if call.parent.is_some() { 2 } else { 1 });
-            let forms = forms.map(|it| format!("{it} · {attributes}"));
-            note.text = join(forms.chain([note.text.clone()]), "|");
-        }
+        let flaw = flaw(call, calls, cluster).map(|flaw| flaw.note);
+        let parts = bar(call, calls, flaw.as_ref().map(|note| note.hue), cluster);
+        let label = cluster.name(call.callee).into();
         spans.push(Span {
-            node: call.node,
-            label: cluster.name(call.node).into(),
+            node: call.callee,
+            label,
             depth,
             parts,
-            note,
+            note: note(call, flaw, cluster),
         });
     }
-
     if spans.is_empty() {
         let node = Tracing::service(GATEWAY);
         let (label, note) = (cluster.name(node).into(), solid("no request yet", Hue::Quiet));
         spans.push(Span { node, label, depth: 0, parts: Vec::new(), note });
     }
 
-    let from = spans.iter().flat_map(|it| &it.parts).map(|it| it.from).min().unwrap_or(Time::ZERO);
-    let usual = it.gateway + it.auth + it.redis + it.user + it.cache + it.database;
+    // The axis is a quarter longer than the work of a request that misses the cache.
+    let Tracing { gateway, auth, redis, user, cache, database, .. } = *params;
+    let work = gateway + auth + redis + user + cache + database;
+    let length = Duration(work.0 / 4 * 5).max(ms(1));
+    let from = spans.iter().flat_map(|span| &span.parts).map(|part| part.from).min();
     let legend = vec![
         solid("own work", Hue::Leading),
         Chip::new("waiting for a call", Hue::Leading, Fill::Light),
     ];
-    Content::Waterfall(Waterfall {
-        spans,
-        from,
-        length: Duration(usual.0 / 4 * 5).max(ms(1)),
-        deadline: None,
-        legend,
-    })
+    let from = from.unwrap_or(Time::ZERO);
+    Content::Waterfall(Waterfall { spans, from, length, deadline: None, legend })
 }
 
-impl Traces {
-    /// The last request that has ended, if possible one that has just failed or has a span; or a later one while it takes much longer.
-    fn shown(&self, cluster: &Cluster<Tracing>) -> &[Call] {
-        let all = || self.requests.iter().map(|it| &it.1[..]);
-        let ended = || all().filter(|it| it[0].ended.is_some());
-        let is_recorded = |calls: &&[Call]| calls.iter().any(|it| it.trace.is_some_and(|it| it.1));
-        let has_failed = |calls: &&[Call]| calls[0].ended.is_some_and(|it| !it.1);
-        let failed = ended().rev().take(3).find(has_failed);
-        let last = failed.or(ended().rfind(is_recorded)).or(ended().next_back());
-        let is_slow = |it: &[Call]| {
-            last.is_none_or(|last| it[0].length(cluster) > last[0].length(cluster) * 2)
-        };
-        all().find(|it| it[0].ended.is_none() && is_slow(it)).or(last).unwrap_or_default()
+fn bar(call: &Call, calls: &[Call], flaw_hue: Option<Hue>, cluster: &Cluster) -> Vec<Part> {
+    // A call that has not arrived only gets a bar if it counts as missing. That shows how long its caller has waited.
+    if call.context.is_none() {
+        let from = call.made;
+        let to = call.parent.map_or(from, |parent| calls[parent].until(cluster)).max(from);
+        return collect(flaw_hue.map(|hue| Part { from, to, hue, fill: Fill::Dashed }));
     }
-}
-
-impl Call {
-    fn until(&self, cluster: &Cluster<Tracing>) -> Time {
-        self.ended.map_or(cluster.clock(self.node), |it| it.0)
-    }
-
-    fn length(&self, cluster: &Cluster<Tracing>) -> Duration {
-        self.phases.first().map_or(Duration::ZERO, |it| self.until(cluster).since(it.0))
-    }
-
-    /// The start and the end of each phase, and whether the callee waits in it.
-    fn periods(&self, cluster: &Cluster<Tracing>) -> Vec<(Time, Time, bool)> {
-        let ends = self.phases.iter().skip(1).map(|it| it.0).chain([self.until(cluster)]);
-        collect(
-            self.phases.iter().zip(ends).map(|(&(from, waits), to)| (from, to.max(from), waits)),
-        )
-    }
-
-    fn own_work(&self, cluster: &Cluster<Tracing>) -> Duration {
-        Duration(self.periods(cluster).iter().filter(|it| !it.2).map(|it| it.1.since(it.0).0).sum())
-    }
-
-    fn parts(&self, calls: &[Call], flaw: Option<&Flaw>, cluster: &Cluster<Tracing>) -> Vec<Part> {
-        let Some((_, is_sampled)) = self.trace else {
-            let to = self.parent.map_or(self.made, |it| calls[it].until(cluster)).max(self.made);
-            return collect(flaw.map(|it| Part {
-                from: self.made,
-                to,
-                hue: it.note.hue,
-                fill: Fill::Dashed,
-            }));
-        };
-        let hue =
-            flaw.map_or(if is_sampled { Hue::Leading } else { Hue::Quiet }, |flaw| flaw.note.hue);
-        let fill = |waits| match is_sampled {
-            false => Fill::Dashed,
-            true if waits => Fill::Light,
-            true => Fill::Solid,
-        };
-        collect(self.periods(cluster).into_iter().map(|(from, to, waits)| Part {
-            from,
+    let hue = flaw_hue.unwrap_or(if call.is_sampled() { Hue::Leading } else { Hue::Quiet });
+    collect(call.periods(cluster).map(|(phase, to)| {
+        let fill = if phase.is_waiting { Fill::Light } else { Fill::Solid };
+        Part {
+            from: phase.from,
             to,
             hue,
-            fill: fill(waits),
-        }))
-    }
-
-    fn flaw(&self, calls: &[Call], cluster: &Cluster<Tracing>) -> Option<Flaw> {
-        let parent = self.parent.map(|it| &calls[it]);
-        let [name, caller, gateway] =
-            [self, parent.unwrap_or(self), &calls[0]].map(|call| cluster.name(call.node));
-        let flaw = |note: &str, hue, words: &str, cause| {
-            Some(Flaw { note: solid(note, hue), sentence: format!("{name} {words}"), cause })
-        };
-        let broken =
-            |note: &str, words: &str, cause: String| flaw(note, Hue::Violation, words, Some(cause));
-
-        let Some((trace, is_sampled)) = self.trace else {
-            let parent = parent?;
-            let is_missing = parent.ended.is_some_and(|it| !it.1)
-                || silence(cluster, parent.node, self.node).is_some();
-            let cause = stopped(cluster, self.node)
-                .map(|state| format!("{name} {state}, so it records no span"));
-            return flaw(
-                "no span",
-                Hue::Bad,
-                "has not responded, and the trace ends at its caller's span",
-                cause,
-            )
-            .filter(|_| is_missing);
-        };
-
-        let (root, is_root_sampled) = calls[0].trace?;
-        let early =
-            self.phases.first().map_or(Duration::ZERO, |(began, _)| self.made.since(*began));
-        let no_context = || format!("{caller} called {name} without passing on the trace context");
-        // A call without a context has no sampling decision either.
-        let why_differently = |own: String| if trace == root { own } else { no_context() };
-        if is_sampled && trace != root {
-            broken(
-                &format!("separate trace {:04x}|separate trace|new trace", trace as u16),
-                "got no trace context, so its span starts a separate trace",
-                no_context(),
-            )
-        } else if is_sampled && !is_root_sampled {
-            broken(
-                "recorded without a root|no root",
-                "recorded a span of a request that the gateway did not sample",
-                why_differently(format!(
-                    "{name} decided for itself to sample the request, although {gateway} had not"
-                )),
-            )
-        } else if is_root_sampled && !is_sampled {
-            broken(
-                "span missing|missing",
-                "did not record its span, so the trace has a gap",
-                why_differently(format!(
-                    "{name} decided for itself not to sample the request, although {gateway} had"
-                )),
-            )
-        } else if is_sampled && self.outlives {
-            broken(
-                "outlives its parent|too late",
-                "kept working on the request after its parent span had ended",
-                format!("{caller} responded without waiting for its call to {name}"),
-            )
-        } else if is_sampled && early > Duration::ZERO {
-            broken(
-                "starts before its parent|too early",
-                "seems to start before it was called, because the clocks differ",
-                format!(
-                    "the clock of {name} is {} or more behind that of {caller}",
-                    rounded(early)
-                ),
-            )
-        } else {
-            flaw(
-                "failed",
-                Hue::Bad,
-                "could not finish its part of the request, so its span has failed",
-                None,
-            )
-            .filter(|_| self.ended.is_some_and(|it| !it.1))
+            fill: if call.is_sampled() { fill } else { Fill::Dashed },
         }
-    }
+    }))
 }
 
-/// A sentence about a service that does not respond to its caller.
-fn broken_call(cluster: &Cluster<Tracing>) -> Option<String> {
-    let mut steps =
-        (GATEWAY..CLIENT).flat_map(|role| service::steps(role).iter().map(move |it| (role, it)));
-    steps.find_map(|(caller, step)| {
-        use service::Step::{Call, CallLast, CallOnMiss};
-        let (Call(callee, _) | CallLast(callee, _) | CallOnMiss(callee, _)) = *step else {
-            return None;
-        };
-        let [caller, callee] = [caller, callee].map(Tracing::service);
-        let why = silence(cluster, caller, callee)?;
-        Some(format!(
-            "{} {why}, so a trace that needs it ends at {}",
-            cluster.name(callee),
-            cluster.name(caller)
-        ))
-    })
+/// The text beside a bar: its flaw or its duration, and its attributes if they fit.
+fn note(call: &Call, flaw: Option<Chip>, cluster: &Cluster) -> Chip {
+    let took = rounded(call.length(cluster));
+    let usual = match call.context {
+        None => "called".into(),
+        Some(context) if !context.sampled => "not sampled".into(),
+        Some(_) => format!("{}: {took}|{took}", call.work.name()),
+    };
+    let mut note = flaw.unwrap_or(solid(usual, Hue::Quiet));
+    if let Some(attributes) = call.attributes
+        && note.hue != Hue::Violation
+    {
+        // The gateway's short form gets none, because in a small figure it would cover the bar.
+        let forms = note.text.split('|').take(if call.parent.is_some() { 2 } else { 1 });
+        let forms = forms.map(|form| format!("{form} · {attributes}"));
+        note.text = join(forms.chain([note.text.clone()]), "|");
+    }
+    note
+}
+
+// The flaws, and the captions.
+
+fn flaws(calls: &[Call], cluster: &Cluster) -> impl Iterator<Item = Flaw> {
+    calls.iter().filter_map(|call| flaw(call, calls, cluster))
+}
+
+/// The first flaw that breaks a property.
+fn violation(calls: &[Call], cluster: &Cluster) -> Option<Flaw> {
+    flaws(calls, cluster).find(|flaw| flaw.note.hue == Hue::Violation)
+}
+
+fn flaw(call: &Call, calls: &[Call], cluster: &Cluster) -> Option<Flaw> {
+    let parent = call.parent.map(|index| &calls[index]);
+    let Some(context) = call.context else { return missing_span(call, parent?, cluster) };
+    let root = calls[0].context?;
+    let [name, caller, gateway] =
+        [call, parent.unwrap_or(call), &calls[0]].map(|call| cluster.name(call.callee));
+    let early = call.phases.first().map_or(Duration::ZERO, |first| call.made.since(first.from));
+    let no_context = || format!("{caller} called {name} without passing on the trace context");
+
+    let (note, words, cause): (String, _, _);
+    if context.sampled && context.trace != root.trace {
+        note = format!("separate trace {:04x}|separate trace|new trace", context.trace as u16);
+        words = "got no trace context, so its span starts a separate trace";
+        cause = no_context();
+    } else if context.sampled && !root.sampled {
+        note = "recorded without a root|no root".into();
+        words = "recorded a span of a request that the gateway did not sample";
+        cause =
+            format!("{name} decided for itself to sample the request, although {gateway} had not");
+    } else if root.sampled && !context.sampled {
+        note = "span missing|missing".into();
+        words = "did not record its span, so the trace has a gap";
+        // A call without a context brings no sampling decision either.
+        let own =
+            format!("{name} decided for itself not to sample the request, although {gateway} had");
+        cause = if context.trace == root.trace { own } else { no_context() };
+    } else if context.sampled && call.outlives_parent {
+        note = "outlives its parent|too late".into();
+        words = "kept working on the request after its parent span had ended";
+        cause = format!("{caller} responded without waiting for its call to {name}");
+    } else if context.sampled && early > Duration::ZERO {
+        note = "starts before its parent|too early".into();
+        words = "seems to start before it was called, because the clocks differ";
+        cause =
+            format!("the clock of {name} is {} or more behind that of {caller}", rounded(early));
+    } else if call.has_failed {
+        let words = "could not finish its part of the request, so its span has failed";
+        let caption = format!("{name} {words}");
+        return Some(Flaw { note: solid("failed", Hue::Bad), caption, cause: None });
+    } else {
+        return None;
+    }
+    let caption = format!("{name} {words}");
+    Some(Flaw { note: solid(note, Hue::Violation), caption, cause: Some(cause) })
+}
+
+/// A call that has not arrived counts as missing once its caller has failed, or while its callee cannot respond.
+fn missing_span(call: &Call, parent: &Call, cluster: &Cluster) -> Option<Flaw> {
+    if !parent.has_failed && silence(cluster, parent.callee, call.callee).is_none() {
+        return None;
+    }
+    let name = cluster.name(call.callee);
+    let words = "has not responded, and the trace ends at its caller's span";
+    let cause =
+        stopped(cluster, call.callee).map(|state| format!("{name} {state}, so it records no span"));
+    Some(Flaw { note: solid("no span", Hue::Bad), caption: format!("{name} {words}"), cause })
+}
+
+/// A caption about the first service that cannot respond to its caller.
+fn silent_callee(cluster: &Cluster) -> Option<String> {
+    use service::Step::{Call, CallLast, CallOnMiss};
+    for role in GATEWAY..CLIENT {
+        for step in service::steps(role) {
+            let (Call(callee, _) | CallLast(callee, _) | CallOnMiss(callee, _)) = *step else {
+                continue;
+            };
+            let [caller, callee] = [role, callee].map(Tracing::service);
+            if let Some(why) = silence(cluster, caller, callee) {
+                let (callee, caller) = (cluster.name(callee), cluster.name(caller));
+                return Some(format!("{callee} {why}, so a trace that needs it ends at {caller}"));
+            }
+        }
+    }
+    None
+}
+
+/// A caption about where the time of a request has gone.
+fn timing(calls: &[Call], cluster: &Cluster) -> String {
+    let Some(slowest) = calls.iter().max_by_key(|call| call.own_work(cluster)) else {
+        return "No request has reached the gateway yet".into();
+    };
+    let total = rounded(calls[0].length(cluster));
+    let has_ended = calls[0].ended.is_some();
+    if !has_ended
+        && let Some(in_flight) = calls.iter().find(|call| call.context.is_none())
+        && let Some(parent) = in_flight.parent
+    {
+        let [caller, callee] = [calls[parent].callee, in_flight.callee].map(|id| cluster.name(id));
+        return format!(
+            "The request has taken {total}, and the call from {caller} has not reached {callee}"
+        );
+    }
+    let verb = if has_ended { "took" } else { "has taken" };
+    let (name, own) = (cluster.name(slowest.callee), rounded(slowest.own_work(cluster)));
+    format!("The request {verb} {total}, and {name} spent the most time on it: {own}")
 }
 
 /// A duration to the nearest millisecond, unless it is shorter.

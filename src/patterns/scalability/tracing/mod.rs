@@ -1,40 +1,19 @@
-//! Distributed tracing: what one request does in many services, shown as one tree of spans.
-//!
-//! After B. Sigelman et al., *Dapper, a Large-Scale Distributed Systems Tracing Infrastructure*
-//! (Google 2010), and the W3C recommendation *Trace Context* (2021).
-//!
-//! # How it works
-//!
-//! A gateway asks a user service, which asks a cache and, where that knows nothing, a database; and
-//! then an authentication service, which notes in a Redis that the session is in use. Each of them
-//! is the same machine ([`mod@service`]) that goes through the steps of its plan ([`service::steps`]).
-//!
-//! Whoever handles a request opens a **span**, and for each call that it makes another one below it.
-//! So that the spans of different machines become one tree, each call carries the **trace
-//! context** ([`TraceContext`]): the id of the trace, the id of the caller's span, and whether
-//! the trace is sampled. The gateway makes it up when a request comes in; all others pass on what
-//! they were given.
-//!
-//! **Sampling** is decided once, at the head of the trace. **Baggage** is whatever else travels
-//! with the context: here, for which user all this is done.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Distributed tracing, as the page and the command line know it. The algorithm is in `protocol/`.
 
-mod attributes;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
 mod figure;
 pub mod properties;
-pub mod service;
+mod protocol;
+mod view;
 
-use client::Client;
-use service::Service;
+pub use protocol::{Disk, Kind, Message, Node, Request, Timer, TraceContext, Work};
+pub use protocol::{client, service};
 
-use common::client::Workload;
-use common::context;
-use kernel::ids::SpanId;
 use pattern::prelude::*;
+use properties::Audit;
+
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Tracing>;
 
 params! {
     /// The parameters. With links of half a millisecond, a request that the cache cannot answer takes
@@ -72,89 +51,6 @@ params! {
         samples_at_head = "head-sampling", "Head sampling", breaks "whole-traces";
         /// A service responds before its last call has ended, so a child span outlives its parent.
         awaits_calls = "await-calls", "Wait for all calls", breaks "nested";
-    }
-}
-
-/// A client's request, numbered so that the checks can tell what belongs together. Services make no
-/// use of it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Request {
-    /// The client's place among the clients.
-    pub client: u16,
-    /// The number of the client's request, from 1.
-    pub number: u32,
-}
-
-/// What travels with a call, as W3C's `traceparent` and `baggage` headers do.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct TraceContext {
-    /// The trace that the call belongs to.
-    pub trace: u32,
-    /// The caller's span, if the trace is sampled.
-    pub parent: Option<SpanId>,
-    /// Whether the trace is sampled.
-    pub sampled: bool,
-    /// Baggage: the user that all this is done for.
-    pub user: Option<u16>,
-}
-
-/// What is asked of a service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Work {
-    /// Of the gateway: a user's profile.
-    Get,
-    /// Of the authentication service: whether the user is who they say.
-    Authorize,
-    /// Of Redis: to extend the user's session.
-    Session,
-    /// Of the user service: the profile.
-    Profile,
-    /// Of the cache: the profile, if it knows it.
-    Look,
-    /// Of the database: the profile.
-    Query,
-}
-
-messages! {
-    /// A message. All carry the number that the caller has for the job.
-    #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-    pub enum Message as Kind {
-        /// A client or a service calls a service, and passes on the trace context.
-        Call {
-            /// The caller's number.
-            job: u32,
-            /// What is asked for.
-            work: Work,
-            /// For which request.
-            request: Request,
-            /// In which trace, if the caller says so.
-            context: Option<TraceContext>,
-        }, Square, Leading;
-        /// A service has completed the call.
-        Response {
-            /// The caller's number.
-            job: u32,
-            /// Whether the cache knew the answer; true for all others.
-            hit: bool,
-        }, HollowSquare, Good;
-        /// A service gives up, because one of its own calls has timed out.
-        Failure {
-            /// The caller's number.
-            job: u32,
-        }, BarredRing, Bad;
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// A service has done its own work on the job of this number.
-        Work(u32) = "work", ring;
-        /// A call for the job of this number was not answered.
-        Call(u32) = "call timeout";
-        /// A client's request was not answered.
-        Request = "patience";
-        /// A client's next request is due.
-        Next = "next request";
     }
 }
 
@@ -246,132 +142,27 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-/// The volatile state of a running machine.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// A service.
-    Service(Service),
-    /// A client.
-    Client(Client),
-}
-
-/// What survives a crash: the number of a client's last request or a service's last job, so that a late
-/// response matches no new one.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    requests: u32,
-}
-
 common::entry!(Tracing);
 
 impl Pattern for Tracing {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Tracing>] = Tracing::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Tracing>] = Tracing::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Tracing>] = properties::ALL;
-    const SCOPES: &'static [Scope<Tracing>] = Tracing::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Tracing>> = Illustration::by::<figure::Traces>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Traces,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+    }
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, 1, 1, 1, 1, self.clients]
     }
 
-    fn boot(&self, _: &mut Disk, cx: &mut Cx<Tracing>) -> Node {
-        match cx.role() {
-            CLIENT => Node::Client(Client::boot(self, cx)),
-            role => Node::Service(Service::new(role)),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Tracing>,
-    ) {
-        match node {
-            Node::Service(it) => {
-                it.on_message(&mut context::Context::new(self, disk, cx), from, message)
-            }
-            Node::Client(it) => it.on_message(message, cx),
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Tracing>) {
-        let ctx = &mut context::Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Service(it), Timer::Work(job)) => it.on_work(ctx, job),
-            (Node::Service(it), Timer::Call(job)) => it.on_call_timeout(ctx, job),
-            (Node::Client(it), Timer::Next) => it.on_next(ctx),
-            (Node::Client(it), Timer::Request) => it.on_timeout(cx),
-            (Node::Service(_), Timer::Next | Timer::Request)
-            | (Node::Client(_), Timer::Work(_) | Timer::Call(_)) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
-    }
-
     fn parse_input(&self, text: &str) -> Result<Input, String> {
         Input::parse(text)
-    }
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Tracing>) {
-        match (node, input) {
-            (Node::Client(it), Input::Get) => it.ask(&mut context::Context::new(self, disk, cx)),
-            // Services are asked by requests.
-            (Node::Service(_), Input::Get) => {}
-        }
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Service(it) => it.state() as u8,
-            Node::Client(it) => it.state() as u8,
-        }
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        match node {
-            Node::Service(it) => it.view(),
-            Node::Client(it) => it.view(self.view_disk(disk)),
-        }
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        view.field("requests", disk.requests);
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        match message {
-            Message::Call { work, context, .. } => {
-                let mut view = MessageView::labelled(work.name());
-                match context {
-                    Some(context) => {
-                        view.field("trace", format_args!("{:08x}", context.trace));
-                        let parent = context.parent.map(|id| span(id).to_string());
-                        view.field("parent span", parent.as_deref().unwrap_or("none"));
-                        view.field("sampled", context.sampled);
-                        view.field("baggage", baggage(context.user));
-                    }
-                    None => view.field("trace", "none"),
-                }
-                view
-            }
-            Message::Response { hit: false, .. } => MessageView::labelled("miss"),
-            Message::Response { .. } | Message::Failure { .. } => MessageView::default(),
-        }
     }
 }
 
@@ -382,7 +173,7 @@ impl Tracing {
     }
 
     /// How long the service of a role works on a job itself.
-    fn work(&self, role: u8) -> Duration {
+    fn work_time(&self, role: u8) -> Duration {
         match role {
             GATEWAY => self.gateway,
             AUTH => self.auth,
@@ -392,32 +183,4 @@ impl Tracing {
             _ => self.database,
         }
     }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Next, every: self.every }
-    }
-}
-
-impl Work {
-    /// What a span of it is called.
-    fn name(self) -> &'static str {
-        match self {
-            Work::Get => "GET /profile",
-            Work::Authorize => "authorize",
-            Work::Session => "extend session",
-            Work::Profile => "profile",
-            Work::Look => "cache get",
-            Work::Query => "SELECT user",
-        }
-    }
-}
-
-/// Baggage in words.
-fn baggage(user: Option<u16>) -> String {
-    user.map_or("none".into(), |user| format!("user={user}"))
-}
-
-/// A span's number, for sentences.
-fn span(id: SpanId) -> u32 {
-    id.0 + 1
 }

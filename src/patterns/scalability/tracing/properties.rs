@@ -1,13 +1,16 @@
-//! What a tracing system guarantees of the traces of one request: one trace with one root, children
-//! within their parents, all of it or nothing.
+//! What tracing guarantees about the spans of a request: they form one trace with one root, children end before their
+//! parents, and all of them are recorded or none. Most checks look at the job that a service has just started.
 
-use super::client::{Client, PATIENCE};
+use super::client::{Client, REQUEST_TIMEOUT};
 use super::service::{Job, Service, Step, steps};
-use super::{AUTH, GATEWAY, Kind, Node, Request, Tracing, USER, span};
+use super::view::span_number;
+use super::{AUTH, GATEWAY, Kind, Node, Request, Tracing, USER};
 use common::goodput::idle;
 use kernel::ids::SpanId;
 use kernel::prose::exact_duration;
 use pattern::prelude::*;
+
+type Cluster<'a> = pattern::declare::Cluster<'a, Tracing>;
 
 properties! {
     pub const ALL: [Property<Tracing>];
@@ -26,16 +29,16 @@ properties! {
     "nested" from "Sigelman et al. 2010, 2.1": always(nested)
         .only_if(WITH_SAMPLES, has_samples)
         .subject("no span with children has succeeded", |_, _, cluster, id| {
-            cluster.received(Kind::Response) && service(cluster, id).is_some_and(|it| !it.ended.is_empty())
+            cluster.received(Kind::Response) && service(cluster, id).is_some_and(|service| !service.succeeded.is_empty())
         });
 
     /// Head sampling: a request is traced everywhere or nowhere
     "whole-traces" from "W3C Trace Context, 3.2.2.5.1: Sampled flag": always(whole_traces)
-        .subject("no request has passed the gateway", |_, _, cluster, id| callee(cluster, id).is_some());
+        .subject("no request has passed the gateway", |_, _, cluster, id| new_inner_job(cluster, id).is_some());
 
     /// Every request gets a response or times out
-    "answered" from "Nygard 2018, Timeouts: every call ends": each(waiting, awaited, |_| PATIENCE + secs(1))
-        .despite(|it, _, cluster| cluster.ids().rev().take(it.clients.into()).all(|id| cluster.is_healthy(id)));
+    "answered" from "Nygard 2018, Timeouts: every call ends": each(waiting, awaited, |_| REQUEST_TIMEOUT + secs(1))
+        .despite(has_healthy_clients);
 
     /// No clock skew: by the machines' own clocks, no child span starts before its parent
     "clocks-agree" from "Sigelman et al. 2010, 2.1: clock skew":
@@ -46,8 +49,8 @@ properties! {
 
     /// Requests succeed while all services are healthy
     "requests-succeed" from "Nygard 2018, chapter 5: Timeouts":
-        each(next_success, success_awaited, |it: &Tracing| idle(it.every), succeeds_within)
-        .only_if("only if clients keep sending requests", |it| it.every > Duration::ZERO)
+        each(next_success, success_awaited, |params: &Tracing| idle(params.every), succeeds_within)
+        .only_if("only if clients keep sending requests", |params| params.every > Duration::ZERO)
         .subject("no request has succeeded", |_, _, cluster, id| successes(cluster, id) > 0)
         .assumes(has_time);
 }
@@ -55,51 +58,52 @@ properties! {
 const WITH_SAMPLES: &str = "only if requests are sampled";
 const NO_CHILD: &str = "no service behind the gateway has recorded a span";
 
-fn has_samples(it: &Tracing) -> bool {
-    it.sample > Ppm(0)
+fn has_samples(params: &Tracing) -> bool {
+    params.sample > Ppm(0)
 }
 
-fn has_child(_: &Tracing, _: &Audit, cluster: &Cluster<Tracing>, id: NodeId) -> bool {
-    callee(cluster, id).is_some_and(|job| job.span.is_some())
+fn has_child(_: &Tracing, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    new_inner_job(cluster, id).is_some_and(|job| job.span.is_some())
 }
 
-/// What the checks remember of the run.
+/// What the checks remember of the run. Handlers never see it.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// The latest requests that the gateway took in.
-    requests: Vec<Known>,
+    /// The latest requests that have reached the gateway.
+    roots: Vec<Root>,
 }
 
+/// The trace that the gateway has started for a request.
 #[derive(Clone, Debug, Hash)]
-struct Known {
+struct Root {
     request: Request,
     trace: u32,
     sampled: bool,
 }
 
-/// The number of requests that are remembered; earlier ones have ended.
+/// How many requests are remembered. Earlier ones have ended.
 const REMEMBERED: usize = 32;
 
 impl Audit {
-    /// What the gateway made of the request of a job; the job itself, if it is the gateway's.
-    fn known(&mut self, id: NodeId, job: &Job) -> Option<&Known> {
-        let index = self.requests.iter().position(|it| it.request == job.request);
+    /// The root of a job's request, if it is known. The gateway's job for a new request is remembered as its root.
+    fn root_of(&mut self, id: NodeId, job: &Job) -> Option<&Root> {
+        let index = self.roots.iter().position(|root| root.request == job.request);
         if index.is_none() && id == Tracing::service(GATEWAY) {
-            if self.requests.len() == REMEMBERED {
-                self.requests.remove(0);
+            if self.roots.len() == REMEMBERED {
+                self.roots.remove(0);
             }
             let (trace, sampled) = (job.context.trace, job.span.is_some());
-            self.requests.push(Known { request: job.request, trace, sampled });
+            self.roots.push(Root { request: job.request, trace, sampled });
         }
-        index.map(|index| &self.requests[index])
+        index.map(|index| &self.roots[index])
     }
 }
 
-fn one_trace(_: &Tracing, audit: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) -> Verdict {
-    let Some(job) = newest(cluster, id).filter(|job| job.context.sampled) else { return Ok(()) };
+fn one_trace(_: &Tracing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(job) = new_job(cluster, id).filter(|job| job.context.sampled) else { return Ok(()) };
     let trace = job.context.trace;
-    let other = audit.known(id, job).filter(|known| known.trace != trace);
-    cluster.violation_if(other, |Known { trace: other, .. }| {
+    let other_root = audit.root_of(id, job).filter(|root| root.trace != trace);
+    cluster.violation_if(other_root, |Root { trace: other, .. }| {
         let (work, name) = (job.work.name(), cluster.name(id));
         format!(
             "broken trace: “{work}” at {name} is in trace {trace:08x}, but its request is in trace {other:08x}"
@@ -107,84 +111,86 @@ fn one_trace(_: &Tracing, audit: &mut Audit, cluster: &Cluster<Tracing>, id: Nod
     })
 }
 
-fn one_root(_: &Tracing, _: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) -> Verdict {
-    let called = callee(cluster, id);
-    let root =
-        called.filter(|job| job.context.parent.is_none()).and_then(|job| job.span.zip(called));
-    cluster.violation_if(root, |((root, _), job)| {
-        let (number, work, name) = (span(root), job.work.name(), cluster.name(id));
-        format!("span {number}, “{work}” at {name}, has no parent")
-    })
+fn one_root(_: &Tracing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(job) = new_inner_job(cluster, id) else { return Ok(()) };
+    let (Some((span, _)), None) = (job.span, job.context.parent) else { return Ok(()) };
+    let (number, work, name) = (span_number(span), job.work.name(), cluster.name(id));
+    cluster.violation(format!("span {number}, “{work}” at {name}, has no parent"))
 }
 
-fn nested(_: &Tracing, _: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) -> Verdict {
+fn nested(_: &Tracing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(service) = service(cluster, id) else { return Ok(()) };
-    let found = service.ended.iter().find_map(|parent| {
-        let open = |id| service_jobs(cluster, id).find_map(|job| open_below(job, *parent));
-        cluster.ids().find_map(|id| Some((*parent, open(id)?, id)))
-    });
-    cluster.violation_if(found, |(parent, child, at)| {
-        let (child, parent, at) = (span(child), span(parent), cluster.name(at));
-        format!("span {parent} has ended, but its child, span {child} at {at}, is still open")
-    })
+    for &parent in &service.succeeded {
+        for node in cluster.ids() {
+            let child = jobs(cluster, node).find_map(|job| open_child(job, parent));
+            let Some(child) = child else { continue };
+            let (child, parent, at) = (span_number(child), span_number(parent), cluster.name(node));
+            return cluster.violation(format!(
+                "span {parent} has ended, but its child, span {child} at {at}, is still open"
+            ));
+        }
+    }
+    Ok(())
 }
 
-/// The span of a job, or of its call, that is open and below another.
-fn open_below(job: &Job, parent: SpanId) -> Option<SpanId> {
-    let own = job.span.map(|(span, _)| span);
-    let below = own.filter(|_| job.context.parent == Some(parent));
-    // The call's parent is the job's own span, or was, if that has ended in this event.
-    below.or(job.call.filter(|_| own.is_none() && job.answered))
+/// The span of a job, or of its call, if that is still open below a span that has just ended.
+fn open_child(job: &Job, parent: SpanId) -> Option<SpanId> {
+    match job.span {
+        Some((own, _)) if job.context.parent == Some(parent) => Some(own),
+        // The parent of the call is the job's own span, which has ended with its response.
+        None if job.has_responded => job.call_span,
+        _ => None,
+    }
 }
 
-fn whole_traces(_: &Tracing, audit: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) -> Verdict {
-    let Some(job) = newest(cluster, id) else { return Ok(()) };
-    let otherwise = |it: &&Known| it.sampled != job.span.is_some();
-    cluster.violation_if(audit.known(id, job).filter(otherwise), |known| {
+fn whole_traces(_: &Tracing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(job) = new_job(cluster, id) else { return Ok(()) };
+    let disagreeing = audit.root_of(id, job).filter(|root| root.sampled != job.span.is_some());
+    cluster.violation_if(disagreeing, |root| {
         let (work, name) = (job.work.name(), cluster.name(id));
-        match known.sampled {
-            true => format!("the request is traced, but “{work}” at {name} is not"),
-            false => format!("the request is not traced, but “{work}” at {name} is"),
+        if root.sampled {
+            format!("the request is traced, but “{work}” at {name} is not")
+        } else {
+            format!("the request is not traced, but “{work}” at {name} is")
         }
     })
 }
 
-fn clocks_agree(_: &Tracing, _: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) -> Verdict {
-    let Some(job) = newest(cluster, id) else { return Ok(()) };
+/// Compares the start of a new span with that of the caller's span for this call.
+fn clocks_agree(_: &Tracing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(job) = new_job(cluster, id) else { return Ok(()) };
     let Some((_, began)) = job.span else { return Ok(()) };
-    // The caller's job, whose call this is.
-    let (caller, number) = job.caller;
-    let theirs = service_jobs(cluster, caller).find(|it| it.number == number && it.call.is_some());
-    cluster.violation_if(theirs.map(|it| it.called).filter(|parent| *parent > began), |parent| {
-        let [name, caller] = [id, caller].map(|node| cluster.name(node));
-        let early = exact_duration(parent.since(began));
+    let is_parent = |other: &&Job| other.number == job.callers_job && other.call_span.is_some();
+    let parent = jobs(cluster, job.caller).find(is_parent);
+    cluster.violation_if(parent.filter(|parent| parent.called_at > began), |parent| {
+        let [name, caller] = [id, job.caller].map(|node| cluster.name(node));
+        let early = exact_duration(parent.called_at.since(began));
         format!("{name} started {early} before {caller} called it, by their own clocks")
     })
 }
 
-fn service<'a>(cluster: &'a Cluster<Tracing>, id: NodeId) -> Option<&'a Service> {
+pub(super) fn service<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Service> {
     match cluster.node(id)? {
         Node::Service(service) => Some(service),
         Node::Client(_) => None,
     }
 }
 
-/// The jobs of a service; empty for a client.
-fn service_jobs<'a>(cluster: &'a Cluster<Tracing>, id: NodeId) -> impl Iterator<Item = &'a Job> {
+fn jobs<'a>(cluster: &'a Cluster, id: NodeId) -> impl Iterator<Item = &'a Job> {
     service(cluster, id).into_iter().flat_map(|service| &service.jobs)
 }
 
-/// The job that a service has just begun.
-fn newest<'a>(cluster: &'a Cluster<Tracing>, id: NodeId) -> Option<&'a Job> {
+/// The job that a service has started last, while that is still at its first step.
+fn new_job<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Job> {
     service(cluster, id)?.jobs.last().filter(|job| job.step == 0)
 }
 
-/// The same behind the gateway.
-fn callee<'a>(cluster: &'a Cluster<Tracing>, id: NodeId) -> Option<&'a Job> {
-    newest(cluster, id).filter(|_| id != Tracing::service(GATEWAY))
+/// The new job of a service behind the gateway.
+fn new_inner_job<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Job> {
+    if id == Tracing::service(GATEWAY) { None } else { new_job(cluster, id) }
 }
 
-fn client<'a>(cluster: &'a Cluster<Tracing>, id: NodeId) -> Option<&'a Client> {
+fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
     match cluster.node(id)? {
         Node::Client(client) => Some(client),
         Node::Service(_) => None,
@@ -192,51 +198,54 @@ fn client<'a>(cluster: &'a Cluster<Tracing>, id: NodeId) -> Option<&'a Client> {
 }
 
 /// The clients that wait for a response, with the numbers of their requests.
-fn waiting(_: &Tracing, _: &Audit, cluster: &Cluster<Tracing>) -> Vec<(NodeId, u32)> {
+fn waiting(_: &Tracing, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
     collect(cluster.ids().filter_map(|id| Some((id, client(cluster, id)?.waiting?.0))))
 }
 
-fn awaited(_: &Tracing, cluster: &Cluster<Tracing>, (id, number): (NodeId, u32)) -> String {
+fn awaited(_: &Tracing, cluster: &Cluster, (id, number): (NodeId, u32)) -> String {
     format!("{} waits for the response to request {number}", cluster.name(id))
 }
 
-fn successes(cluster: &Cluster<Tracing>, id: NodeId) -> u32 {
-    client(cluster, id).map_or(0, |it| it.successes.0)
+/// Clients are the last nodes.
+fn has_healthy_clients(params: &Tracing, _: &Audit, cluster: &Cluster) -> bool {
+    cluster.ids().rev().take(params.clients.into()).all(|id| cluster.is_healthy(id))
+}
+
+fn successes(cluster: &Cluster, id: NodeId) -> u32 {
+    client(cluster, id).map_or(0, |client| client.successes.0)
 }
 
 /// The number of requests that have succeeded, which should grow.
-fn next_success(_: &Tracing, _: &Audit, cluster: &Cluster<Tracing>) -> Option<u32> {
+fn next_success(_: &Tracing, _: &Audit, cluster: &Cluster) -> Option<u32> {
     Some(cluster.ids().map(|id| successes(cluster, id)).sum())
 }
 
-fn success_awaited(_: &Tracing, cluster: &Cluster<Tracing>, _: u32) -> String {
+fn success_awaited(_: &Tracing, cluster: &Cluster, _: u32) -> String {
     format!("clients wait for a request to {} to succeed", cluster.name(Tracing::service(GATEWAY)))
 }
 
 /// The longest time of a call to the service of a role.
-fn call_time(it: &Tracing, role: u8, network: Network) -> Duration {
+fn call_time(params: &Tracing, role: u8, network: Network) -> Duration {
     let time = |step: &Step| match *step {
-        Step::Work => it.work(role),
+        Step::Work => params.work_time(role),
         Step::Call(next, _) | Step::CallOnMiss(next, _) | Step::CallLast(next, _) => {
-            call_time(it, next, network)
+            call_time(params, next, network)
         }
     };
     steps(role).iter().fold(network.round_trip(), |sum, step| sum + time(step))
 }
 
 /// Assumes that healthy services respond within all timeouts.
-fn has_time(it: &Tracing, network: Network) -> Result<(), String> {
-    let [request, user, auth] = [GATEWAY, USER, AUTH].map(|role| call_time(it, role, network));
-    longer("timeout", it.timeout, "a call may take", user.max(auth))?;
-    match request < PATIENCE {
-        true => Ok(()),
-        false => {
-            Err(format!("clients time out after {PATIENCE}, and a request may take {request}"))
-        }
+fn has_time(params: &Tracing, network: Network) -> Result<(), String> {
+    let [request, user, auth] = [GATEWAY, USER, AUTH].map(|role| call_time(params, role, network));
+    longer("timeout", params.timeout, "a call may take", user.max(auth))?;
+    if request < REQUEST_TIMEOUT {
+        return Ok(());
     }
+    Err(format!("clients time out after {REQUEST_TIMEOUT}, and a request may take {request}"))
 }
 
 /// Time for the request that a fault has struck, and for those that lose one of their twelve messages.
-fn succeeds_within(it: &Tracing, cluster: &Cluster<Tracing>) -> Duration {
-    (PATIENCE + it.every) * (1 + cluster.network().attempts(12))
+fn succeeds_within(params: &Tracing, cluster: &Cluster) -> Duration {
+    (REQUEST_TIMEOUT + params.every) * (1 + cluster.network().attempts(12))
 }

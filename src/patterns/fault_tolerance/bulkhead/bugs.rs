@@ -15,29 +15,28 @@ impl Planted for Bulkhead {
             property: "compartments-kept",
             what: "A pool has one thread too many.",
             scenario: HANG,
-            mutation: Mutation::Params(|it| it.inventory += 1),
+            mutation: Mutation::Params(|params| params.inventory += 1),
         },
         Bug {
             property: "queue-bounded",
             what: "A queue has one place too many.",
             scenario: HANG,
-            mutation: Mutation::Params(|it| it.queue += 1),
+            mutation: Mutation::Params(|params| params.queue += 1),
         },
         Bug {
             property: "nothing-in-vain",
             what: "A request that has timed out goes back into the queue.",
             scenario: HANG,
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 let expired = match (&*node, timer) {
                     (Node::Service(shop), Timer::Timeout(number)) => {
-                        shop.pools.iter().flat_map(Pool::busy).find(|(_, job)| job.id == number)
+                        shop.running().find(|job| job.id == number).cloned()
                     }
                     _ => None,
                 };
-                let expired = expired.map(|(_, job)| job.clone());
-                it.on_timer(node, disk, timer, cx);
+                params.on_timer(node, disk, timer, cx);
                 if let (Some(mut job), Node::Service(shop)) = (expired, node) {
-                    job.answered = true;
+                    job.is_answered = true;
                     shop.pools[1].admit(job);
                 }
             }),
@@ -46,10 +45,10 @@ impl Planted for Bulkhead {
             property: "requests-served",
             what: "The shop ignores all responses while one of its pools is exhausted.",
             scenario: "pattern bulkhead timeout=1s\nat 1s input d1 slow\nuntil 15s",
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
                 let is_full = matches!(node, Node::Service(shop) if shop.pools.iter().any(Pool::is_exhausted));
-                if !is_full || !cx.nodes(super::DEPENDENCY).any(|it| it == from) {
-                    it.on_message(node, disk, from, message, cx);
+                if !is_full || !cx.nodes(super::DEPENDENCY).any(|id| id == from) {
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },

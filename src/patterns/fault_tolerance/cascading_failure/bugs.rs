@@ -14,21 +14,21 @@ impl Planted for CascadingFailure {
             property: "pages-served",
             what: "The shop keeps only one thread for pages.",
             scenario: "pattern cascading-failure users=20 queue=0 threads=3 work=20ms\nat 1s input b0 slow\nuntil 3s",
-            mutation: Mutation::Params(|it| it.share = percent(95)),
+            mutation: Mutation::Params(|params| params.share = percent(95)),
         },
         Bug {
             property: "left-alone",
             what: "A circuit half-opens before the reset timeout.",
             scenario: OUTAGE,
-            mutation: Mutation::Params(|it| it.reset = secs(1)),
+            mutation: Mutation::Params(|params| params.reset = secs(1)),
         },
         Bug {
             property: "threads-come-back",
             what: "One call has no timeout, while others come and go.",
             scenario: "pattern cascading-failure\nat 0s crash c0\nat 1s restart c0\nuntil 10s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Timeout(1) {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -36,7 +36,7 @@ impl Planted for CascadingFailure {
             property: "requests-served",
             what: "The reset timeout is read in the wrong unit, so circuits stay open.",
             scenario: OUTAGE,
-            mutation: Mutation::Params(|it| it.reset = it.reset * 1_000),
+            mutation: Mutation::Params(|params| params.reset = params.reset * 1_000),
         },
     ];
 }

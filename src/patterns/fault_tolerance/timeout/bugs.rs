@@ -14,20 +14,20 @@ impl Planted for Timeout {
             property: "nothing-too-late",
             what: "A service passes on the deadline without subtracting its own time.",
             scenario: "pattern timeout users=1 every=0ms work=400ms\nat 0.1s input u0 request\nuntil 3s",
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Request(request) = &mut message {
-                    request.left.0 = it.patience;
+                    request.remaining.0 = params.patience;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "threads-come-back",
             what: "One request has no timeout, while others come and go.",
             scenario: OUTAGE,
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Timeout(15) {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -35,13 +35,13 @@ impl Planted for Timeout {
             property: "requests-served",
             what: "After its restart, the bank reads deadlines in the wrong unit.",
             scenario: OUTAGE,
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let (Message::Request(request), super::BANK) = (&mut message, cx.role())
                     && cx.now() > Time::ZERO + secs(2)
                 {
-                    request.left.0 = Duration(request.left.0.0 / 1_000);
+                    request.remaining.0 = Duration(request.remaining.0.0 / 1_000);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

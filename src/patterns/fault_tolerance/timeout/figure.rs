@@ -1,14 +1,19 @@
-//! The figure of timeouts: one request on its way through the services, against its user's deadline, and the
-//! threads of these services.
+//! The figure of timeouts. A waterfall shows one request on its way through the services, against its user's deadline:
+//! a bar for each node, in which time after the deadline is wasted. Below it are the threads of the services.
+//!
+//! The figure follows several requests at a time, and shows the one in which there is most to see.
 
 use super::Timeout;
-use crate::shared::blocking::figure::{Shown, ThreadPools};
-use crate::shared::blocking::{Message, Node, Service, Timer};
+use super::properties::begun;
+use crate::shared::blocking::figure::{self, Shown, ThreadPools};
+use crate::shared::blocking::{Message, Node, Request, Timer};
 use common::pool_figure::solid;
 use kernel::ids::OpId;
 use pattern::figure::waterfall::{Part, Span, Waterfall};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
+
+type Cluster<'a> = pattern::declare::Cluster<'a, Timeout>;
 
 /// The most requests that are followed at a time.
 const FOLLOWED: usize = 32;
@@ -18,7 +23,8 @@ pub(super) struct Deadlines {
     pools: ThreadPools,
     traces: Vec<Trace>,
     /// The request that is shown, and since when.
-    shown: Option<(OpId, Time)>,
+    shown: Option<OpId>,
+    shown_since: Time,
 }
 
 /// A request: the stay at its user, and then those at the services.
@@ -27,21 +33,25 @@ struct Trace {
     op: OpId,
     /// When the user times out, or has left.
     deadline: Time,
-    /// How long after the deadline a service may stop, since messages take time.
+    /// How long after the deadline a service may stop, since messages take time: an eighth of the user's timeout.
     slack: Duration,
     stays: Vec<Stay>,
 }
 
+/// The time of a request at one node.
 #[derive(Clone)]
 struct Stay {
     node: NodeId,
     /// The caller, and its number for the request. A user is its own caller.
-    caller: (NodeId, u32),
+    caller: NodeId,
+    id: u32,
     sent: Time,
     arrived: Time,
+    /// When a thread began the request, called the next service, and was done.
     begun: Option<Time>,
     called: Option<Time>,
-    ended: Option<(Time, End)>,
+    ended: Option<Time>,
+    end: Option<End>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -68,275 +78,227 @@ enum Interest {
 impl Shown for Timeout {
     const LETTERS: &'static [&'static str] = &[""];
 
-    fn shown(&self) -> (u16, u16) {
-        (self.services, self.users)
+    fn services_shown(&self) -> u16 {
+        self.services
     }
 }
 
 impl Illustrator<Timeout> for Deadlines {
-    fn observe(&mut self, it: &Timeout, cluster: &Cluster<Timeout>, step: &Step<Timeout>) {
-        self.pools.observe(it, cluster, step);
-        let (node, now) = (step.node, cluster.now);
-        let stay = |caller, sent| Stay {
-            node,
-            caller,
-            sent,
-            arrived: now,
-            begun: None,
-            called: None,
-            ended: None,
-        };
+    fn observe(&mut self, params: &Timeout, cluster: &Cluster, step: &Step<Timeout>) {
+        self.pools.observe(params, cluster, step);
+        self.observe_progress(params, cluster, step);
+        self.observe_ends(cluster, step);
+        self.choose(params, cluster.now);
+    }
+
+    fn figure(&self, params: &Timeout, cluster: &Cluster) -> Figure {
+        let trace = self.shown();
+        let caption = trace.and_then(|trace| trace.caption(cluster));
+        let caption = caption.unwrap_or_else(|| figure::caption(params, cluster));
+        Figure::new("One request and its deadline", waterfall(params, trace, cluster), caption)
+            .and("Thread pools and queues", self.pools.pools(params, cluster))
+    }
+}
+
+// What the figure remembers.
+impl Deadlines {
+    /// Notes the requests that arrive at a node, begin there, or are sent on.
+    fn observe_progress(&mut self, params: &Timeout, cluster: &Cluster, step: &Step<Timeout>) {
+        let Step { node, sent_at, .. } = *step;
+        let now = cluster.now;
+        // A duplicate of a request does not get a second stay.
         if let Some((from, Message::Request(request))) = step.received()
             && let Some(trace) = self.trace(request.origin.0.op)
-            && trace.stays.iter().all(|it| it.node != node)
+            && trace.stays.iter().all(|stay| stay.node != node)
         {
-            trace.stays.push(stay((from, request.id), step.sent_at));
+            trace.stays.push(Stay { sent: sent_at, ..Stay::new(node, from, request, now) });
         }
-        if let Some(origin) = Service::of(cluster, node).and_then(|it| it.begun.0)
+        if let Some(origin) = begun(cluster, node)
             && let Some(stay) = self.stay(origin.op, node)
         {
             stay.begun.get_or_insert(now);
         }
-        let failure = if matches!(step.expired(), Some(Timer::Timeout(_))) {
-            End::TimedOut
-        } else {
-            End::Failed
+        for (_, message) in step.sent() {
+            let Message::Request(request) = message else { continue };
+            let op = request.origin.0.op;
+            if node == request.origin.0.user {
+                let stay = Stay {
+                    begun: Some(now),
+                    called: Some(now),
+                    ..Stay::new(node, node, request, now)
+                };
+                let deadline = cluster.after(node, params.patience);
+                let slack = Duration(deadline.since(now).0 / 8);
+                self.follow(Trace { op, deadline, slack, stays: vec![stay] });
+            } else if let Some(stay) = self.stay(op, node) {
+                stay.called = Some(now);
+            }
+        }
+    }
+
+    /// A stay at a service ends when the service responds. A user's ends when a response arrives or it times out.
+    fn observe_ends(&mut self, cluster: &Cluster, step: &Step<Timeout>) {
+        let mut end = |is_meant: &dyn Fn(&Stay) -> bool, end| {
+            let stays = self.traces.iter_mut().flat_map(|trace| &mut trace.stays);
+            for stay in stays.filter(|stay| stay.node == step.node && is_meant(stay)) {
+                stay.finish(end, cluster.now);
+            }
         };
-        for (to, message) in step.sent() {
+        let mut failure = End::Failed;
+        if let Some(Timer::Timeout(id)) = step.expired() {
+            failure = End::TimedOut;
+            end(&|stay| stay.is_of(step.node, id), failure);
+        }
+        let received = step.received().map(|(_, message)| (step.node, message));
+        for (caller, message) in step.sent().chain(received) {
             match *message {
-                Message::Request(request) if node.0 >= it.services => {
-                    let user = Stay {
-                        begun: Some(now),
-                        called: Some(now),
-                        ..stay((node, request.id), now)
-                    };
-                    let deadline = cluster.after(node, it.patience);
-                    let (op, slack) = (request.origin.0.op, Duration(deadline.since(now).0 / 8));
-                    self.follow(Trace { op, deadline, slack, stays: vec![user] });
+                Message::Response(id) => end(&|stay| stay.is_of(caller, id), End::Served),
+                Message::Error(id) => end(&|stay| stay.is_of(caller, id), failure),
+                Message::Request(_) => {}
+            }
+        }
+        match cluster.node(step.node) {
+            None => end(&|_| true, End::Crashed),
+            // Steps do not show cancellations and departures as events.
+            Some(node) if step.event.is_none() => self.end_cancelled(step.node, node, cluster.now),
+            Some(_) => {}
+        }
+    }
+
+    /// Ends the stays of the requests that a node no longer has.
+    fn end_cancelled(&mut self, id: NodeId, node: &Node, now: Time) {
+        for Trace { op, deadline, stays, .. } in &mut self.traces {
+            let open = stays.iter_mut().find(|stay| stay.node == id && stay.ended.is_none());
+            let Some(stay) = open else { continue };
+            match node {
+                Node::User(user) if user.open.get(&stay.id).is_none() => {
+                    stay.finish(End::Cancelled, now);
+                    *deadline = now;
                 }
-                Message::Request(request) => {
-                    self.stay(request.origin.0.op, node)
-                        .into_iter()
-                        .for_each(|it| it.called = Some(now));
+                Node::User(_) => {}
+                Node::Service(service) => {
+                    let queued = service.pools.iter().flat_map(|pool| pool.waiting());
+                    if service.running().chain(queued).all(|job| job.request.origin.0.op != *op) {
+                        stay.finish(End::Cancelled, now);
+                    }
                 }
-                Message::Response(id) => self.end(node, Some((to, id)), (now, End::Served)),
-                Message::Error(id) => self.end(node, Some((to, id)), (now, failure)),
             }
         }
-        match (step.received(), step.expired()) {
-            _ if cluster.node(node).is_none() => self.end(node, None, (now, End::Crashed)),
-            (Some((_, &Message::Response(id))), _) => {
-                self.end(node, Some((node, id)), (now, End::Served))
-            }
-            (Some((_, &Message::Error(id))), _) | (_, Some(Timer::Timeout(id))) => {
-                self.end(node, Some((node, id)), (now, failure));
-            }
-            _ => {}
-        }
-        if let Some(state) = cluster.node(node).filter(|_| step.event.is_none()) {
-            self.end_cancelled(node, state, now);
-        }
-        self.choose(it, now);
-    }
-
-    fn figure(&self, it: &Timeout, cluster: &Cluster<Timeout>) -> Figure {
-        let (now, trace) = (cluster.now, self.shown());
-        let stays =
-            trace.iter().flat_map(|trace| trace.stays.iter().map(move |stay| (trace, stay)));
-        let mut spans = collect((0..).zip(stays).map(|(depth, (trace, stay))| {
-            let (parts, note) = stay.draw(trace.deadline, trace.slack, now);
-            Span { node: stay.node, label: cluster.name(stay.node).into(), depth, parts, note }
-        }));
-        // The services that the request has not reached keep their rows.
-        for node in (0..it.services).map(NodeId).skip(spans.len().saturating_sub(1)) {
-            let (label, depth) = (cluster.name(node).into(), spans.len() as u8);
-            spans.push(Span {
-                node,
-                label,
-                depth,
-                parts: Vec::new(),
-                note: solid("not called", Hue::Quiet),
-            });
-        }
-        let legend = vec![
-            solid("working", Hue::Leading),
-            Chip::new("waiting", Hue::Leading, Fill::Light),
-            Chip::new("queued", Hue::Trying, Fill::Light),
-            solid("wasted", Hue::Violation),
-        ];
-        let waterfall = Waterfall {
-            spans,
-            from: trace.map_or(now, |it| it.stays[0].arrived),
-            length: Duration(it.patience.0 / 2 * 3),
-            deadline: trace.map(|it| {
-                let label =
-                    if it.has_user_left() { "user left" } else { "user's deadline|deadline" };
-                (it.deadline, label.into())
-            }),
-            legend,
-        };
-        let overdue = trace.and_then(|trace| {
-            Some((
-                trace,
-                trace.stays[1..]
-                    .iter()
-                    .filter(|it| it.is_overdue(trace.deadline, trace.slack, now))
-                    .max_by_key(|it| it.until(now))?,
-            ))
-        });
-        let sentence = match overdue {
-            Some((Trace { deadline, stays, .. }, stay)) => format!(
-                "{} {} a request {} after {} gave up on it",
-                cluster.name(stay.node),
-                if stay.ended.is_some() { "still held" } else { "still holds" },
-                rounded(stay.until(now).since(*deadline)),
-                cluster.name(stays[0].node)
-            ),
-            None => match trace.and_then(Trace::last_cancelled) {
-                Some(last) => format!(
-                    "A cancellation has reached {}, which has dropped the request",
-                    cluster.name(last)
-                ),
-                None => self.pools.sentence(it, cluster),
-            },
-        };
-        Figure::new("One request and its deadline", Content::Waterfall(waterfall), sentence)
-            .and("Thread pools and queues", self.pools.pools(it, cluster))
-    }
-}
-
-impl Deadlines {
-    fn trace(&mut self, op: OpId) -> Option<&mut Trace> {
-        self.traces.iter_mut().find(|it| it.op == op)
-    }
-
-    fn stay(&mut self, op: OpId, node: NodeId) -> Option<&mut Stay> {
-        self.trace(op)?.stays.iter_mut().find(|it| it.node == node)
-    }
-
-    fn shown(&self) -> Option<&Trace> {
-        self.traces.iter().find(|it| Some(it.op) == self.shown.map(|it| it.0))
     }
 
     /// Follows a request, if there is room or another has ended.
     fn follow(&mut self, trace: Trace) {
         if self.traces.len() == FOLLOWED {
-            let shown = self.shown.map(|it| it.0);
-            let Some(index) =
-                self.traces.iter().position(|it| it.ended().is_some() && Some(it.op) != shown)
-            else {
-                return;
-            };
+            let is_spare = |old: &Trace| old.ended().is_some() && Some(old.op) != self.shown;
+            let Some(index) = self.traces.iter().position(is_spare) else { return };
             self.traces.remove(index);
         }
         self.traces.push(trace);
     }
 
-    /// Ends the stay of a caller's request at a node, or all stays there.
-    fn end(&mut self, node: NodeId, caller: Option<(NodeId, u32)>, end: (Time, End)) {
-        for stay in self.traces.iter_mut().flat_map(|it| &mut it.stays) {
-            if stay.node == node && caller.is_none_or(|it| it == stay.caller) {
-                stay.ended.get_or_insert(end);
-            }
-        }
-    }
-
-    /// Ends the stays of the requests that a node no longer has.
-    fn end_cancelled(&mut self, node: NodeId, state: &Node, now: Time) {
-        for Trace { op, deadline, stays, .. } in &mut self.traces {
-            let Some(stay) = stays.iter_mut().find(|it| it.node == node && it.ended.is_none())
-            else {
-                continue;
-            };
-            let is_open = match state {
-                Node::User(user) => user.awaits(stay.caller.1),
-                Node::Service(service) => service.pools.iter().any(|pool| {
-                    pool.busy()
-                        .map(|it| it.1)
-                        .chain(pool.waiting())
-                        .any(|job| job.request.origin.0.op == *op)
-                }),
-            };
-            if !is_open {
-                stay.ended = Some((now, End::Cancelled));
-                if let Node::User(_) = state {
-                    *deadline = now;
-                }
-            }
-        }
-    }
-
-    /// Shows the oldest of the most interesting requests. One that has ended stays for a while.
-    fn choose(&mut self, it: &Timeout, now: Time) {
-        let mut least = self.shown().zip(self.shown).and_then(|(trace, (_, since))| {
+    /// Shows the oldest of the most interesting requests. One that has ended lingers for a while.
+    fn choose(&mut self, params: &Timeout, now: Time) {
+        let mut best = self.shown().and_then(|trace| {
             let interest = trace.interest(now);
-            let stays =
-                if interest > Interest::Slow { it.patience } else { Duration(it.patience.0 / 2) };
-            trace.ended().is_none_or(|end| now < end.max(since) + stays).then_some(interest)
+            let linger = if interest > Interest::Slow {
+                params.patience
+            } else {
+                Duration(params.patience.0 / 2)
+            };
+            let lingers = |end: Time| now < end.max(self.shown_since) + linger;
+            trace.ended().is_none_or(lingers).then_some(interest)
         });
-        for trace in self.traces.iter().filter(|it| it.ended().is_none_or(|end| end == now)) {
-            if least < Some(trace.interest(now)) {
-                (least, self.shown) = (Some(trace.interest(now)), Some((trace.op, now)));
+        for trace in self.traces.iter().filter(|trace| trace.ended().is_none_or(|end| end == now)) {
+            if Some(trace.interest(now)) > best {
+                best = Some(trace.interest(now));
+                self.shown = Some(trace.op);
+                self.shown_since = now;
             }
         }
     }
-}
 
-impl Trace {
-    fn ended(&self) -> Option<Time> {
-        self.stays.iter().try_fold(Time::ZERO, |last, it| Some(last.max(it.ended?.0)))
+    fn trace(&mut self, op: OpId) -> Option<&mut Trace> {
+        self.traces.iter_mut().find(|trace| trace.op == op)
     }
 
-    /// The last service that a cancellation has reached.
-    fn last_cancelled(&self) -> Option<NodeId> {
-        let stay =
-            self.stays[1..].iter().rfind(|it| it.ended.is_some_and(|it| it.1 == End::Cancelled));
-        stay.map(|it| it.node)
+    fn stay(&mut self, op: OpId, node: NodeId) -> Option<&mut Stay> {
+        self.trace(op)?.stays.iter_mut().find(|stay| stay.node == node)
     }
 
-    fn has_user_left(&self) -> bool {
-        self.stays[0].ended.is_some_and(|it| it.1 == End::Cancelled)
-    }
-
-    fn interest(&self, now: Time) -> Interest {
-        let (user, slack) = (&self.stays[0], self.slack);
-        match self.stays[1..].iter().rfind(|it| it.is_overdue(self.deadline, slack, now)) {
-            Some(stay) if stay.begun > Some(self.deadline) => Interest::Wasted,
-            Some(_) => Interest::Overdue,
-            None if user.until(now) > user.arrived + slack * 2 => Interest::Slow,
-            None => Interest::Usual,
-        }
+    fn shown(&self) -> Option<&Trace> {
+        self.traces.iter().find(|trace| Some(trace.op) == self.shown)
     }
 }
 
 impl Stay {
+    fn new(node: NodeId, caller: NodeId, request: &Request, now: Time) -> Stay {
+        let (begun, called, ended, end) = Default::default();
+        Stay { node, caller, id: request.id, sent: now, arrived: now, begun, called, ended, end }
+    }
+
+    fn is_of(&self, caller: NodeId, id: u32) -> bool {
+        self.caller == caller && self.id == id
+    }
+
+    /// Only the first end counts.
+    fn finish(&mut self, end: End, now: Time) {
+        self.ended.get_or_insert(now);
+        self.end.get_or_insert(end);
+    }
+
     fn until(&self, now: Time) -> Time {
-        self.ended.map_or(now, |it| it.0)
+        self.ended.unwrap_or(now)
+    }
+}
+
+impl Trace {
+    /// When the last stay has ended, if all have.
+    fn ended(&self) -> Option<Time> {
+        self.stays.iter().try_fold(Time::ZERO, |last, stay| Some(last.max(stay.ended?)))
     }
 
-    fn is_overdue(&self, deadline: Time, slack: Duration, now: Time) -> bool {
-        self.until(now) > deadline + slack
+    /// Whether a service holds the request after the deadline, or has held it.
+    fn is_overdue(&self, stay: &Stay, now: Time) -> bool {
+        stay.caller != stay.node && stay.until(now) > self.deadline + self.slack
     }
 
-    /// Its bar and its note.
-    fn draw(&self, deadline: Time, slack: Duration, now: Time) -> (Vec<Part>, Chip) {
-        let (end, is_user) = (self.until(now), self.caller.0 == self.node);
-        let is_overdue = self.is_overdue(deadline, slack, now) && !is_user;
-        let (begun, called) = (self.begun.unwrap_or(end), self.called.unwrap_or(end));
-        let transit = if self.arrived > self.sent + slack { self.sent } else { self.arrived };
-        let last = if is_overdue { deadline.max(self.arrived) } else { end };
+    /// A request is slow once it has taken a quarter of the user's timeout.
+    fn interest(&self, now: Time) -> Interest {
+        let user = &self.stays[0];
+        match self.stays.iter().rfind(|stay| self.is_overdue(stay, now)) {
+            Some(stay) if stay.begun > Some(self.deadline) => Interest::Wasted,
+            Some(_) => Interest::Overdue,
+            None if user.until(now) > user.arrived + self.slack * 2 => Interest::Slow,
+            None => Interest::Usual,
+        }
+    }
+
+    /// The bar of a stay: in transit if that was long, queued, working, waiting, and wasted.
+    fn bar(&self, stay: &Stay, now: Time) -> Vec<Part> {
+        let Stay { sent, arrived, .. } = *stay;
+        let end = stay.until(now);
+        let begun = stay.begun.unwrap_or(end);
+        let called = stay.called.unwrap_or(end);
+        let start = if arrived > sent + self.slack { sent } else { arrived };
+        let wasted = if self.is_overdue(stay, now) { self.deadline.max(arrived) } else { end };
         let parts = [
-            (transit, self.arrived, Hue::Quiet, Fill::Dashed),
-            (self.arrived, begun.min(last), Hue::Trying, Fill::Light),
-            (begun, called.min(last), Hue::Leading, Fill::Solid),
-            (called, last, Hue::Leading, Fill::Light),
-            (last, end, Hue::Violation, Fill::Solid),
+            Part { from: start, to: arrived, hue: Hue::Quiet, fill: Fill::Dashed },
+            Part { from: arrived, to: begun.min(wasted), hue: Hue::Trying, fill: Fill::Light },
+            Part { from: begun, to: called.min(wasted), hue: Hue::Leading, fill: Fill::Solid },
+            Part { from: called, to: wasted, hue: Hue::Leading, fill: Fill::Light },
+            Part { from: wasted, to: end, hue: Hue::Violation, fill: Fill::Solid },
         ];
-        let parts = parts.into_iter().filter(|it| it.0 < it.1);
-        let took = rounded(end.since(self.arrived));
-        let note = match self.ended.map(|it| it.1) {
+        collect(parts.into_iter().filter(|part| part.from < part.to))
+    }
+
+    /// The note beside that bar.
+    fn note(&self, stay: &Stay, now: Time) -> Chip {
+        let is_user = stay.caller == stay.node;
+        let is_overdue = self.is_overdue(stay, now);
+        let took = rounded(stay.until(now).since(stay.arrived));
+        match stay.end {
             Some(End::Crashed) => solid("crashed", Hue::Bad),
-            _ if is_overdue && begun > deadline && self.begun.is_some() => {
+            _ if is_overdue && stay.begun > Some(self.deadline) => {
                 solid("started too late|too late", Hue::Violation)
             }
             None if is_overdue => solid("still blocked", Hue::Violation),
@@ -346,12 +308,60 @@ impl Stay {
             Some(End::TimedOut | End::Cancelled) => solid("cancelled", Hue::Good),
             Some(End::Failed) => solid("failed", Hue::Bad),
             Some(End::Served) | None => solid(took.to_string(), Hue::Quiet),
-        };
-        (collect(parts.map(|(from, to, hue, fill)| Part { from, to, hue, fill })), note)
+        }
     }
+
+    /// Names the service that has held the request longest after the deadline, or else the last to get a cancellation.
+    fn caption(&self, cluster: &Cluster) -> Option<String> {
+        let now = cluster.now;
+        let overdue = self.stays.iter().filter(|stay| self.is_overdue(stay, now));
+        if let Some(stay) = overdue.max_by_key(|stay| stay.until(now)) {
+            let [name, user] = [stay.node, self.stays[0].node].map(|id| cluster.name(id));
+            let holds = if stay.ended.is_some() { "still held" } else { "still holds" };
+            let delay = rounded(stay.until(now).since(self.deadline));
+            return Some(format!("{name} {holds} a request {delay} after {user} gave up on it"));
+        }
+        let last = self.stays[1..].iter().rfind(|stay| stay.end == Some(End::Cancelled))?;
+        let name = cluster.name(last.node);
+        Some(format!("A cancellation has reached {name}, which has dropped the request"))
+    }
+}
+
+fn waterfall(params: &Timeout, trace: Option<&Trace>, cluster: &Cluster) -> Content {
+    let now = cluster.now;
+    let legend = vec![
+        solid("working", Hue::Leading),
+        Chip::new("waiting", Hue::Leading, Fill::Light),
+        Chip::new("queued", Hue::Trying, Fill::Light),
+        solid("wasted", Hue::Violation),
+    ];
+    let length = Duration(params.patience.0 / 2 * 3);
+    let mut waterfall = Waterfall { spans: Vec::new(), from: now, length, deadline: None, legend };
+    let mut add = |node, parts, note| {
+        let depth = waterfall.spans.len() as u8;
+        waterfall.spans.push(Span { node, label: cluster.name(node).into(), depth, parts, note });
+    };
+
+    if let Some(trace) = trace {
+        for stay in &trace.stays {
+            add(stay.node, trace.bar(stay, now), trace.note(stay, now));
+        }
+        let user = &trace.stays[0];
+        let has_left = user.end == Some(End::Cancelled);
+        let label = if has_left { "user left" } else { "user's deadline|deadline" };
+        waterfall.from = user.arrived;
+        waterfall.deadline = Some((trace.deadline, label.into()));
+    }
+    // The services that the request has not reached keep their rows.
+    let reached = trace.map_or(0, |trace| trace.stays.len() - 1);
+    for node in (0..params.services).map(NodeId).skip(reached) {
+        add(node, Vec::new(), solid("not called", Hue::Quiet));
+    }
+    Content::Waterfall(waterfall)
 }
 
 /// A duration in whole milliseconds, or in tenths of a second if it is long.
 fn rounded(duration: Duration) -> Duration {
-    Duration(duration.0 - duration.0 % if duration < secs(1) { 1_000 } else { 100_000 })
+    let unit = if duration < secs(1) { ms(1) } else { ms(100) };
+    Duration(duration.0 - duration.0 % unit.0)
 }

@@ -1,42 +1,20 @@
-//! Timeout: a request goes through a chain of services, and each of them stops when the user has stopped waiting.
-//!
-//! After M. Nygard, *Release It!* (2007; second edition 2018, chapter 5), and *Site Reliability Engineering* (Beyer
-//! et al. 2016, chapter 22: Latency and Deadlines).
-//!
-//! # How it works
-//!
-//! **Users** ask a **gateway**, which calls the next service, and so on up to the **bank**. A thread of each
-//! service waits for the next one, so a slow service blocks threads of all services before it. With **timeouts**
-//! the threads come back. But a service that only knows its own timeout still works for users who have left. With a
-//! **deadline** each request says how much time is left, and a service neither begins nor continues when that is
-//! over. With **cancellation** a caller that stops waiting says so, which also covers users who leave early.
-//!
-//! Threads, queues and timeouts are those of [`blocking`](crate::shared::blocking).
-//!
-//! `doc.md` says where this differs from its sources.
+//! Timeouts and deadlines, as the page and the command line know them. The algorithm is in `protocol.rs`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
 mod options;
+mod properties;
+mod protocol;
+mod view;
 
-use crate::shared::blocking::liveness::{
-    busy_threads, can_serve, has_workload, next_responses, response_awaited, served, served_within,
-    timers_work, users_connected,
-};
-use crate::shared::blocking::{
-    Blocking, Kind, Metric, Origin, Outcome, RequestPolicy, Service, Threads, Timer, awaited,
-    handlers,
-};
-use common::goodput::idle;
-use kernel::prose::exact_duration;
-use options::{Added, Cancellation};
-use pattern::extension::Extended;
+pub use options::WithOptions;
+
+use crate::shared::blocking::{Disk, Kind, Message, Metric, Node, Outcome, Threads, Timer};
 use pattern::prelude::*;
+use properties::Audit;
 
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<Timeout>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Timeout>;
 
 params! {
     /// The parameters.
@@ -130,111 +108,38 @@ at 1s input u0 request",
     ..Info::EMPTY
 };
 
-properties! {
-    const PROPERTIES: [Property<Timeout>];
-
-    /// Deadline propagation: no service starts on a request after its deadline, not counting time in transit
-    "nothing-too-late" from "Beyer et al. 2016, chapter 22": always(nothing_too_late)
-        .subject(NO_DEADLINE, has_timed_out);
-
-    /// Every blocked thread is released
-    "threads-come-back" from "Nygard 2018, chapter 5: Timeouts":
-        each(busy_threads, awaited, |it: &Timeout| it.patience.max(it.timeout) + secs(1))
-        .despite(timers_work);
-
-    /// Requests are served while all services are healthy
-    "requests-served" from "Nygard 2018, chapter 5: Timeouts":
-        each(next_responses, response_awaited, |it: &Timeout| idle(it.every), served_within)
-        .only_if("only with its own workload", has_workload)
-        .subject("no request has been served", |_, _, cluster, id| served(cluster, id) > 0)
-        .assumes(can_serve)
-        .despite(users_connected);
-
-    /// No service starts on a request after its user has timed out
-    "user-still-waits" from "gRPC documentation: Deadlines": always(user_still_waits)
-        .subject(NO_DEADLINE, has_timed_out),
-        limitation "a service knows at best how much time was left when the request was sent to it";
-}
-
 common::entry!(WithOptions);
 
 impl Pattern for Timeout {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<Timeout>] = Timeout::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Timeout>] = Timeout::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Timeout>] = PROPERTIES;
-    const SCOPES: &'static [Scope<Timeout>] = Timeout::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Timeout>> = Illustration::by::<figure::Deadlines>();
-
-    type Audit = ();
-
-    handlers!();
+    wiring! {
+        handlers: protocol,
+        info: common::without_options!(INFO),
+        properties: properties::PROPERTIES,
+        input: Input,
+        figure: figure::Deadlines,
+        state: Node::state,
+        view: view::node,
+        describe: view::message,
+    }
 
     fn topology(&self) -> Vec<u16> {
         let service = |index| u16::from(index < self.services);
         vec![1, 1, service(2), service(3), self.users]
     }
-}
 
-impl Blocking for Timeout {
-    const WANTED: &'static [&'static str] = &["order"];
-
-    fn users(&self) -> (Duration, Duration) {
-        (self.every, self.patience)
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        Input::parse(text)
     }
 
-    fn pools(&self, _: NodeId) -> Vec<(&'static str, u16, u16)> {
-        vec![("threads", self.threads, self.queue)]
-    }
-
-    fn terms(&self, service: NodeId, _: u8) -> RequestPolicy {
-        let next = service.0 + 1;
-        RequestPolicy {
-            pool: 0,
-            work: self.work,
-            slow: self.slow,
-            next: (next < self.services).then_some(NodeId(next)),
-            timeout: self.timeouts.then_some(self.timeout),
-            deadline: self.timeouts && self.deadlines,
-            cancels: true,
-            breaker: None,
-            gauge: service.index(),
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Request => InputKind::REQUEST,
+            Input::Slow => InputKind::lasting_fault("slow"),
+            Input::Recover => InputKind::repair(&["slow"]),
         }
     }
 
-    fn abandon(&self, service: NodeId, request: u32, cx: &mut Cx<Timeout>) {
-        if cx.options().cancellation == Cancellation::On {
-            cx.send_added(service, Added::Cancel(request));
-        }
+    fn undo(&self, _: NodeId, input: &Input) -> Option<String> {
+        (*input == Input::Slow).then(|| "recover".into())
     }
-}
-
-const NO_DEADLINE: &str = "no request has timed out";
-
-fn has_timed_out(_: &Timeout, (): &(), cluster: &Cluster<Timeout>, _: NodeId) -> bool {
-    cluster.expired(Timer::Timeout(0))
-}
-
-fn nothing_too_late(it: &Timeout, (): &mut (), cluster: &Cluster<Timeout>, id: NodeId) -> Verdict {
-    let begun = Service::of(cluster, id).and_then(|service| service.begun.0);
-    cluster.violation_if(begun.filter(|request| request.spent > it.patience), |Origin { user, spent, .. }| {
-        let [name, user] = [id, user].map(|id| cluster.name(id));
-        let [spent, patience] = [spent, it.patience].map(exact_duration);
-        format!("{name} starts on a request that is at least {spent} old; {user} gave up after {patience}")
-    })
-}
-
-fn user_still_waits(_: &Timeout, (): &mut (), cluster: &Cluster<Timeout>, id: NodeId) -> Verdict {
-    let begun = Service::of(cluster, id).and_then(|service| service.begun.0);
-    let late =
-        begun.map(|request| (request.user, cluster.monotonic(request.user).since(request.due)));
-    cluster.violation_if(late.filter(|(_, by)| *by > Duration::ZERO), |(user, by)| {
-        format!(
-            "{} starts on a request {} after {} has timed out",
-            cluster.name(id),
-            kernel::prose::duration(by),
-            cluster.name(user)
-        )
-    })
 }

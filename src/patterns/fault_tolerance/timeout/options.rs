@@ -1,13 +1,16 @@
-//! Cancellation: a caller that stops waiting says so, and each service passes that on to the next.
+//! The parameter and the input for cancellation. They are declared apart from the others, because the released types
+//! cannot gain fields or variants.
 
 use std::convert::Infallible;
 
-use super::{Input, Timeout, USER};
-use crate::shared::blocking::{Disk, Node};
-use common::context::Context;
+use super::protocol::{self, Added, AddedKind};
+use super::{Context, Disk, Input, Node, Timeout, USER, view};
 use pattern::declare::MessageKind;
-use pattern::extension::Extensible;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Timeout>;
 
 params! {
     /// The further parameters.
@@ -23,15 +26,6 @@ choices! {
     pub enum Cancellation {
         Off = "off";
         On = "on";
-    }
-}
-
-messages! {
-    /// The further messages.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Added as AddedKind {
-        /// A user or a service has stopped waiting, and tells the next service to drop the request.
-        Cancel(u32), Diamond, Trying;
     }
 }
 
@@ -60,23 +54,19 @@ impl Extensible for Timeout {
         Added::Cancel(request): Added,
         cx: &mut Cx<Self>,
     ) {
-        if let Node::Service(service) = node {
-            service.cancel(&mut Context::new(self, disk, cx), from, request);
-        }
+        protocol::on_cancel(node, from, request, &mut Context::new(self, disk, cx));
     }
 
     fn parse_added_input(&self, _: &Options, text: &str) -> Option<Result<AddedInput, String>> {
-        let unknown = |_| pattern::macros::unknown_input(text, super::WithOptions::INPUTS);
+        let unknown = |_| pattern::macros::unknown_input(text, WithOptions::INPUTS);
         Input::parse(text).is_err().then(|| AddedInput::parse(text).map_err(unknown))
     }
 
     fn on_added_input(&self, node: &mut Node, disk: &mut Disk, _: &AddedInput, cx: &mut Cx<Self>) {
-        if let Node::User(user) = node {
-            user.leave(&mut Context::new(self, disk, cx));
-        }
+        protocol::on_leave(node, &mut Context::new(self, disk, cx));
     }
 
-    fn describe_added(&self, Added::Cancel(request): &Added) -> MessageView {
-        MessageView::labelled(format_args!("request {request}"))
+    fn describe_added(&self, message: &Added) -> MessageView {
+        view::added_message(message)
     }
 }

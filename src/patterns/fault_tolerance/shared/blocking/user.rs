@@ -1,96 +1,109 @@
 //! A user: asks the first service at intervals, and waits for each response until a timeout.
 
-use super::{Blocking, FIRST, Message, Metric, Origin, Request, Timer};
-use common::context::Context;
-use common::spans::SpanContext;
-use common::unhashed::Unhashed;
-use kernel::history;
-use kernel::history::Key;
-use kernel::ids::OpId;
+use super::*;
+use kernel::history::{self, Key};
 use kernel::vec_map::VecMap;
 use pattern::ledger::{self, Class};
-use pattern::prelude::*;
-
-/// A user.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct User {
-    /// The open requests, and when they were made.
-    open: VecMap<u32, (Unhashed<Time>, Unhashed<OpId>, SpanContext)>,
-    pub(super) served: u32,
-    pub(super) failed: u32,
-    pub(super) failing: bool,
-}
 
 /// The number of users whose requests are traced.
-const TRACED: u16 = 3;
+const TRACED_USERS: u16 = 3;
+
+#[derive(Clone, Debug, Default, Hash)]
+pub struct User {
+    /// The requests that wait for a response, by their numbers.
+    pub(crate) open: VecMap<u32, OpenRequest>,
+    pub(super) served: u32,
+    pub(super) failed: u32,
+    /// Whether the last request to end has failed.
+    pub(super) is_failing: bool,
+}
+
+#[derive(Clone, Debug, Hash)]
+pub(crate) struct OpenRequest {
+    began: Unhashed<Time>,
+    op: Unhashed<OpId>,
+    trace: SpanContext,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Ending {
+    Served,
+    Error,
+    GaveUp,
+}
 
 impl User {
-    pub(super) fn show(&self, view: &mut NodeView) {
-        common::fact!(view, if self.failed > 0, "{} failed", self.failed);
-        common::fact!(view, if self.open.len() > 1, "{} unanswered", self.open.len());
-        common::fact!(view, if view.badges.is_empty(), self.served => "success");
-        view.field("served", self.served);
-        view.field("failed", self.failed);
-        view.field("open requests", self.open.len());
+    pub(super) fn boot<P: Blocking>(cx: &mut Context<P>) -> User {
+        let (interval, _) = cx.params().users();
+        cx.set_staggered(Timer::Workload, interval);
+        User::default()
     }
 
-    pub(super) fn ask<P: Blocking>(&mut self, ctx: &mut Context<P>) {
-        ctx.disk.counter += 1;
-        let (id, index) = (ctx.disk.counter, ctx.cx.index());
-        let wanted = index % P::WANTED.len() as u16;
-        let (_, patience) = ctx.rules.users();
-        // The history has every request as a read, which an order is not.
-        ledger::enqueue(ctx.cx, Class::Request);
-        let op = ctx.cx.invoke(history::Call::Read(Key(b'a' + wanted as u8)));
+    pub(super) fn on_workload<P: Blocking>(&mut self, cx: &mut Context<P>) {
+        let (interval, _) = cx.params().users();
+        cx.set_timer(Timer::Workload, interval);
+        cx.workload("request");
+        self.request(cx);
+    }
+
+    pub(super) fn request<P: Blocking>(&mut self, cx: &mut Context<P>) {
+        cx.disk.counter += 1;
+        let id = cx.disk.counter;
+        let kind = own_kind(cx);
+
+        // The history has every request as a read, so the ledger is told what it really is.
+        ledger::enqueue(cx, Class::Request);
+        let op = cx.invoke(history::Call::Read(Key(b'a' + kind)));
         let mut trace = SpanContext::default();
-        if index < TRACED {
-            let count = id * u32::from(TRACED) + u32::from(index);
-            trace = SpanContext::begin(ctx.cx, count, P::WANTED[usize::from(wanted)]);
+        if cx.index() < TRACED_USERS {
+            let trace_id = id * u32::from(TRACED_USERS) + u32::from(cx.index());
+            trace = SpanContext::begin(cx, trace_id, P::WANTED[usize::from(kind)]);
         }
-        let now = ctx.cx.monotonic();
-        self.open.insert(id, (Unhashed(now), Unhashed(op), trace));
-        ctx.cx.set_timer(Timer::Timeout(id), patience);
-        let origin = Origin { op, user: ctx.cx.me(), due: now + patience, spent: Duration::ZERO };
-        let (left, origin) = (Unhashed(patience), Unhashed(origin));
-        ctx.cx.send(
-            FIRST,
-            Message::Request(Request { id, wanted: wanted as u8, left, origin, trace }),
-        );
+
+        // The user's timeout is the deadline for the whole chain of services.
+        let (_, timeout) = cx.params().users();
+        let now = cx.monotonic();
+        self.open.insert(id, OpenRequest { began: Unhashed(now), op: Unhashed(op), trace });
+        cx.set_timer(Timer::Timeout(id), timeout);
+        let origin =
+            Unhashed(Origin { op, user: cx.me(), due: now + timeout, spent: Duration::ZERO });
+        let request = Request { id, kind, remaining: Unhashed(timeout), origin, trace };
+        cx.send(FIRST, Message::Request(request));
     }
 
-    /// Whether it waits for a request.
-    pub(crate) fn awaits(&self, id: u32) -> bool {
-        self.open.get(&id).is_some()
-    }
-
-    /// Gives up all its requests.
-    pub(crate) fn leave<P: Blocking>(&mut self, ctx: &mut Context<P>) {
+    /// Gives up all open requests.
+    pub(crate) fn leave<P: Blocking>(&mut self, cx: &mut Context<P>) {
         for id in collect(self.open.iter().map(|(id, _)| *id)) {
-            self.end(ctx, id, None);
+            self.end(id, Ending::GaveUp, cx);
         }
     }
 
-    /// A request has ended: it was answered, or the user has given up.
-    pub(super) fn end<P: Blocking>(&mut self, ctx: &mut Context<P>, id: u32, done: Option<bool>) {
-        // The answer may come after the user has given up.
-        let Some((began, op, trace)) = self.open.remove(&id) else { return };
-        let wanted = (ctx.cx.index() % P::WANTED.len() as u16) as u8;
-        let (metric, outcome) = match done {
-            Some(true) => (Metric::Served0 as u8 + wanted, history::Outcome::Done(None)),
-            Some(false) => (Metric::Failed as u8, history::Outcome::Failed),
-            None => (Metric::Lost as u8, history::Outcome::Unknown),
+    pub(super) fn end<P: Blocking>(&mut self, id: u32, ending: Ending, cx: &mut Context<P>) {
+        // A response may come twice, or after the user has given up.
+        let Some(OpenRequest { began, op, trace }) = self.open.remove(&id) else { return };
+        self.is_failing = ending != Ending::Served;
+        self.served += u32::from(!self.is_failing);
+        self.failed += u32::from(self.is_failing);
+
+        let (metric, outcome) = match ending {
+            Ending::Served => (Metric::Served0 as u8 + own_kind(cx), history::Outcome::Done(None)),
+            Ending::Error => (Metric::Failed as u8, history::Outcome::Failed),
+            Ending::GaveUp => (Metric::Lost as u8, history::Outcome::Unknown),
         };
-        self.failing = done != Some(true);
-        self.served += u32::from(!self.failing);
-        self.failed += u32::from(self.failing);
-        let took = ctx.cx.monotonic().since(began.0).0 / 1_000;
-        ctx.cx.measure(Metric::Took, took as u32);
-        ctx.cx.measure(metric, 1);
-        ctx.cx.cancel_timer(Timer::Timeout(id));
-        ctx.cx.complete(op.0, outcome);
-        trace.close(ctx.cx, if self.failing { Tone::Bad } else { Tone::Good });
-        if done.is_none() {
-            ctx.rules.abandon(FIRST, id, ctx.cx);
+        let latency_ms = cx.monotonic().since(began.0).0 / 1_000;
+        cx.measure(Metric::Took, latency_ms as u32);
+        cx.measure(metric, 1);
+        cx.cancel_timer(Timer::Timeout(id));
+        cx.complete(op.0, outcome);
+        trace.close(cx, if self.is_failing { Tone::Bad } else { Tone::Good });
+
+        if ending == Ending::GaveUp {
+            cx.params().abandon(FIRST, id, cx);
         }
     }
+}
+
+/// The kinds of request are dealt out to the users in turn.
+fn own_kind<P: Blocking>(cx: &Context<P>) -> u8 {
+    (usize::from(cx.index()) % P::WANTED.len()) as u8
 }

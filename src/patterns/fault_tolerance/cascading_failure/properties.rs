@@ -1,0 +1,89 @@
+//! What the three safeguards guarantee, one property each, and that requests are served while their services work.
+
+use super::CascadingFailure as Params;
+use super::protocol::{ORDER, PAGE, THE_SHOP};
+use crate::shared::blocking::Service;
+use crate::shared::blocking::liveness::*;
+use common::breaker::OpenPeriod;
+use common::goodput::idle;
+use pattern::prelude::*;
+
+type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
+
+properties! {
+    pub(super) const PROPERTIES: [Property<Params>];
+
+    /// Bulkhead: no page is rejected while orders occupy threads that are meant for pages
+    "pages-served" from "Nygard 2018, chapter 5: Bulkheads": always(pages_served)
+        .only_if(WITH_BUYERS, |params| params.users > 1)
+        .subject("no page request has arrived while orders occupied all their threads", |params, _, cluster, id| {
+            let Some(shop) = Service::of(cluster, id) else { return false };
+            shop.busy_with(ORDER) >= params.order_threads().into() && shop.busy_with(PAGE) > 0
+        });
+
+    /// Circuit breaker: a service gets no calls while the circuit to it is open
+    "left-alone" from "Nygard 2018, chapter 5: Circuit Breaker": always(left_alone)
+        .only_if(WITH_BUYERS, |params| params.users > 1)
+        .subject("no circuit has opened", |_, audit, cluster, id| {
+            audit.callers.get(id.index()).is_some_and(|caller| caller.open.lasts(cluster.monotonic(id)))
+        });
+
+    /// Every blocked thread is released
+    "threads-come-back" from "Nygard 2018, chapter 5: Timeouts":
+        each(busy_threads, awaited, |params: &Params| params.timeout + secs(1))
+        .despite(timers_work);
+
+    /// Pages are served whatever the other services do, and orders while those are healthy
+    "requests-served" from "Nygard 2018, chapter 4: Cascading Failures":
+        each(next_responses, response_awaited, |params: &Params| idle(params.every), served_within)
+        .only_if("only with its own workload", has_workload)
+        .subject("no request has been served", |_, _, cluster, id| served(cluster, id) > 0)
+        .assumes(can_serve)
+        .despite(users_connected);
+}
+
+const WITH_BUYERS: &str = "only with a user who buys";
+
+/// What the checks remember of the two services that call another one.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Audit {
+    callers: [Caller; 2],
+}
+
+#[derive(Clone, Debug, Default, Hash)]
+struct Caller {
+    open: OpenPeriod,
+    /// How many of its threads wait for the next service.
+    calls: usize,
+}
+
+fn pages_served(params: &Params, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(shop) = Service::of(cluster, id) else { return Ok(()) };
+    if shop.rejected.0 != Some(PAGE) || shop.busy_with(ORDER) <= params.order_threads().into() {
+        return Ok(());
+    }
+    let name = cluster.name(id);
+    let busy = shop.busy_with(ORDER);
+    let threads = params.threads_of(THE_SHOP);
+    cluster.violation(format!(
+        "{name} rejects a page while orders occupy {busy} of its {threads} threads"
+    ))
+}
+
+fn left_alone(params: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(caller) = audit.callers.get_mut(id.index()) else { return Ok(()) };
+    let Some(service) = Service::of(cluster, id) else { return Ok(()) };
+    let now = cluster.monotonic(id);
+    caller.open.observe(service.circuit(), params.reset, now);
+
+    let calls_before = caller.calls;
+    caller.calls = service.running().filter(|job| job.is_calling).count();
+    if caller.calls <= calls_before || !caller.open.lasts(now) {
+        return Ok(());
+    }
+    let [name, next] = [id, NodeId(id.0 + 1)].map(|id| cluster.name(id));
+    cluster.violation(match params.breaker {
+        true => format!("{name} calls {next} through an open circuit"),
+        false => format!("{name} keeps calling {next} when a breaker would be open"),
+    })
+}

@@ -1,0 +1,78 @@
+//! What cards and the inspector show of services, users and messages.
+
+use super::*;
+use common::breaker::State;
+use common::pool::PoolExt;
+
+pub(crate) fn node<P>(_: &P, node: &Node, _: &Disk) -> NodeView {
+    node.view()
+}
+
+pub(crate) fn message<P>(_: &P, message: &Message) -> MessageView {
+    message.describe()
+}
+
+impl Node {
+    /// Its place in the diagram of its role.
+    pub fn state(&self) -> u8 {
+        match self {
+            Node::Service(service) if service.pools.iter().all(Pool::is_exhausted) => {
+                Threads::Exhausted as u8
+            }
+            Node::Service(_) => Threads::Available as u8,
+            Node::User(user) if user.is_failing => Outcome::Failed as u8,
+            Node::User(_) => Outcome::Served as u8,
+        }
+    }
+
+    /// Its card and its fields in the inspector.
+    pub fn view(&self) -> NodeView {
+        let mut view = NodeView::default();
+        match self {
+            Node::Service(service) => show_service(service, &mut view),
+            Node::User(user) => show_user(user, &mut view),
+        }
+        view
+    }
+}
+
+impl Message {
+    /// The message in words.
+    pub fn describe(&self) -> MessageView {
+        let (Message::Request(Request { id, .. }) | Message::Response(id) | Message::Error(id)) =
+            self;
+        MessageView::labelled(format_args!("request {id}"))
+    }
+}
+
+fn show_service(service: &Service, view: &mut NodeView) {
+    if service.is_slow {
+        view.badge("hangs", "hangs: every request takes its slow service time");
+    }
+    // Of several pools, the one with the fewest free threads tells most.
+    let free = |pool: &&Pool<Job>| usize::from(pool.size()) - pool.busy().count();
+    if let Some(fullest) = service.pools.iter().min_by_key(free) {
+        common::facts::pool(view, fullest);
+    }
+    if let Some(breaker) = &service.breaker {
+        let state = match breaker.last_state() {
+            State::Closed => "closed",
+            State::Open => "open",
+            State::HalfOpen => "half-open",
+        };
+        view.field("circuit", state);
+    }
+    for (name, pool) in service.pool_names.iter().zip(&service.pools) {
+        let [busy, waiting] = [pool.busy().count(), pool.waiting().len()];
+        view.field(name, format_args!("{busy} of {} busy, {waiting} queued", pool.size()));
+    }
+}
+
+fn show_user(user: &User, view: &mut NodeView) {
+    common::fact!(view, if user.failed > 0, "{} failed", user.failed);
+    common::fact!(view, if user.open.len() > 1, "{} unanswered", user.open.len());
+    common::fact!(view, if view.badges.is_empty(), user.served => "success");
+    view.field("served", user.served);
+    view.field("failed", user.failed);
+    view.field("open requests", user.open.len());
+}

@@ -27,13 +27,13 @@ impl Planted for CircuitBreaker {
             property: "open-lets-nothing-pass",
             what: "The circuit half-opens before the reset timeout.",
             scenario: OUTAGE,
-            mutation: Mutation::Params(|it| it.reset = ms(700)),
+            mutation: Mutation::Params(|params| params.reset = ms(700)),
         },
         Bug {
             property: "probes-limited",
             what: "A half-open circuit lets one probe too many pass.",
             scenario: OUTAGE,
-            mutation: Mutation::Params(|it| it.probes += 1),
+            mutation: Mutation::Params(|params| params.probes += 1),
         },
         Bug {
             property: "generations-apart",
@@ -58,9 +58,9 @@ pattern circuit-breaker timeout=500ms reset=1s
 at 0s cut d0>a0
 at 1s heal
 until 5s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Call(1) {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -68,40 +68,42 @@ until 5s",
             property: "closes-again",
             what: "The caller measures latency in the wrong unit, so every probe counts as slow.",
             scenario: OUTAGE,
-            mutation: Mutation::Params(|it| it.slow_call = Duration(it.slow_call.0 / 1_000)),
+            mutation: Mutation::Params(|params| {
+                params.slow_call = Duration(params.slow_call.0 / 1_000)
+            }),
         },
         Bug {
             property: "orders-served",
             what: "After a while the caller responds to every order with the fallback.",
             scenario: OUTAGE,
-            mutation: Mutation::Message(|it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::Message(|params, node, disk, (from, message), cx| match message {
                 Message::Request { number: number @ 50.., order: true, .. } => {
                     cx.send(from, Message::Response(number, Answer::Fallback));
                 }
-                _ => it.on_message(node, disk, from, message, cx),
+                _ => params.on_message(node, disk, from, message, cx),
             }),
         },
         Bug {
             property: "client-errors-ignored",
             what: "The list of errors to ignore names the wrong type.",
             scenario: "pattern circuit-breaker declined=20%\nuntil 3s\n# needs options",
-            mutation: Mutation::Options(|it| {
-                it.downcast_mut()
-                    .into_iter()
-                    .for_each(|it: &mut Options| it.classification = false);
+            mutation: Mutation::Options(|options| {
+                if let Some(options) = options.downcast_mut::<Options>() {
+                    options.classification = false;
+                }
             }),
         },
         Bug {
             property: "failed-probe-reopens",
             what: "An error response to a probe counts as a success.",
             scenario: "pattern circuit-breaker reset=1s\nat 1s input d0 fail\nuntil 4s",
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
-                if let (Message::CallResponse(_, done), Node::Caller(caller)) =
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
+                if let (Message::CallResponse(_, succeeded), Node::Caller(caller)) =
                     (&mut message, &*node)
                 {
-                    *done |= caller.breaker.last_state() == State::HalfOpen;
+                    *succeeded |= caller.breaker.last_state() == State::HalfOpen;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -126,9 +128,9 @@ until 5s",
             property: "queue-drains",
             what: "The caller adds to its queue, but a replay that succeeds is never removed.",
             scenario: QUEUED,
-            mutation: Mutation::Message(|it, node, disk: &mut Disk, (from, message), cx| {
+            mutation: Mutation::Message(|params, node, disk: &mut Disk, (from, message), cx| {
                 let before = disk.deferred.clone();
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
                 if disk.deferred.done > before.done {
                     disk.deferred = before;
                 }

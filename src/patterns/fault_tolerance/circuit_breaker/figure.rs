@@ -1,327 +1,374 @@
-//! The figure of a circuit breaker: its state over time above the calls that it lets through or stops, and the
-//! threads that it protects.
+//! The figure of a circuit breaker. A timeline shows the state of the circuit, the calls that it lets through or stops,
+//! and the health of the dependency. Below it are the caller's threads, which the breaker protects.
+//!
+//! In a label, `|` separates shorter versions for when there is little room.
 
 use super::caller::{Caller, Ending, Job};
-use super::dependency::{Dependency, Health};
-use super::fallback::Ids;
+use super::dependency::{Dependency, Finished, Health, IdSet};
 use super::message::{Answer, Message};
 use super::options::Substitute;
-use super::properties::in_words;
-use super::{CircuitBreaker, Node, Policy, THE_CALLER, THE_DEPENDENCY, Timer};
+use super::properties::{caller, health, in_words};
+use super::protocol::{THE_CALLER, THE_DEPENDENCY};
+use super::{CircuitBreaker as Params, Node, Policy, Timer};
 use common::breaker::State;
 use common::pool_figure::{AXIS_MAX, BIN, RECENT, axis, idle, outage, row, silence, solid};
 use pattern::figure::chart::{Arrivals, Chart, Curve};
 use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::timeline::{Lane, LaneId, Timeline};
-use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
+use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator};
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, CircuitBreaker>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
+type Step<'a> = pattern::figure::Step<'a, Params>;
 
-/// The classes of calls.
+// The classes of calls. An unprotected call is one that a sound breaker would have stopped.
 const SUCCEEDED: usize = 0;
 const FAILED: usize = 1;
 const FAILED_FAST: usize = 2;
 const UNPROTECTED: usize = 3;
 
-/// The lane of the state that operators see.
+// The caller's lanes, besides that of the circuit.
+const CALLS: LaneId = LaneId(THE_CALLER, 1);
 const REPORTED: LaneId = LaneId(THE_CALLER, 2);
+const DECLINED: LaneId = LaneId(THE_CALLER, 3);
+const FALLBACK: LaneId = LaneId(THE_CALLER, 4);
+
+/// Further lanes take the room of the threads.
+const MAX_LANES_ABOVE_THREADS: usize = 3;
 
 #[derive(Clone, Default)]
 pub(super) struct Circuit {
     timeline: Timeline,
     calls: Arrivals,
-    /// The orders and the pages that found no thread.
+    /// The requests that found no thread, in two classes: orders and pages.
     rejected: Arrivals,
+    /// The declined calls, in two classes: ignored, and counted as failures.
+    declined: Arrivals,
+    /// The orders that the dependency did not serve, in two classes: with a fallback and with an error.
+    fallbacks: Arrivals,
+    /// The length of the fallback queue.
+    queued: Curve,
     /// Whether a page was rejected because of the dependency, and no thread has been free since.
     is_starved: bool,
-    /// The generation of the circuit, and the number of the last call before it.
-    generation: (u32, u32),
-    /// The open calls that should not have been made. They are counted already.
+    /// The unprotected calls in flight. They were counted when they began, and do not count again when they end.
     unprotected: Vec<u32>,
-    /// The calls that were declined: those that were ignored, and those that were counted.
-    declined: Arrivals,
-    /// The orders that got a fallback, and those that got an error.
-    fallbacks: Arrivals,
-    queued: Curve,
-    executed: Ids,
-    /// The caller's number of events and of calls at its last event.
-    seen: (u32, u32),
+    /// The orders that have reached a worker, by their first calls.
+    finished: IdSet,
+    /// The breaker's generation, and the number of the last call before it.
+    generation: u32,
+    earlier_calls: u32,
+    /// How many of the caller's events and calls the figure has seen.
+    seen_events: u32,
+    seen_calls: u32,
 }
 
-impl Illustrator<CircuitBreaker> for Circuit {
-    fn observe(&mut self, it: &CircuitBreaker, cluster: &Cluster, step: &Step<CircuitBreaker>) {
-        let (node, now) = (step.node, cluster.now);
-        if let (Some(Node::Dependency(dependency)), Some(Timer::Service(_))) =
-            (cluster.node(node), step.expired())
-        {
-            self.observe_order(dependency, now);
-        }
-        let (chip, due) = match cluster.node(node) {
+impl Illustrator<Params> for Circuit {
+    fn observe(&mut self, params: &Params, cluster: &Cluster, step: &Step) {
+        let now = cluster.now;
+        match cluster.node(step.node) {
             Some(Node::Caller(caller)) => {
-                if step.event.is_some() || caller.events.0 != self.seen.0 {
-                    self.observe_calls(it, caller, cluster, step);
+                // The step has no event for an added message or timer, but the caller counts those too.
+                if step.event.is_some() || caller.events.0 != self.seen_events {
+                    self.seen_events = caller.events.0;
+                    self.observe_responses(cluster, step);
+                    self.observe_ended_call(params, caller, cluster);
+                    self.observe_new_calls(params, caller, cluster);
                 }
-                let reported = in_words(caller.reported);
-                let hue = match caller.reported {
-                    State::Closed => Hue::Good,
-                    State::Open => Hue::Bad,
-                    State::HalfOpen => Hue::Trying,
-                };
-                let chip = match caller.reported == caller.breaker.last_state() {
-                    true => Chip::new(reported, hue, Fill::Light),
-                    false => solid(format!("still “{reported}”|{reported}"), Hue::Violation),
-                };
-                self.timeline.hold(
-                    REPORTED,
-                    now,
-                    Some(chip).filter(|_| !cluster.options().reports_half_open),
-                    None,
-                );
-                let chip = match caller.breaker.last_state() {
-                    State::Closed => Chip::new("closed", Hue::Good, Fill::Light),
-                    State::Open if it.breaker => solid("open", Hue::Bad),
-                    State::Open => {
-                        Chip::new("would be open|would open", Hue::Violation, Fill::Dashed)
-                    }
-                    State::HalfOpen if caller.breaker.counts().failures > 0 => solid(
-                        "half-open after a failed probe|still half-open|half-open",
-                        Hue::Violation,
-                    ),
-                    State::HalfOpen => Chip::new("half-open", Hue::Trying, Fill::Light),
-                };
-                (Some(chip), caller.breaker.half_open_at().map(|at| cluster.when(node, at)))
+                if !cluster.options().reports_half_open {
+                    self.timeline.hold(REPORTED, now, Some(reported_chip(caller)), None);
+                }
+                let due = caller.breaker.half_open_at().map(|at| cluster.when(THE_CALLER, at));
+                self.timeline.hold(THE_CALLER.into(), now, Some(circuit_chip(params, caller)), due);
             }
-            Some(Node::Dependency(dependency)) => match dependency.health {
-                Health::Healthy => (Some(Chip::new("healthy", Hue::Good, Fill::Light)), None),
-                Health::Slow => (Some(solid("slow", Hue::Trying)), None),
-                Health::Failing => (Some(solid("failing", Hue::Bad)), None),
-            },
-            None if node <= THE_DEPENDENCY => {
-                self.timeline.hold(LaneId(node, REPORTED.1), now, None, None);
-                (None, None)
+            Some(Node::Dependency(dependency)) => self.observe_dependency(dependency, step, now),
+            None if step.node == THE_CALLER => {
+                self.timeline.hold(REPORTED, now, None, None);
+                self.timeline.hold(THE_CALLER.into(), now, None, None);
+            }
+            None if step.node == THE_DEPENDENCY => {
+                self.timeline.hold(step.node.into(), now, None, None)
             }
             Some(Node::User(_)) | None => return,
-        };
-        self.timeline.hold(node.into(), now, chip, due);
+        }
         self.is_starved &= caller(cluster).is_some_and(|caller| caller.pool.is_exhausted());
         self.timeline.band(now, self.is_starved.then_some(("out of threads", Hue::Violation)));
     }
 
-    fn figure(&self, it: &CircuitBreaker, cluster: &Cluster) -> Figure {
-        let classes = vec![
-            solid("succeeded|ok", Hue::Good),
-            solid("failed", Hue::Bad),
-            solid("failed fast|stopped", Hue::Quiet),
-            solid(if it.breaker { "extra probes" } else { "sent anyway" }, Hue::Violation),
-        ];
-        let (options, chart) = (cluster.options(), |number, name, chart| {
-            Lane::new(LaneId(THE_CALLER, number), name).with(chart)
-        });
-        let mut lanes =
-            vec![Lane::new(THE_CALLER, if it.breaker { "circuit" } else { "no breaker" })];
-        lanes.extend((!options.reports_half_open).then(|| Lane::new(REPORTED, "reported")));
-        lanes.push(chart(1, "calls", Chart::arrivals(classes, &self.calls)));
-        if options.declined > Ppm(0) {
-            let classes = vec![
-                solid("ignored", Hue::Quiet),
-                solid("counted as failures|counted", Hue::Violation),
-            ];
-            lanes.push(chart(3, "declined", Chart::arrivals(classes, &self.declined)));
-        }
-        lanes.extend(match options.fallback {
-            Substitute::No | Substitute::Default => None,
-            Substitute::Cached => {
-                let classes =
-                    vec![solid("from the cache|cached", Hue::Trying), solid("errors", Hue::Bad)];
-                Some(chart(4, "fallback", Chart::arrivals(classes, &self.fallbacks)))
-            }
-            Substitute::Queued => {
-                let curve = (Chip::new("", Hue::Leading, Fill::Light), self.queued.clone());
-                Some(chart(4, "queued", Chart::curves(vec![curve])))
-            }
-        });
-        lanes.push(Lane::new(THE_DEPENDENCY, cluster.name(THE_DEPENDENCY)));
-        // Further lanes take the room of the threads.
-        let has_room = lanes.len() <= 3;
+    fn figure(&self, params: &Params, cluster: &Cluster) -> Figure {
+        let lanes = self.lanes(params, cluster);
+        let has_room = lanes.len() <= MAX_LANES_ABOVE_THREADS;
         let timeline = self.timeline.show(lanes, axis(cluster.now));
-        let figure = Figure::new("The circuit and its calls", timeline, sentence(it, cluster));
-        if has_room { figure.and("The caller's threads", self.pool(it, cluster)) } else { figure }
+        let figure = Figure::new("The circuit and its calls", timeline, caption(params, cluster));
+        if !has_room {
+            return figure;
+        }
+        figure.and("The caller's threads", self.threads(params, cluster))
     }
 }
 
+// What the figure remembers.
 impl Circuit {
-    /// Marks an order that has reached a worker twice.
-    fn observe_order(&mut self, dependency: &Dependency, now: Time) {
-        let Some((order, is_executed)) = dependency.finished.0 else { return };
-        if self.executed.contains(order) {
-            let chip = match is_executed {
-                true => solid("executed twice|twice", Hue::Violation),
-                false => solid("duplicate ignored|duplicate", Hue::Good),
-            };
-            self.timeline.mark(THE_DEPENDENCY.into(), now, chip);
+    fn observe_dependency(&mut self, dependency: &Dependency, step: &Step, now: Time) {
+        if let Some(Timer::Service(_)) = step.expired()
+            && let Some(Finished { first_call, is_executed }) = dependency.finished.0
+        {
+            if self.finished.contains(first_call) {
+                let chip = match is_executed {
+                    true => solid("executed twice|twice", Hue::Violation),
+                    false => solid("duplicate ignored|duplicate", Hue::Good),
+                };
+                self.timeline.mark(THE_DEPENDENCY.into(), now, chip);
+            }
+            self.finished.insert(first_call);
         }
-        self.executed.insert(order);
+        let chip = match dependency.health {
+            Health::Healthy => Chip::new("healthy", Hue::Good, Fill::Light),
+            Health::Slow => solid("slow", Hue::Trying),
+            Health::Failing => solid("failing", Hue::Bad),
+        };
+        self.timeline.hold(THE_DEPENDENCY.into(), now, Some(chip), None);
     }
 
-    fn observe_calls(
-        &mut self,
-        it: &CircuitBreaker,
-        caller: &Caller,
-        cluster: &Cluster,
-        step: &Step<CircuitBreaker>,
-    ) {
-        let (now, state) = (cluster.now, caller.breaker.last_state());
-        let (options, disk) = (cluster.options(), cluster.disk(THE_CALLER));
-        let (_, last) = std::mem::replace(&mut self.seen, (caller.events.0, disk.counter));
-        self.queued.step_to(now, disk.deferred.orders.len() as u32, AXIS_MAX);
+    /// Counts the fallbacks, errors and rejections that users get.
+    fn observe_responses(&mut self, cluster: &Cluster, step: &Step) {
+        let now = cluster.now;
+        self.queued.step_to(now, cluster.disk(THE_CALLER).deferred.orders.len() as u32, AXIS_MAX);
+        let is_page = matches!(step.received(), Some((_, Message::Request { order: false, .. })));
         for (_, message) in step.sent() {
             match *message {
                 Message::Response(_, answer @ (Answer::Fallback | Answer::Failed)) => {
                     self.fallbacks.count(now, (answer == Answer::Failed).into(), BIN);
                 }
                 Message::Response(_, Answer::TurnedAway) => {
-                    let is_page =
-                        matches!(step.received(), Some((_, Message::Request { order: false, .. })));
                     self.rejected.count(now, is_page.into(), BIN);
                     self.is_starved |= is_page && fault(cluster).is_some();
                 }
                 _ => {}
             }
         }
-        let has_changed = caller.breaker.generation() != self.generation.0;
-        if let Some((number, ending)) = caller.trail.ended.zip(caller.trail.ending.0) {
-            match ending {
-                _ if self.unprotected.contains(&number) => {}
-                Ending::Declined => self.declined.count(now, (!options.classification).into(), BIN),
-                Ending::Reply => self.calls.count(now, SUCCEEDED, BIN),
-                Ending::Error | Ending::Timeout => self.calls.count(now, FAILED, BIN),
-            }
-            let flaw = match (number <= self.generation.1, has_changed, state) {
-                (true, true, _) if !it.generations => Some("stale result counted|stale result"),
-                (true, true, State::Closed) => Some("closed by a late success|late success"),
-                _ => None,
-            };
-            if let Some(text) = flaw {
-                self.timeline.mark(THE_CALLER.into(), now, solid(text, Hue::Violation));
-            }
-        }
-        (0..caller.trail.refused.0).for_each(|_| self.calls.count(now, FAILED_FAST, BIN));
-        // After a lost disk the calls are numbered anew, even if the generation has the same number.
-        let before = if has_changed { last } else { self.generation.1.min(last) };
-        self.generation = (caller.breaker.generation(), before.min(disk.counter));
-        for number in last + 1..=disk.counter {
-            // With a success threshold, only the probes in flight count.
-            let is_earlier = |job: &Job| {
-                job.call.is_some_and(|it| (self.generation.1 + 1..number).contains(&it.number))
-            };
-            let probes = match options.successes {
-                0 => number - self.generation.1,
-                _ => caller.pool.busy().filter(|it| is_earlier(it.1)).count() as u32 + 1,
-            };
-            let is_unlimited = !(it.breaker && it.probe_limit);
-            if state == State::Open
-                || state == State::HalfOpen && is_unlimited && probes > it.probes.into()
-            {
-                self.calls.count(now, UNPROTECTED, BIN);
-                self.unprotected.push(number);
-            }
-        }
-        self.unprotected.retain(|it| Some(*it) != caller.trail.ended);
-        // Calls that a crash has ended go too, since there are no more open calls than threads.
-        self.unprotected.drain(..self.unprotected.len().saturating_sub(it.threads.into()));
     }
 
-    fn pool(&self, it: &CircuitBreaker, cluster: &Cluster) -> Content {
-        let name = cluster.name(THE_CALLER);
-        let is_blocked = fault(cluster).is_some();
-        let body = |job: &Job| Body {
-            key: u64::from(job.user.0) << 32 | u64::from(job.number),
-            class: u8::from(job.order)
-                + u8::from(job.call.is_some() && is_blocked || is_stuck(it, cluster, job)),
-            letter: if job.order { "O" } else { "P" },
-        };
-        let row = caller(cluster).map_or_else(
-            || idle(THE_CALLER, name, it.threads),
-            |caller| {
-                let [orders, pages, ..] = self.rejected.since(cluster.now - RECENT);
-                let notice = match (stuck(it, caller, cluster), pages, orders) {
-                    (stuck @ 1.., ..) => Some(solid(
-                        format!("{stuck} stuck, no timeout|{stuck} stuck"),
-                        Hue::Violation,
-                    )),
-                    (_, 1.., _) if is_blocked && caller.pool.is_exhausted() => Some(solid(
-                        format!("no thread left, pages rejected: {pages}|pages rejected"),
-                        Hue::Violation,
-                    )),
-                    (_, 0, 0) => None,
-                    _ => Some(solid(
-                        format!("{0} rejected in the last {RECENT}|{0} rejected", pages + orders),
-                        Hue::Bad,
-                    )),
-                };
-                Row { notice, ..row(THE_CALLER, name, &caller.pool, &body) }
-            },
-        );
+    /// Counts the call that has ended, and marks it if it was stale and has changed the circuit's state.
+    fn observe_ended_call(&mut self, params: &Params, caller: &Caller, cluster: &Cluster) {
+        let now = cluster.now;
+        let Some(call) = caller.last_event.ended else { return };
+        let is_counted = !cluster.options().classification;
+        match caller.last_event.ending.0 {
+            _ if self.unprotected.contains(&call) => self.unprotected.retain(|open| *open != call),
+            Some(Ending::Declined) => self.declined.count(now, is_counted.into(), BIN),
+            Some(Ending::Reply) => self.calls.count(now, SUCCEEDED, BIN),
+            _ => self.calls.count(now, FAILED, BIN),
+        }
+
+        if call <= self.earlier_calls && caller.breaker.generation() != self.generation {
+            let flaw = match caller.breaker.last_state() {
+                _ if !params.generations => "stale result counted|stale result",
+                State::Closed => "closed by a late success|late success",
+                State::Open | State::HalfOpen => return,
+            };
+            self.timeline.mark(THE_CALLER.into(), now, solid(flaw, Hue::Violation));
+        }
+    }
+
+    /// Counts the orders that have failed fast, and the calls that should have.
+    fn observe_new_calls(&mut self, params: &Params, caller: &Caller, cluster: &Cluster) {
+        for _ in 0..caller.last_event.failed_fast.0 {
+            self.calls.count(cluster.now, FAILED_FAST, BIN);
+        }
+
+        let last_call = cluster.disk(THE_CALLER).counter;
+        if caller.breaker.generation() != self.generation {
+            self.generation = caller.breaker.generation();
+            self.earlier_calls = self.seen_calls;
+        }
+        // After a lost disk the calls are numbered anew, even if the generation has the same number.
+        self.earlier_calls = self.earlier_calls.min(last_call);
+
+        let has_limit = params.breaker && params.probe_limit;
+        for call in self.seen_calls + 1..=last_call {
+            let is_unprotected = match caller.breaker.last_state() {
+                State::Closed => false,
+                State::Open => true,
+                State::HalfOpen => {
+                    !has_limit && self.probes_before(call, caller, cluster) >= params.probes.into()
+                }
+            };
+            if is_unprotected {
+                self.calls.count(cluster.now, UNPROTECTED, BIN);
+                self.unprotected.push(call);
+            }
+        }
+        self.seen_calls = last_call;
+        // There are no more open calls than threads, so older ones have ended in a crash.
+        self.unprotected.drain(..self.unprotected.len().saturating_sub(params.threads.into()));
+    }
+
+    /// How many probes count towards the limit before a call. With a success threshold, only those in flight do.
+    fn probes_before(&self, call: u32, caller: &Caller, cluster: &Cluster) -> usize {
+        let probes = self.earlier_calls + 1..call;
+        if cluster.options().successes == 0 {
+            return probes.len();
+        }
+        let in_flight = caller.pool.busy().filter_map(|(_, job)| job.call);
+        in_flight.filter(|open| probes.contains(&open.number)).count()
+    }
+}
+
+// The drawing.
+impl Circuit {
+    fn lanes(&self, params: &Params, cluster: &Cluster) -> Vec<Lane> {
+        let options = cluster.options();
+        let circuit = if params.breaker { "circuit" } else { "no breaker" };
+        let mut lanes = vec![Lane::new(THE_CALLER, circuit)];
+        if !options.reports_half_open {
+            lanes.push(Lane::new(REPORTED, "reported"));
+        }
+
+        let classes = vec![
+            solid("succeeded|ok", Hue::Good),
+            solid("failed", Hue::Bad),
+            solid("failed fast|stopped", Hue::Quiet),
+            solid(if params.breaker { "extra probes" } else { "sent anyway" }, Hue::Violation),
+        ];
+        lanes.push(Lane::new(CALLS, "calls").with(Chart::arrivals(classes, &self.calls)));
+
+        if options.declined > Ppm(0) {
+            let counted = solid("counted as failures|counted", Hue::Violation);
+            let chart =
+                Chart::arrivals(vec![solid("ignored", Hue::Quiet), counted], &self.declined);
+            lanes.push(Lane::new(DECLINED, "declined").with(chart));
+        }
+        if options.fallback == Substitute::Cached {
+            let cached = solid("from the cache|cached", Hue::Trying);
+            let chart = Chart::arrivals(vec![cached, solid("errors", Hue::Bad)], &self.fallbacks);
+            lanes.push(Lane::new(FALLBACK, "fallback").with(chart));
+        } else if options.fallback == Substitute::Queued {
+            let curve = (Chip::new("", Hue::Leading, Fill::Light), self.queued.clone());
+            lanes.push(Lane::new(FALLBACK, "queued").with(Chart::curves(vec![curve])));
+        }
+        lanes.push(Lane::new(THE_DEPENDENCY, cluster.name(THE_DEPENDENCY)));
+        lanes
+    }
+
+    fn threads(&self, params: &Params, cluster: &Cluster) -> Content {
         let classes = vec![
             solid("page", Hue::Leading),
             solid("order", Hue::Series(2)),
             solid("blocked by the dependency|blocked", Hue::Bad),
         ];
+        let has_fault = fault(cluster).is_some();
+        let body = |job: &Job| {
+            let is_blocked = (job.call.is_some() && has_fault) || is_stuck(params, cluster, job);
+            Body {
+                key: u64::from(job.user.0) << 32 | u64::from(job.number),
+                class: if is_blocked { 2 } else { job.is_order.into() },
+                letter: if job.is_order { "O" } else { "P" },
+            }
+        };
+        let name = cluster.name(THE_CALLER);
+        let row = match caller(cluster) {
+            Some(caller) => Row {
+                notice: self.notice(params, caller, cluster),
+                ..row(THE_CALLER, name, &caller.pool, &body)
+            },
+            None => idle(THE_CALLER, name, params.threads),
+        };
         Content::Pools(Pools { rows: vec![row], classes })
+    }
+
+    /// The worst that has happened to the threads recently.
+    fn notice(&self, params: &Params, caller: &Caller, cluster: &Cluster) -> Option<Chip> {
+        let stuck = stuck_threads(params, caller, cluster);
+        let [orders, pages, ..] = self.rejected.since(cluster.now - RECENT);
+        if stuck > 0 {
+            Some(solid(format!("{stuck} stuck, no timeout|{stuck} stuck"), Hue::Violation))
+        } else if pages > 0 && fault(cluster).is_some() && caller.pool.is_exhausted() {
+            let text = format!("no thread left, pages rejected: {pages}|pages rejected");
+            Some(solid(text, Hue::Violation))
+        } else if pages + orders > 0 {
+            let text = format!("{0} rejected in the last {RECENT}|{0} rejected", pages + orders);
+            Some(solid(text, Hue::Bad))
+        } else {
+            None
+        }
     }
 }
 
-fn caller<'a>(cluster: &'a Cluster) -> Option<&'a Caller> {
-    match cluster.node(THE_CALLER)? {
-        Node::Caller(caller) => Some(caller),
-        Node::Dependency(_) | Node::User(_) => None,
+fn circuit_chip(params: &Params, caller: &Caller) -> Chip {
+    match caller.breaker.last_state() {
+        State::Closed => Chip::new("closed", Hue::Good, Fill::Light),
+        State::Open if params.breaker => solid("open", Hue::Bad),
+        State::Open => Chip::new("would be open|would open", Hue::Violation, Fill::Dashed),
+        State::HalfOpen if caller.breaker.counts().failures > 0 => {
+            solid("half-open after a failed probe|still half-open|half-open", Hue::Violation)
+        }
+        State::HalfOpen => Chip::new("half-open", Hue::Trying, Fill::Light),
     }
+}
+
+/// The state that operators see.
+fn reported_chip(caller: &Caller) -> Chip {
+    let reported = in_words(caller.reported);
+    if caller.reported != caller.breaker.last_state() {
+        return solid(format!("still “{reported}”|{reported}"), Hue::Violation);
+    }
+    let hue = match caller.reported {
+        State::Closed => Hue::Good,
+        State::Open => Hue::Bad,
+        State::HalfOpen => Hue::Trying,
+    };
+    Chip::new(reported, hue, Fill::Light)
 }
 
 /// What is wrong with the dependency, as the rest of a sentence about it.
 fn fault(cluster: &Cluster) -> Option<&'static str> {
-    silence(cluster, THE_CALLER, THE_DEPENDENCY).or(match cluster.node(THE_DEPENDENCY) {
-        Some(Node::Dependency(it)) if it.health == Health::Slow => Some("is slow"),
-        Some(Node::Dependency(it)) if it.health == Health::Failing => Some("is failing"),
-        _ => None,
+    silence(cluster, THE_CALLER, THE_DEPENDENCY).or(match health(cluster) {
+        Some(Health::Slow) => Some("is slow"),
+        Some(Health::Failing) => Some("is failing"),
+        Some(Health::Healthy) | None => None,
     })
 }
 
 /// Whether a thread waits for a call that a timeout would have ended.
-fn is_stuck(it: &CircuitBreaker, cluster: &Cluster, job: &Job) -> bool {
-    job.call
-        .is_some_and(|call| !it.timeouts && call.began + it.timeout < cluster.monotonic(THE_CALLER))
+fn is_stuck(params: &Params, cluster: &Cluster, job: &Job) -> bool {
+    let now = cluster.monotonic(THE_CALLER);
+    !params.timeouts && job.call.is_some_and(|call| call.began + params.timeout < now)
 }
 
-fn stuck(it: &CircuitBreaker, caller: &Caller, cluster: &Cluster) -> usize {
-    caller.pool.busy().filter(|busy| is_stuck(it, cluster, busy.1)).count()
+fn stuck_threads(params: &Params, caller: &Caller, cluster: &Cluster) -> usize {
+    caller.pool.busy().filter(|(_, job)| is_stuck(params, cluster, job)).count()
 }
 
-fn sentence(it: &CircuitBreaker, cluster: &Cluster) -> String {
-    let outage = outage(cluster, THE_CALLER, it.users);
-    let (Some(caller), None) = (caller(cluster), &outage) else {
-        return outage.unwrap_or_default();
-    };
-    let [name, dependency] = [THE_CALLER, THE_DEPENDENCY].map(|it| cluster.name(it));
+/// Describes an outage of the caller, or else trouble with its threads, or else the circuit.
+fn caption(params: &Params, cluster: &Cluster) -> String {
+    if let Some(outage) = outage(cluster, THE_CALLER, params.users) {
+        return outage;
+    }
+    let Some(caller) = caller(cluster) else { return String::new() };
+    let [name, dependency] = [THE_CALLER, THE_DEPENDENCY].map(|id| cluster.name(id));
     let cause = format!("{dependency} {}", fault(cluster).unwrap_or("is healthy"));
-    let (counts, busy) = (caller.breaker.counts(), caller.pool.busy().count());
-    let (options, queued) = (cluster.options(), cluster.disk(THE_CALLER).deferred.orders.len());
-    match caller.breaker.last_state() {
-        _ if stuck(it, caller, cluster) > 0 && !it.breaker => {
-            format!("Without a timeout, {name} keeps waiting for {dependency}")
-        }
-        _ if stuck(it, caller, cluster) > 0 => format!(
-            "Without a timeout, {name} keeps waiting for {dependency}, and the breaker sees no failure"
-        ),
-        _ if caller.pool.is_exhausted() => format!(
+
+    if stuck_threads(params, caller, cluster) > 0 {
+        let unseen = if params.breaker { ", and the breaker sees no failure" } else { "" };
+        return format!("Without a timeout, {name} keeps waiting for {dependency}{unseen}");
+    }
+    if caller.pool.is_exhausted() {
+        let busy = caller.pool.busy().count();
+        return format!(
             "{cause}, and {name} has all {busy} of its threads busy: pages have to wait too"
-        ),
-        State::Open if it.breaker => {
+        );
+    }
+
+    let counts = caller.breaker.counts();
+    let queued = cluster.disk(THE_CALLER).deferred.orders.len();
+    match caller.breaker.last_state() {
+        State::Open if params.breaker => {
             format!("{cause}; the circuit is open, so calls fail fast until the reset timeout")
         }
         State::Open => format!("{cause}; a breaker would be open by now, but {name} keeps calling"),
-        _ if !it.breaker => format!("{cause}; {name} has no breaker, so every call goes through"),
+        _ if !params.breaker => {
+            format!("{cause}; {name} has no breaker, so every call goes through")
+        }
         State::HalfOpen if caller.reported != State::HalfOpen => {
             "The circuit is half-open and lets probes through, but operators see it as open".into()
         }
@@ -331,7 +378,7 @@ fn sentence(it: &CircuitBreaker, cluster: &Cluster) -> String {
         State::HalfOpen => format!(
             "The circuit is half-open: {} of the {} probes needed to close it have succeeded",
             counts.consecutive_successes,
-            options.threshold(it)
+            cluster.options().success_threshold(params)
         ),
         State::Closed if fault(cluster).is_none() && queued > 0 => {
             format!(
@@ -341,21 +388,25 @@ fn sentence(it: &CircuitBreaker, cluster: &Cluster) -> String {
         State::Closed if fault(cluster).is_none() => {
             "The circuit is closed, so every call goes through".into()
         }
-        State::Closed if it.trip == Policy::Consecutive => format!(
+        State::Closed if params.trip == Policy::Consecutive => format!(
             "{cause}, but the circuit is still closed: it has seen {} of the {} failures that open it",
-            counts.consecutive_failures, it.failures
+            counts.consecutive_failures, params.failures
         ),
-        State::Closed => {
-            let least = if options.min_calls > 0 { options.min_calls } else { it.window };
-            let calls = match options.window_time {
-                Duration::ZERO if least == it.window => format!("the last {least} calls"),
-                Duration::ZERO => format!("the last {least} to {} calls", it.window),
-                period => format!("at least {least} calls in {period}"),
-            };
-            format!(
-                "{cause}, but the circuit stays closed until {} of {calls} have failed",
-                it.rate
-            )
-        }
+        State::Closed => format!(
+            "{cause}, but the circuit stays closed until {} of {} have failed",
+            params.rate,
+            window_in_words(params, cluster)
+        ),
+    }
+}
+
+/// The calls over which the failure rate is measured.
+fn window_in_words(params: &Params, cluster: &Cluster) -> String {
+    let options = cluster.options();
+    let least = if options.min_calls > 0 { options.min_calls } else { params.window };
+    match options.window_time {
+        Duration::ZERO if least == params.window => format!("the last {least} calls"),
+        Duration::ZERO => format!("the last {least} to {} calls", params.window),
+        period => format!("at least {least} calls in {period}"),
     }
 }

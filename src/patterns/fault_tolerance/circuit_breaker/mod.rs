@@ -1,51 +1,24 @@
-//! Circuit breaker: a caller that stops calling a dependency which fails, and finds out now and then
-//! whether it is well again.
-//!
-//! After M. Nygard, *Release It!* (2007; second edition 2018, chapters 4 and 5).
-//!
-//! # How it works
-//!
-//! **Users** ask the **caller** for pages, which it makes by itself, and for orders, which take a call
-//! to the **dependency**. The caller has a pool of threads, and a thread is blocked while it waits. A
-//! dependency that hangs blocks one thread after the other, until none is left for anybody: its
-//! failure has become the caller's, and that of whoever calls the caller.
-//!
-//! The **breaker** ([`common::breaker`]) stands before the calls. *Closed*, it
-//! lets them pass and counts how they end. When too many fail, or take too long, it *opens*: orders fail
-//! at once, or get a fallback, and no thread waits. After the reset timeout it is *half-open* and lets a
-//! few probes pass. If all succeed it closes; if one fails it opens again.
-//!
-//! Every change of state begins a new **generation**, and a result counts only in the generation in
-//! which its call was let through: a call that was under way when the circuit opened may fail minutes
-//! later, and says nothing about the dependency of that day.
-//!
-//! `doc.md` says where this differs from its sources.
+//! The circuit breaker, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod caller;
-pub mod dependency;
-mod fallback;
 mod figure;
-pub mod message;
 mod options;
 pub mod properties;
-pub mod user;
+mod protocol;
+mod testimony;
+mod view;
 
-use caller::Caller;
-use dependency::{Dependency, Health};
-use message::{Answer, Kind, Message};
-use user::User;
+pub use options::WithOptions;
+pub use protocol::{Disk, Node, Timer, caller, dependency, message, user};
 
-use common::breaker::{self, Config, Trip};
-use common::client::Workload;
-use pattern::clients::{Evidence, Testimony};
-use pattern::extension::Extended;
+use common::breaker;
+use dependency::Health;
+use message::{Kind, Message};
 use pattern::prelude::*;
+use properties::Audit;
 
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<CircuitBreaker>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, CircuitBreaker>;
 
 params! {
     /// The parameters.
@@ -123,23 +96,6 @@ choices! {
     }
 }
 
-timers! {
-    pub enum Timer {
-        /// The caller's: the circuit has been open for long enough.
-        Reset = "reset timeout", ring;
-        /// The caller's: this call was not answered in time.
-        Call(u32) = "call timeout";
-        /// The caller's: this thread has made its page.
-        Thread(u16) = "page made";
-        /// The dependency's: this worker is done.
-        Service(u16) = "service time";
-        /// A user's: this request was not answered in time.
-        Patience(u32) = "patience";
-        /// A user's: the next request is due.
-        Workload = "next request";
-    }
-}
-
 metrics! {
     /// What users and the caller measure.
     enum Metric {
@@ -150,7 +106,7 @@ metrics! {
         Lost = "not answered in time";
         Busy = "threads busy";
         Waiting = "requests waiting";
-        /// Its place in the diagram.
+        /// The number of the state that the caller reports.
         Circuit = "state of the circuit";
         CallsRefused = "calls refused";
         CallsFailed = "calls failed or slow";
@@ -158,27 +114,10 @@ metrics! {
 }
 
 roles! {
-    CALLER = Role {
-        name: "caller",
-        prefix: "a",
-        tier: 1,
-        diagram: breaker::State::DIAGRAM,
-        ..Role::NODE
-    };
-    DEPENDENCY = Role {
-        name: "dependency",
-        prefix: "d",
-        tier: 2,
-        diagram: Health::DIAGRAM,
-        ..Role::NODE
-    };
+    CALLER = Role { name: "caller", prefix: "a", tier: 1, diagram: breaker::State::DIAGRAM, ..Role::NODE };
+    DEPENDENCY = Role { name: "dependency", prefix: "d", tier: 2, diagram: Health::DIAGRAM, ..Role::NODE };
     USER = Role { name: "user", prefix: "u", diagram: user::State::DIAGRAM, ..Role::CLIENT };
 }
-
-/// There is one caller, and it comes first.
-const THE_CALLER: NodeId = NodeId(0);
-/// There is one dependency.
-const THE_DEPENDENCY: NodeId = NodeId(1);
 
 inputs! {
     pub enum Input {
@@ -261,36 +200,22 @@ at 1s input u1 order",
     ..Info::EMPTY
 };
 
-/// The volatile state of a running node.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The caller.
-    Caller(Caller),
-    /// The dependency.
-    Dependency(Dependency),
-    /// A user.
-    User(User),
-}
-
-/// The data that survives a crash: the number of a user's last request or of the caller's last
-/// call, so that none is used twice; and what the queued fallback needs.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    counter: u32,
-    /// The caller's queued orders.
-    deferred: fallback::Deferred,
-    /// The ids of the orders that the dependency has executed.
-    executed: fallback::Ids,
-}
-
-type Context<'a, 'w> = common::context::Context<'a, 'w, CircuitBreaker>;
-
 common::entry!(WithOptions);
 
 impl Pattern for CircuitBreaker {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<CircuitBreaker>] = CircuitBreaker::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<CircuitBreaker>] = CircuitBreaker::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: common::without_options!(INFO),
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Circuit,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::with("trip", &["consecutive"]).params(&[
             "window",
@@ -306,17 +231,14 @@ impl Pattern for CircuitBreaker {
         Unused::with_zero("declined").safeguards(&["classification"]),
         Unused::with_zero("every").params(&["orders"]),
     ];
-    const PROPERTIES: &'static [Property<CircuitBreaker>] = properties::ALL;
-    const SCOPES: &'static [Scope<CircuitBreaker>] = CircuitBreaker::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<CircuitBreaker>> = Illustration::by::<figure::Circuit>();
 
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
+    fn topology(&self) -> Vec<u16> {
+        vec![1, 1, self.users]
+    }
+
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        Input::parse(text)
+    }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
         match input {
@@ -331,145 +253,7 @@ impl Pattern for CircuitBreaker {
         matches!(input, Input::Slow | Input::Fail).then(|| "recover".into())
     }
 
-    fn topology(&self) -> Vec<u16> {
-        vec![1, 1, self.users]
-    }
-
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<CircuitBreaker>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        match ctx.cx.role() {
-            CALLER => Node::Caller(Caller::boot(ctx)),
-            DEPENDENCY => Node::Dependency(Dependency::boot(self)),
-            _ => Node::User(User::boot(ctx)),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<CircuitBreaker>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, message) {
-            (Node::Caller(it), message) => it.on_message(ctx, from, message),
-            (Node::Dependency(it), Message::Call { number, .. }) => it.on_call(ctx, from, number),
-            (Node::User(it), Message::Response(number, answer)) => {
-                it.on_response(ctx, number, answer);
-            }
-            // All other messages are for the caller.
-            (Node::Dependency(_) | Node::User(_), _) => {}
-        }
-    }
-
-    fn on_timer(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        timer: Timer,
-        cx: &mut Cx<CircuitBreaker>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Caller(it), timer) => it.on_timer(ctx, timer),
-            (Node::Dependency(it), Timer::Service(worker)) => it.finish(ctx, worker),
-            (Node::User(it), Timer::Patience(id)) => it.give_up(ctx, id),
-            (Node::User(it), Timer::Workload) => it.on_workload(ctx),
-            (Node::Dependency(_) | Node::User(_), _) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
-    }
-
-    fn on_input(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        input: &Input,
-        cx: &mut Cx<CircuitBreaker>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, input) {
-            (Node::User(it), Input::Order) => it.ask(ctx, true),
-            (Node::User(it), Input::Page) => it.ask(ctx, false),
-            (Node::Dependency(it), Input::Slow) => it.change(ctx, Health::Slow),
-            (Node::Dependency(it), Input::Fail) => it.change(ctx, Health::Failing),
-            (Node::Dependency(it), Input::Recover) => it.change(ctx, Health::Healthy),
-            // Other roles do not accept these inputs.
-            (Node::Caller(_) | Node::Dependency(_) | Node::User(_), _) => {}
-        }
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Caller(it) => it.breaker.last_state() as u8,
-            Node::Dependency(it) => it.health as u8,
-            Node::User(it) => it.state() as u8,
-        }
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
-        audit.observe(self, cluster, node);
-    }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        fallback::testify(evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Caller(it) => it.show(self, disk, &mut view),
-            Node::Dependency(it) => it.show(&mut view),
-            Node::User(it) => it.show(disk, &mut view),
-        }
-        view
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        view.field("on disk", disk.counter);
-        disk.deferred.show(&mut view);
-        view
-    }
-
     fn describe(&self, message: &Message) -> MessageView {
         message.describe()
-    }
-}
-
-impl CircuitBreaker {
-    /// When the circuit opens and closes.
-    fn config(&self) -> Config {
-        let trip = match self.trip {
-            Policy::Consecutive => Trip::Consecutive(self.failures.into()),
-            Policy::Rate => Trip::Window(self.window, self.rate),
-        };
-        Config {
-            trip,
-            interval: Duration::ZERO,
-            reset: self.reset,
-            probes: self.probes.into(),
-            probe_limit: self.probe_limit,
-            generations: self.generations,
-        }
-    }
-
-    /// The answer to a user if the dependency cannot serve the request.
-    fn fallback_response(&self) -> Answer {
-        match self.fallback {
-            Fallback::No => Answer::Failed,
-            Fallback::Yes => Answer::Fallback,
-        }
-    }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.every }
     }
 }

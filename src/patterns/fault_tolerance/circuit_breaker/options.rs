@@ -1,14 +1,17 @@
-//! Further parameters, messages and timers: thresholds and windows, errors that do not count, a limit on the
-//! half-open state, kinds of fallback, and the flaws of listings that circulate.
+//! Parameters, messages and timers that are declared apart from the others, because the released types cannot gain
+//! fields or variants. Handlers read these parameters from `cx.options()`.
 
 use std::convert::Infallible;
 
-use super::{CircuitBreaker, Context, Disk, Fallback, Node};
-use common::breaker::Tuning;
-use common::unhashed::Unhashed;
+use super::message::{Added, AddedKind};
+use super::protocol::AddedTimer;
+use super::{CircuitBreaker, Context, Disk, Fallback, Node, view};
 use pattern::declare::{MessageKind, TimerKind};
-use pattern::extension::Extensible;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<CircuitBreaker>;
 
 params! {
     /// The further parameters.
@@ -56,49 +59,10 @@ choices! {
     }
 }
 
-messages! {
-    /// The further messages, by the number of their call.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Added as AddedKind {
-        /// The dependency works, but declines this call: a client error (4xx).
-        Declined(u32), HollowSquare, Quiet;
-        /// The caller sends an order from its fallback queue, with the id of its request.
-        Replay(u32, RequestId), Wedge, Leading;
-    }
-}
-
-/// What identifies an order at the dependency.
-#[derive(Clone, Copy, Debug, Hash)]
-pub struct RequestId {
-    /// The idempotency key.
-    pub(super) key: u32,
-    /// The number of the order's first call, for the checks.
-    pub(super) first_call: Unhashed<u32>,
-}
-
-timers! {
-    pub enum AddedTimer {
-        /// The caller's: the circuit has been half-open for too long.
-        HalfOpen = "half-open limit", ring;
-        /// The caller's: a queued order that has failed can be sent again.
-        Replay = "next replay";
-    }
-}
-
 impl Options {
-    /// How many successes close the circuit.
-    pub(super) fn threshold(&self, it: &CircuitBreaker) -> u16 {
-        if self.successes > 0 { self.successes } else { it.probes }
-    }
-
-    pub(super) fn tuning(&self, it: &CircuitBreaker) -> Tuning {
-        Tuning {
-            successes: (self.successes > 0).then_some(self.successes.into()),
-            min_calls: (self.min_calls > 0).then_some(self.min_calls),
-            period: (self.window_time > Duration::ZERO).then_some(self.window_time),
-            closes_while_open: !self.stays_open,
-            failures_to_reopen: if self.reopens { 1 } else { it.failures.into() },
-        }
+    /// How many successful probes close the circuit.
+    pub(super) fn success_threshold(&self, params: &CircuitBreaker) -> u16 {
+        if self.successes > 0 { self.successes } else { params.probes }
     }
 }
 
@@ -115,7 +79,8 @@ impl Extensible for CircuitBreaker {
     fn adjust_with(&mut self, options: &mut Options) -> Vec<String> {
         self.fallback =
             if options.fallback == Substitute::No { Fallback::No } else { Fallback::Yes };
-        let (min_calls, window) = (options.min_calls, self.window);
+        let min_calls = options.min_calls;
+        let window = self.window;
         if min_calls <= window || options.window_time > Duration::ZERO {
             return Vec::new();
         }
@@ -133,11 +98,13 @@ impl Extensible for CircuitBreaker {
         message: Added,
         cx: &mut Cx<Self>,
     ) {
-        let ctx = &mut Context::new(self, disk, cx);
+        let cx = &mut Context::new(self, disk, cx);
         match (node, message) {
-            (Node::Caller(it), Added::Declined(call)) => it.on_declined(ctx, call),
-            (Node::Dependency(it), Added::Replay(call, id)) => it.admit(ctx, from, call, id),
-            _ => ctx.cx.bug("a message went to the wrong role"),
+            (Node::Caller(caller), Added::Declined(call)) => caller.on_declined(call, cx),
+            (Node::Dependency(dependency), Added::Replay(call, id)) => {
+                dependency.on_call(from, call, id, cx)
+            }
+            _ => cx.bug("a message went to the wrong role"),
         }
     }
 
@@ -149,20 +116,13 @@ impl Extensible for CircuitBreaker {
         cx: &mut Cx<Self>,
     ) {
         match node {
-            Node::Caller(it) => it.on_added_timer(&mut Context::new(self, disk, cx), timer),
+            Node::Caller(caller) => caller.on_added_timer(timer, &mut Context::new(self, disk, cx)),
             Node::Dependency(_) | Node::User(_) => cx.bug("a timer of another role expired"),
         }
     }
 
     fn describe_added(&self, message: &Added) -> MessageView {
-        let (Added::Declined(number) | Added::Replay(number, _)) = message;
-        let mut view = MessageView::labelled(format_args!("number {number}"));
-        view.field("number", number);
-        if let Added::Replay(_, RequestId { key, .. }) = message {
-            view.label.push_str(&format!(", request id {key}"));
-            view.field("request id", key);
-        }
-        view
+        view::added_message(message)
     }
 
     fn allows_with(&self, options: &Options, role: u8, edge: &Edge) -> bool {

@@ -1,58 +1,59 @@
-//! The properties of a circuit breaker: an open circuit lets no call pass, a half-open one lets a
-//! few pass, and results from before a change of state do not count after it. Every call and every
-//! outage ends.
+//! What a circuit breaker guarantees: an open circuit lets no call pass, a half-open one only its probes, and a result
+//! does not count after a change of state. Every call ends, and orders are served again after an outage.
+//!
+//! The safety checks come first, then what the liveness properties wait for, and last their assumptions and bounds.
 
 use super::caller::Caller;
-use super::dependency::Health;
-use super::fallback::{Ids, REPLAY_PAUSE};
-use super::message::Kind;
-use super::options::{AddedKind, Options, Substitute};
-use super::{CircuitBreaker, Node, THE_CALLER, THE_DEPENDENCY, Timer};
+use super::dependency::{Finished, Health, IdSet};
+use super::message::{AddedKind, Kind};
+use super::options::{Options, Substitute};
+use super::protocol::fallback::REPLAY_PAUSE;
+use super::protocol::{THE_CALLER, THE_DEPENDENCY};
+use super::{CircuitBreaker as Params, Node, Timer};
 use common::breaker::{OpenPeriod, State};
 use common::goodput::{Capacity, Load, idle};
 use common::unhashed::Unhashed;
-use kernel::ids::RecordId;
 use pattern::odds::{self, both, not};
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, CircuitBreaker>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 
 properties! {
-    pub const ALL: [Property<CircuitBreaker>];
+    pub const ALL: [Property<Params>];
 
     /// Fail fast: an open circuit lets no call through until the reset timeout
     "open-lets-nothing-pass" from "Nygard 2018, chapter 5: Circuit Breaker":
-        always(open_lets_nothing_pass)
+        always(open_fails_fast)
         .subject("the circuit has not opened", |_, audit, _, _| audit.state == Some(State::Open));
 
     /// Probe limit: a half-open circuit lets only its probes through
     "probes-limited" from "Nygard 2018, chapter 5: Circuit Breaker": always(probes_limited)
-        .subject("no half-open circuit has used up its probes", |it, audit, _, _| {
-            audit.probes() >= it.probes.into()
+        .subject("no half-open circuit has used up its probes", |params, audit, _, _| {
+            audit.probes() >= params.probes.into()
         });
 
     /// A result counts only in the generation of its call
     "generations-apart" from "gobreaker: generations": always(generations_apart)
-        .subject("no call has outlived its generation", |_, audit, _, _| audit.event.0.stale.is_some());
+        .subject("no call has outlived its generation", |_, audit, _, _| audit.event.0.has_stale_result);
 
     /// Every call to the dependency ends
     "calls-end" from "Nygard 2018, chapter 5: Timeouts":
-        each(open_calls, call_awaited, |it: &CircuitBreaker| it.timeout + secs(1))
+        each(open_calls, call_awaited, |params: &Params| params.timeout + secs(1))
         .despite(|_, _, cluster| cluster.is_healthy(THE_CALLER));
 
     /// The circuit closes again when the dependency is healthy
     "closes-again" from "Nygard 2018, chapter 5: Circuit Breaker":
         eventually(open_circuit, closing_awaited, |_| Duration::ZERO, closes_within)
-        .only_with(WITH_ORDERS, |it, options| has_orders(it, &options))
+        .only_with(WITH_ORDERS, |params, options| has_orders(params, &options))
         .subject("the circuit has not closed after an outage", |_, audit, _, _| audit.event.0.has_closed)
-        .assumes_with(|it, options, network| probes_succeed(it, &options, network));
+        .assumes_with(|params, options, network| probes_succeed(params, &options, network));
 
     /// Orders are served while the dependency is healthy
     "orders-served" from "Nygard 2018, chapter 5: Circuit Breaker":
-        each(next_order, order_awaited, |it: &CircuitBreaker| idle(it.every), served_within)
-        .only_with(WITH_ORDERS, |it, options| has_orders(it, &options))
+        each(next_order, order_awaited, |params: &Params| idle(params.every), served_within)
+        .only_with(WITH_ORDERS, |params, options| has_orders(params, &options))
         .subject("no order has been served", |_, _, cluster, id| orders_served(cluster, id) > 0)
-        .assumes_with(|it, options, network| orders_succeed(it, &options, network));
+        .assumes_with(|params, options, network| orders_succeed(params, &options, network));
 
     /// Client errors do not count against the dependency
     "client-errors-ignored" from "resilience4j: ignoreExceptions": always(client_errors_ignored)
@@ -61,7 +62,7 @@ properties! {
 
     /// A failed probe opens the circuit again
     "failed-probe-reopens" from "Nygard 2018, chapter 5: Circuit Breaker": always(failed_probe_reopens)
-        .only_if("only with a breaker", |it| it.breaker)
+        .only_if("only with a breaker", |params| params.breaker)
         .subject("no probe has failed", |_, audit, _, _| audit.event.0.failed_probe.is_some());
 
     /// Operators see the state that the circuit is in
@@ -72,40 +73,42 @@ properties! {
     "orders-once" from "Helland 2012: Idempotence Is Not a Medical Condition": always(orders_once)
         .only_with("only with fallback=queued", |_, options| options.fallback == Substitute::Queued)
         .subject("no order has reached a worker twice", |_, _, cluster, id| {
-            finished(cluster, id).is_some_and(|(_, is_executed)| !is_executed)
+            finished(cluster, id).is_some_and(|order| !order.is_executed)
         });
 
     /// Queued orders are processed while the dependency is healthy
     "queue-drains" from "Nygard 2018, chapter 5: Circuit Breaker":
         each(next_replay, replay_awaited, |_| REPLAY_PAUSE, replayed_within)
-        .only_with("only with fallback=queued, and if users keep placing orders", |it, options| {
-            options.fallback == Substitute::Queued && has_orders(it, &options)
+        .only_with("only with fallback=queued, and if users keep placing orders", |params, options| {
+            options.fallback == Substitute::Queued && has_orders(params, &options)
         })
-        .assumes_with(|it, options, network| orders_succeed(it, &options, network));
+        .assumes_with(|params, options, network| orders_succeed(params, &options, network));
 }
 
 const WITH_ORDERS: &str = "only if users keep placing orders";
 
-fn has_orders(it: &CircuitBreaker, options: &Options) -> bool {
-    it.every > Duration::ZERO && it.orders > Ppm(0) && options.declined < Ppm::ONE
+fn has_orders(params: &Params, options: &Options) -> bool {
+    params.every > Duration::ZERO && params.orders > Ppm(0) && options.declined < Ppm::ONE
 }
 
-/// What the checks remember of the caller. They tell generations apart by the states that they have seen.
+/// What the checks remember of the caller. They tell generations apart by the states that they have seen, and do not
+/// trust the breaker's own numbers.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The state of the circuit; `None` while the caller is down.
     state: Option<State>,
     open: OpenPeriod,
-    /// The event that began this state, and the number of the last call before.
-    entered: (Option<RecordId>, u32),
-    /// The number of the last call.
+    /// The event that began this state.
+    entered: Option<RecordId>,
+    /// How many calls were made before this state, and how many in all.
+    earlier_calls: u32,
     calls: u32,
     /// How many results the breaker has counted in this state.
     results: u32,
     /// How many probes have ended and made room for others.
-    released: u32,
+    released_probes: u32,
     /// The orders that the dependency has executed, by their first calls.
-    executed: Ids,
+    executed: IdSet,
     event: Unhashed<Event>,
 }
 
@@ -114,85 +117,94 @@ pub struct Audit {
 struct Event {
     has_called: bool,
     has_closed: bool,
-    /// A call of an earlier generation that has ended, and whether that has affected the breaker.
-    stale: Option<(u32, bool)>,
+    /// Whether a call of an earlier generation has ended.
+    has_stale_result: bool,
+    /// Such a call, if it has affected the breaker.
+    counted_stale: Option<u32>,
     /// A call that was declined, and has affected the breaker.
     counted_error: Option<u32>,
     failed_probe: Option<u32>,
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, it: &CircuitBreaker, cluster: &Cluster, id: NodeId) {
+    pub(super) fn observe(&mut self, params: &Params, cluster: &Cluster, id: NodeId) {
         self.event = Unhashed::default();
         if id != THE_CALLER {
             return;
         }
         let calls = cluster.disk(id).counter;
-        let Some(Caller { breaker, trail, .. }) = caller(cluster) else {
-            *self =
-                Audit { calls, executed: std::mem::take(&mut self.executed), ..Audit::default() };
+        let Some(caller) = caller(cluster) else {
+            // The crash has erased the breaker.
+            let executed = std::mem::take(&mut self.executed);
+            *self = Audit { calls, executed, ..Audit::default() };
             return;
         };
-        let (state, counts) = (breaker.last_state(), breaker.counts());
-        let results = counts.successes + counts.failures;
-        let is_affected = match (self.state, state) {
-            (Some(State::Open), State::HalfOpen) => results > 0,
-            (before, _) => before != Some(state) || results != self.results,
-        };
-        let stale = trail.ended.filter(|call| *call <= self.entered.1);
-        let probe = trail.ended.filter(|_| stale.is_none() && self.state == Some(State::HalfOpen));
-        let is_declined = cluster.received_added(AddedKind::Declined);
-        let has_failed = cluster.received(Kind::Error) || cluster.expired(Timer::Call(0));
-        self.released +=
-            u32::from(probe.is_some() && (is_declined || cluster.options().successes > 0));
-        self.event.0 = Event {
-            has_called: calls > self.calls,
-            has_closed: (self.state, state) == (Some(State::HalfOpen), State::Closed),
-            stale: stale.map(|call| (call, is_affected)),
-            counted_error: trail.ended.filter(|_| is_declined && is_affected),
-            failed_probe: probe.filter(|_| has_failed),
-        };
-        if self.state != Some(state) {
-            (self.entered, self.released) = ((Some(cluster.record), self.calls), 0);
+        let state = caller.breaker.last_state();
+        let results = caller.breaker.counts().successes + caller.breaker.counts().failures;
+
+        self.event.0.has_called = calls > self.calls;
+        self.event.0.has_closed = self.state == Some(State::HalfOpen) && state == State::Closed;
+        if let Some(call) = caller.last_event.ended {
+            let is_counted = match (self.state, state) {
+                // This change is due to the reset timeout, not to the result.
+                (Some(State::Open), State::HalfOpen) => results > 0,
+                _ => self.state != Some(state) || results != self.results,
+            };
+            self.observe_result(call, is_counted, cluster);
         }
-        self.open.observe(state, it.reset, cluster.monotonic(id));
-        (self.state, self.calls, self.results) = (Some(state), calls, results);
+
+        if self.state != Some(state) {
+            self.entered = Some(cluster.record);
+            self.earlier_calls = self.calls;
+            self.released_probes = 0;
+        }
+        self.open.observe(state, params.reset, cluster.monotonic(id));
+        self.state = Some(state);
+        self.calls = calls;
+        self.results = results;
+    }
+
+    /// A call has ended. `is_counted` says whether that has affected the breaker.
+    fn observe_result(&mut self, call: u32, is_counted: bool, cluster: &Cluster) {
+        let event = &mut self.event.0;
+        let is_declined = cluster.received_added(AddedKind::Declined);
+        event.counted_error = (is_declined && is_counted).then_some(call);
+
+        if call <= self.earlier_calls {
+            event.has_stale_result = true;
+            event.counted_stale = is_counted.then_some(call);
+        } else if self.state == Some(State::HalfOpen) {
+            let has_failed = cluster.received(Kind::Error) || cluster.expired(Timer::Call(call));
+            event.failed_probe = has_failed.then_some(call);
+            // With a success threshold, the limit applies only to the probes in flight.
+            self.released_probes += u32::from(is_declined || cluster.options().successes > 0);
+        }
     }
 
     /// How many calls of a half-open circuit count towards its limit.
     fn probes(&self) -> u32 {
-        if self.state == Some(State::HalfOpen) {
-            self.calls - self.entered.1 - self.released
-        } else {
-            0
+        match self.state {
+            Some(State::HalfOpen) => self.calls - self.earlier_calls - self.released_probes,
+            _ => 0,
         }
     }
 }
 
-fn open_lets_nothing_pass(
-    it: &CircuitBreaker,
-    audit: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
+fn open_fails_fast(params: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if !audit.event.0.has_called || !audit.open.lasts(cluster.monotonic(id)) {
         return Ok(());
     }
     let [name, dependency] = [id, THE_DEPENDENCY].map(|id| cluster.name(id));
-    let reason = match it.breaker {
+    let reason = match params.breaker {
         true => format!("{name} calls {dependency} through an open circuit"),
         false => format!("{name} keeps calling {dependency} when a breaker would be open"),
     };
-    cluster.violation_since(reason, audit.entered.0)
+    cluster.violation_since(reason, audit.entered)
 }
 
-fn probes_limited(
-    it: &CircuitBreaker,
-    audit: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
-    let (passed, probes) = (audit.probes(), it.probes);
+fn probes_limited(params: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let passed = audit.probes();
+    let probes = params.probes;
     if passed <= probes.into() {
         return Ok(());
     }
@@ -200,57 +212,41 @@ fn probes_limited(
     let reason = format!(
         "the half-open circuit of {name} lets {passed} calls through; the limit is {probes}"
     );
-    cluster.violation_since(reason, audit.entered.0)
+    cluster.violation_since(reason, audit.entered)
 }
 
-fn generations_apart(
-    _: &CircuitBreaker,
-    audit: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
-    cluster.violation_if(audit.event.0.stale.filter(|(_, counts)| *counts), |(call, _)| {
+fn generations_apart(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    cluster.violation_if(audit.event.0.counted_stale, |call| {
         let name = cluster.name(id);
         format!("{name} counts the stale result of call {call}, from before the last state change")
     })
 }
 
-fn client_errors_ignored(
-    _: &CircuitBreaker,
-    audit: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
+fn client_errors_ignored(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     cluster.violation_if(audit.event.0.counted_error, |call| {
         let [name, dependency] = [id, THE_DEPENDENCY].map(|id| cluster.name(id));
         format!("{name} counts a client error (call {call}) as a failure of {dependency}")
     })
 }
 
-fn failed_probe_reopens(
-    _: &CircuitBreaker,
-    audit: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
-    let ignored = audit.event.0.failed_probe.filter(|_| audit.state != Some(State::Open));
-    cluster.violation_if(ignored, |call| {
+fn failed_probe_reopens(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    if audit.state == Some(State::Open) {
+        return Ok(());
+    }
+    cluster.violation_if(audit.event.0.failed_probe, |call| {
+        let name = cluster.name(id);
         format!(
-            "the circuit of {} stays half-open, although its probe (call {call}) has failed",
-            cluster.name(id)
+            "the circuit of {name} stays half-open, although its probe (call {call}) has failed"
         )
     })
 }
 
-fn state_reported(_: &CircuitBreaker, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let reported = caller(cluster).map(|it| it.reported).filter(|_| id == THE_CALLER);
-    cluster.violation_if(
-        audit.state.zip(reported).filter(|(state, reported)| state != reported),
-        |states| {
-            let [state, reported] = <[State; 2]>::from(states).map(in_words);
-            format!("the circuit of {} is {state}, but is reported as {reported}", cluster.name(id))
-        },
-    )
+fn state_reported(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(Node::Caller(caller)) = cluster.node(id) else { return Ok(()) };
+    cluster.violation_if(audit.state.filter(|state| *state != caller.reported), |state| {
+        let [state, reported] = [state, caller.reported].map(in_words);
+        format!("the circuit of {} is {state}, but is reported as {reported}", cluster.name(id))
+    })
 }
 
 pub(super) fn in_words(state: State) -> &'static str {
@@ -261,74 +257,58 @@ pub(super) fn in_words(state: State) -> &'static str {
     }
 }
 
-/// The order that a worker of the dependency has finished in this event, and whether it was executed.
-fn finished(cluster: &Cluster, id: NodeId) -> Option<(u32, bool)> {
-    match cluster.node(id) {
-        Some(Node::Dependency(it)) if cluster.expired(Timer::Service(0)) => it.finished.0,
+fn orders_once(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(Finished { first_call: call, is_executed: true }) = finished(cluster, id) else {
+        return Ok(());
+    };
+    if audit.executed.contains(call) {
+        let name = cluster.name(id);
+        return cluster.violation(format!("{name} executes the order of call {call} twice"));
+    }
+    audit.executed.insert(call);
+    Ok(())
+}
+
+/// The order that a worker of the dependency has finished in this event.
+fn finished(cluster: &Cluster, id: NodeId) -> Option<Finished> {
+    match cluster.node(id)? {
+        Node::Dependency(dependency) if cluster.expired(Timer::Service(0)) => dependency.finished.0,
         _ => None,
     }
 }
 
-fn orders_once(_: &CircuitBreaker, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some((order, true)) = finished(cluster, id) else { return Ok(()) };
-    let repeated = audit.executed.contains(order).then_some(order);
-    audit.executed.insert(order);
-    cluster.violation_if(repeated, |call| {
-        format!("{} executes the order of call {call} twice", cluster.name(id))
-    })
-}
-
-/// The number of queued orders that are done, while it should grow.
-fn next_replay(_: &CircuitBreaker, _: &Audit, cluster: &Cluster) -> Option<u32> {
-    let deferred = &cluster.disk(THE_CALLER).deferred;
-    (is_healthy(cluster) && !deferred.orders.is_empty()).then_some(deferred.done)
-}
-
-fn replay_awaited(_: &CircuitBreaker, cluster: &Cluster, _: u32) -> String {
-    format!("a queued order waits at {}", cluster.name(THE_CALLER))
-}
-
-/// Each lost replay may open the circuit.
-fn replayed_within(it: &CircuitBreaker, cluster: &Cluster) -> Duration {
-    served_within(it, cluster)
-        + (it.timeout + it.reset + REPLAY_PAUSE) * cluster.network().attempts(2)
-}
-
 /// The calls that threads wait for.
-fn open_calls(_: &CircuitBreaker, _: &Audit, cluster: &Cluster) -> Vec<u32> {
-    let busy = caller(cluster).into_iter().flat_map(|it| it.pool.busy());
+fn open_calls(_: &Params, _: &Audit, cluster: &Cluster) -> Vec<u32> {
+    let busy = caller(cluster).into_iter().flat_map(|caller| caller.pool.busy());
     collect(busy.filter_map(|(_, job)| Some(job.call?.number)))
 }
 
-fn call_awaited(_: &CircuitBreaker, cluster: &Cluster, call: u32) -> String {
+fn call_awaited(_: &Params, cluster: &Cluster, call: u32) -> String {
     format!("a thread of {} waits for call {call}", cluster.name(THE_CALLER))
 }
 
 /// The state of a circuit that should be closed, and the number of its successful probes.
-fn open_circuit(_: &CircuitBreaker, _: &Audit, cluster: &Cluster) -> Option<(State, u32)> {
+fn open_circuit(_: &Params, _: &Audit, cluster: &Cluster) -> Option<(State, u32)> {
     let breaker = &caller(cluster)?.breaker;
     let state = breaker.last_state();
     (state != State::Closed && is_healthy(cluster)).then(|| (state, breaker.counts().successes))
 }
 
-fn closing_awaited(
-    it: &CircuitBreaker,
-    cluster: &Cluster,
-    (state, successes): (State, u32),
-) -> String {
-    let (name, probes) = (cluster.name(THE_CALLER), cluster.options().threshold(it));
+fn closing_awaited(params: &Params, cluster: &Cluster, (state, successes): (State, u32)) -> String {
+    let name = cluster.name(THE_CALLER);
+    let probes = cluster.options().success_threshold(params);
     match state {
         State::HalfOpen => format!("{successes} of the {probes} probes of {name} have succeeded"),
         State::Open | State::Closed => format!("the circuit of {name} is open"),
     }
 }
 
-/// The number of served orders, while it should grow.
-fn next_order(_: &CircuitBreaker, _: &Audit, cluster: &Cluster) -> Option<u32> {
+/// The number of served orders, while the dependency is healthy. Each new number ends the wait for the previous one.
+fn next_order(_: &Params, _: &Audit, cluster: &Cluster) -> Option<u32> {
     is_healthy(cluster).then(|| cluster.ids().map(|id| orders_served(cluster, id)).sum())
 }
 
-fn order_awaited(_: &CircuitBreaker, cluster: &Cluster, _: u32) -> String {
+fn order_awaited(_: &Params, cluster: &Cluster, _: u32) -> String {
     format!("users wait for {} to serve an order", cluster.name(THE_CALLER))
 }
 
@@ -339,95 +319,120 @@ fn orders_served(cluster: &Cluster, id: NodeId) -> u32 {
     }
 }
 
-/// The threads of the caller, and the workers of the dependency.
-fn capacities(it: &CircuitBreaker, network: Network) -> [Capacity; 2] {
-    let (load, call) = (Load::of(it.users, it.every).over(network), call_time(it, network));
-    let calls = load.times(it.orders).over(network);
-    [
-        Capacity { workers: it.threads, service: call.max(it.page), load },
-        Capacity { workers: it.workers, service: it.service.1, load: calls },
-    ]
+/// The number of queued orders that are done, while more are queued and the dependency is healthy.
+fn next_replay(_: &Params, _: &Audit, cluster: &Cluster) -> Option<u32> {
+    let deferred = &cluster.disk(THE_CALLER).deferred;
+    (is_healthy(cluster) && !deferred.orders.is_empty()).then_some(deferred.done)
+}
+
+fn replay_awaited(_: &Params, cluster: &Cluster, _: u32) -> String {
+    format!("a queued order waits at {}", cluster.name(THE_CALLER))
+}
+
+fn caller_capacity(params: &Params, network: Network) -> Capacity {
+    let load = Load::of(params.users, params.every).over(network);
+    Capacity { workers: params.threads, service: call_time(params, network).max(params.page), load }
+}
+
+fn dependency_capacity(params: &Params, network: Network) -> Capacity {
+    let load = caller_capacity(params, network).load.times(params.orders).over(network);
+    Capacity { workers: params.workers, service: params.service.1, load }
 }
 
 /// How long a call may take behind the other probes.
-fn call_time(it: &CircuitBreaker, network: Network) -> Duration {
-    network.round_trip() + it.service.1 * it.probes.div_ceil(it.workers).into()
+fn call_time(params: &Params, network: Network) -> Duration {
+    network.round_trip() + params.service.1 * params.probes.div_ceil(params.workers).into()
+}
+
+/// The liveness properties assume that a round of probes has at least this chance of losing no message.
+const MIN_ROUND_CHANCE: Ppm = percent(10);
+
+/// The chance that the network loses none of this many calls, and none of their responses.
+fn round_chance(calls: u16, network: Network) -> Ppm {
+    network.all_arrive(calls * 2)
 }
 
 /// Assumes that a healthy dependency can pass its probes.
-fn probes_succeed(it: &CircuitBreaker, options: &Options, network: Network) -> Result<(), String> {
-    let CircuitBreaker { probes, workers, backlog, .. } = *it;
-    let call = call_time(it, network);
-    longer("timeout", it.timeout, "a probe may take", call)?;
-    longer("slow_call", it.slow_call, "a probe may take", call)?;
+fn probes_succeed(params: &Params, options: &Options, network: Network) -> Result<(), String> {
+    let Params { probes, workers, backlog, .. } = *params;
+    let Options { successes, half_open_max, .. } = *options;
+    let call = call_time(params, network);
+    longer("timeout", params.timeout, "a probe may take", call)?;
+    longer("slow_call", params.slow_call, "a probe may take", call)?;
     if probes > workers + backlog {
         return Err(format!("the dependency has no room for probes={probes} calls"));
     }
-    if network.all_arrive(probes * 2) < percent(10) {
+    if round_chance(probes, network) < MIN_ROUND_CHANCE {
         return Err(format!("the network rarely lets probes={probes} calls succeed in a row"));
     }
-    if network.all_arrive((probes + options.successes) * 2) < percent(10) {
+    if round_chance(probes + successes, network) < MIN_ROUND_CHANCE {
         return Err(format!(
-            "the network rarely lets successes={} calls succeed in a row",
-            options.successes
+            "the network rarely lets successes={successes} calls succeed in a row"
         ));
     }
-    if options.half_open_max > Duration::ZERO {
-        longer(
-            "half_open_max",
-            options.half_open_max,
-            "the probes may take",
-            probing(it, options, network),
-        )?;
+    if half_open_max > Duration::ZERO {
+        let probing = probing_time(params, options, network);
+        longer("half_open_max", half_open_max, "the probes may take", probing)?;
     }
-    capacities(it, network)[1].suffices("workers")
+    dependency_capacity(params, network).suffices("workers")
 }
 
-fn orders_succeed(it: &CircuitBreaker, options: &Options, network: Network) -> Result<(), String> {
-    probes_succeed(it, options, network)?;
-    let [threads, _] = capacities(it, network);
-    let order = call_time(it, network) + network.round_trip();
-    longer("patience", it.patience, "an order may take", order)?;
-    threads.suffices("threads")
+/// Assumes also that users wait long enough, and that the caller has enough threads.
+fn orders_succeed(params: &Params, options: &Options, network: Network) -> Result<(), String> {
+    probes_succeed(params, options, network)?;
+    let order = call_time(params, network) + network.round_trip();
+    longer("patience", params.patience, "an order may take", order)?;
+    caller_capacity(params, network).suffices("threads")
 }
 
 /// How long it may take until enough probes have been made and have succeeded.
-fn probing(it: &CircuitBreaker, options: &Options, network: Network) -> Duration {
-    // The number of requests that get a thread in every period, however many pages there are.
-    let (period, started) = (it.every + it.page, it.users.min(it.threads));
-    let order =
-        period * odds::attempts(both(it.orders, network.all_arrive(1))).div_ceil(started.into());
-    (order + call_time(it, network))
-        * odds::attempts(not(options.declined))
-        * options.threshold(it).into()
+fn probing_time(params: &Params, options: &Options, network: Network) -> Duration {
+    // In every period this many requests get a thread, however many of them are pages.
+    let period = params.every + params.page;
+    let started = params.users.min(params.threads);
+    let requests_per_order = odds::attempts(both(params.orders, network.all_arrive(1)));
+    let next_order = period * requests_per_order.div_ceil(started.into());
+
+    let success = (next_order + call_time(params, network)) * odds::attempts(not(options.declined));
+    success * options.success_threshold(params).into()
 }
 
 /// Time for the dependency's backlog, for a round of probes that fails because of it, and for as many more as
 /// lost messages may spoil.
-fn closes_within(it: &CircuitBreaker, cluster: &Cluster) -> Duration {
-    let (network, options) = (cluster.network(), cluster.options());
-    let probes = probing(it, options, network);
-    let rounds = 1 + odds::attempts(
-        network.all_arrive((it.probes + options.successes) * 2).max(percent(10)),
-    );
-    capacities(it, network)[1].drain(it.backlog.into()) + (it.reset + it.timeout + probes) * rounds
+fn closes_within(params: &Params, cluster: &Cluster) -> Duration {
+    let network = cluster.network();
+    let options = cluster.options();
+    let backlog = dependency_capacity(params, network).drain(params.backlog.into());
+    let round = params.reset + params.timeout + probing_time(params, options, network);
+    let chance = round_chance(params.probes + options.successes, network).max(MIN_ROUND_CHANCE);
+    backlog + round * (1 + odds::attempts(chance))
 }
 
 /// The caller's queue may be full of requests whose users have given up, and queued orders take threads too.
-fn served_within(it: &CircuitBreaker, cluster: &Cluster) -> Duration {
+fn served_within(params: &Params, cluster: &Cluster) -> Duration {
     let options = cluster.options();
     let queued = if options.fallback == Substitute::Queued { options.fallback_queue } else { 0 };
-    closes_within(it, cluster)
-        + capacities(it, cluster.network())[0].drain((it.queue + queued).into())
+    let backlog = caller_capacity(params, cluster.network()).drain((params.queue + queued).into());
+    closes_within(params, cluster) + backlog
+}
+
+/// Each lost replay may open the circuit.
+fn replayed_within(params: &Params, cluster: &Cluster) -> Duration {
+    served_within(params, cluster)
+        + (params.timeout + params.reset + REPLAY_PAUSE) * cluster.network().attempts(2)
 }
 
 fn is_healthy(cluster: &Cluster) -> bool {
-    matches!(cluster.node(THE_DEPENDENCY), Some(Node::Dependency(it)) if it.health == Health::Healthy)
+    health(cluster) == Some(Health::Healthy)
 }
 
-fn caller<'a>(cluster: &'a Cluster) -> Option<&'a Caller> {
-    match cluster.node(THE_CALLER) {
-        Some(Node::Caller(caller)) => Some(caller),
-        Some(Node::User(_) | Node::Dependency(_)) | None => None,
-    }
+/// The health of the dependency, unless it is down.
+pub(super) fn health(cluster: &Cluster) -> Option<Health> {
+    let Node::Dependency(dependency) = cluster.node(THE_DEPENDENCY)? else { return None };
+    Some(dependency.health)
+}
+
+pub(super) fn caller<'a>(cluster: &'a Cluster) -> Option<&'a Caller> {
+    let Node::Caller(caller) = cluster.node(THE_CALLER)? else { return None };
+    Some(caller)
 }

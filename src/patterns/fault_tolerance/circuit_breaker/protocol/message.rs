@@ -1,23 +1,14 @@
 //! The messages between users, the caller and the dependency; [`Kind`] says who sends them, when and why.
 
-use common::spans::SpanContext;
-use pattern::prelude::*;
+use super::*;
 
-/// A message, by the number of its request at the user or of its call at the caller, both from 1.
+/// Each message has the number of its request at the user, or of its call at the caller. Both count from 1.
+/// `context` is the user's span in the trace, and the flag of a `CallResponse` says whether the call has succeeded.
 #[derive(Clone, Debug, Hash)]
 pub enum Message {
-    /// With the user's span.
-    Request {
-        number: u32,
-        order: bool,
-        context: SpanContext,
-    },
+    Request { number: u32, order: bool, context: SpanContext },
     Response(u32, Answer),
-    Call {
-        number: u32,
-        probe: bool,
-    },
-    /// Whether the dependency did what it was called for.
+    Call { number: u32, probe: bool },
     CallResponse(u32, bool),
 }
 
@@ -26,8 +17,7 @@ pub enum Message {
 pub enum Answer {
     /// What was asked for.
     Served,
-    /// A replacement that needs no dependency, such as a cached price or the promise to send an
-    /// e-mail.
+    /// A replacement that needs no dependency, such as a cached price or the promise to send an e-mail.
     Fallback,
     /// An error: the dependency failed, or was not called.
     Failed,
@@ -62,15 +52,29 @@ kinds! {
     }
 }
 
-impl Message {
-    /// The message in words.
-    pub fn describe(&self) -> MessageView {
-        let (Message::Request { number, .. }
-        | Message::Response(number, _)
-        | Message::Call { number, .. }
-        | Message::CallResponse(number, _)) = self;
-        let mut view = MessageView::labelled(format_args!("number {number}"));
-        view.field("number", number);
-        view
+messages! {
+    /// The messages for client errors and for the fallback queue, each with the number of its call.
+    #[derive(Clone, Copy, Debug, Hash)]
+    pub enum Added as AddedKind {
+        /// The dependency works, but declines this call: a client error (4xx).
+        Declined(u32), HollowSquare, Quiet;
+        /// The caller sends an order from its fallback queue, with the id of its request.
+        Replay(u32, RequestId), Wedge, Leading;
+    }
+}
+
+/// What identifies an order at the dependency.
+#[derive(Clone, Copy, Debug, Hash)]
+pub struct RequestId {
+    /// The idempotency key.
+    pub(crate) key: u32,
+    /// The number of the order's first call, for the checks.
+    pub(crate) first_call: Unhashed<u32>,
+}
+
+impl RequestId {
+    /// An order is identified by the number of its first call.
+    pub(super) fn of_first_call(call: u32) -> RequestId {
+        RequestId { key: call, first_call: Unhashed(call) }
     }
 }

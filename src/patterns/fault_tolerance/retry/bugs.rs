@@ -1,5 +1,7 @@
 //! Planted bugs, which the properties must catch.
 
+use std::any::Any;
+
 use super::message::{Error, Message};
 use super::options::Options;
 use super::{Node, Retry, Timer};
@@ -21,23 +23,23 @@ impl Planted for Retry {
             property: "attempts-limited",
             what: "The first attempt does not count towards the limit.",
             scenario: "pattern retry clients=1 base=20ms every=0ms errors=100%\nat 1s input c0 call\nuntil 5s",
-            mutation: Mutation::Params(|it| it.max_attempts += 1),
+            mutation: Mutation::Params(|params| params.max_attempts += 1),
         },
         Bug {
             property: "waits-in-bounds",
             what: "Waits double once too often.",
             scenario: OUTAGE,
-            mutation: Mutation::Params(|it| it.base = it.base * 2),
+            mutation: Mutation::Params(|params| params.base = params.base * 2),
         },
         Bug {
             property: "transient-only",
             what: "The client takes every error for a 503.",
             scenario: "pattern retry clients=1 every=0ms\nat 1s input c0 call invalid\nuntil 2s",
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Failure(_, error) = &mut message {
                     *error = Error::Unavailable;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -54,15 +56,15 @@ impl Planted for Retry {
             property: "retries-budgeted",
             what: "Successful calls fill the budget beyond its reserve.",
             scenario: OUTAGE,
-            mutation: Mutation::Params(|it| it.reserve += 5),
+            mutation: Mutation::Params(|params| params.reserve += 5),
         },
         Bug {
             property: "calls-end",
             what: "One call never wakes from its back-off, while others come and go.",
             scenario: "pattern retry clients=1 base=20ms timeout=100ms\nat 0s crash s0\nat 1s restart s0\nuntil 5s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Backoff(1) {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -70,9 +72,9 @@ impl Planted for Retry {
             property: "calls-succeed",
             what: "A restarted server never listens again.",
             scenario: "pattern retry\nat 1s input s0 restart\nuntil 20s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Restart {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },
@@ -80,25 +82,23 @@ impl Planted for Retry {
             property: "host-budgeted",
             what: "The host's budget holds one retry too many.",
             scenario: "pattern retry base=20ms errors=100% host_reserve=3\nuntil 2s\n# needs options",
-            mutation: Mutation::Options(|it| {
-                it.downcast_mut().into_iter().for_each(|it: &mut Options| it.host_reserve += 1);
-            }),
+            mutation: Mutation::Options(|any| options(any).host_reserve += 1),
         },
         Bug {
             property: "retry-after-honoured",
             what: "Retry-After is read as milliseconds instead of seconds.",
             scenario: "pattern retry base=20ms workers=1 queue=0 retry_after=1s\nuntil 3s\n# needs options",
-            mutation: Mutation::Options(|it| {
-                it.downcast_mut().into_iter().for_each(|it: &mut Options| it.retry_after = ms(1));
-            }),
+            mutation: Mutation::Options(|any| options(any).retry_after = ms(1)),
         },
         Bug {
             property: "no-amplification",
             what: "The client library retries by default, in every service that uses it.",
             scenario: "pattern retry clients=1 base=20ms every=0ms errors=100% hops=2\nat 1s input c0 call\nuntil 5s\n# needs options",
-            mutation: Mutation::Options(|it| {
-                it.downcast_mut().into_iter().for_each(|it: &mut Options| it.one_layer = false);
-            }),
+            mutation: Mutation::Options(|any| options(any).one_layer = false),
         },
     ];
+}
+
+fn options(any: &mut dyn Any) -> &mut Options {
+    any.downcast_mut().expect("these bugs need options")
 }

@@ -1,65 +1,24 @@
-//! Retry with back-off: clients try again what failed for a reason that may pass.
-//!
-//! After M. Brooker, *Exponential Backoff And Jitter* (AWS Architecture Blog 2015) for the waits,
-//! *Site Reliability Engineering* (Beyer et al. 2016, chapters 21 and 22) for the budget, and
-//! M. Nygard, *Release It!* (2018) for what becomes of a server whose clients do without.
-//!
-//! # How it works
-//!
-//! A **client** makes calls to one **server**. An attempt that is not answered within the timeout,
-//! or whose answer is an error that may pass, has failed. The client then waits, for a time that
-//! its strategy gives ([`backoff`](common::backoff)), and tries again, until an
-//! attempt succeeds, the limit of attempts is reached, or its
-//! [`budget`](common::budget) is used up. Errors
-//! that cannot pass end the call at once ([`client`]).
-//!
-//! The server has workers and a queue ([`server`]). It knows nothing of attempts and timeouts: what
-//! its clients have given up it carries out all the same. That waste is what makes a retry storm
-//! feed itself: see Bronson et al., *Metastable Failures in Distributed Systems* (HotOS 2021).
-//!
-//! With several hops, **services** stand between the clients and the server. A service is a client whose calls are
-//! made for its callers, and which passes their results on.
-//!
-//! # What clients contend for
-//!
-//! For the server's *capacity*: every request takes a worker's time. Or for the *version* of one row
-//! (`contend=versions`): a client reads the row, and writes it if it has not changed meanwhile; of
-//! all that read the same version one wins, and the others back off. That is the model of the
-//! article, with a network that takes 10 ms on average and a server that takes no time; the figures
-//! that it gives are in `tests/reference/figures/retry.rs`.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Retry with back-off, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
 mod figure;
-mod herd;
-pub mod message;
 mod options;
-mod policy;
 pub mod properties;
-mod roles;
-pub mod server;
+mod protocol;
+mod view;
 
-use client::Client;
+pub use options::WithOptions;
+pub use protocol::{Disk, Node, Timer, client, message, server};
+
+use common::backoff::Strategy;
 use message::{Kind, Message};
-pub use roles::{CLIENT, ROLES, SERVER};
-use server::Server;
-
-use common::backoff::{Backoff, Strategy};
-use common::context::Context;
-use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Testimony};
-use pattern::extension::{Extended, Extensible, Parameters};
+use pattern::extension::Parameters;
 use pattern::prelude::*;
+use properties::Audit;
 
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<Retry>;
-
-/// The list in the history to which each call appends.
-const CALLS: Key = Key(b'x');
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Retry>;
 
 params! {
     /// The parameters.
@@ -129,21 +88,6 @@ choices! {
     }
 }
 
-timers! {
-    pub enum Timer {
-        /// A client's: the attempt at this call was not answered in time.
-        Attempt(u32) = "attempt timeout", ring;
-        /// A client's: the wait before the next attempt at this call is over.
-        Backoff(u32) = "back-off", ring;
-        /// A client's: its next call of its own is due.
-        Workload = "next call";
-        /// The server's: this worker is done.
-        Service(u16) = "service time";
-        /// The server's: the next process is up.
-        Restart = "restart", ring;
-    }
-}
-
 metrics! {
     /// What clients and the server measure.
     enum Metric {
@@ -158,8 +102,23 @@ metrics! {
     }
 }
 
-/// There is one server, and it comes first.
-const THE_SERVER: NodeId = NodeId(0);
+roles! {
+    SERVER = Role {
+        name: "server",
+        prefix: "s",
+        tier: 4,
+        room: Room { columns: 4, rows: 2 },
+        diagram: server::State::DIAGRAM,
+        ..Role::NODE
+    };
+    CLIENT = Role { room: Room::row(3), diagram: client::State::DIAGRAM, ..Role::CLIENT };
+    GATEWAY = Role { name: "gateway", prefix: "g", tier: 1, ..SERVICE };
+    ORDERS = Role { name: "orders", prefix: "o", tier: 2, ..SERVICE };
+    PAYMENTS = Role { name: "payments", prefix: "p", tier: 3, ..SERVICE };
+}
+
+/// The services between the clients and the server run the code of clients.
+const SERVICE: Role = Role { room: Room::row(3), diagram: client::State::DIAGRAM, ..Role::NODE };
 
 inputs! {
     pub enum Input {
@@ -228,29 +187,21 @@ at 1s input c1 call",
     ..Info::EMPTY
 };
 
-/// The volatile state of a running node.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The server.
-    Server(Server),
-    /// A client, or a service between the clients and the server.
-    Client(Client),
-}
-
-/// The data that survives a crash, a number: for a client the number of its last call, so that none
-/// is used twice; for the server the version of its row, which grows with each call that it carries
-/// out.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    counter: u32,
-}
-
 common::entry!(WithOptions);
 
 impl Pattern for Retry {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<Retry>] = Retry::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Retry>] = Retry::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: common::without_options!(INFO),
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Attempts,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        observe: Audit::observe,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::unless("strategy", &["additive"]).params(&["spread"]),
         Unused::with("strategy", &["none"])
@@ -264,17 +215,6 @@ impl Pattern for Retry {
         Unused::with_zero("every").params(&["invalid", "calls", "start"]),
         Unused::with("strategy", &["decorrelated"]).params(&["first_wait"]).while_on("jitter"),
     ];
-    const PROPERTIES: &'static [Property<Retry>] = properties::ALL;
-    const SCOPES: &'static [Scope<Retry>] = Retry::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Retry>> = Illustration::by::<figure::Attempts>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn adjust(&mut self) -> Vec<String> {
         let Retry { base, cap, .. } = *self;
@@ -289,37 +229,6 @@ impl Pattern for Retry {
         self.topology_with(options::Options::DEFAULT)
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Retry>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        match ctx.cx.role() {
-            SERVER => Node::Server(Server::boot(ctx)),
-            _ => Node::Client(Client::boot(ctx)),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Retry>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Server(it) => it.on_message(ctx, from, message),
-            Node::Client(it) => it.on_message(ctx, message),
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Retry>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Server(it) => it.on_timer(ctx, timer),
-            Node::Client(it) => it.on_timer(ctx, timer),
-        }
-    }
-
     fn parse_input(&self, text: &str) -> Result<Input, String> {
         Input::parse(text)
     }
@@ -331,62 +240,19 @@ impl Pattern for Retry {
         }
     }
 
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Retry>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Server(it) => it.on_input(ctx, *input),
-            Node::Client(it) => it.on_input(ctx, *input),
-        }
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Server(it) => it.state as u8,
-            Node::Client(it) => it.state() as u8,
-        }
-    }
-
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         let has_attempts = self.max_attempts > 1 || !self.attempt_limit;
-        only_if!(role, edge; CLIENT | roles::GATEWAY | roles::ORDERS | roles::PAYMENTS in client::State {
+        only_if!(role, edge; CLIENT | GATEWAY | ORDERS | PAYMENTS in client::State {
             BackingOff: self.strategy != Strategy::None && has_attempts;
         })
     }
 
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
-        audit.observe(cluster, node);
-    }
-
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        let executed = Rule::Duplicated(vec![evidence.journal.effects(CALLS)]);
+        let executed = Rule::Duplicated(vec![evidence.journal.effects(protocol::CALLS)]);
         testimony.count("call", executed, &["effect-once"]).verb("executed more than once");
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Server(it) => it.show(self, disk, &mut view),
-            Node::Client(it) => it.show(self, disk, &mut view),
-        }
-        view
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        view.field("on disk", disk.counter);
-        view
     }
 
     fn describe(&self, message: &Message) -> MessageView {
         message.describe()
-    }
-}
-
-impl Retry {
-    /// The strategy that is in force.
-    fn backoff(&self) -> Backoff {
-        let strategy = if self.jitter { self.strategy } else { self.strategy.without_jitter() };
-        let cap = if self.capped { self.cap } else { Backoff::UNCAPPED };
-        Backoff { strategy, base: self.base, cap }
     }
 }

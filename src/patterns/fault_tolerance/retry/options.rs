@@ -1,18 +1,17 @@
-//! Further parameters and messages: additive jitter, the first wait, a budget for the server's host, Retry-After,
-//! and services between the clients and the server.
+//! Parameters and messages that are declared apart from the others, because the released types cannot gain fields or
+//! variants. Handlers read these parameters from `cx.options()`.
 
 use std::convert::Infallible;
 
-use super::client::Upstream;
-use super::message::Attempt;
-use super::{Context, Disk, Node, Retry};
+use super::message::{Added, AddedKind};
+use super::{Context, Disk, Node, Retry, view};
 use common::backoff::Strategy;
-use common::spans::SpanContext;
-use common::unhashed::Unhashed;
-use kernel::ids::OpId;
 use pattern::declare::MessageKind;
-use pattern::extension::Extensible;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Retry>;
 
 params! {
     /// The further parameters.
@@ -63,32 +62,6 @@ choices! {
     }
 }
 
-messages! {
-    /// The further messages.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Added as AddedKind {
-        /// A client or a service calls the next service on the way to the server.
-        Forward(Forward), Dart, Quiet;
-        /// A service has given up, and does not know whether the server has executed the call (504).
-        GatewayTimeout(Attempt), BarredRing, Bad;
-        /// The server's queue is full, and it says how long to wait before a retry (429 with Retry-After).
-        TooManyRequests(Attempt, Duration), BarredRing, Trying;
-        /// The retry budget of the server's host is used up: it rejects a retry, and asks for no more.
-        DoNotRetry(Attempt), BarredRing, Bad;
-    }
-}
-
-/// A request to a service.
-#[derive(Clone, Copy, Debug, Hash)]
-pub struct Forward {
-    pub(super) attempt: Attempt,
-    pub(super) valid: bool,
-    /// The retries in all layers that have led to this request, for the checks.
-    pub(super) retries: u16,
-    pub(super) op: Unhashed<OpId>,
-    pub(super) context: SpanContext,
-}
-
 impl Extensible for Retry {
     type Options = Options;
     type AddedMsg = Added;
@@ -100,6 +73,7 @@ impl Extensible for Retry {
 
     fn adjust_with(&mut self, options: &mut Options) -> Vec<String> {
         self.clients = options.clients;
+        // `Waits` lists the strategies in their order, and then additive jitter, which builds on exponential back-off.
         self.strategy =
             Strategy::ALL.get(options.strategy as usize).copied().unwrap_or(Strategy::Exponential);
         self.adjust()
@@ -118,26 +92,14 @@ impl Extensible for Retry {
         message: Added,
         cx: &mut Cx<Retry>,
     ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, message) {
-            (Node::Client(it), Added::Forward(request)) => {
-                it.on_forward(ctx, Upstream { caller: from, request });
-            }
-            (Node::Client(it), error) => it.on_error(ctx, error),
-            (Node::Server(_), _) => ctx.cx.bug("the server got a message for a caller"),
+        let cx = &mut Context::new(self, disk, cx);
+        match node {
+            Node::Client(client) => client.on_added_message(from, message, cx),
+            Node::Server(_) => cx.bug("the server got a message for a caller"),
         }
     }
 
     fn describe_added(&self, message: &Added) -> MessageView {
-        let (Added::Forward(Forward { attempt, .. })
-        | Added::GatewayTimeout(attempt)
-        | Added::TooManyRequests(attempt, _)
-        | Added::DoNotRetry(attempt)) = message;
-        let mut view = attempt.describe();
-        if let Added::TooManyRequests(_, wait) = message {
-            view.label.push_str(&format!(", retry after {wait}"));
-            view.field("Retry-After", wait);
-        }
-        view
+        view::added_message(message)
     }
 }

@@ -1,62 +1,32 @@
-//! The messages between clients and the server: who sends them, when and why.
+//! The messages between clients, services and the server; [`Kind`] says who sends them, when and why.
 
-use common::spans::SpanContext;
-use pattern::prelude::*;
+use super::*;
 
-/// One attempt at a call, by the number of the call at its client and of the attempt at the call.
+/// One attempt at a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Attempt {
-    /// The call's number, from 1.
+    /// The call's number at its client, from 1.
     pub call: u32,
     /// The attempt's number, from 1: all after the first are retries.
     pub nth: u16,
 }
 
-impl Attempt {
-    /// A message about this attempt in words.
-    pub(super) fn describe(self) -> MessageView {
-        let mut view = MessageView::labelled(self);
-        view.field("call", self.call);
-        view.field("attempt", self.nth);
-        view
-    }
-}
-
-/// `call 3, attempt 2`.
-impl std::fmt::Display for Attempt {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "call {}, attempt {}", self.call, self.nth)
-    }
-}
-
-/// A message between a client and the server.
+/// A message between a client and the server. `context` is the client's span in the trace.
 #[derive(Clone, Debug, Hash)]
 pub enum Message {
     /// A client asks for its call to be executed.
     Request {
-        /// Which attempt this is.
         attempt: Attempt,
         /// Whether the request is one that the server can execute.
         valid: bool,
-        /// The version of the row that it rests on, where clients contend for versions.
+        /// The version of the row that the client has read, if clients contend for versions.
         version: Option<u32>,
-        /// The client's span.
         context: SpanContext,
     },
     /// A client that will write the row reads it first, to learn its version.
-    Read {
-        /// Which attempt this is for.
-        attempt: Attempt,
-        /// The client's span.
-        context: SpanContext,
-    },
-    /// The server answers a reader.
-    Row {
-        /// The attempt it was read for.
-        attempt: Attempt,
-        /// The row's version.
-        version: u32,
-    },
+    Read { attempt: Attempt, context: SpanContext },
+    /// The response to a read.
+    Row { attempt: Attempt, version: u32 },
     /// The server has executed the call.
     Response(Attempt),
     /// The server has not executed the call, and says why.
@@ -65,7 +35,7 @@ pub enum Message {
     Reset,
 }
 
-/// Why a server has not executed a call. It did nothing of it.
+/// Why the server has not executed a request, not even in part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Error {
     /// Its queue is full, or something it needs has failed for the moment (503).
@@ -105,25 +75,28 @@ kinds! {
     }
 }
 
-impl Message {
-    /// The message in words.
-    pub fn describe(&self) -> MessageView {
-        let (attempt, version) = match self {
-            Message::Request { attempt, version, .. } => (attempt, *version),
-            Message::Row { attempt, version } => (attempt, Some(*version)),
-            Message::Read { attempt, .. }
-            | Message::Response(attempt)
-            | Message::Failure(attempt, _) => (attempt, None),
-            Message::Reset => return MessageView::default(),
-        };
-        let mut view = attempt.describe();
-        if let Some(version) = version {
-            view.label.push_str(&format!(", version {version}"));
-            view.field("version", version);
-        }
-        if let Message::Request { valid: false, .. } = self {
-            view.label.push_str(", invalid");
-        }
-        view
+messages! {
+    /// The messages of services, and the errors that give advice about retries.
+    #[derive(Clone, Copy, Debug, Hash)]
+    pub enum Added as AddedKind {
+        /// A client or a service calls the next service on the way to the server.
+        Forward(Forward), Dart, Quiet;
+        /// A service has given up, and does not know whether the server has executed the call (504).
+        GatewayTimeout(Attempt), BarredRing, Bad;
+        /// The server's queue is full, and it says how long to wait before a retry (429 with Retry-After).
+        TooManyRequests(Attempt, Duration), BarredRing, Trying;
+        /// The retry budget of the server's host is used up: it rejects a retry, and asks for no more.
+        DoNotRetry(Attempt), BarredRing, Bad;
     }
+}
+
+/// A request to a service.
+#[derive(Clone, Copy, Debug, Hash)]
+pub struct Forward {
+    pub(crate) attempt: Attempt,
+    pub(super) valid: bool,
+    /// The retries in all layers that have led to this request, for the checks.
+    pub(super) retries: u16,
+    pub(super) op: Unhashed<OpId>,
+    pub(super) context: SpanContext,
 }

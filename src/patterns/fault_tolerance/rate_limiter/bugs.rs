@@ -14,44 +14,44 @@ impl Planted for RateLimiter {
             property: "buckets-bound",
             what: "The buckets run a thousandth too fast.",
             scenario: OVERLOAD,
-            mutation: Mutation::Params(|it| it.window = ms(999)),
+            mutation: Mutation::Params(|params| params.window = ms(999)),
         },
         Bug {
             property: "windows-bound",
             what: "A window admits one request too many.",
             scenario: OVERLOAD,
-            mutation: Mutation::Params(|it| it.limit += 1),
+            mutation: Mutation::Params(|params| params.limit += 1),
         },
         Bug {
             property: "shared-limit",
             what: "A gateway takes the store's count for that before its increment.",
             scenario: OVERLOAD,
-            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Count { count, .. } = &mut message {
                     *count -= 1;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "rejects-only-excess",
             what: "The buckets hold one request too few.",
             scenario: OVERLOAD,
-            mutation: Mutation::Params(|it| it.burst -= 1),
+            mutation: Mutation::Params(|params| params.burst -= 1),
         },
         Bug {
             property: "rejects-only-excess",
             what: "The windows admit one request too few.",
             scenario: "pattern rate-limiter clients=1 every=0ms burst=20\nat 0.5s input c0 burst 10\nuntil 2s",
-            mutation: Mutation::Params(|it| it.limit -= 1),
+            mutation: Mutation::Params(|params| params.limit -= 1),
         },
         Bug {
             property: "requests-admitted",
             what: "The leaky bucket leaks only when a request arrives.",
             scenario: "pattern rate-limiter clients=1 every=0ms\nat 0.5s input c0 burst 10\nuntil 15s",
-            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
                 if timer != Timer::Leak {
-                    it.on_timer(node, disk, timer, cx);
+                    params.on_timer(node, disk, timer, cx);
                 }
             }),
         },

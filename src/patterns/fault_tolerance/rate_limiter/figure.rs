@@ -1,11 +1,15 @@
-//! The figure of rate limiters: one of them over time, with its tokens or windows, and the latest decisions of all.
-//! The one is the first that has admitted far too much, or else the token bucket.
+//! The figure of rate limiters. A timeline shows one of them, with its requests and its tokens or windows: the first
+//! that has recently admitted far too many, or else the first of all. Below it are the latest decisions of each.
+//!
+//! All gateways count as one limiter. In a label, `|` separates shorter versions for when there is little room.
 
+use std::collections::VecDeque;
+
+use super::gateway::Admission;
+use super::limiter::Algorithm;
 use super::message::Message;
-use super::{
-    Algorithms, FIXED_WINDOW, GATEWAY, GCRA, LEAKY_BUCKET, Node, ROLES, RateLimiter,
-    SLIDING_COUNTER, SLIDING_LOG, TOKEN_BUCKET,
-};
+use super::{FIXED_WINDOW, GATEWAY, GCRA, LEAKY_BUCKET, SLIDING_COUNTER, SLIDING_LOG};
+use super::{Node, ROLES, RateLimiter as Params, TOKEN_BUCKET};
 use common::pool_figure::{idle, outage, silence, solid};
 use pattern::figure::cause::with_cause;
 use pattern::figure::chart::{Arrivals, Chart, Curve};
@@ -13,270 +17,326 @@ use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::timeline::{Entry, Lane, LaneId, Shape, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-use std::collections::VecDeque;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, RateLimiter>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 
-/// The number of decisions that are shown of each limiter.
+/// The number of decisions that are shown of each limiter, in lines of `LINE`.
 const DECISIONS: usize = 40;
-/// The most windows that the axis has.
+const LINE: usize = 20;
+/// The most windows that the axis has, and the number of bars in each.
 const WINDOWS: u64 = 6;
+const BARS: u64 = 10;
 
-/// The classes of decisions.
+// The classes of decisions.
 const ADMITTED: u8 = 0;
 const REJECTED: u8 = 1;
 const EXCESS: u8 = 2;
 
 #[derive(Clone, Default)]
 pub(super) struct Decisions {
-    /// By role. All gateways are one limiter.
-    limiters: [Limiter; GATEWAY as usize + 1],
+    /// By role.
+    limiters: [History; GATEWAY as usize + 1],
     tokens: Curve,
     /// When the token bucket was last seen running, and its thousandths of tokens then.
     level: Option<(Time, u64)>,
 }
 
+/// What the figure remembers of a limiter.
 #[derive(Clone, Default)]
-struct Limiter {
+struct History {
+    /// Its requests, in two classes: admitted and rejected.
     arrivals: Arrivals,
-    /// The classes of its latest decisions.
+    /// The classes of its latest decisions, and the number of all.
     latest: VecDeque<u8>,
     decided: u64,
-    /// When it admitted the requests of the last window's length, up to a few times its limit.
+    /// The times of its recent admissions.
     admitted: VecDeque<Time>,
     /// The start of each of its latest windows, and how many requests it has admitted in it.
     windows: VecDeque<(Time, u32)>,
-    /// When it last admitted far too many: the first, the last, and their number.
-    spike: Option<(Time, Time, usize)>,
+    spike: Option<Spike>,
     /// When it last lost its counts, which for the gateways are in the store.
     crashed: Option<Time>,
     /// When a gateway last admitted a request that the store had not counted.
     failed_open: Option<Time>,
 }
 
-impl Illustrator<RateLimiter> for Decisions {
-    fn observe(&mut self, it: &RateLimiter, cluster: &Cluster, step: &Step<RateLimiter>) {
-        let (node, now, gateway) = (step.node, cluster.now, node_of(it, GATEWAY));
-        let role = if node < gateway { node.0 as u8 } else { GATEWAY };
-        if cluster.node(node).is_none() && (node < gateway || node == store(it) && it.gateways > 0)
-        {
-            self.limiters[usize::from(role)].crashed = Some(now);
-        }
+/// The latest time in which a limiter has admitted far too many requests.
+#[derive(Clone, Copy)]
+struct Spike {
+    from: Time,
+    to: Time,
+    count: usize,
+}
+
+impl Illustrator<Params> for Decisions {
+    fn observe(&mut self, params: &Params, cluster: &Cluster, step: &Step<Params>) {
+        let now = cluster.now;
+        let role = if step.node < params.first_gateway() { step.node.0 as u8 } else { GATEWAY };
         if role == TOKEN_BUCKET {
-            refill(it, &mut self.tokens, self.level, now);
-            let level = match cluster.node(node) {
-                Some(Node::Limiter(limiter)) => limiter.tokens(it, cluster.clock(node)),
-                _ => None,
-            };
-            self.level = level.map(|it| (now, it));
-            self.tokens.line_to(now, (level.unwrap_or(0) / 1_000) as u32, it.window * WINDOWS);
+            refill(params, &mut self.tokens, self.level, now);
+            let level = thousandths_of_tokens(params, cluster, step.node);
+            self.level = level.map(|level| (now, level));
+            self.tokens.line_to(now, (level.unwrap_or(0) / 1_000) as u32, params.window * WINDOWS);
+        }
+
+        let history = &mut self.limiters[usize::from(role)];
+        if cluster.node(step.node).is_none() && step.node == keeper(params, role) {
+            history.crashed = Some(now);
         }
         for (_, message) in step.sent() {
-            let limiter = &mut self.limiters[usize::from(role)];
             let class = match message {
                 Message::Admitted(_) => {
-                    let clock = cluster.clock(if role == GATEWAY { store(it) } else { node });
-                    let counted = match cluster.node(node) {
-                        Some(Node::Gateway(gateway)) => gateway.admits,
-                        _ => None,
-                    };
-                    limiter.failed_open =
-                        (counted == Some(None)).then_some(now).or(limiter.failed_open);
-
-                    // The store may have counted it in a window that has ended since.
-                    let late = counted
-                        .flatten()
-                        .map_or(0, |window| it.window_at(clock).saturating_sub(window));
-                    limiter.admit(
-                        it,
-                        role,
-                        now,
-                        now - Duration(clock.0 % it.window.0) - it.window * late,
-                    )
+                    history.count_in_window(params, cluster, role, step.node);
+                    history.admit(params, role, now)
                 }
                 Message::Rejected(_) => REJECTED,
                 _ => continue,
             };
-            limiter.arrivals.count(now, (class == REJECTED).into(), Duration(it.window.0 / 10));
-            limiter.decided += 1;
-            limiter.latest.push_back(class);
-            limiter.latest.drain(..limiter.latest.len().saturating_sub(DECISIONS));
+            let bar = Duration(params.window.0 / BARS);
+            history.arrivals.count(now, (class == REJECTED).into(), bar);
+            history.decided += 1;
+            history.latest.push_back(class);
+            history.latest.drain(..history.latest.len().saturating_sub(DECISIONS));
         }
     }
 
-    fn figure(&self, it: &RateLimiter, cluster: &Cluster) -> Figure {
-        let now = cluster.now;
-        let windows = [2, 4]
-            .into_iter()
-            .find(|count| now.0 < it.window.0 * count / 10 * 9)
-            .unwrap_or(WINDOWS);
-        let spike = |role: u8| {
-            self.limiters[usize::from(role)].spike.filter(|spike| now < spike.1 + it.window * 3)
-        };
-        let role =
-            roles(it).find(|it| spike(*it).is_some()).or(roles(it).next()).unwrap_or(GATEWAY);
-        let (limiter, node) = (&self.limiters[usize::from(role)], node_of(it, role));
-        let classes = vec![solid("admitted", Hue::Good), solid("rejected", Hue::Bad)];
-        let mut lanes = vec![
-            Lane::new(LaneId(node, 1), "requests")
-                .with(Chart::arrivals(classes, &limiter.arrivals)),
-        ];
-        let mut timeline = Timeline::default();
-        if role == TOKEN_BUCKET {
-            let mut tokens = self.tokens.clone();
-            refill(it, &mut tokens, self.level, now);
-            let chart = Chart::curves(vec![(Chip::new("", Hue::Leading, Fill::Light), tokens)]);
-            lanes.push(
-                Lane::new(node, "tokens")
-                    .with(chart.threshold(it.burst.into(), format!("burst {}", it.burst))),
-            );
-        } else if matches!(role, FIXED_WINDOW | SLIDING_COUNTER | GATEWAY) {
-            let lane = LaneId::from(if role == GATEWAY { store(it) } else { node });
-            lanes.push(Lane::new(lane, if role == GATEWAY { "store" } else { "windows" }));
-            for &(from, count) in &limiter.windows {
-                let hue = if count > it.limit.into() { Hue::Violation } else { Hue::Leading };
-                let chip = Chip::new(
-                    format!("{count} of {0} admitted|{count} of {0}|{count}", it.limit),
-                    hue,
-                    Fill::Light,
-                );
-                timeline.add(Entry { shape: Shape::Bar(lane), from, to: from + it.window, chip });
+    fn figure(&self, params: &Params, cluster: &Cluster) -> Figure {
+        let is_recent = |spike: &Spike| cluster.now < spike.to + params.window * 3;
+        let spike_of = |role: u8| self.limiters[usize::from(role)].spike.filter(is_recent);
+        let role = roles(params).find(|role| spike_of(*role).is_some());
+        let role = role.unwrap_or(roles(params).start);
+        let history = &self.limiters[usize::from(role)];
+        let spike = spike_of(role);
+
+        let name = name(role);
+        let rate = format!("{} per {}", params.limit, period(params));
+        let caption = match spike {
+            Some(spike @ Spike { count, .. }) => {
+                let took = spike.took();
+                format!("The {name} admitted {count} requests {took}, although the limit is {rate}")
             }
-        }
-        let mut sentence = self.sentence(it, cluster);
-        if let Some((from, to, count)) = spike(role) {
-            let took = if to < from + ms(1) {
-                "at once".into()
-            } else {
-                format!("in {}", ms(to.since(from).0 / 1_000))
-            };
-            let chip = Chip::new(
-                format!("{count} admitted {took}|{count} {took}"),
-                Hue::Violation,
-                Fill::Light,
-            );
-            let bin = it.window.0 / 10;
-            let (from, to) = (Time(from.0 / bin * bin), Time((to.0 / bin + 1) * bin));
-            timeline.add(Entry { shape: Shape::Band, from, to, chip });
-            sentence = format!(
-                "The {} admitted {count} requests {took}, although the limit is {} per {}",
-                name(role),
-                it.limit,
-                period(it)
-            );
-        }
-        let title = format!("The {0}: {1} per {2}|The {0}", name(role), it.limit, period(it));
-        let figure = Figure::new(&title, timeline.show(lanes, it.window * windows), sentence)
-            .and("The latest decisions", self.rows(it, cluster));
-        with_cause(
-            figure,
-            spike(role).and_then(|(from, to, _)| limiter.cause(it, cluster, role, (from, to))),
-        )
+            None => history.caption(params, cluster, role),
+        };
+        let title = format!("The {name}: {rate}|The {name}");
+        let figure = Figure::new(&title, self.timeline(params, role, spike, cluster.now), caption)
+            .and("The latest decisions", self.rows(params, cluster));
+        with_cause(figure, spike.and_then(|spike| history.cause(params, cluster, role, spike)))
     }
 }
 
-impl Decisions {
-    fn rows(&self, it: &RateLimiter, cluster: &Cluster) -> Content {
-        // The row of all gateways is not down while one of them works.
-        let mut gateways = (node_of(it, GATEWAY).0..store(it).0).map(NodeId);
-        let working = gateways.find(|id| silence(cluster, store(it), *id).is_none());
-        let node = |role| working.filter(|_| role == GATEWAY).unwrap_or(node_of(it, role));
+// What the figure remembers.
+impl History {
+    /// Counts a request that a node has admitted in its window.
+    fn count_in_window(&mut self, params: &Params, cluster: &Cluster, role: u8, id: NodeId) {
+        let clock = cluster.clock(keeper(params, role));
+        let mut start = cluster.now - Duration(clock.0 % params.window.0);
+        if let Some(Node::Gateway(gateway)) = cluster.node(id) {
+            match gateway.admission {
+                // The store may have counted the request in a window that has ended since.
+                Some(Admission::CountedIn(window)) => {
+                    start = start - params.window * params.window_at(clock).saturating_sub(window);
+                }
+                Some(Admission::Uncounted) => self.failed_open = Some(cluster.now),
+                None => {}
+            }
+        }
+        // A clock that drifts moves the start, so starts within half a window are the same window.
+        let half = Duration(params.window.0 / 2);
+        let index = self.windows.partition_point(|(earlier, _)| *earlier + half <= start);
+        match self.windows.get_mut(index).filter(|(known, _)| *known < start + half) {
+            Some((_, count)) => *count += 1,
+            None => self.windows.insert(index, (start, 1)),
+        }
+        self.windows.drain(..self.windows.len().saturating_sub(WINDOWS as usize + 1));
+    }
 
-        let row = |role: u8| {
-            let Limiter { latest, decided, .. } = &self.limiters[usize::from(role)];
-            let body = |(key, &class): (u64, &u8)| {
-                Some(Body { key, class, letter: ["", "×", "!"][usize::from(class)] })
-            };
-            let mut workers = collect((decided - latest.len() as u64..).zip(latest).map(body));
-            workers.resize(workers.len().next_multiple_of(DECISIONS / 2).max(DECISIONS / 2), None);
-            let admitted = latest.iter().filter(|it| **it != REJECTED).count();
-            let status =
-                format!("{admitted} of {} admitted|{admitted} admitted|{admitted}", latest.len());
-            let excess = latest.iter().filter(|it| **it == EXCESS).count();
-            let notice = (excess > 0)
-                .then(|| solid(format!("{excess} over the limit|{excess} over"), Hue::Violation));
-            Row { workers, queue: None, status, notice, ..idle(node(role), name(role), 0) }
+    /// Notes an admitted request, and returns its class: `EXCESS` if it is part of a spike.
+    fn admit(&mut self, params: &Params, role: u8, now: Time) -> u8 {
+        // A fixed window exceeds its limit a little all the time, so only a dense spike counts.
+        let is_fixed = matches!(role, FIXED_WINDOW | GATEWAY);
+        let length = if is_fixed { Duration(params.window.0 / 2) } else { params.window };
+        let [limit, burst] = [params.limit, params.burst].map(usize::from);
+        let most_remembered = 8 * (limit + burst);
+        self.admitted.push_back(now);
+        while self.admitted.len() > most_remembered || self.admitted[0] + length <= now {
+            self.admitted.pop_front();
+        }
+
+        let spike = Spike { from: self.admitted[0], to: now, count: self.admitted.len() };
+        let refilled =
+            (now.since(spike.from).0 * u64::from(params.limit) / params.window.0) as usize;
+        let (allowed, tolerated) = match role {
+            TOKEN_BUCKET | LEAKY_BUCKET | GCRA => (burst + refilled, 0),
+            SLIDING_LOG => (limit, 0),
+            // These are inexact by design, so up to 40 % more is no spike.
+            _ => (limit, limit * 2 / 5),
         };
+        if spike.count <= allowed + tolerated {
+            return ADMITTED;
+        }
+        self.spike = Some(spike);
+        let earlier = self.latest.iter_mut().rev().filter(|class| **class != REJECTED);
+        earlier.take(spike.count - allowed - 1).for_each(|class| *class = EXCESS);
+        EXCESS
+    }
+}
+
+/// The level of the token bucket, unless it is down.
+fn thousandths_of_tokens(params: &Params, cluster: &Cluster, id: NodeId) -> Option<u64> {
+    let Node::Limiter(limiter) = cluster.node(id)? else { return None };
+    let Algorithm::TokenBucket(mut bucket) = limiter.algorithm.clone() else { return None };
+    bucket.tokens(&params.bucket(), cluster.clock(id));
+    Some(bucket.thousandths(&params.bucket()))
+}
+
+/// Continues the curve of the tokens from a known level until now. It is flat once the bucket is full.
+fn refill(params: &Params, tokens: &mut Curve, level: Option<(Time, u64)>, now: Time) {
+    let span = params.window * WINDOWS;
+    let Some((since, level)) = level else { return tokens.line_to(now, 0, span) };
+    let [rate, full] = [params.limit, params.burst].map(|tokens| u64::from(tokens) * 1_000);
+    let reached = level + now.since(since).0.saturating_mul(rate) / params.window.0;
+    if params.burst_cap && reached > full {
+        let full_at = since + Duration(full.saturating_sub(level) * params.window.0 / rate);
+        tokens.line_to(full_at, params.burst.into(), span);
+        tokens.line_to(now, params.burst.into(), span);
+    } else {
+        tokens.line_to(now, (reached / 1_000) as u32, span);
+    }
+}
+
+// The drawing.
+impl Decisions {
+    fn timeline(&self, params: &Params, role: u8, spike: Option<Spike>, now: Time) -> Content {
+        let Params { limit, burst, window, .. } = *params;
+        let history = &self.limiters[usize::from(role)];
+        let classes = vec![solid("admitted", Hue::Good), solid("rejected", Hue::Bad)];
+        let requests = Chart::arrivals(classes, &history.arrivals);
+        let mut lanes =
+            vec![Lane::new(LaneId(node_of(params, role), 1), "requests").with(requests)];
+
+        let mut timeline = Timeline::default();
+        let lane = LaneId::from(keeper(params, role));
+        if role == TOKEN_BUCKET {
+            let mut tokens = self.tokens.clone();
+            refill(params, &mut tokens, self.level, now);
+            let chart = Chart::curves(vec![(Chip::new("", Hue::Leading, Fill::Light), tokens)]);
+            let chart = chart.threshold(burst.into(), format!("burst {burst}"));
+            lanes.push(Lane::new(lane, "tokens").with(chart));
+        } else if matches!(role, FIXED_WINDOW | SLIDING_COUNTER | GATEWAY) {
+            lanes.push(Lane::new(lane, if role == GATEWAY { "store" } else { "windows" }));
+            for &(from, count) in &history.windows {
+                let text = format!("{count} of {limit} admitted|{count} of {limit}|{count}");
+                let hue = if count > limit.into() { Hue::Violation } else { Hue::Leading };
+                let chip = Chip::new(text, hue, Fill::Light);
+                timeline.add(Entry { shape: Shape::Bar(lane), from, to: from + window, chip });
+            }
+        }
+
+        // The band of a spike covers whole bars of the chart.
+        if let Some(spike @ Spike { from, to, count }) = spike {
+            let text = format!("{count} admitted {0}|{count} {0}", spike.took());
+            let chip = Chip::new(text, Hue::Violation, Fill::Light);
+            let bar = window.0 / BARS;
+            let [from, to] = [from.0, to.0 + bar].map(|time| Time(time - time % bar));
+            timeline.add(Entry { shape: Shape::Band, from, to, chip });
+        }
+
+        // The axis grows when the run has filled nine tenths of it.
+        let windows = [2, 4].into_iter().find(|count| now.0 < window.0 * count / 10 * 9);
+        timeline.show(lanes, window * windows.unwrap_or(WINDOWS))
+    }
+
+    fn rows(&self, params: &Params, cluster: &Cluster) -> Content {
+        // The row of all gateways is not down while one of them works.
+        let working =
+            params.gateway_ids().find(|id| silence(cluster, params.store(), *id).is_none());
+        let rows = roles(params).map(|role| match working {
+            Some(gateway) if role == GATEWAY => self.row(role, gateway),
+            _ => self.row(role, node_of(params, role)),
+        });
         let classes = vec![
             solid("admitted", Hue::Good),
             Chip::new("rejected", Hue::Bad, Fill::Outline),
             solid("over the limit", Hue::Violation),
         ];
-        Content::Pools(Pools { rows: collect(roles(it).map(row)), classes })
+        Content::Pools(Pools { rows: collect(rows), classes })
     }
 
-    fn sentence(&self, it: &RateLimiter, cluster: &Cluster) -> String {
-        let mut gateways = (node_of(it, GATEWAY).0..store(it).0).map(NodeId);
-        if let Some(why) = gateways.find_map(|id| silence(cluster, id, store(it))) {
-            let does = if it.fail_closed { "closed and rejects" } else { "open and admits" };
-            return format!(
-                "{} {why}: a gateway without it fails {does} every request",
-                cluster.name(store(it))
-            );
-        }
-        (0..store(it).0).find_map(|id| outage(cluster, NodeId(id), it.clients)).unwrap_or_else(
-            || {
-                let role = roles(it).next().unwrap_or(GATEWAY);
-                match self.limiters[usize::from(role)].arrivals.since(cluster.now - it.window) {
-                    [0, 0, ..] => format!(
-                        "The limit is {} requests per {}, and none has arrived lately",
-                        it.limit,
-                        period(it)
-                    ),
-                    [admitted, rejected, ..] => format!(
-                        "In the last {}, the {} admitted {admitted} of {} requests",
-                        period(it),
-                        name(role),
-                        admitted + rejected
-                    ),
-                }
-            },
-        )
+    /// A limiter's latest decisions, in the places of a pool's workers.
+    fn row(&self, role: u8, node: NodeId) -> Row {
+        let History { latest, decided, .. } = &self.limiters[usize::from(role)];
+        let body = |(key, &class)| Body { key, class, letter: ["", "×", "!"][usize::from(class)] };
+        let mut workers =
+            collect((decided - latest.len() as u64..).zip(latest).map(body).map(Some));
+        workers.resize(workers.len().next_multiple_of(LINE).max(LINE), None);
+
+        let admitted = latest.iter().filter(|class| **class != REJECTED).count();
+        let excess = latest.iter().filter(|class| **class == EXCESS).count();
+        let status =
+            format!("{admitted} of {} admitted|{admitted} admitted|{admitted}", latest.len());
+        let notice = solid(format!("{excess} over the limit|{excess} over"), Hue::Violation);
+        let notice = (excess > 0).then_some(notice);
+        Row { workers, queue: None, status, notice, ..idle(node, name(role), 0) }
     }
 }
 
-impl Limiter {
-    /// Why it has admitted too many between two times.
-    fn cause(
-        &self,
-        it: &RateLimiter,
-        cluster: &Cluster,
-        role: u8,
-        (from, to): (Time, Time),
-    ) -> Option<String> {
-        let is_within = |at: &Time| (from..=to).contains(at);
-        let keeper = cluster.name(if role == GATEWAY { store(it) } else { node_of(it, role) });
-        let is_overfull = self
-            .windows
-            .iter()
-            .any(|&(start, count)| start + it.window > from && count > it.limit.into());
-        let boundary = self
-            .windows
-            .iter()
-            .map(|(start, _)| *start)
-            .find(|start| *start > from && is_within(start));
+// The sentences.
+impl History {
+    /// Without a spike, the caption describes an outage, or else the last window.
+    fn caption(&self, params: &Params, cluster: &Cluster, role: u8) -> String {
+        let store = params.store();
+        if let Some(reason) = params.gateway_ids().find_map(|id| silence(cluster, id, store)) {
+            let store = cluster.name(store);
+            let does = if params.fail_closed { "closed and rejects" } else { "open and admits" };
+            return format!("{store} {reason}: a gateway without it fails {does} every request");
+        }
+        if let Some(outage) =
+            (0..store.0).find_map(|id| outage(cluster, NodeId(id), params.clients))
+        {
+            return outage;
+        }
+        let [admitted, rejected, ..] = self.arrivals.since(cluster.now - params.window);
+        let period = period(params);
+        let limit = params.limit;
+        match admitted + rejected {
+            0 => format!("The limit is {limit} requests per {period}, and none has arrived lately"),
+            all => format!(
+                "In the last {period}, the {} admitted {admitted} of {all} requests",
+                name(role)
+            ),
+        }
+    }
+
+    /// Why the limiter has admitted too many.
+    fn cause(&self, params: &Params, cluster: &Cluster, role: u8, spike: Spike) -> Option<String> {
+        let Spike { from, to, .. } = spike;
+        let keeper = cluster.name(keeper(params, role));
+        let mut overlapping =
+            self.windows.iter().filter(|(start, _)| *start + params.window > from);
+        let is_overfull = overlapping.any(|(_, count)| *count > params.limit.into());
+        let boundary = self.windows.iter().find(|(start, _)| from < *start && *start <= to);
 
         Some(match role {
             GATEWAY if self.failed_open.is_some_and(|at| at >= from) => format!(
                 "{keeper} did not respond, so the gateways failed open and admitted requests uncounted"
             ),
-            _ if self.crashed.as_ref().is_some_and(is_within) => {
+            _ if self.crashed.is_some_and(|at| from <= at && at <= to) => {
                 format!("{keeper} restarted in between, and forgot what had been admitted")
             }
-            GATEWAY if !it.atomic && is_overfull => {
+            GATEWAY if !params.atomic && is_overfull => {
                 "the gateways read the same count, before any had written its increment back".into()
             }
-            TOKEN_BUCKET | GCRA if !it.burst_cap => format!(
+            TOKEN_BUCKET | GCRA if !params.burst_cap => format!(
                 "without a cap, {keeper} saved up more than its burst of {} while it was idle",
-                it.burst
+                params.burst
             ),
-            FIXED_WINDOW | SLIDING_LOG | SLIDING_COUNTER if !it.arrival_time && is_overfull => {
+            FIXED_WINDOW | SLIDING_LOG | SLIDING_COUNTER if !params.arrival_time && is_overfull => {
                 format!(
                     "{keeper} counts a request at the time when it was sent, not when it arrives"
                 )
             }
             FIXED_WINDOW | GATEWAY => {
-                format!("the count started again from 0 at the window boundary at {}", boundary?)
+                format!("the count started again from 0 at the window boundary at {}", boundary?.0)
             }
             SLIDING_COUNTER => format!(
                 "{keeper} assumes that the previous window's requests were spread evenly, but they came late"
@@ -284,68 +344,26 @@ impl Limiter {
             _ => return None,
         })
     }
-
-    /// Notes an admitted request in the window that began at `start`, and returns its class.
-    fn admit(&mut self, it: &RateLimiter, role: u8, now: Time, start: Time) -> u8 {
-        let half = Duration(it.window.0 / 2);
-        let index = self.windows.partition_point(|(earlier, _)| *earlier + half <= start);
-        match self.windows.get_mut(index).filter(|(known, _)| *known < start + half) {
-            Some((_, count)) => *count += 1,
-            None => self.windows.insert(index, (start, 1)),
-        }
-        self.windows.drain(..self.windows.len().saturating_sub(WINDOWS as usize + 1));
-        // A fixed window exceeds its limit a little all the time, so only a dense spike counts.
-        let length =
-            Duration(it.window.0 / if matches!(role, FIXED_WINDOW | GATEWAY) { 2 } else { 1 });
-        let (limit, burst) = (usize::from(it.limit), usize::from(it.burst));
-        self.admitted.push_back(now);
-        while self.admitted.len() > 8 * (limit + burst) || self.admitted[0] + length <= now {
-            self.admitted.pop_front();
-        }
-        let (first, count) = (self.admitted[0], self.admitted.len());
-        let refilled = (now.since(first).0 * u64::from(it.limit) / it.window.0) as usize;
-        let (allowed, tolerated) = match role {
-            TOKEN_BUCKET | LEAKY_BUCKET | GCRA => (burst + refilled, 0),
-            SLIDING_LOG => (limit, 0),
-            _ => (limit, limit * 2 / 5),
-        };
-        if count <= allowed + tolerated {
-            return ADMITTED;
-        }
-        self.spike = Some((first, now, count));
-        let earlier = self.latest.iter_mut().rev().filter(|it| **it != REJECTED);
-        earlier.take(count - allowed - 1).for_each(|it| *it = EXCESS);
-        EXCESS
-    }
 }
 
-/// Continues the curve of the tokens from a known level, until now or until the bucket is full.
-fn refill(it: &RateLimiter, tokens: &mut Curve, level: Option<(Time, u64)>, now: Time) {
-    let span = it.window * WINDOWS;
-    let Some((since, level)) = level else { return tokens.line_to(now, 0, span) };
-    let (rate, full) = (u64::from(it.limit) * 1_000, u64::from(it.burst) * 1_000);
-    let reached = level + now.since(since).0.saturating_mul(rate) / it.window.0;
-    if it.burst_cap && reached > full {
-        tokens.line_to(
-            since + Duration(full.saturating_sub(level) * it.window.0 / rate),
-            it.burst.into(),
-            span,
-        );
-        tokens.line_to(now, it.burst.into(), span);
-    } else {
-        tokens.line_to(now, (reached / 1_000) as u32, span);
+impl Spike {
+    fn took(self) -> String {
+        match self.to.since(self.from).0 / 1_000 {
+            0 => "at once".into(),
+            millis => format!("in {}", ms(millis)),
+        }
     }
 }
 
 /// The roles of the limiters that run.
-fn roles(it: &RateLimiter) -> impl Iterator<Item = u8> {
-    let first = if it.algorithms == Algorithms::All { TOKEN_BUCKET } else { GATEWAY };
-    first..GATEWAY + u8::from(it.gateways > 0)
+fn roles(params: &Params) -> std::ops::Range<u8> {
+    let first = if params.has_algorithms() { TOKEN_BUCKET } else { GATEWAY };
+    first..GATEWAY + u8::from(params.gateways > 0)
 }
 
 /// The length of a window, after “per”.
-fn period(it: &RateLimiter) -> String {
-    if it.window == secs(1) { "second".into() } else { it.window.to_string() }
+fn period(params: &Params) -> String {
+    if params.window == secs(1) { "second".into() } else { params.window.to_string() }
 }
 
 fn name(role: u8) -> &'static str {
@@ -353,11 +371,11 @@ fn name(role: u8) -> &'static str {
 }
 
 /// The first node of a limiter's role.
-fn node_of(it: &RateLimiter, role: u8) -> NodeId {
-    NodeId(if it.algorithms == Algorithms::All { role.into() } else { 0 })
+fn node_of(params: &Params, role: u8) -> NodeId {
+    if role == GATEWAY { params.first_gateway() } else { NodeId(role.into()) }
 }
 
-/// The node after the gateways, which is the store if there are any.
-fn store(it: &RateLimiter) -> NodeId {
-    NodeId(node_of(it, GATEWAY).0 + it.gateways)
+/// The node that keeps a limiter's counts.
+fn keeper(params: &Params, role: u8) -> NodeId {
+    if role == GATEWAY { params.store() } else { NodeId(role.into()) }
 }

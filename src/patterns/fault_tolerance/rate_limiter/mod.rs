@@ -1,45 +1,19 @@
-//! Rate limiters: six algorithms that decide the same arrivals side by side, and gateways that share one
-//! limit through a store.
-//!
-//! After J. Turner, *New Directions in Communications* (1986) for the buckets, ITU-T I.371 for the generic
-//! cell rate algorithm, and J. Desgats, *How we built rate limiting capable of scaling to millions of
-//! domains* (Cloudflare 2017) for the windows.
-//!
-//! # How it works
-//!
-//! A **client** sends a copy of every request to each limiter. Each decides by one algorithm, a
-//! state machine of its own, with the time as an argument: see
-//! [`limiter`](common::limiter). The rate is the same for all, the limit in a window.
-//! The buckets admit a burst besides; the windows have none.
-//!
-//! Another copy goes to one of the **gateways**, which see a part of the requests each and share one limit.
-//! They count in a **store**, a fixed window at a time. To increment and to read the count has to be one step:
-//! between a read and a write another gateway may have counted.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Rate limiters, as the page and the command line know them. The algorithms are in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
 mod figure;
-pub mod gateway;
-pub mod limiter;
-pub mod message;
 pub mod properties;
-pub mod store;
+mod protocol;
+mod view;
 
-use client::Client;
-use gateway::Gateway;
-use limiter::Limiter;
+pub use protocol::{Disk, Node, Timer, client, gateway, limiter, message, store};
+
 use message::{Kind, Message};
-use store::Store;
-
-use common::client::Workload;
-use common::limiter::gcra::Quota;
-use common::limiter::leaky_bucket::Leak;
-use common::limiter::rate::Rate;
-use common::limiter::token_bucket::Bucket;
 use pattern::prelude::*;
+use properties::Audit;
+
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, RateLimiter>;
 
 params! {
     /// The parameters.
@@ -86,21 +60,8 @@ choices! {
     }
 }
 
-timers! {
-    pub enum Timer {
-        /// The leaky bucket's: the next request leaves it.
-        Leak = "leak", ring;
-        /// A gateway's: the store has not answered this question in time.
-        Store(u32) = "store timeout";
-        /// A client's: its next request is due.
-        Workload = "next request";
-        /// A limiter's: no request has come for as long as a window.
-        Quiet = "quiet window";
-    }
-}
-
 metrics! {
-    /// What is measured. What passes is counted for each role, in the order of the roles.
+    /// Admitted requests are counted for each role, in the order of the roles.
     enum Metric {
         TokenBucket = "admitted by the token bucket";
         LeakyBucket = "admitted by the leaky bucket";
@@ -218,37 +179,20 @@ at 0.1s input c0 request",
     ..Info::EMPTY
 };
 
-/// The volatile state of a running node.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// One of the six limiters.
-    Limiter(Limiter),
-    /// A gateway.
-    Gateway(Gateway),
-    /// The store.
-    Store(Store),
-    /// A client.
-    Client(Client),
-}
-
-/// The data that survives a crash: the store's count with its window, or the number of a client's
-/// last request or a gateway's last query.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The count, or the number.
-    counter: u32,
-    /// The window of the count; used only by the store.
-    window: u64,
-}
-
-type Context<'a, 'w> = common::context::Context<'a, 'w, RateLimiter>;
-
 common::entry!(RateLimiter);
 
 impl Pattern for RateLimiter {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<RateLimiter>] = RateLimiter::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<RateLimiter>] = RateLimiter::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Decisions,
+        view: view::node,
+        view_disk: view::disk,
+        observe: Audit::observe,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::with("algorithms", &["none"])
             .params(&["burst"])
@@ -257,17 +201,6 @@ impl Pattern for RateLimiter {
             .params(&["store_timeout"])
             .safeguards(&["atomic-increment", "fail-closed"]),
     ];
-    const PROPERTIES: &'static [Property<RateLimiter>] = properties::ALL;
-    const SCOPES: &'static [Scope<RateLimiter>] = RateLimiter::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<RateLimiter>> = Illustration::by::<figure::Decisions>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn validate(&self) -> Result<(), String> {
         if self.algorithms == Algorithms::None && self.gateways == 0 {
@@ -277,63 +210,9 @@ impl Pattern for RateLimiter {
     }
 
     fn topology(&self) -> Vec<u16> {
-        let mut counts = vec![u16::from(self.algorithms == Algorithms::All); 6];
+        let mut counts = vec![u16::from(self.has_algorithms()); 6];
         counts.extend([self.gateways, u16::from(self.gateways > 0), self.clients]);
         counts
-    }
-
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<RateLimiter>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        match ctx.cx.role() {
-            GATEWAY => Node::Gateway(Gateway::boot()),
-            STORE => Node::Store(Store::default()),
-            CLIENT => Node::Client(Client::boot(ctx)),
-            _ => Node::Limiter(Limiter::boot(ctx)),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<RateLimiter>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, message) {
-            (Node::Limiter(it), Message::Request { number, sent }) => {
-                it.on_request(ctx, from, number, sent);
-            }
-            (Node::Gateway(it), Message::Request { number, .. }) => {
-                it.on_request(ctx, from, number);
-            }
-            (Node::Gateway(it), Message::Count { question, window, count }) => {
-                it.on_count(ctx, from, question, window, count);
-            }
-            (Node::Store(it), message) => it.on_message(ctx, from, &message),
-            (Node::Client(client), Message::Admitted(number)) => {
-                client.on_admitted(ctx, from, number)
-            }
-            (Node::Client(client), Message::Rejected(number)) => {
-                client.on_rejected(ctx, from, number)
-            }
-            // All other messages are for other roles.
-            (Node::Limiter(_) | Node::Gateway(_) | Node::Client(_), _) => {}
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<RateLimiter>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Limiter(it), Timer::Leak) => it.on_leak(ctx),
-            (Node::Limiter(it), Timer::Quiet) => it.on_quiet(ctx),
-            (Node::Gateway(it), Timer::Store(question)) => it.on_timeout(ctx, question),
-            (Node::Client(_), Timer::Workload) => client::on_workload(ctx),
-            (Node::Limiter(_) | Node::Gateway(_) | Node::Store(_) | Node::Client(_), _) => {
-                ctx.cx.bug("a timer of another role expired")
-            }
-        }
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
@@ -345,48 +224,8 @@ impl Pattern for RateLimiter {
         }
     }
 
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<RateLimiter>) {
-        let requests = match *input {
-            Input::Burst(requests) => requests,
-            Input::Request => 1,
-        };
-        // Only clients accept inputs.
-        if let Node::Client(_) = node {
-            client::ask(&mut Context::new(self, disk, cx), requests);
-        }
-    }
-
     fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Limiter(it) => it.state as u8,
-            Node::Gateway(it) => it.state as u8,
-            Node::Store(it) => it.state(self) as u8,
-            Node::Client(_) => client::State::Asking as u8,
-        }
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
-        audit.observe(self, cluster, node);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Limiter(it) => it.show(self, &mut view),
-            Node::Gateway(it) => it.show(disk, &mut view),
-            Node::Store(_) => {
-                common::fact!(view, "count {} of {}", disk.counter, self.limit);
-                store::show_count(disk, &mut view);
-            }
-            Node::Client(it) => it.show(disk, &mut view),
-        }
-        view
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        store::show_count(disk, &mut view);
-        view
+        view::state(self, node)
     }
 
     fn describe(&self, message: &Message) -> MessageView {
@@ -394,33 +233,22 @@ impl Pattern for RateLimiter {
     }
 }
 
+/// The nodes are the six limiters if they run, in the order of their roles, and then the gateways and the store.
 impl RateLimiter {
-    /// The rate of all limiters.
-    fn rate(&self) -> Rate {
-        Rate { count: self.limit.into(), per: self.window }
+    fn has_algorithms(&self) -> bool {
+        self.algorithms == Algorithms::All
     }
 
-    /// The configuration of the token bucket.
-    fn bucket(&self) -> Bucket {
-        Bucket { rate: self.rate(), burst: self.burst.into(), capped: self.burst_cap }
+    fn first_gateway(&self) -> NodeId {
+        NodeId(if self.has_algorithms() { GATEWAY.into() } else { 0 })
     }
 
-    /// The configuration of the leaky bucket.
-    fn leak(&self) -> Leak {
-        Leak { rate: self.rate(), room: Some(self.burst.into()), slack: 0 }
+    /// The node after the gateways, which is the store if there are any.
+    fn store(&self) -> NodeId {
+        NodeId(self.first_gateway().0 + self.gateways)
     }
 
-    /// The configuration of the generic cell rate algorithm.
-    fn quota(&self) -> Quota {
-        Quota { rate: self.rate(), limit: self.burst.into(), capped: self.burst_cap }
-    }
-
-    /// The number of the window that a time lies in.
-    fn window_at(&self, time: Time) -> u64 {
-        time.0 / self.window.0.max(1)
-    }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.every }
+    fn gateway_ids(&self) -> impl Iterator<Item = NodeId> {
+        (self.first_gateway().0..self.store().0).map(NodeId)
     }
 }

@@ -1,41 +1,22 @@
-//! Load balancer: one address for several servers, and six ways to choose the server of a request.
-//!
-//! After T. Bourke, *Server Load Balancing* (2001), M. Mitzenmacher, *The Power of Two Choices in Randomized
-//! Load Balancing* (2001), and V. Mirrokni et al., *Consistent Hashing with Bounded Loads* (2018).
-//!
-//! # How it works
-//!
-//! **Clients** send their requests to the **balancer**. It chooses a **server**, passes the request on, and
-//! passes the answer back. A server has workers and a queue; some servers may be slower than others, and a
-//! server that has just been restarted is slow until its caches are warm.
-//!
-//! The balancer knows how many requests it has open at each server. It also sends health checks, and a
-//! server that has not answered a check by the time of the next one gets no requests until it answers.
-//!
-//! `doc.md` says where this differs from its sources.
+//! The load balancer, as the page and the command line know it. The algorithm is in `protocol.rs`.
 
-mod balancer;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod latencies;
 mod options;
 mod properties;
+mod protocol;
+mod view;
 
-use balancer::Balancer;
-use common::client::Workload;
-use common::context::Context;
-use common::pool::{Admission, Pool};
-use common::unhashed::Unhashed;
+pub use options::WithOptions;
+pub use protocol::{Client, Disk, Kind, Message, Node, Server, Timer};
+pub use view::{Condition, Coverage, Outcome};
+
 use kernel::action::Action;
-use kernel::vec_map::VecMap;
-use pattern::ledger::{self, Class};
 use pattern::prelude::*;
-use properties::{Audit, PROPERTIES};
+use properties::Audit;
 
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<LoadBalancer>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, LoadBalancer>;
 
 params! {
     /// The parameters.
@@ -101,98 +82,6 @@ choices! {
     }
 }
 
-messages! {
-    /// A message between clients, the balancer and the servers.
-    #[derive(Clone, Debug, Hash)]
-    pub enum Message as Kind {
-        /// A client sends a request with this key.
-        Request(u16, Sent), Square, Leading;
-        /// The balancer returns a server's response to the client.
-        Response(Sent), HollowSquare, Good;
-        /// The balancer returns an error, because the server has failed or timed out, or because
-        /// every server is ejected.
-        Error(Sent), BarredRing, Bad;
-        /// The balancer forwards a request to the server that it has chosen.
-        Forward(u32), Dart, Leading;
-        /// The server has completed the request.
-        Done(u32), Ring, Good;
-        /// The server has an error, or its queue is full.
-        Failed(u32), BarredRing, Bad;
-        /// The balancer asks whether the server can take requests.
-        HealthCheck(u32), Dot, Quiet;
-        /// The server can take requests.
-        Healthy(u32), Dot, Good;
-    }
-}
-
-/// When a client has sent its request, by its own clock.
-type Sent = Unhashed<Time>;
-
-/// A response tells nothing else about its request.
-fn ledger_key(Unhashed(Time(sent)): Sent) -> u64 {
-    sent
-}
-
-timers! {
-    pub enum Timer {
-        /// The balancer's: the server of this request has not answered.
-        Answer(u32) = "request timeout";
-        /// The balancer's: the next health checks are due.
-        Check = "health check", ring;
-        /// The balancer's: this server has been back for long enough.
-        SlowStart(u16) = "slow start";
-        /// A server's: this worker is done.
-        Service(u16) = "service time";
-        /// A server's: its caches are warm.
-        WarmUp = "warm-up", ring;
-        /// A client's: its next request is due.
-        Workload = "next request";
-    }
-}
-
-states! {
-    /// Whether all servers get requests.
-    pub enum Coverage {
-        Complete = "Healthy": Good at (20, 50);
-        /// At least one server has not answered its last health check.
-        Degraded: Trying at (80, 50);
-    }
-    moves {
-        Complete -> Degraded: "a health check fails";
-        Degraded -> Complete: "all servers healthy";
-    }
-}
-
-states! {
-    /// What a server makes of its requests.
-    pub enum Condition {
-        Serving: Good at (15, 30);
-        /// More than half of the queue is taken.
-        Overloaded: Bad at (85, 30);
-        /// Fails every request immediately.
-        Failing: Bad at (50, 80);
-    }
-    moves {
-        Serving -> Overloaded: "queue half full";
-        Overloaded -> Serving: "queue half empty";
-        Serving -> Failing: "fail";
-        Overloaded -> Failing: "fail";
-        Failing -> Serving: "recover";
-    }
-}
-
-states! {
-    /// What came of a client's last request.
-    pub enum Outcome {
-        Served: Good at (20, 50);
-        Refused = "Failed": Bad at (80, 50);
-    }
-    moves {
-        Served -> Refused: "error";
-        Refused -> Served: "response";
-    }
-}
-
 metrics! {
     enum Metric {
         Served = "requests served";
@@ -202,19 +91,10 @@ metrics! {
 }
 
 roles! {
-    BALANCER = Role {
-        name: "balancer",
-        prefix: "b",
-        tier: 1,
-        diagram: Coverage::DIAGRAM,
-        ..Role::NODE
-    };
+    BALANCER = Role { name: "balancer", prefix: "b", tier: 1, diagram: Coverage::DIAGRAM, ..Role::NODE };
     SERVER = Role { name: "server", prefix: "s", tier: 2, diagram: Condition::DIAGRAM, ..Role::NODE };
     CLIENT = Role { diagram: Outcome::DIAGRAM, ..Role::CLIENT };
 }
-
-/// There is one balancer, and it comes first. The servers follow.
-const THE_BALANCER: NodeId = NodeId(0);
 
 inputs! {
     pub enum Input {
@@ -275,65 +155,27 @@ at 1s input c0 request",
     ..Info::EMPTY
 };
 
-/// What a running node keeps in memory.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The balancer.
-    Balancer(Balancer),
-    /// A server.
-    Server(Server),
-    /// A client.
-    Client(Client),
-}
-
-/// A server.
-#[derive(Clone, Debug, Hash)]
-pub struct Server {
-    pool: Pool<u32>,
-    failing: bool,
-    /// Whether its caches are empty, because it was restarted.
-    cold: bool,
-}
-
-/// A client.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Client {
-    served: u32,
-    refused: u32,
-    failing: bool,
-}
-
-/// What survives a crash: the balancer's last number of a request or a health check, so that none is used twice; or
-/// how often a server has started.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    counter: u32,
-    /// The weights that inputs have set, by server.
-    weights: VecMap<u16, u16>,
-}
-
 common::entry!(WithOptions);
 
 impl Pattern for LoadBalancer {
-    const INFO: &'static Info = common::without_options!(INFO);
-    const PARAMS: &'static [ParamSpec<LoadBalancer>] = LoadBalancer::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<LoadBalancer>] = LoadBalancer::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: common::without_options!(INFO),
+        properties: properties::PROPERTIES,
+        input: Input,
+        figure: figure::Servers,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::unless("balancing", &["hashing"]).params(&["excess"]).safeguards(&["bounded-load"]),
         Unused::unless("balancing", &["weighted"]).params(&["weight"]).safeguards(&["weights"]),
         Unused::unless("balancing", &["least", "two-choices"]).safeguards(&["slow-start"]),
     ];
-    const PROPERTIES: &'static [Property<LoadBalancer>] = PROPERTIES;
-    const SCOPES: &'static [Scope<LoadBalancer>] = LoadBalancer::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<LoadBalancer>> = Illustration::by::<figure::Servers>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = Audit;
 
     fn validate(&self) -> Result<(), String> {
         if self.slow > self.servers {
@@ -364,208 +206,13 @@ impl Pattern for LoadBalancer {
         vec![1, self.servers, self.clients]
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<LoadBalancer>) -> Node {
-        match cx.role() {
-            BALANCER => Node::Balancer(Balancer::boot(&mut Context::new(self, disk, cx))),
-            SERVER => {
-                disk.counter += 1;
-                let cold = disk.counter > 1;
-                if cold {
-                    cx.set_timer(Timer::WarmUp, self.warm_up);
-                }
-                Node::Server(Server { pool: self.pool(), failing: false, cold })
-            }
-            _ => {
-                self.workload().start(cx);
-                Node::Client(Client::default())
-            }
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<LoadBalancer>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, message) {
-            (Node::Balancer(it), message) => it.on_message(ctx, from, message),
-            (Node::Server(it), Message::Forward(id)) => it.take(ctx, id),
-            (Node::Server(it), Message::HealthCheck(id)) if !it.failing => {
-                ctx.cx.send(from, Message::Healthy(id));
-            }
-            (Node::Client(it), Message::Response(sent)) => {
-                (it.served, it.failing) = (it.served + 1, false);
-                ledger::close(ctx.cx, ledger_key(sent), ledger::Outcome::Succeeded);
-                ctx.cx.measure(Metric::Served, 1);
-                ctx.cx.measure_since(Metric::Took, sent.0);
-            }
-            (Node::Client(it), Message::Error(sent)) => {
-                (it.refused, it.failing) = (it.refused + 1, true);
-                ledger::close(ctx.cx, ledger_key(sent), ledger::Outcome::Failed);
-                ctx.cx.measure(Metric::Refused, 1);
-                ctx.cx.measure_since(Metric::Took, sent.0);
-            }
-            // A failing server answers no health check. All other messages are for the balancer.
-            (Node::Server(_) | Node::Client(_), _) => {}
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<LoadBalancer>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Balancer(it), timer) => it.on_timer(ctx, timer),
-            (Node::Server(it), Timer::Service(worker)) => it.finish(ctx, worker),
-            (Node::Server(it), _) => it.cold = false,
-            (Node::Client(_), _) => {
-                self.workload().due(ctx.cx);
-                ctx.cx.workload("request");
-                self.ask(ctx.cx);
-            }
-        }
-    }
-
     fn parse_input(&self, text: &str) -> Result<Input, String> {
         Input::parse(text)
-    }
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<LoadBalancer>) {
-        match (node, input) {
-            (Node::Client(_), _) => self.ask(cx),
-            (Node::Server(it), Input::Fail) => it.fail(&mut Context::new(self, disk, cx)),
-            (Node::Server(it), _) => it.failing = false,
-            // The balancer accepts no input.
-            (Node::Balancer(_), _) => {}
-        }
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Balancer(it) if it.backends.iter().all(|it| it.alive) => Coverage::Complete as u8,
-            Node::Balancer(_) => Coverage::Degraded as u8,
-            Node::Server(it) if it.failing => Condition::Failing as u8,
-            Node::Server(it) if it.pool.is_half_empty() => Condition::Serving as u8,
-            Node::Server(_) => Condition::Overloaded as u8,
-            Node::Client(it) if it.failing => Outcome::Refused as u8,
-            Node::Client(_) => Outcome::Served as u8,
-        }
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; BALANCER in Coverage {
             Degraded: self.health_check;
         })
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
-        audit.observe(self, cluster, node);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Balancer(it) => it.show(self, &mut view),
-            Node::Server(it) => {
-                common::facts::pool(&mut view, &it.pool);
-                common::fact!(view, if it.cold, "cold");
-                view.field("busy workers", it.pool.busy().count());
-                view.field("requests waiting", it.pool.waiting().len());
-                view.field("caches", if it.cold { "cold" } else { "warm" });
-                view.field("starts", disk.counter);
-            }
-            Node::Client(it) => {
-                common::fact!(view, if it.refused > 0, "{} failed", it.refused);
-                common::fact!(view, it.served => "success");
-                view.field("served", it.served);
-                view.field("errors", it.refused);
-            }
-        }
-        view
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        view.field("on disk", disk.counter);
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        match message {
-            Message::Request(key, _) => MessageView::labelled(format_args!("key {key}")),
-            Message::Response(_) | Message::Error(_) => MessageView::default(),
-            Message::Forward(id) | Message::Done(id) | Message::Failed(id) => {
-                MessageView::labelled(format_args!("request {id}"))
-            }
-            Message::HealthCheck(id) | Message::Healthy(id) => {
-                MessageView::labelled(format_args!("check {id}"))
-            }
-        }
-    }
-}
-
-/// The number of different keys.
-const KEYS: u64 = 1_000;
-
-impl LoadBalancer {
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.every }
-    }
-
-    fn pool(&self) -> Pool<u32> {
-        Pool::new(self.workers, self.queue)
-    }
-
-    /// A client makes a request.
-    fn ask(&self, cx: &mut Cx<LoadBalancer>) {
-        let popular = cx.rng().chance(self.popular);
-        let key = if popular { 0 } else { cx.rng().below(KEYS) as u16 };
-        let sent = Unhashed(cx.now());
-        ledger::time_out(cx, self.timeout + ledger::PATIENCE);
-        ledger::open_another(cx, ledger_key(sent), Class::Request);
-        cx.send(THE_BALANCER, Message::Request(key, sent));
-    }
-}
-
-impl Server {
-    /// A request arrives.
-    fn take(&mut self, ctx: &mut Context<LoadBalancer>, id: u32) {
-        if self.failing {
-            return ctx.cx.send(THE_BALANCER, Message::Failed(id));
-        }
-        match self.pool.admit(id) {
-            Admission::Free(worker, id) => self.start(ctx, worker, id),
-            Admission::Queued => {}
-            Admission::Full(id) => ctx.cx.send(THE_BALANCER, Message::Failed(id)),
-        }
-    }
-
-    fn start(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16, id: u32) {
-        let LoadBalancer { service: (shortest, longest), slow, servers, factor, .. } = *ctx.rules;
-        let slow = self.cold || ctx.cx.index() >= servers - slow;
-        let time = ctx.cx.rng().between(shortest, longest);
-        self.pool.start(worker, id);
-        ctx.cx.set_timer(Timer::Service(worker), time * if slow { factor.into() } else { 1 });
-    }
-
-    /// A worker is done, and takes what waits.
-    fn finish(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16) {
-        if let Some(id) = self.pool.finish(worker) {
-            ctx.cx.send(THE_BALANCER, Message::Done(id));
-        }
-        if let Some(id) = self.pool.dequeue() {
-            self.start(ctx, worker, id);
-        }
-    }
-
-    /// Everything that it works on fails, and so will what comes.
-    fn fail(&mut self, ctx: &mut Context<LoadBalancer>) {
-        let pool = std::mem::replace(&mut self.pool, ctx.rules.pool());
-        for id in pool.busy().map(|(_, id)| id).chain(pool.waiting()) {
-            ctx.cx.send(THE_BALANCER, Message::Failed(*id));
-        }
-        self.failing = true;
     }
 }

@@ -1,11 +1,15 @@
-//! The weights of the servers: a parameter for all, and an input for each.
+//! The weights of the servers: a parameter for all, and an input for each. They are declared apart from the others,
+//! because the released types cannot gain fields or variants.
 
 use std::convert::Infallible;
 
-use super::{BALANCER, Balancing, Disk, LoadBalancer, Node, WithOptions};
-use common::context::Context;
+use super::{BALANCER, Balancing, Context, Disk, LoadBalancer, Node};
 use pattern::macros::unknown_input;
 use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<LoadBalancer>;
 
 params! {
     /// The further parameters.
@@ -44,8 +48,8 @@ impl Extensible for LoadBalancer {
         if !is_weighted {
             return Some(Err("servers have weights only with balancing=weighted".into()));
         }
-        let number = |text: &str| text.parse::<u16>().ok().filter(|_| !text.starts_with('+'));
-        let parsed = setting.strip_prefix(" s").and_then(|it| it.split_once('='));
+        let number = |text: &str| if text.starts_with('+') { None } else { text.parse().ok() };
+        let parsed = setting.strip_prefix(" s").and_then(|rest| rest.split_once('='));
         Some(match parsed.map(|(server, weight)| (number(server), number(weight))) {
             Some((Some(server), _)) if server >= self.servers => {
                 Err(format!("there is no server s{server}: the last one is s{}", self.servers - 1))
@@ -69,18 +73,8 @@ impl Extensible for LoadBalancer {
     }
 
     fn on_added_input(&self, node: &mut Node, disk: &mut Disk, input: &Command, cx: &mut Cx<Self>) {
-        let (Node::Balancer(balancer), Command::Weight(server, weight)) = (node, *input) else {
-            return;
-        };
-        balancer.set_weight(&mut Context::new(self, disk, cx), server, weight);
-    }
-}
-
-impl LoadBalancer {
-    /// The weight of a server, given the balancer's disk.
-    pub(super) fn weight(&self, options: &Options, disk: &Disk, server: u16) -> i64 {
-        let normal = if options.weight == 0 { self.factor } else { options.weight };
-        let usual = if server < self.servers - self.slow { normal } else { 1 };
-        disk.weights.get(&server).map_or(usual, |it| *it).into()
+        if let (Node::Balancer(balancer), Command::Weight(server, weight)) = (node, *input) {
+            balancer.set_weight(server, weight, &mut Context::new(self, disk, cx));
+        }
     }
 }

@@ -24,10 +24,10 @@ at 0.1s input k0 begin
 at 0.115s cut k0>p1 k0>p2
 at 0.145s crash k0 p0
 until 2s",
-            mutation: Mutation::<Self>::Message(|it, process, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, process, disk, (from, message), cx| {
                 match message {
-                    Message::Ack(..) => it.on_timer(process, disk, Timer::Answer, cx),
-                    _ => it.on_message(process, disk, from, message, cx),
+                    Message::Ack(..) => params.on_timer(process, disk, Timer::Answer, cx),
+                    _ => params.on_message(process, disk, from, message, cx),
                 }
             }),
         },
@@ -35,18 +35,18 @@ until 2s",
             property: "non-blocking",
             what: "A process that hears nothing goes on waiting.",
             scenario: COORDINATOR_CRASHES,
-            mutation: Mutation::<Self>::Timer(|it, process, disk, timer, cx| match timer {
-                Timer::Silence => cx.set_timer(timer, it.timeout),
-                _ => it.on_timer(process, disk, timer, cx),
+            mutation: Mutation::<Self>::Timer(|params, process, disk, timer, cx| match timer {
+                Timer::Silence => cx.set_timer(timer, params.timeout),
+                _ => params.on_timer(process, disk, timer, cx),
             }),
         },
         Bug {
             property: "decided",
             what: "A new leader waits for the state of the crashed coordinator forever.",
             scenario: COORDINATOR_CRASHES,
-            mutation: Mutation::<Self>::Timer(|it, process, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, process, disk, timer, cx| {
                 if timer != Timer::Answer {
-                    it.on_timer(process, disk, timer, cx);
+                    params.on_timer(process, disk, timer, cx);
                 }
             }),
         },
@@ -59,11 +59,13 @@ at 0.05s input p1 refuse
 at 0.1s input k0 begin
 at 0.5s input k0 begin
 until 2s",
-            mutation: Mutation::<Self>::Message(|it, process, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, process, disk, (from, message), cx| {
                 match message {
-                    Message::No(tid) => it.on_message(process, disk, from, Message::Yes(tid), cx),
+                    Message::No(tid) => {
+                        params.on_message(process, disk, from, Message::Yes(tid), cx)
+                    }
                     Message::DoAbort(_) => {}
-                    _ => it.on_message(process, disk, from, message, cx),
+                    _ => params.on_message(process, disk, from, message, cx),
                 }
             }),
         },
@@ -71,21 +73,23 @@ until 2s",
             property: "durable",
             what: "A participant forgets its decisions when it votes again.",
             scenario: "pattern three-phase-commit\nuntil 3s",
-            mutation: Mutation::<Self>::Message(|it, process, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, process, disk, (from, message), cx| {
                 if let Message::CanCommit(..) = message {
                     disk.decisions = VecMap::default();
                 }
-                it.on_message(process, disk, from, message, cx);
+                params.on_message(process, disk, from, message, cx);
             }),
         },
         Bug {
             property: "progress",
             what: "The coordinator counts every vote as No.",
             scenario: "pattern three-phase-commit\nuntil 8s",
-            mutation: Mutation::<Self>::Message(|it, process, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, process, disk, (from, message), cx| {
                 match message {
-                    Message::Yes(tid) => it.on_message(process, disk, from, Message::No(tid), cx),
-                    _ => it.on_message(process, disk, from, message, cx),
+                    Message::Yes(tid) => {
+                        params.on_message(process, disk, from, Message::No(tid), cx)
+                    }
+                    _ => params.on_message(process, disk, from, message, cx),
                 }
             }),
         },

@@ -1,23 +1,26 @@
-//! The figure of three-phase commit: how far each process has come through the three phases of a transaction, and
-//! who has decided without whom.
+//! The figure of three-phase commit. It shows one transaction, with a column for each process and a row for each phase:
+//! its vote, whether it has become committable, and its decision. The remark below says who was left out of a decision.
+//!
+//! In a label, shorter forms follow after `|`.
 
 use super::{Message, State, THE_COORDINATOR, ThreePhaseCommit, Timer};
 use common::quorum::NodeSet;
-use common::steps::{Picture, Recent, broken, idle, obstacle, pending, settled, subject};
+use common::steps::{Picture, Recent, broken, idle, named, obstacle, pending, settled, subject};
 use common::transaction::Tid;
-use kernel::prose::list;
 use pattern::figure::steps::Steps;
 use pattern::figure::{Chip, Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
-type All<'a> = Cluster<'a, ThreePhaseCommit>;
+type Cluster<'a> = pattern::declare::Cluster<'a, ThreePhaseCommit>;
 
 const ROWS: &[&str] = &["Phase 1\nvote", "Phase 2\nPreCommit", "Phase 3\ndecision"];
 
 #[derive(Clone, Default)]
-pub(super) struct Phases(Recent<Tid, Past>);
+pub(super) struct Phases {
+    transactions: Recent<Tid, Past>,
+}
 
-/// What is remembered of a transaction.
+/// What the figure remembers of a transaction, because no disk has it.
 #[derive(Clone, Default)]
 struct Past {
     yes: NodeSet,
@@ -25,201 +28,267 @@ struct Past {
     committable: NodeSet,
     /// The processes that have run the termination protocol.
     leaders: NodeSet,
-    /// Those whose timeout has expired, and that can only go on waiting.
+    /// The processes that have timed out without a termination protocol, and can only go on waiting.
     blocked: NodeSet,
-    /// For an abort and for a commit: the process that decided it after a timeout, and those that had not responded.
-    without: [Option<(NodeId, NodeSet)>; 2],
+    abort_on_timeout: Option<Timeout>,
+    commit_on_timeout: Option<Timeout>,
 }
 
-impl Illustrator<ThreePhaseCommit> for Phases {
-    fn observe(&mut self, it: &ThreePhaseCommit, all: &All, step: &Step<ThreePhaseCommit>) {
-        // A split decision never ends, so that the figure stays with it.
-        let has_decided =
-            |tid, commits| all.ids().any(|id| decision(all, id, tid) == Some(commits));
-        self.0.note_ends(all.now, &|tid, _| {
-            !undecided(all, tid).is_empty() || has_decided(tid, true) && has_decided(tid, false)
-        });
-        let Some(process) = all.node(step.node).filter(|_| step.event.is_some()) else { return };
-        let id = step.node;
-        match step.sent().next().map(|it| *it.1) {
-            Some(Message::CanCommit(tid, _)) => self.0.begin(tid, Past::default(), all.now),
-            Some(Message::No(tid)) => self.note(tid, &|past| past.no.insert(id)),
-            Some(Message::StateRequest(tid, _)) => self.note(tid, &|past| past.leaders.insert(id)),
-            _ => {}
-        }
-        if let Some(open) = process.open() {
-            self.note(open.tid, &|past| {
-                past.yes.insert(id);
-                if process.state() == State::Committable {
-                    past.committable.insert(id);
-                }
-                if !it.termination && matches!(step.expired(), Some(Timer::Silence)) {
-                    past.blocked.insert(id);
-                }
-            });
-        }
-        if let Some((tid, missing)) = process.decided.0.filter(|it| !it.1.is_empty()) {
-            let is_commit = decision(all, id, tid) == Some(true);
-            self.note(tid, &|past| past.without[usize::from(is_commit)] = Some((id, missing)));
+/// A leader has decided without some processes.
+#[derive(Clone, Copy)]
+struct Timeout {
+    leader: NodeId,
+    missing: NodeSet,
+}
+
+/// The processes by what their disks say about a transaction, whether they run or not.
+struct Decisions {
+    committed: NodeSet,
+    aborted: NodeSet,
+    /// These have voted Yes, and know no decision.
+    undecided: NodeSet,
+}
+
+impl Decisions {
+    fn of(cluster: &Cluster, tid: Tid) -> Decisions {
+        let decided = |commit| {
+            cluster
+                .ids()
+                .filter(|id| cluster.disk(*id).decisions.get(&tid) == Some(&commit))
+                .collect()
+        };
+        let undecided = cluster.ids().filter(|id| cluster.disk(*id).undecided() == Some(tid));
+        Decisions {
+            committed: decided(true),
+            aborted: decided(false),
+            undecided: undecided.collect(),
         }
     }
 
-    fn figure(&self, it: &ThreePhaseCommit, all: &All) -> Figure {
-        self.0.show("The three phases of", Tid(1), all.subject(), None, &|tid, past| {
-            past.draw(it, all, tid)
-        })
+    fn is_split(&self) -> bool {
+        !self.committed.is_empty() && !self.aborted.is_empty()
+    }
+
+    fn outcome(&self) -> &'static str {
+        if self.committed.is_empty() { "aborted" } else { "committed" }
+    }
+}
+
+impl Illustrator<ThreePhaseCommit> for Phases {
+    fn observe(
+        &mut self,
+        params: &ThreePhaseCommit,
+        cluster: &Cluster,
+        step: &Step<ThreePhaseCommit>,
+    ) {
+        // A split decision counts as open, so that the figure stays with it.
+        self.transactions.note_ends(cluster.now, &|tid, _| {
+            let decisions = Decisions::of(cluster, tid);
+            !decisions.undecided.is_empty() || decisions.is_split()
+        });
+        let id = step.node;
+        let (Some(process), Some(_)) = (cluster.node(id), step.event) else { return };
+
+        match step.sent().next().map(|(_, message)| *message) {
+            Some(Message::CanCommit(tid, _)) => {
+                self.transactions.begin(tid, Past::default(), cluster.now)
+            }
+            Some(Message::No(tid)) => self.update(tid, &|past| past.no.insert(id)),
+            Some(Message::StateRequest(tid, _)) => {
+                self.update(tid, &|past| past.leaders.insert(id))
+            }
+            _ => {}
+        }
+
+        if let Some(open) = &process.open
+            && let Some(past) = self.transactions.get_mut(open.tid)
+        {
+            past.yes.insert(id);
+            if process.state() == State::Committable {
+                past.committable.insert(id);
+            }
+            if !params.termination && step.expired() == Some(Timer::Silence) {
+                past.blocked.insert(id);
+            }
+        }
+
+        if let Some((tid, missing)) = process.decided.0
+            && !missing.is_empty()
+            && let Some(past) = self.transactions.get_mut(tid)
+        {
+            let timeout = Some(Timeout { leader: id, missing });
+            match cluster.disk(id).decisions.get(&tid) {
+                Some(true) => past.commit_on_timeout = timeout,
+                _ => past.abort_on_timeout = timeout,
+            }
+        }
+    }
+
+    fn figure(&self, params: &ThreePhaseCommit, cluster: &Cluster) -> Figure {
+        let draw = |tid, past: &Past| {
+            Drawing { params, cluster, tid, past, decisions: Decisions::of(cluster, tid) }.picture()
+        };
+        self.transactions.show("The three phases of", Tid(1), cluster.subject(), None, &draw)
     }
 }
 
 impl Phases {
-    fn note(&mut self, tid: Tid, change: &dyn Fn(&mut Past)) {
-        self.0.get_mut(tid).into_iter().for_each(change);
+    fn update(&mut self, tid: Tid, change: &dyn Fn(&mut Past)) {
+        if let Some(past) = self.transactions.get_mut(tid) {
+            change(past);
+        }
     }
 }
 
-impl Past {
-    fn draw(&self, it: &ThreePhaseCommit, all: &All, tid: Tid) -> Picture {
-        let (remark, sentence) = self.summary(it, all, tid);
-        let (is_wrong, waiting) = (remark.hue == Hue::Violation, undecided(all, tid));
-        let mut steps = Steps::new(ROWS, it.processes(), remark);
-        for id in all.ids() {
-            let (name, [vote, second, third]) =
-                (all.name(id), [0, 1, 2].map(|row| (row, Some(id.0))));
-            let (is_committable, decision) =
-                (self.committable.contains(id), decision(all, id, tid));
-            let state = match (self.yes.contains(id), self.no.contains(id)) {
-                (true, _) => settled("voted Yes|Yes", Hue::Good),
-                (_, true) => settled("voted No|No", Hue::Bad),
-                _ => idle("no vote|-"),
-            };
-            steps.add(vote, id, name, state, "");
-            let state = match self.yes.contains(id) {
-                _ if is_committable => settled("committable|ready|pre", Hue::Leading),
-                true if !it.pre_commit => idle("skipped|-"),
-                true => pending("uncertain|unsure|?"),
-                false => idle(""),
-            };
-            let detail = if self.leaders.contains(id) { "took over" } else { "" };
-            steps.add(second, id, name, state, detail);
-            let state = match decision {
-                Some(true) => settled("committed|commit|done", Hue::Good),
-                Some(false) if is_wrong => broken("aborted|abort"),
-                Some(false) => settled("aborted|abort", Hue::Bad),
-                None if !waiting.contains(id) => idle(""),
-                None if self.is_stuck(it, all, id) => broken("blocked|stuck"),
-                None if is_recovering(all, id) => {
-                    Chip { hue: Hue::Bad, ..pending("recovering|asking|?") }
-                }
-                None => pending("undecided|waiting|?"),
-            };
-            let timed_out = self.without.iter().flatten().any(|it| it.0 == id);
-            steps.add(
-                third,
-                id,
-                name,
-                state,
-                if timed_out { "after a timeout|on timeout" } else { "" },
-            );
-            steps.link(vote, second, is_committable);
-            steps.link(second, third, decision.is_some());
-        }
-        Picture { steps, sentence, is_open: !waiting.is_empty() }
-    }
+/// Draws one transaction.
+struct Drawing<'a> {
+    params: &'a ThreePhaseCommit,
+    cluster: &'a Cluster<'a>,
+    tid: Tid,
+    past: &'a Past,
+    decisions: Decisions,
+}
 
-    /// Whether an undecided process has no way to learn the decision by itself.
-    fn is_stuck(&self, it: &ThreePhaseCommit, all: &All, id: NodeId) -> bool {
-        if is_recovering(all, id) {
-            !it.inquiry
+impl Drawing<'_> {
+    fn picture(&self) -> Picture {
+        let Drawing { params, cluster, past, .. } = *self;
+        let (remark, sentence) = if past.yes.is_empty() {
+            (idle(""), "No transaction has begun yet".into())
         } else {
-            self.blocked.contains(id) && all.node(id).is_some()
-        }
-    }
-
-    /// The remark below the steps, and the sentence.
-    fn summary(&self, it: &ThreePhaseCommit, all: &All, tid: Tid) -> (Chip, String) {
-        let those =
-            |is: &dyn Fn(NodeId) -> bool| names(all, all.ids().filter(|id| is(*id)).collect());
-        let [committed, aborted] =
-            [true, false].map(|it| those(&|id| decision(all, id, tid) == Some(it)));
-        let waiting = undecided(all, tid);
-        let stuck = those(&|id| waiting.contains(id) && self.is_stuck(it, all, id));
-        let recovering = those(&|id| waiting.contains(id) && is_recovering(all, id));
-        let obstacle = all.ids().find_map(|id| obstacle(all, THE_COORDINATOR, id));
-        let outcome = if committed.is_empty() { "aborted" } else { "committed" };
-        let undecided = list(&names(all, waiting));
-        let remark = match self.without.iter().flatten().next() {
-            _ if !waiting.is_empty() && committed.len() + aborted.len() == 0 => {
-                pending(&format!("Undecided: {undecided}|Undecided"))
-            }
-            Some((_, missing)) => {
-                let missing = list(&names(all, *missing));
-                settled(
-                    &format!(
-                        "{tid} {outcome} without waiting for {missing}|{tid} {outcome} without {missing}|{tid} {outcome}"
-                    ),
-                    Hue::Good,
-                )
-            }
-            None => settled(&format!("{tid} {outcome}"), Hue::Good),
+            self.violation().unwrap_or_else(|| (self.remark(), self.caption()))
         };
-        match obstacle {
-            _ if self.yes.is_empty() => (idle(""), "No transaction has begun yet".into()),
-            _ if !committed.is_empty() && !aborted.is_empty() => (
-                broken(
-                    "Not atomic: some committed, others aborted|Not atomic: committed and aborted",
-                ),
-                format!("{} committed {tid}, but {} aborted it", list(&committed), list(&aborted)),
-            ),
-            _ if !stuck.is_empty() => (
-                broken("Blocked: waiting for a decision|Blocked"),
-                format!(
-                    "{} for a decision on {tid} that nobody sends",
-                    subject(&stuck, "waits", "wait")
-                ),
-            ),
-            _ if !recovering.is_empty() => (
-                remark,
-                format!("After a crash, {} must ask the others how {tid} ended", list(&recovering)),
-            ),
-            Some(obstacle) if !waiting.is_empty() && !it.termination => {
-                (remark, format!("{obstacle}, and only the coordinator can decide {tid}"))
-            }
-            Some(obstacle) if !waiting.is_empty() => (
-                remark,
-                format!(
-                    "{obstacle}: after a timeout, each process decides {tid} with those that it can reach"
-                ),
-            ),
-            _ if !waiting.is_empty() && !it.pre_commit => {
-                (remark, format!("The coordinator commits {tid} as soon as all have voted Yes"))
-            }
-            _ if !waiting.is_empty() => (
-                remark,
-                format!(
-                    "Nobody commits {tid} until every running process knows that all voted Yes"
-                ),
-            ),
-            Some(obstacle) if committed.is_empty() => {
-                (remark, format!("{tid} is aborted, and nothing can commit while {obstacle}"))
-            }
-            _ => (remark, format!("{tid} is {outcome}, and no process is waiting")),
+        let is_violated = remark.hue == Hue::Violation;
+        let decided = self.decisions.committed.or(self.decisions.aborted);
+
+        let mut steps = Steps::new(ROWS, params.processes(), remark);
+        for id in cluster.ids() {
+            let name = cluster.name(id);
+            let [first, second, third] = [0, 1, 2].map(|row| (row, Some(id.0)));
+            let took_over = if past.leaders.contains(id) { "took over" } else { "" };
+            let has_timed_out = self.timeouts().any(|timeout| timeout.leader == id);
+            let timed_out = if has_timed_out { "after a timeout|on timeout" } else { "" };
+
+            steps.add(first, id, name, self.vote(id), "");
+            steps.add(second, id, name, self.pre_commit(id), took_over);
+            steps.add(third, id, name, self.decision(id, is_violated), timed_out);
+            steps.link(first, second, past.committable.contains(id));
+            steps.link(second, third, decided.contains(id));
+        }
+        Picture { steps, sentence, is_open: !self.decisions.undecided.is_empty() }
+    }
+
+    fn vote(&self, id: NodeId) -> Chip {
+        match (self.past.yes.contains(id), self.past.no.contains(id)) {
+            (true, _) => settled("voted Yes|Yes", Hue::Good),
+            (false, true) => settled("voted No|No", Hue::Bad),
+            (false, false) => idle("no vote|-"),
         }
     }
-}
 
-fn names<'a>(all: &'a All, nodes: NodeSet) -> Vec<&'a str> {
-    collect(nodes.iter().map(|id| all.name(id)))
-}
+    fn pre_commit(&self, id: NodeId) -> Chip {
+        match (self.past.committable.contains(id), self.past.yes.contains(id)) {
+            (true, _) => settled("committable|ready|pre", Hue::Leading),
+            (false, true) if self.params.pre_commit => pending("uncertain|unsure|?"),
+            (false, true) => idle("skipped|-"),
+            (false, false) => idle(""),
+        }
+    }
 
-fn decision(all: &All, id: NodeId, tid: Tid) -> Option<bool> {
-    all.disk(id).decisions.get(&tid).copied()
-}
+    fn decision(&self, id: NodeId, is_violated: bool) -> Chip {
+        match self.cluster.disk(id).decisions.get(&self.tid) {
+            Some(true) => settled("committed|commit|done", Hue::Good),
+            Some(false) if is_violated => broken("aborted|abort"),
+            Some(false) => settled("aborted|abort", Hue::Bad),
+            None if !self.decisions.undecided.contains(id) => idle(""),
+            None if self.is_stuck(id) => broken("blocked|stuck"),
+            None if self.is_recovering(id) => {
+                Chip { hue: Hue::Bad, ..pending("recovering|asking|?") }
+            }
+            None => pending("undecided|waiting|?"),
+        }
+    }
 
-/// The processes that have voted Yes and have no decision, whether they run or not.
-fn undecided(all: &All, tid: Tid) -> NodeSet {
-    all.ids().filter(|id| all.disk(*id).open.is_some_and(|open| open.0 == tid)).collect()
-}
+    /// The remark and the caption, if the decision is split or a process is blocked.
+    fn violation(&self) -> Option<(Chip, String)> {
+        let Drawing { cluster, tid, ref decisions, .. } = *self;
+        if decisions.is_split() {
+            let remark =
+                "Not atomic: some committed, others aborted|Not atomic: committed and aborted";
+            let committed = named(cluster, decisions.committed.iter());
+            let aborted = named(cluster, decisions.aborted.iter());
+            return Some((
+                broken(remark),
+                format!("{committed} committed {tid}, but {aborted} aborted it"),
+            ));
+        }
 
-fn is_recovering(all: &All, id: NodeId) -> bool {
-    all.node(id).is_some_and(|it| it.state() == State::Recovering)
+        let stuck = decisions.undecided.iter().filter(|id| self.is_stuck(*id));
+        let names = collect(stuck.map(|id| cluster.name(id)));
+        if names.is_empty() {
+            return None;
+        }
+        let who_waits = subject(&names, "waits", "wait");
+        let sentence = format!("{who_waits} for a decision on {tid} that nobody sends");
+        Some((broken("Blocked: waiting for a decision|Blocked"), sentence))
+    }
+
+    fn remark(&self) -> Chip {
+        let Decisions { committed, aborted, undecided } = self.decisions;
+        if !undecided.is_empty() && committed.or(aborted).is_empty() {
+            let names = named(self.cluster, undecided.iter());
+            return pending(&format!("Undecided: {names}|Undecided"));
+        }
+
+        let result = format!("{} {}", self.tid, self.decisions.outcome());
+        let Some(timeout) = self.timeouts().next() else { return settled(&result, Hue::Good) };
+        let missing = named(self.cluster, timeout.missing.iter());
+        let text =
+            format!("{result} without waiting for {missing}|{result} without {missing}|{result}");
+        settled(&text, Hue::Good)
+    }
+
+    fn caption(&self) -> String {
+        let Drawing { params, cluster, tid, ref decisions, .. } = *self;
+        let recovering = collect(decisions.undecided.iter().filter(|id| self.is_recovering(*id)));
+        if !recovering.is_empty() {
+            let names = named(cluster, recovering);
+            return format!("After a crash, {names} must ask the others how {tid} ended");
+        }
+
+        let obstacle = cluster.ids().find_map(|id| obstacle(cluster, THE_COORDINATOR, id));
+        if decisions.undecided.is_empty() {
+            return match obstacle {
+                Some(obstacle) if decisions.committed.is_empty() => {
+                    format!("{tid} is aborted, and nothing can commit while {obstacle}")
+                }
+                _ => format!("{tid} is {}, and no process is waiting", decisions.outcome()),
+            };
+        }
+        match obstacle {
+            Some(obstacle) if params.termination => format!(
+                "{obstacle}: after a timeout, each process decides {tid} with those that it can reach"
+            ),
+            Some(obstacle) => format!("{obstacle}, and only the coordinator can decide {tid}"),
+            None if params.pre_commit => {
+                format!("Nobody commits {tid} until every running process knows that all voted Yes")
+            }
+            None => format!("The coordinator commits {tid} as soon as all have voted Yes"),
+        }
+    }
+
+    fn timeouts(&self) -> impl Iterator<Item = Timeout> {
+        self.past.abort_on_timeout.into_iter().chain(self.past.commit_on_timeout)
+    }
+
+    /// Whether an undecided process has no way to reach the decision by itself.
+    fn is_stuck(&self, id: NodeId) -> bool {
+        if self.is_recovering(id) {
+            return !self.params.inquiry;
+        }
+        self.past.blocked.contains(id) && self.cluster.node(id).is_some()
+    }
+
+    fn is_recovering(&self, id: NodeId) -> bool {
+        self.cluster.node(id).is_some_and(|process| process.state() == State::Recovering)
+    }
 }

@@ -1,47 +1,20 @@
-//! Three-phase commit: before anybody commits, everybody knows that all will, so that the others can
-//! finish when the coordinator has crashed.
-//!
-//! After D. Skeen, *Nonblocking Commit Protocols* (SIGMOD 1981), and P. Bernstein, V. Hadzilacos and N.
-//! Goodman, *Concurrency Control and Recovery in Database Systems* (1987), section 7.5.
-//!
-//! # How it works
-//!
-//! The coordinator and the participants are **processes** that keep the same things, and any of them can
-//! lead. The **coordinator** asks for votes. If all are Yes, it sends PreCommit, which makes a process
-//! *committable*, waits for the acknowledgements, and then commits. So nobody commits while another
-//! running process is *uncertain*: has voted Yes, and does not know more.
-//!
-//! A process that hears nothing for some time starts the **termination protocol**. It leads in a new round,
-//! and asks all others for their states. If one is committable, it continues with PreCommit; if all are
-//! uncertain, nobody can have committed, and it aborts. Those that do not answer are taken for crashed.
-//!
-//! A process that was down cannot know what the others have decided without it. It asks until one tells it, or
-//! until all processes are there and none knows.
-//!
-//! # What it rests on
-//!
-//! Only processes that have crashed do not answer in time. If the network is partitioned, both sides take the
-//! other one for crashed.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Three-phase commit, as the page and the command line know it. The algorithm is in `protocol.rs`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod process;
 mod properties;
+mod protocol;
 mod testimony;
+mod view;
 
-use common::client::Workload;
-use common::context::Context;
-use common::transaction::Tid;
-use common::unhashed::Unhashed;
-use kernel::ids::OpId;
-use kernel::vec_map::VecMap;
-use pattern::clients::{Evidence, Testimony};
+pub use protocol::{Disk, Kind, Message, State, Timer};
+
 use pattern::prelude::*;
-use process::{Process, Round};
-use properties::{Audit, PROPERTIES};
+use properties::Audit;
+use protocol::Process as Node;
+
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, ThreePhaseCommit>;
 
 params! {
     /// The parameters.
@@ -60,66 +33,6 @@ params! {
         termination = "termination", "Termination protocol", breaks "non-blocking";
         /// A process that was down when the others decided never learns the decision, and keeps its rows locked.
         inquiry = "inquiry", "Recovering processes ask for the decision", breaks "decided";
-    }
-}
-
-messages! {
-    /// A message between processes.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Message as Kind {
-        /// The coordinator asks the participants for their votes.
-        CanCommit(Tid, Unhashed<OpId>), Wedge, Trying;
-        /// A participant can commit, and will not abort on its own.
-        Yes(Tid), Ring, Good;
-        /// A participant cannot commit, and has aborted.
-        No(Tid), BarredRing, Bad;
-        /// The leader of this round announces that all have voted Yes.
-        PreCommit(Tid, Round), Dart, Leading;
-        /// The process knows that all have voted Yes.
-        Ack(Tid, Round), Ring, Quiet;
-        /// The transaction is committed.
-        DoCommit(Tid), Diamond, Good;
-        /// The transaction is aborted.
-        DoAbort(Tid), Diamond, Bad;
-        /// Termination protocol: after a timeout, a process leads a new round and asks the others for their states.
-        StateRequest(Tid, Round), Wedge, Leading;
-        /// Whether the process is committable.
-        StateResponse(Tid, Round, bool), Ring, Trying;
-        /// A recovering or blocked process asks for the decision.
-        DecisionRequest(Tid), Wedge, Quiet;
-        /// The process does not know the decision either, and says whether it is recovering too.
-        Undecided(Tid, bool), BarredRing, Trying;
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// The leader of a round has not received all responses.
-        Answer = "answer timeout", ring;
-        /// The process has voted Yes and has heard nothing from the leader since.
-        Silence = "silence", ring;
-        /// The next transaction is due.
-        Workload = "next transaction";
-    }
-}
-
-states! {
-    /// What a process knows of its transaction.
-    pub enum State {
-        /// It has none, or has decided.
-        Idle: Quiet at (12, 50);
-        /// Has voted Yes.
-        Uncertain: Trying at (50, 14);
-        /// Knows that all have voted Yes.
-        Committable: Leading at (88, 50);
-        /// Was down, and does not know how the transaction has ended.
-        Recovering: Bad at (50, 86);
-    }
-    moves {
-        Idle -> Uncertain: "yes";
-        Uncertain -> Committable: "pre-commit"; Uncertain -> Idle: "abort";
-        Committable -> Idle: "decision";
-        Recovering -> Idle: "decision"; Recovering -> Uncertain: "all were down";
     }
 }
 
@@ -191,78 +104,25 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-/// What survives a crash.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// Coordinator: how many transactions it has begun.
-    begun: u32,
-    /// The transaction on which it has voted Yes and has no decision, and the client's operation.
-    open: Option<(Tid, Unhashed<OpId>)>,
-    /// Which transactions are committed, and which are not.
-    decisions: VecMap<Tid, bool>,
-}
-
 common::entry!(ThreePhaseCommit);
 
 impl Pattern for ThreePhaseCommit {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<ThreePhaseCommit>] = ThreePhaseCommit::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<ThreePhaseCommit>] = ThreePhaseCommit::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<ThreePhaseCommit>] = PROPERTIES;
-    const SCOPES: &'static [Scope<ThreePhaseCommit>] = ThreePhaseCommit::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<ThreePhaseCommit>> = Illustration::by::<figure::Phases>();
-
-    type Node = Process;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = Audit;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::PROPERTIES,
+        input: Input,
+        figure: figure::Phases,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.participants]
-    }
-
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<ThreePhaseCommit>) -> Process {
-        if cx.me() == THE_COORDINATOR {
-            self.workload().start(cx);
-        }
-        Process::boot(&mut Context::new(self, disk, cx))
-    }
-
-    fn on_message(
-        &self,
-        process: &mut Process,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<ThreePhaseCommit>,
-    ) {
-        process.decided = Unhashed(None);
-        process.on_message(&mut Context::new(self, disk, cx), from, message);
-    }
-
-    fn on_timer(
-        &self,
-        process: &mut Process,
-        disk: &mut Disk,
-        timer: Timer,
-        cx: &mut Cx<ThreePhaseCommit>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        process.decided = Unhashed(None);
-        match timer {
-            Timer::Answer => process.proceed(ctx),
-            Timer::Silence => process.on_leader_timeout(ctx),
-            Timer::Workload => {
-                self.workload().due(ctx.cx);
-                if process.is_idle() {
-                    ctx.cx.workload("begin");
-                    process.begin(ctx);
-                }
-            }
-        }
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
@@ -276,102 +136,17 @@ impl Pattern for ThreePhaseCommit {
         }
     }
 
-    fn on_input(
-        &self,
-        process: &mut Process,
-        disk: &mut Disk,
-        input: &Input,
-        cx: &mut Cx<ThreePhaseCommit>,
-    ) {
-        process.decided = Unhashed(None);
-        match input {
-            Input::Begin if process.is_idle() => process.begin(&mut Context::new(self, disk, cx)),
-            Input::Begin => cx.note("has another transaction"),
-            Input::Refuse => process.refuse(),
-        }
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<ThreePhaseCommit>, id: NodeId) {
-        audit.observe(self, cluster, id);
-    }
-
-    fn state(&self, process: &Process) -> u8 {
-        process.state() as u8
-    }
-
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; COORDINATOR | PARTICIPANT in State {
             Committable: self.pre_commit;
             Recovering -> Uncertain: self.inquiry;
         })
     }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(evidence, testimony);
-    }
-
-    fn view(&self, process: &Process, disk: &Disk) -> NodeView {
-        let mut view = self.view_disk(disk);
-        process.show(self, &mut view);
-        common::facts::or(view, "no transaction")
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        let tell = |(tid, commit): &(Tid, bool)| {
-            format!("{tid} {}", if *commit { "committed" } else { "aborted" })
-        };
-        match (disk.open, disk.decisions.iter().next_back()) {
-            (Some((tid, _)), _) => common::fact!(view, "{tid} undecided"),
-            (_, Some(latest)) => common::fact!(view, "{}", tell(latest)),
-            _ => {}
-        }
-        let older = disk.decisions.len().saturating_sub(4);
-        view.list("decisions", disk.decisions.iter().skip(older).map(tell));
-        view
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        let tid = message.tid();
-        match message {
-            Message::StateResponse(_, _, true) => {
-                MessageView::labelled(format_args!("{tid}, committable"))
-            }
-            Message::StateResponse(..) => MessageView::labelled(format_args!("{tid}, uncertain")),
-            _ => MessageView::labelled(tid),
-        }
-    }
 }
 
 impl ThreePhaseCommit {
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.every }
-    }
-
-    /// How many processes there are.
+    /// The number of processes, including the coordinator.
     fn processes(&self) -> u16 {
         1 + self.participants
-    }
-}
-
-impl Message {
-    fn tid(self) -> Tid {
-        match self {
-            Message::CanCommit(tid, _)
-            | Message::Yes(tid)
-            | Message::No(tid)
-            | Message::PreCommit(tid, _)
-            | Message::Ack(tid, _)
-            | Message::DoCommit(tid)
-            | Message::DoAbort(tid)
-            | Message::StateRequest(tid, _)
-            | Message::StateResponse(tid, ..)
-            | Message::DecisionRequest(tid)
-            | Message::Undecided(tid, _) => tid,
-        }
-    }
-
-    fn decision(tid: Tid, commit: bool) -> Message {
-        if commit { Message::DoCommit(tid) } else { Message::DoAbort(tid) }
     }
 }

@@ -1,21 +1,23 @@
-//! The properties of three-phase commit. All processes decide alike if only crashed ones were taken for
-//! crashed; otherwise they may not.
+//! What three-phase commit guarantees. All processes decide alike if only crashed ones are presumed to have crashed
+//! (`agreement`); otherwise they may not (`atomicity`).
 
-use super::process::{Open, Process};
+use super::protocol::Transaction;
 use super::{THE_COORDINATOR, ThreePhaseCommit, Timer};
 use common::allowance::fails_over;
 use common::quorum::NodeSet;
 use common::transaction::Tid;
-use kernel::ids::RecordId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
-type All<'a> = Cluster<'a, ThreePhaseCommit>;
+type Cluster<'a> = pattern::declare::Cluster<'a, ThreePhaseCommit>;
 
 const ONE_DECISION: &str = "no two processes have decided on a transaction";
 
+/// After this many timeouts a process counts as blocked. With the termination protocol, it leads after the first.
+const BLOCKED_AFTER: u32 = 10;
+
 properties! {
-    pub const PROPERTIES: [Property<ThreePhaseCommit>];
+    pub(super) const PROPERTIES: [Property<ThreePhaseCommit>];
 
     /// Agreement (AC1): processes decide alike, unless a timeout mistakes a running one for crashed
     "agreement" from "Bernstein, Hadzilacos and Goodman 1987, section 7.5: AC1": always(agreement)
@@ -29,7 +31,7 @@ properties! {
 
     /// Termination (AC5): every running process that voted Yes eventually decides
     "decided" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC5":
-        each(undecided, awaited, within, inquiries)
+        each(undecided, awaited, time_to_decide, inquiry_time)
         .despite(only_crashes);
 
     /// Atomicity: no process commits a transaction that another one aborts
@@ -48,21 +50,21 @@ properties! {
 
     /// Transactions keep committing
     "progress" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC4":
-        eventually(|_, audit: &Audit, _| audit.aborted, awaited_commit, transactions, further_transactions)
-        .only_if("only with its own workload", |it| it.every > Duration::ZERO)
+        eventually(|_, audit: &Audit, _| audit.aborted, awaited_commit, time_to_commit, retry_time)
+        .only_if("only with its own workload", |params| params.every > Duration::ZERO)
         .subject("no transaction has committed", has_committed)
-        .assumes(|it, network| {
-            network.outlasts("timeout", it.timeout, 1)?;
-            // A participant votes No until the decision on the transaction before has arrived.
-            longer("every", it.every, "the five messages of a transaction", network.delay() * 5)
+        .assumes(|params, network| {
+            network.outlasts("timeout", params.timeout, 1)?;
+            // A participant votes No until the decision on the previous transaction has arrived.
+            longer("every", params.every, "the five messages of a transaction", network.delay() * 5)
         });
 }
 
-/// What the checks remember of the run. A lost disk takes none of it away.
+/// What the checks remember of the run, even if a disk is lost.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    transactions: VecMap<Tid, Transaction>,
-    /// How often each process has heard nothing for too long about its transaction.
+    transactions: VecMap<Tid, TransactionAudit>,
+    /// How often each process has timed out waiting for a leader of its open transaction.
     silences: VecMap<NodeId, u32>,
     /// The last commit of each process.
     commits: VecMap<NodeId, (Tid, RecordId)>,
@@ -71,84 +73,108 @@ pub struct Audit {
 }
 
 #[derive(Clone, Copy, Debug, Default, Hash)]
-struct Transaction {
-    /// The processes that have voted Yes.
-    yes: NodeSet,
-    /// The first process that has aborted it, and the first that has committed it.
+struct TransactionAudit {
+    voted_yes: NodeSet,
+    /// The first process that has aborted it, and the first that has committed it, with the records of that.
     first: [Option<(NodeId, RecordId)>; 2],
-    /// Whether it was decided after a timeout, without a process that was running.
-    mistaken: bool,
+    /// Whether a leader has decided after a timeout, without a process that was running and undecided.
+    had_false_suspicion: bool,
+}
+
+/// A decision that a process has made or learned in its latest event.
+struct Decision {
+    tid: Tid,
+    commit: bool,
+    presumed_crashed: NodeSet,
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, _: &ThreePhaseCommit, cluster: &All, id: NodeId) {
-        if let Some((tid, _)) = cluster.disk(id).open {
-            self.transactions.get_or_insert_with(tid, Transaction::default).yes.insert(id);
+    pub(super) fn observe(&mut self, _: &ThreePhaseCommit, cluster: &Cluster, id: NodeId) {
+        if let Some(tid) = cluster.disk(id).undecided() {
+            self.transactions.get_or_insert_with(tid, Default::default).voted_yes.insert(id);
         }
-        let Some((tid, commit, missing)) = decision(cluster, id) else { return };
-        let transaction = self.transactions.get_or_insert_with(tid, Transaction::default);
+
+        let Some(Decision { tid, commit, presumed_crashed }) = decision(cluster, id) else {
+            return;
+        };
+        let transaction = self.transactions.get_or_insert_with(tid, Default::default);
         transaction.first[usize::from(commit)].get_or_insert((id, cluster.record));
-        let waits = |other| open(cluster, other).is_some_and(|it| it.tid == tid && !it.recovering);
-        transaction.mistaken |= cluster.expired(Timer::Answer) && missing.iter().any(waits);
+        let is_waiting =
+            |id| open(cluster, id).is_some_and(|own| own.tid == tid && !own.recovering);
+        if cluster.expired(Timer::Answer) && presumed_crashed.iter().any(is_waiting) {
+            transaction.had_false_suspicion = true;
+        }
+
         if commit {
             self.commits.insert(id, (tid, cluster.record));
         }
         if id == THE_COORDINATOR {
-            self.aborted = (!commit).then_some(tid);
+            self.aborted = if commit { None } else { Some(tid) };
         }
     }
 
-    fn transaction(&self, tid: Tid) -> Transaction {
+    fn transaction(&self, tid: Tid) -> TransactionAudit {
         self.transactions.get(&tid).copied().unwrap_or_default()
     }
 }
 
-fn open<'a>(cluster: &'a All, id: NodeId) -> Option<&'a Open> {
-    cluster.node(id).and_then(Process::open)
+fn open<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Transaction> {
+    cluster.node(id)?.open.as_ref()
 }
 
-/// What the last event of a process has decided: the transaction, whether it commits, and who did not respond.
-fn decision(cluster: &All, id: NodeId) -> Option<(Tid, bool, NodeSet)> {
-    let (tid, missing) = cluster.node(id)?.decided.0?;
-    Some((tid, *cluster.disk(id).decisions.get(&tid)?, missing))
+fn decision(cluster: &Cluster, id: NodeId) -> Option<Decision> {
+    let (tid, presumed_crashed) = cluster.node(id)?.decided.0?;
+    Some(Decision { tid, commit: *cluster.disk(id).decisions.get(&tid)?, presumed_crashed })
 }
 
-fn is_second_decision(_: &ThreePhaseCommit, audit: &Audit, cluster: &All, id: NodeId) -> bool {
-    let first = decision(cluster, id).map(|(tid, ..)| audit.transaction(tid).first);
-    first.into_iter().flatten().flatten().any(|(other, _)| other != id)
+fn is_second_decision(_: &ThreePhaseCommit, audit: &Audit, cluster: &Cluster, id: NodeId) -> bool {
+    let Some(Decision { tid, .. }) = decision(cluster, id) else { return false };
+    audit.transaction(tid).first.iter().flatten().any(|(first, _)| *first != id)
 }
 
-fn has_committed(_: &ThreePhaseCommit, audit: &Audit, _: &All, _: NodeId) -> bool {
+fn has_committed(_: &ThreePhaseCommit, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
     !audit.commits.is_empty()
 }
 
-fn atomicity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
-    let Some((tid, commit, _)) = decision(cluster, id) else { return Ok(()) };
-    let Some((other, record)) = audit.transaction(tid).first[usize::from(!commit)] else {
-        return Ok(());
-    };
-    let [one, other] = if commit { [id, other] } else { [other, id] }.map(|it| cluster.name(it));
-    let reason = format!("{one} committed {tid}, but {other} aborted it");
+fn atomicity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(Decision { tid, commit, .. }) = decision(cluster, id) else { return Ok(()) };
+    let [first_abort, first_commit] = audit.transaction(tid).first;
+    let opposite = if commit { first_abort } else { first_commit };
+    let Some((other, record)) = opposite else { return Ok(()) };
+
+    let (committer, aborter) = if commit { (id, other) } else { (other, id) };
+    let [committer, aborter] = [committer, aborter].map(|id| cluster.name(id));
+    let reason = format!("{committer} committed {tid}, but {aborter} aborted it");
     cluster.violation_since(reason, Some(record))
 }
 
-fn agreement(it: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
+fn agreement(
+    params: &ThreePhaseCommit,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
     match decision(cluster, id) {
-        Some((tid, ..)) if !audit.transaction(tid).mistaken => atomicity(it, audit, cluster, id),
-        _ => Ok(()),
+        Some(Decision { tid, .. }) if audit.transaction(tid).had_false_suspicion => Ok(()),
+        _ => atomicity(params, audit, cluster, id),
     }
 }
 
-fn commit_validity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
-    let Some((tid, true, _)) = decision(cluster, id) else { return Ok(()) };
-    let yes = audit.transaction(tid).yes;
-    cluster.violation_if(cluster.ids().find(|it| !yes.contains(*it)), |silent| {
-        let [name, silent] = [id, silent].map(|it| cluster.name(it));
+fn commit_validity(
+    _: &ThreePhaseCommit,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
+    let Some(Decision { tid, commit: true, .. }) = decision(cluster, id) else { return Ok(()) };
+    let voted_yes = audit.transaction(tid).voted_yes;
+    cluster.violation_if(cluster.ids().find(|id| !voted_yes.contains(*id)), |silent| {
+        let [name, silent] = [id, silent].map(|id| cluster.name(id));
         format!("{name} has committed {tid} without a Yes from {silent}")
     })
 }
 
-fn durable(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
+fn durable(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     match audit.commits.get(&id) {
         Some((tid, record)) if cluster.disk(id).decisions.get(tid) != Some(&true) => {
             let reason = format!("{} committed {tid} and then lost the commit", cluster.name(id));
@@ -158,63 +184,59 @@ fn durable(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -
     }
 }
 
-/// After this many silences a process is blocked. With the termination protocol, it leads after the first one.
-const SILENCES: u32 = 10;
-
-fn non_blocking(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
-    let Some(Open { tid, .. }) = open(cluster, id).filter(|open| !open.recovering) else {
+fn non_blocking(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    // A recovering process may have to wait for all others, so the property excludes it.
+    let Some(Transaction { tid, recovering: false, .. }) = open(cluster, id) else {
         audit.silences.remove(&id);
         return Ok(());
     };
     let times = audit.silences.get_or_insert_with(id, || 0);
     *times += u32::from(cluster.expired(Timer::Silence));
-    cluster.violation_if(Some(*times).filter(|times| *times >= SILENCES), |times| {
-        format!(
-            "{} has timed out {times} times waiting for the decision on {tid}",
-            cluster.name(id)
-        )
-    })
+    if *times < BLOCKED_AFTER {
+        return Ok(());
+    }
+    let name = cluster.name(id);
+    cluster
+        .violation(format!("{name} has timed out {times} times waiting for the decision on {tid}"))
 }
 
-fn undecided(_: &ThreePhaseCommit, _: &Audit, cluster: &All) -> Vec<(NodeId, Tid)> {
+fn undecided(_: &ThreePhaseCommit, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Tid)> {
     collect(cluster.ids().filter_map(|id| Some((id, open(cluster, id)?.tid))))
 }
 
-fn awaited(_: &ThreePhaseCommit, cluster: &All, (id, tid): (NodeId, Tid)) -> String {
+fn awaited(_: &ThreePhaseCommit, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
     format!("{} has not learned the decision on {tid}", cluster.name(id))
 }
 
-/// Any processes may be down, if the others are connected and have stayed up: one that was down may need all.
-fn only_crashes(_: &ThreePhaseCommit, _: &Audit, cluster: &All) -> bool {
+/// Any processes may be down, if the others are connected and none is recovering, because that one may need them all.
+fn only_crashes(_: &ThreePhaseCommit, _: &Audit, cluster: &Cluster) -> bool {
     let running = collect(cluster.ids().filter(|id| cluster.node(*id).is_some()));
     let recovers = |id: &NodeId| open(cluster, *id).is_some_and(|open| open.recovering);
     !running.iter().any(recovers) && fails_over(cluster, running.iter().copied(), &running)
 }
 
 /// Each process may time out once, and lead.
-fn within(it: &ThreePhaseCommit) -> Duration {
-    it.timeout * (4 * u64::from(it.processes()) + 4) + ms(200)
+fn time_to_decide(params: &ThreePhaseCommit) -> Duration {
+    params.timeout * (4 * u64::from(params.processes()) + 4) + ms(200)
 }
 
-/// After all were down, one of them needs responses from all others to the same request.
-fn inquiries(it: &ThreePhaseCommit, cluster: &All) -> Duration {
-    it.timeout * cluster.network().retries(2 * it.participants)
+/// Further time on a lossy network: after all were down, one process needs all responses to the same request.
+fn inquiry_time(params: &ThreePhaseCommit, cluster: &Cluster) -> Duration {
+    params.timeout * cluster.network().retries(2 * params.participants)
 }
 
-fn awaited_commit(_: &ThreePhaseCommit, cluster: &All, tid: Tid) -> String {
-    format!(
-        "no transaction commits: {} aborted the latest one, {tid}",
-        cluster.name(THE_COORDINATOR)
-    )
+fn awaited_commit(_: &ThreePhaseCommit, cluster: &Cluster, tid: Tid) -> String {
+    let coordinator = cluster.name(THE_COORDINATOR);
+    format!("no transaction commits: {coordinator} aborted the latest one, {tid}")
 }
 
-/// Until processes have finished their last transaction they vote No, and then one may be told to.
-fn transactions(it: &ThreePhaseCommit) -> Duration {
-    within(it) + (it.every + it.timeout) * 3
+/// Processes vote No until they have finished their previous transaction, and then an input may have told one to.
+fn time_to_commit(params: &ThreePhaseCommit) -> Duration {
+    time_to_decide(params) + (params.every + params.timeout) * 3
 }
 
-/// A participant that misses a decision votes No until it has timed out.
-fn further_transactions(it: &ThreePhaseCommit, cluster: &All) -> Duration {
-    let silence = it.timeout * (u64::from(it.processes()) + 4);
-    (it.every + silence) * cluster.network().retries(2 * it.participants)
+/// Further time on a lossy network: a participant that misses a decision votes No until it has timed out.
+fn retry_time(params: &ThreePhaseCommit, cluster: &Cluster) -> Duration {
+    let silence = params.timeout * (u64::from(params.processes()) + 4);
+    (params.every + silence) * cluster.network().retries(2 * params.participants)
 }

@@ -6,12 +6,13 @@ pub mod kraft {
         ROLES, Timer,
     };
     pub mod metadata {
-        pub use ::patterns::kraft::metadata::{
-            Broker, Consumer, Entry, Metadata, Reading, Record, Registration, State,
-        };
+        pub use ::patterns::kraft::broker::{Broker, State};
+        pub use ::patterns::kraft::consumer::{Consumer, Reading};
+        pub use ::patterns::kraft::metadata::{Entry, Metadata, Record, Registration};
     }
     pub mod quorum {
-        pub use ::patterns::kraft::quorum::{Controller, End, Replica, State, end};
+        pub use ::patterns::kraft::controller::{Controller, State};
+        pub use ::patterns::kraft::replica::{End, Replica, end};
     }
 }
 pub mod multi_paxos {

@@ -27,7 +27,7 @@ pub mod crdt {
         Crdt, Disk, Input, Kind, Message, Node, REPLICA, ROLES, State, Timer, Type,
     };
     pub mod data {
-        pub use ::patterns::crdt::data::Contents;
+        pub use ::patterns::crdt::Contents;
     }
 }
 pub mod eventual {

@@ -37,9 +37,8 @@ pub mod outbox {
         pub use ::patterns::outbox::event::{Change, Command, Event, Order, Step};
     }
     pub mod message {
-        pub use ::patterns::outbox::message::{
-            Kind, Message, Outcome, Row, TransactionId, listed, rows_listed,
-        };
+        pub use ::patterns::outbox::message::{Kind, Message, Outcome, Row, TransactionId};
+        pub use ::patterns::outbox::{listed, rows_listed};
     }
     pub mod properties {
         pub use ::patterns::outbox::properties::{ALL, Audit};
@@ -66,24 +65,25 @@ pub mod saga_orchestration {
     #[deprecated(note = "use `common::context::Context`")]
     pub type Turn<'a, 'w> = ::patterns::common::context::Context<'a, 'w, SagaOrchestration>;
     pub mod client {
-        pub use ::patterns::saga_orchestration::client::{Client, State, in_words};
+        pub use ::patterns::saga_orchestration::client::{Client, State};
+        pub use ::patterns::saga_orchestration::in_words;
     }
     pub mod message {
-        pub use ::patterns::saga_orchestration::message::{Kind, Message};
+        pub use ::patterns::saga_orchestration::{Kind, Message};
     }
     pub mod model {
-        pub use ::patterns::saga_orchestration::model::{Model, Service};
+        pub use ::patterns::saga_orchestration::{Model, Service};
     }
     pub mod orchestrator {
-        pub use ::patterns::saga_orchestration::orchestrator::{
-            Orchestrator, Record, State, show_log,
-        };
+        pub use ::patterns::saga_orchestration::orchestrator::{Orchestrator, Record, State};
+        pub use ::patterns::saga_orchestration::show_log;
     }
     pub mod properties {
         pub use ::patterns::saga_orchestration::properties::{ALL, Audit, Step};
     }
     pub mod service {
-        pub use ::patterns::saga_orchestration::service::{Effect, Service, State, show_effects};
+        pub use ::patterns::saga_orchestration::service::{Effect, Service, State};
+        pub use ::patterns::saga_orchestration::show_effects;
     }
 }
 pub mod tcc {
@@ -124,6 +124,7 @@ pub mod two_phase_commit {
         pub use ::patterns::two_phase_commit::sets::{MAX_PARTICIPANTS, MAX_ROWS, Members, Rows};
     }
     pub mod wal {
-        pub use ::patterns::two_phase_commit::wal::{Record, draw, show};
+        pub use ::patterns::two_phase_commit::wal::Record;
+        pub use ::patterns::two_phase_commit::{draw_log as draw, show_log as show};
     }
 }

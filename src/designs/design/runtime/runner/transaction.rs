@@ -1,8 +1,18 @@
 //! The coordinator of a transaction.
 //!
-//! A transaction with one participant commits in one phase. One with several stores or shards uses two-phase commit
-//! with presumed abort: the decision to commit is on the coordinator's disk until all participants have it.
-//! Statements are not retried. If one fails, the policy of its edge retries the whole transaction.
+//! A task enters a transaction at its `transaction` step. Each statement to a primary then makes that shard a *participant*
+//! ([`enlist`]). At the end of the steps:
+//!
+//! | participants | what happens |
+//! |---|---|
+//! | none | nothing |
+//! | one | a commit in one phase: the participant decides. If its response is lost, the outcome is *in doubt* |
+//! | several | two-phase commit with presumed abort: the decision to commit stays on the coordinator's disk until all have it |
+//!
+//! Statements are not retried. If one fails, the policy of its edge retries the whole transaction under a new id. After a
+//! commit in doubt, the store may answer that it knows the idempotency key; the task then goes on from its [`Continuation`].
+
+use std::mem::take;
 
 use kernel::time::{Duration, Time};
 use pattern::tracing::Activity;
@@ -25,21 +35,22 @@ pub struct Transaction {
     /// The only store that takes part, if not all do.
     only: Option<BlockId>,
     /// Its first instruction, and the first after it.
-    span: (Address, Address),
+    start: Address,
+    end: Address,
     participants: Vec<Participant>,
     /// The connections that it holds, each with its edge.
     connections: Vec<(EdgeId, u16)>,
     attempt: u16,
-    /// The last back-off.
-    waited: Duration,
+    last_backoff: Duration,
 }
 
 /// What a task had computed when it asked for a commit in one phase. A later attempt that finds the transaction
 /// committed skips its steps, and takes their results from here.
 #[derive(Clone, Debug, Hash)]
 pub struct Continuation {
-    /// The first instruction of the transaction, and the one after the commit.
-    span: (Address, Address),
+    /// The first instruction of the transaction, which identifies it over all attempts.
+    start: Address,
+    after_commit: Address,
     variables: Vec<i64>,
     response: Reply,
     undos: Vec<Undo>,
@@ -50,6 +61,7 @@ pub struct Continuation {
 struct Participant {
     edge: EdgeId,
     shard: u16,
+    /// How many were sent to it, so that it notices if it has lost any.
     statements: u16,
 }
 
@@ -62,78 +74,104 @@ impl Transaction {
         cx: &mut Context,
     ) -> Transaction {
         let id = TransactionId { coordinator: cx.me(), serial: cx.next_serial() };
-        let membership = Membership { id, isolation, key: task.origin_of(0).idempotency_key() };
-        let (participants, connections, waited) = Default::default();
         Transaction {
-            membership,
+            membership: Membership { id, isolation, key: task.origin_of(0).idempotency_key() },
             only,
-            span: (task.address + 1, end),
-            participants,
-            connections,
+            start: task.address + 1,
+            end,
+            participants: Vec::new(),
+            connections: Vec::new(),
             attempt: 1,
-            waited,
+            last_backoff: Duration::ZERO,
         }
     }
 
     pub(super) fn serial(&self) -> u32 {
         self.membership.id.serial
     }
+
+    fn has_participant_at(&self, edge: EdgeId) -> bool {
+        self.participants.iter().any(|participant| participant.edge == edge)
+    }
+
+    fn is_one_phase(&self) -> bool {
+        self.participants.len() == 1
+    }
+
+    fn count_statement(&mut self, edge: EdgeId, shard: u16) {
+        let mut participants = self.participants.iter_mut();
+        match participants.find(|known| known.edge == edge && known.shard == shard) {
+            Some(known) => known.statements += 1,
+            None => self.participants.push(Participant { edge, shard, statements: 1 }),
+        }
+    }
+
+    /// Makes this the next attempt, and returns the failed one. The id is new, so that a late rollback cannot hit it.
+    fn restart(&mut self, backoff: Duration, cx: &mut Context) -> Transaction {
+        let failed = Transaction {
+            participants: take(&mut self.participants),
+            connections: take(&mut self.connections),
+            ..*self
+        };
+        self.membership.id.serial = cx.next_serial();
+        self.attempt = self.attempt.saturating_add(1);
+        self.last_backoff = backoff;
+        failed
+    }
 }
 
 /// The innermost transaction of a task that the store at the end of an edge takes part in.
-fn of<'a>(task: &'a mut Task, edge: EdgeId, cx: &Context) -> Option<&'a mut Transaction> {
+fn around<'a>(task: &'a mut Task, edge: EdgeId, cx: &Context) -> Option<&'a mut Transaction> {
     let store = cx.model.edge(edge).to;
     task.frames.iter_mut().rev().find_map(|frame| match frame {
-        Frame::Transaction(it) if it.only.is_none_or(|only| only == store) => Some(&mut **it),
+        Frame::Transaction(open) if open.only.is_none_or(|only| only == store) => Some(&mut **open),
         _ => None,
     })
 }
 
 /// Makes a call a statement of the task's transaction, if it has one and the call goes to a primary.
 pub(super) fn enlist(task: &mut Task, out: &mut Outgoing, cx: &Context) {
-    let (Body::Statement(statement), Aim::Primary(shard), edge) =
-        (&mut out.body, out.aim, out.edge)
-    else {
+    let Body::Statement(statement) = &mut out.body else { return };
+    let Aim::Primary(shard) = out.aim else { return };
+    // A scan touches no particular row, so there is nothing to commit.
+    if matches!(statement.verb, Verb::Scan { .. }) {
         return;
-    };
-    let Some(transaction) =
-        of(task, edge, cx).filter(|_| !matches!(statement.verb, Verb::Scan { .. }))
-    else {
-        return;
-    };
-    match transaction.participants.iter_mut().find(|it| (it.edge, it.shard) == (edge, shard)) {
-        Some(known) => known.statements += 1,
-        None => transaction.participants.push(Participant { edge, shard, statements: 1 }),
     }
-    let is_connected = transaction.connections.iter().any(|it| it.0 == edge);
+    let Some(transaction) = around(task, out.edge, cx) else { return };
+
+    transaction.count_statement(out.edge, shard);
     statement.transaction = Some(transaction.membership);
     out.persistence = Persistence::Never;
+
+    // The first statement on an edge takes a connection from its pool, and the transaction keeps that to its end.
+    let is_connected = transaction.connections.iter().any(|(edge, _)| *edge == out.edge);
     out.connection = if is_connected { Connection::Unneeded } else { Connection::Kept };
+}
+
+/// Passes the connection of a statement to its transaction. Returns whether the edge leads to a participant.
+pub(super) fn adopt(task: &mut Task, edge: EdgeId, connection: Option<u16>, cx: &Context) -> bool {
+    let Some(transaction) = around(task, edge, cx) else { return false };
+    transaction.connections.extend(connection.map(|connection| (edge, connection)));
+    transaction.has_participant_at(edge)
 }
 
 /// The serial number of the transaction whose rollback undoes all that a step does.
 pub(super) fn covering(task: &mut Task, call: &Call, cx: &Context) -> Option<u32> {
     let mut serials = call.requests.iter().map(|request| match request.query {
-        Query::Write(_) | Query::Lock { .. } => of(task, request.edge, cx).map(|it| it.serial()),
+        Query::Write(_) | Query::Lock { .. } => Some(around(task, request.edge, cx)?.serial()),
         _ => None,
     });
-    let first = serials.next()?;
-    first.filter(|_| serials.all(|it| it == first))
+    let first = serials.next()??;
+    serials.all(|serial| serial == Some(first)).then_some(first)
 }
 
 /// Takes the continuation of a task's innermost transaction, which is the last that it has entered.
-fn continuation(task: &mut Task) -> Option<Box<Continuation>> {
+fn take_continuation(task: &mut Task) -> Option<Box<Continuation>> {
     let Some(Frame::Transaction(transaction)) = task.frames.last() else { return None };
-    task.if_committed.take_if(|it| it.span.0 == transaction.span.0)
+    task.if_committed.take_if(|continuation| continuation.start == transaction.start)
 }
 
-/// Passes the connection of a statement to its transaction. Returns whether the edge leads to a participant.
-pub(super) fn adopt(task: &mut Task, edge: EdgeId, connection: Option<u16>, cx: &Context) -> bool {
-    let Some(transaction) = of(task, edge, cx) else { return false };
-    transaction.connections.extend(connection.map(|it| (edge, it)));
-    transaction.participants.iter().any(|it| it.edge == edge)
-}
-
+/// Committing.
 impl Runner {
     /// Asks the participants of a task's innermost transaction to commit, or to prepare.
     pub(super) fn commit(&mut self, handle: Handle, journal: &mut Journal, cx: &mut Context) {
@@ -142,79 +180,80 @@ impl Runner {
         let count = transaction.participants.len() as u16;
         if count == 0 {
             self.leave(handle, cx);
-            self.tasks.get_mut(handle).into_iter().for_each(Task::advance);
+            if let Some(task) = self.tasks.get_mut(handle) {
+                task.advance();
+            }
             return self.ready.push_back(handle);
         }
+
+        // The response to a commit in one phase can be lost. The task's results are needed then if a retry finds the
+        // idempotency key, or if the steps have to be compensated. A saga must find them after a crash too.
         if let [only] = transaction.participants[..]
             && (cx.policy(only.edge).key_ttl.is_some() || !task.undos.is_empty())
         {
             task.if_committed = Some(Box::new(Continuation {
-                span: (transaction.span.0, task.address + 1),
+                start: transaction.start,
+                after_commit: task.address + 1,
                 variables: task.variables.clone(),
                 response: task.response,
                 undos: task.undos.clone(),
             }));
-            let logged = journal.sagas.get_mut(&handle.serial);
-            logged.into_iter().for_each(|it| it.if_committed.clone_from(&task.if_committed));
+            if let Some(logged) = journal.sagas.get_mut(&handle.serial) {
+                logged.if_committed.clone_from(&task.if_committed);
+            }
         }
+
         for &Participant { edge, shard, statements } in &transaction.participants {
-            let verb = if count == 1 {
-                Verb::Commit(statements)
-            } else {
-                Verb::Prepare(statements, count)
+            let verb = match count {
+                1 => Verb::Commit(statements),
+                _ => Verb::Prepare(statements, count),
             };
-            let body = Body::Statement(Statement {
-                verb,
-                key: 0,
-                transaction: Some(transaction.membership),
-            });
-            let out = Outgoing::reliable(
-                Owner::Task(handle, 0),
-                edge,
-                Aim::Primary(shard),
-                task.origin,
-                body,
-            );
-            self.calls.start(
-                Outgoing { persistence: Persistence::Never, deadline: task.deadline, ..out },
-                cx,
-            );
+            let body = control_statement(verb, transaction.membership);
+            let owner = Owner::Task(handle, 0);
+            let mut out = Outgoing::reliable(owner, edge, Aim::Primary(shard), task.origin, body);
+            out.persistence = Persistence::Never;
+            out.deadline = task.deadline;
+            self.calls.start(out, cx);
         }
-        (task.phase, task.step) =
-            (Phase::Committing, Step { outstanding: count, ..Step::default() });
+        task.phase = Phase::Committing;
+        task.step = Step { outstanding: count, ..Step::default() };
     }
 
-    /// All participants have responded to that, or have failed to.
+    /// All participants have responded to [`Runner::commit`], or have failed to.
     pub(super) fn on_voted(&mut self, handle: Handle, journal: &mut Journal, cx: &mut Context) {
         let Some(task) = self.tasks.get_mut(handle) else { return };
         if let Some((failure, edge)) = task.step.failure {
             return self.fail(handle, failure, Some(edge), cx);
         }
-        continuation(task);
+
+        // The outcome is known, so the task needs its continuation no longer.
+        take_continuation(task);
         let Some(Frame::Transaction(mut transaction)) = task.frames.pop() else { return };
         task.in_doubt = false;
         task.advance();
-        if let [_] = transaction.participants[..] {
+
+        if transaction.is_one_phase() {
             self.ready.push_back(handle);
         } else {
-            let participants =
-                transaction.participants.iter().map(|it| (it.edge, it.shard)).collect();
-            let mut decision = Decision {
-                origin: task.origin,
-                participants,
-                unacknowledged: 0,
-                task: Some(handle),
-            };
+            // A saga logs its progress together with the decision, or it would repeat the transaction after a crash.
             if task.declared(cx).is_saga && !task.is_in_transaction() {
                 journal.sagas.insert(handle.serial, task.clone());
             }
+            // The task waits until all participants have acknowledged the decision.
+            let shards = transaction.participants.iter().map(|known| (known.edge, known.shard));
+            let mut decision = Decision {
+                origin: task.origin,
+                participants: shards.collect(),
+                unacknowledged: 0,
+                task: Some(handle),
+            };
             self.announce(transaction.membership.id, &mut decision, cx);
             journal.decisions.insert(transaction.membership.id, decision);
         }
         self.close(&mut transaction, cx);
     }
 
-    /// Tells the participants that a transaction commits, until they have acknowledged that.
+    /// The second phase: tells the participants that a transaction commits, until they have acknowledged that.
     pub(super) fn announce(
         &mut self,
         id: TransactionId,
@@ -223,52 +262,54 @@ impl Runner {
     ) {
         decision.unacknowledged = decision.participants.len();
         for &(edge, shard) in &decision.participants {
-            let transaction = Some(Membership { id, isolation: None, key: (0, 0) });
-            let body = Body::Statement(Statement { verb: Verb::Finish, key: 0, transaction });
-            self.calls.start(
-                Outgoing::reliable(
-                    Owner::Decision(id),
-                    edge,
-                    Aim::Primary(shard),
-                    decision.origin,
-                    body,
-                ),
-                cx,
-            );
+            // A prepared participant only needs the id.
+            let body =
+                control_statement(Verb::Finish, Membership { id, isolation: None, key: (0, 0) });
+            let aim = Aim::Primary(shard);
+            let out = Outgoing::reliable(Owner::Decision(id), edge, aim, decision.origin, body);
+            self.calls.start(out, cx);
         }
     }
 
+    /// After the last acknowledgement nobody will inquire, so the decision can be forgotten.
     pub(super) fn on_acknowledged(&mut self, id: TransactionId, journal: &mut Journal) {
         let Some(decision) = journal.decisions.get_mut(&id) else { return };
         decision.unacknowledged -= 1;
         if decision.unacknowledged == 0 {
-            self.ready.extend(journal.decisions.remove(&id).and_then(|it| it.task));
+            self.ready.extend(decision.task);
+            journal.decisions.remove(&id);
         }
     }
 
-    /// Tells the participants to roll back. One that misses this finds out when it inquires.
+    fn close(&mut self, transaction: &mut Transaction, cx: &mut Context) {
+        self.active.remove(&transaction.serial());
+        for (edge, connection) in take(&mut transaction.connections) {
+            self.calls.release(edge, connection, cx);
+        }
+    }
+}
+
+/// A statement about the transaction itself, and so about no row.
+fn control_statement(verb: Verb, membership: Membership) -> Body {
+    Body::Statement(Statement { verb, key: 0, transaction: Some(membership) })
+}
+
+/// Failing.
+impl Runner {
+    /// Tells the participants to roll back, once. One that misses this finds out when it inquires.
     pub(super) fn roll_back(&mut self, transaction: &mut Transaction, cx: &mut Context) {
-        for Participant { edge, shard, .. } in std::mem::take(&mut transaction.participants) {
+        for Participant { edge, shard, .. } in take(&mut transaction.participants) {
+            // Any replica of the shard may be its primary by now.
             let store = cx.callee(edge);
             for replica in 0..store.replicas() {
-                cx.send(
-                    store.node(shard * store.replicas() + replica),
-                    Message::Abort(transaction.membership.id),
-                );
+                let node = store.node(shard * store.replicas() + replica);
+                cx.send(node, Message::Abort(transaction.membership.id));
             }
         }
         self.close(transaction, cx);
     }
 
-    fn close(&mut self, transaction: &mut Transaction, cx: &mut Context) {
-        self.active.remove(&transaction.serial());
-        for (edge, connection) in std::mem::take(&mut transaction.connections) {
-            self.calls.release(edge, connection, cx);
-        }
-    }
-
-    /// A step in a task's innermost transaction has failed. Returns whether the transaction begins again: as the edge
-    /// of a failed statement says, or in a saga while an attempt may have committed.
+    /// A step in a task's innermost transaction has failed at `edge`. Returns whether the transaction begins again.
     pub(super) fn retry(
         &mut self,
         handle: Handle,
@@ -277,36 +318,42 @@ impl Runner {
         cx: &mut Context,
     ) -> bool {
         let Some(task) = self.tasks.get_mut(handle) else { return false };
-        let (is_saga, is_committing) = (task.declared(cx).is_saga, task.phase == Phase::Committing);
+        let is_saga = task.declared(cx).is_saga;
         let Some(Frame::Transaction(transaction)) = task.frames.last_mut() else { return false };
-        let Some(edge) =
-            edge.filter(|edge| transaction.participants.iter().any(|it| it.edge == *edge))
-        else {
+        // Other calls than statements have had their own retries.
+        let Some(edge) = edge.filter(|edge| transaction.has_participant_at(*edge)) else {
             return false;
         };
-        // Only a commit in one phase is the participant's decision.
-        task.in_doubt |= failure.in_doubt && is_committing && transaction.participants.len() == 1;
+
+        // Only a commit in one phase can leave a doubt: anything else is rolled back by this coordinator. A doubt
+        // from an earlier attempt stays.
+        let was_up_to_participant = task.phase == Phase::Committing && transaction.is_one_phase();
+        task.in_doubt |= failure.in_doubt && was_up_to_participant;
         failure.in_doubt = task.in_doubt;
-        let (attempt, backoff) = (transaction.attempt, cx.policy(edge).backoff);
-        let previous = transaction.waited.max(backoff.base);
-        let wait = match is_saga && task.in_doubt {
-            _ if failure.reason.is_final() => None,
-            true => Some(backoff.wait(attempt, previous, cx.rng()).max(MIN_DELAY)),
-            false => self.calls.back_off(edge, *failure, attempt, previous, cx),
+
+        // A saga must know what to compensate, so it retries beyond the edge's limit while it is in doubt.
+        let backoff = cx.policy(edge).backoff;
+        let previous = transaction.last_backoff.max(backoff.base);
+        let wait = if failure.reason.is_final() {
+            None
+        } else if is_saga && task.in_doubt {
+            Some(backoff.wait(transaction.attempt, previous, cx.rng()).max(MIN_DELAY))
+        } else {
+            self.calls.back_off(edge, *failure, transaction.attempt, previous, cx)
         };
-        let Some(wait) =
-            wait.filter(|wait| task.deadline == Time::NEVER || cx.now + *wait < task.deadline)
-        else {
+        let Some(wait) = wait else { return false };
+        if task.deadline != Time::NEVER && cx.now + wait >= task.deadline {
             return false;
-        };
-        let mut failed = (**transaction).clone();
-        task.undos.retain(|it| it.transaction != Some(failed.serial()));
-        transaction.membership.id.serial = cx.next_serial();
-        (transaction.participants, transaction.connections) = Default::default();
-        (transaction.attempt, transaction.waited) = (attempt.saturating_add(1), wait);
+        }
+
+        // The rollback undoes the steps of the failed attempt, so they need no compensation.
+        let mut failed = transaction.restart(wait, cx);
+        task.undos.retain(|undo| undo.transaction != Some(failed.serial()));
         self.active.insert(transaction.serial());
-        (task.address, task.phase) = (transaction.span.0, Phase::Delayed);
+        task.address = transaction.start;
+        task.phase = Phase::Delayed;
         self.roll_back(&mut failed, cx);
+
         cx.kernel.measure(Metric::Retries, 1);
         cx.trace_activity(handle, Activity::BackingOff);
         cx.add_timer(Timer::Work(handle), wait);
@@ -315,28 +362,35 @@ impl Runner {
 
     /// A task's innermost transaction has failed for good. If an attempt may have committed, it is compensated.
     pub(super) fn give_up(&mut self, handle: Handle, failure: Failure, cx: &mut Context) {
-        let attempt = self.tasks.get_mut(handle).and_then(continuation);
+        let continuation = self.tasks.get_mut(handle).and_then(take_continuation);
         self.leave(handle, cx);
-        if let Some((task, attempt)) = self.tasks.get_mut(handle).zip(attempt)
+        if let Some((task, continuation)) = self.tasks.get_mut(handle).zip(continuation)
             && failure.in_doubt
         {
-            task.undos = attempt.undos;
+            task.undos = continuation.undos;
         }
     }
 
     /// A store knows the idempotency key of a task's transaction, which has therefore committed before.
     pub(super) fn skip_transaction(&mut self, handle: Handle, cx: &mut Context) {
-        while let Some(task) = self.tasks.get_mut(handle).filter(|it| it.is_in_transaction()) {
+        while let Some(task) = self.tasks.get_mut(handle).filter(|task| task.is_in_transaction()) {
+            // Leases and loops inside the transaction end with it.
             let Some(Frame::Transaction(transaction)) = task.frames.last() else {
                 self.leave(handle, cx);
                 continue;
             };
-            (task.address, task.phase, task.in_doubt) = (transaction.span.1, Phase::Ready, false);
-            let attempt = continuation(task);
+            task.address = transaction.end;
+            task.phase = Phase::Ready;
+            task.in_doubt = false;
+
+            // There is no continuation if another task has committed it, for an earlier copy of the request.
+            let continuation = take_continuation(task);
             self.leave(handle, cx);
-            if let Some((task, it)) = self.tasks.get_mut(handle).zip(attempt) {
-                (task.address, task.response) = (it.span.1, it.response);
-                (task.variables, task.undos) = (it.variables, it.undos);
+            if let Some((task, continuation)) = self.tasks.get_mut(handle).zip(continuation) {
+                task.address = continuation.after_commit;
+                task.response = continuation.response;
+                task.variables = continuation.variables;
+                task.undos = continuation.undos;
             }
             break;
         }

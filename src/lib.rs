@@ -121,15 +121,12 @@ pub mod prelude {
     // The prelude of that crate, without its deprecated names.
     #[doc(inline)]
     pub use pattern::prelude::{
-        Arrangement, Check, Cluster, Cx, Duration, Fault, Info, InputSpec, MessageView, Network,
+        Arrangement, Check, Cluster, Context, Cx, Duration, Fault, Info, InputSpec, MessageView, Network,
         NodeId, NodeView, Outline, ParamSpec, Pattern, Ppm, Property, RecordId, Role, Room,
         Safeguard, Scope, StoryPanel, Time, Tone, Unused, Verdict, charts, choices, collect,
         inputs, join, kinds, longer, messages, metrics, ms, params, percent, properties, roles,
         secs, states, timers, wiring,
     };
-
-    #[doc(inline)]
-    pub use pattern::context::Context;
 }
 
 /// The tests that every pattern must pass, and the bugs to plant for them.

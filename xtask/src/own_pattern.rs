@@ -39,7 +39,7 @@ fn document_of(file: &Path) -> Result<(String, String)> {
 
 /// Builds the page with the example's pattern, and opens that in a browser.
 pub fn check_page() -> Result<()> {
-    build_with(&sh::root().join(EXAMPLE).join("src/pattern.rs"), &["build", "--page-only"])?;
+    build_with(&sh::root().join(EXAMPLE).join("src/pattern/mod.rs"), &["build", "--page-only"])?;
     sh::run(&mut browser::script("own-pattern.mjs")?)
 }
 
@@ -49,10 +49,10 @@ mod tests {
 
     #[test]
     fn a_pattern_has_an_id_and_a_document_beside_it() {
-        let folder = sh::root().join(EXAMPLE).join("src");
-        let (id, document) = document_of(&folder.join("pattern.rs")).unwrap();
+        let folder = sh::root().join(EXAMPLE).join("src/pattern");
+        let (id, document) = document_of(&folder.join("mod.rs")).unwrap();
         assert!(id == "token-ring" && document.starts_with("# What it is"), "{id}");
-        assert!(document_of(&folder.join("main.rs")).unwrap_err().contains("declares no pattern"));
+        assert!(document_of(&folder.join("view.rs")).unwrap_err().contains("declares no pattern"));
         assert!(document_of(&folder.join("missing.rs")).unwrap_err().contains("missing.rs"));
     }
 }

@@ -10,10 +10,15 @@ use std::path::Path;
 use crate::sh::{self, Result};
 
 const CODE: &str = include_str!("../templates/pattern/mod.rs");
-const BUGS: &str = include_str!("../templates/pattern/bugs.rs");
-const FIGURE: &str = include_str!("../templates/pattern/figure.rs");
-const DOCUMENT: &str = include_str!("../templates/pattern/doc.md");
-const NOTES: &str = include_str!("../templates/pattern/notes.txt");
+const OTHER_FILES: [(&str, &str); 7] = [
+    ("protocol.rs", include_str!("../templates/pattern/protocol.rs")),
+    ("properties.rs", include_str!("../templates/pattern/properties.rs")),
+    ("view.rs", include_str!("../templates/pattern/view.rs")),
+    ("figure.rs", include_str!("../templates/pattern/figure.rs")),
+    ("bugs.rs", include_str!("../templates/pattern/bugs.rs")),
+    ("doc.md", include_str!("../templates/pattern/doc.md")),
+    ("notes.txt", include_str!("../templates/pattern/notes.txt")),
+];
 const GOLDEN: &str = include_str!("../templates/pattern/golden.txt");
 /// The family of the template.
 const FAMILY: &str = "Idempotency and delivery";
@@ -91,14 +96,9 @@ fn write(root: &Path, id: &str, family: &str) -> Result<String> {
     let folder = root.join(&path);
     let golden = root.join("tests/golden").join(id);
     let code = format!("{CODE}\ncommon::entry!(Skeleton);\n");
-    for (folder, file, template) in [
-        (&folder, "mod.rs", code.as_str()),
-        (&folder, "bugs.rs", BUGS),
-        (&folder, "figure.rs", FIGURE),
-        (&folder, "doc.md", DOCUMENT),
-        (&folder, "notes.txt", NOTES),
-        (&golden, "repeated.txt", GOLDEN),
-    ] {
+    let others = OTHER_FILES.map(|(file, template)| (&folder, file, template));
+    let first = [(&folder, "mod.rs", code.as_str()), (&golden, "repeated.txt", GOLDEN)];
+    for (folder, file, template) in first.into_iter().chain(others) {
         let written = fs::create_dir_all(folder)
             .and_then(|()| fs::write(folder.join(file), named(template, id, family)));
         written.map_err(|error| format!("{}: {error}.", folder.display()))?;

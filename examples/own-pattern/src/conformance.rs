@@ -1,6 +1,7 @@
 //! The tests that every pattern must pass, with a planted bug for each property.
 
-use crate::pattern::{Message, Phase, TokenRing};
+use crate::pattern::TokenRing;
+use crate::pattern::protocol::{Message, Phase};
 use faultline::prelude::*;
 use faultline::testing::{Bug, Conformance, Failures, Mutation, Planted};
 
@@ -33,5 +34,5 @@ impl Planted for TokenRing {
 
 #[test]
 fn the_token_ring_conforms() -> Result<(), Failures> {
-    Conformance::of::<TokenRing>().notes(include_str!("notes.txt")).check_all()
+    Conformance::of::<TokenRing>().notes(include_str!("pattern/notes.txt")).check_all()
 }

@@ -1,6 +1,7 @@
 //! The names that almost every pattern uses: `use crate::prelude::*;`.
 
 pub use crate::cluster::blame_sender;
+pub use crate::context::Context;
 pub use crate::declare::{
     Arrangement, Check, Cluster, Edge, Info, InputSpec, Outline, ParamSpec, Property, Role, Room,
     Safeguard, StoryPanel, Tone,

@@ -11,23 +11,23 @@ impl Planted for Skeleton {
             what: "The receiver only ignores messages that are older than the last one.",
             scenario: "pattern skeleton every=0ms\nat 0.1s cut r0>s0\nat 0.2s input s0 send\n\
                        at 0.6s heal\nuntil 2s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if matches!(message, Message::Data(number) if number == disk.number) {
                     disk.taken += 1;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "delivered",
             what: "The receiver acknowledges a message without accepting it.",
             scenario: "pattern skeleton every=0ms\nat 0.2s input s0 send\nuntil 3s",
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Data(number) => cx.send(from, Message::Ack(number)),
-                    Message::Ack(_) => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    Message::Ack(_) => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
     ];
 }

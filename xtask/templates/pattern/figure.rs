@@ -28,10 +28,10 @@ impl Illustrator<Skeleton> for Deliveries {
         self.timeline.arrow(from, to, Chip::new(text, hue, Fill::Solid));
     }
 
-    fn figure(&self, it: &Skeleton, cluster: &Cluster<Skeleton>) -> Figure {
+    fn figure(&self, params: &Skeleton, cluster: &Cluster<Skeleton>) -> Figure {
         let lanes = [THE_SENDER, THE_RECEIVER].map(|id| Lane::new(id, cluster.name(id)));
         let (sent, taken) = (cluster.disk(THE_SENDER).number, cluster.disk(THE_RECEIVER).taken);
-        let timeline = self.timeline.show(lanes.into(), it.retry_timeout * 6);
+        let timeline = self.timeline.show(lanes.into(), params.retry_timeout * 6);
         Figure::new("Deliveries", timeline, format!("Messages sent: {sent}; accepted: {taken}"))
     }
 }

@@ -91,7 +91,7 @@ const USAGE: &str = "faultline review [OPTIONS] <FILE|LINK|->
        faultline review [OPTIONS] --base <REV> [PATH]...";
 
 const DESCRIPTION: &str = "
-Each block, one of its replicas, each edge, zone and region fails in turn, is repaired, and runs
+Each block, one of its replicas, each edge, zone and region fails in turn, comes back, and runs
 on until the promises are decided.
 
     down       the machines crash

@@ -80,7 +80,7 @@ pub struct Args {
 
 const DESCRIPTION: &str = "
 Each seed makes a schedule of faults in the first half of the run, in addition to the scenario's
-actions. Then everything is repaired. If the pattern promises progress with a majority, every
+actions. Then all those faults end. If the pattern promises progress with a majority, every
 third schedule then has permanent faults. The search finds violations of safety and of liveness;
 a run continues after its end until liveness is decided. It stops at the first finding, which is
 the one with the lowest seed, and says what is violated. Then it shrinks the scenario as

@@ -1,6 +1,6 @@
 //! What the experiments of `why` say about one run of a finding.
 
-use language::model::Claim;
+use language::model::{Claim, PromiseId};
 use pattern::ledger::{self, Outcomes};
 use run::Sim;
 use scenario::Scenario;
@@ -101,7 +101,7 @@ pub fn explain(example: &Scenario, property: usize) -> Reason {
         }) => system.policy(edge)?.check.map(|_| Topic::Gaps),
         _ => None,
     });
-    let claim = property.checked_sub(1).and_then(|index| system.model.promises.get(index));
+    let claim = system.model.promise(PromiseId(property));
     let counts_requests = claim.is_none_or(|promise| matches!(promise.claim, Claim::Objective(_)));
     let ended = run_to_end(example);
     let failures = ended.as_deref().filter(|_| !counts_requests).and_then(Failures::of);

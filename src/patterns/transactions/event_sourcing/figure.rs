@@ -51,7 +51,8 @@ impl Illustrator<EventSourcing> for Stream {
             {
                 // A resent append replaces its earlier row.
                 let version = cluster.disk(step.node).events.version(account);
-                self.conflicts.retain(|old| old.version != version || old.service != service);
+                let append = (account, version, service);
+                self.conflicts.retain(|old| (old.account, old.version, old.service) != append);
                 self.conflicts.push(Conflict { account, version, service, change });
                 self.conflicts.drain(..self.conflicts.len().saturating_sub(ROWS_MAX));
             }

@@ -19,42 +19,42 @@ impl Planted for Outbox {
             property: "published-committed",
             what: "The broker stores an event under the next order.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Publish(event) = &mut message {
                     event.change.order += 1;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "confirmed-published",
             what: "The database commits a change without its row in the outbox.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::Transaction { with_event, .. } = &mut message {
                     *with_event = false;
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "committed-published",
             what: "The broker acknowledges events without storing them.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Publish(event) => cx.send(from, Message::PublishResponse(event)),
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
         Bug {
             property: "effect-once",
             what: "A consumer applies each event twice.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 let before = disk.inbox.effects.len();
-                it.on_timer(node, disk, timer, cx);
+                params.on_timer(node, disk, timer, cx);
                 if timer == Timer::Processing {
                     disk.inbox.effects.extend_from_within(before..);
                 }
@@ -64,28 +64,28 @@ impl Planted for Outbox {
             property: "aggregate-order",
             what: "The relay skips the first event of an order.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
                 if let Message::OutboxRows(rows) = &mut message {
                     rows.retain(|(_, event)| event.change.step != Step::Placed);
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "progress",
             what: "The service rejects every command.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                match message {
                     Message::Command(command) => {
                         cx.send(
                             from,
                             Message::CommandResponse { serial: command.serial, accepted: false },
                         );
                     }
-                    _ => it.on_message(node, disk, from, message, cx),
-                },
-            ),
+                    _ => params.on_message(node, disk, from, message, cx),
+                }
+            }),
         },
     ];
 }

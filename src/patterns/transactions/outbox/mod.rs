@@ -1,59 +1,25 @@
-//! Transactional outbox: a change and the event that tells of it, written in one transaction; a
-//! relay that publishes what was written, at least once; and consumers that know it again.
-//!
-//! After C. Richardson, *Microservices Patterns* (2018), 3.3; log tailing as Debezium's outbox
-//! event router does it; transactional messages as in Apache RocketMQ's half messages and
-//! check-back.
-//!
-//! # How it works
-//!
-//! The [`service`] and its [`database`] are two machines, so that it can crash between any two of
-//! its steps. With the **outbox** it has one step only: the transaction that changes the order
-//! also writes a row that says so. A [`relay`] reads those rows, hands them to the [`broker`], and
-//! deletes each when its event is acknowledged: by **polling** the table, or by **tailing the
-//! log** that the database writes anyway. If the relay crashes after the acknowledgement and
-//! before the deletion, the event is published again; the [`consumer`] finds it in its inbox.
-//!
-//! Without the outbox the service **writes twice**, to the database and to the broker, in the
-//! order that a parameter says. If a node crashes between the two, the difference remains.
-//!
-//! With **transactional messages** the broker takes part instead of a table: it stores a half
-//! message, the service commits, and tells the broker to show it. A broker that hears nothing
-//! asks back, and the service looks into the database ([`message::Message::CheckTransaction`]).
-//!
-//! `doc.md` says where this differs from its sources.
+//! The transactional outbox, as the page and the command line know it. The algorithm is in `protocol/`.
 
-pub mod broker;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-pub mod client;
-pub mod consumer;
-pub mod database;
-pub mod event;
 mod figure;
-pub mod message;
 pub mod properties;
-pub mod relay;
-pub mod service;
+mod protocol;
 mod testimony;
+mod view;
 
-use broker::Broker;
-use client::Client;
-use consumer::Consumer;
-use database::Database;
-use event::{Change, Order, Step};
+pub use protocol::{Disk, Node, Timer};
+pub use protocol::{broker, client, consumer, database, event, message, relay, service};
+pub use view::{listed, rows_listed};
+
+use event::Order;
 use message::{Kind, Message};
-use relay::Relay;
-use service::Service;
-
-use common::client::Workload;
-use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
+use properties::Audit;
+use protocol::Path;
 
-/// The most rows or events that one message carries.
-const BATCH: usize = 8;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Outbox>;
 
-/// The largest number of consumers.
 const MAX_CONSUMERS: u64 = 3;
 
 params! {
@@ -119,31 +85,6 @@ choices! {
     pub enum DualWrite {
         CommitFirst = "commit-first";
         PublishFirst = "publish-first";
-    }
-}
-
-timers! {
-    pub enum Timer {
-        /// A client has had no response to its command.
-        Request = "request timeout";
-        /// A client's next automatic command is due.
-        Workload = "next command";
-        /// The database has not responded to the service.
-        Database = "database timeout";
-        /// The broker has not responded to the service.
-        Broker = "broker timeout";
-        /// The relay's next poll is due.
-        Poll = "relay interval", ring;
-        /// The consumer of this number has not acknowledged what was delivered.
-        Redelivery(u16) = "redelivery timeout";
-        /// The broker asks for the outcome of its half messages.
-        CheckBack = "check-back", ring;
-        /// A consumer has processed what it was delivered.
-        Processing = "processing", ring;
-        /// The relay has had no response to publishing or deleting the row with this number.
-        Row(u32) = "row timeout";
-        /// An import commits its transaction.
-        Import = "import", ring;
     }
 }
 
@@ -270,103 +211,23 @@ at 1s input c0 place 7",
     ..Info::EMPTY
 };
 
-/// How the service carries out a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Path {
-    /// Commits the change and its event together.
-    Outbox,
-    /// Commits, then publishes.
-    CommitFirst,
-    /// Publishes, then commits.
-    PublishFirst,
-    /// Sends a half message to the broker, commits, and reports the result to the broker.
-    Transactional,
-}
-
-/// The volatile state of a running machine.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// Sends commands.
-    Client(Client),
-    /// Carries them out.
-    Service(Service),
-    /// Has the orders and the outbox.
-    Database(Database),
-    /// Has the topic.
-    Broker(Broker),
-    /// Lets events take effect.
-    Consumer(Consumer),
-    /// Brings events from the outbox to the topic.
-    Relay(Relay),
-}
-
-/// The data that survives a crash. Each role uses its own part.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The number of a client's last command, of the service's last transaction, or of the relay's
-    /// starts.
-    serial: u32,
-    /// How many commands of its own a client has sent.
-    own: u32,
-    /// The database's.
-    tables: database::Tables,
-    /// The broker's.
-    topic: broker::Topic,
-    /// A consumer's.
-    inbox: consumer::Inbox,
-}
-
-type Context<'a, 'w> = common::context::Context<'a, 'w, Outbox>;
-
-impl Outbox {
-    /// How the service carries out a command.
-    fn path(&self) -> Path {
-        match (self.outbox, self.mode, self.dual_write) {
-            (false, _, DualWrite::CommitFirst) => Path::CommitFirst,
-            (false, _, DualWrite::PublishFirst) => Path::PublishFirst,
-            (true, Mode::TransactionalMessages, _) => Path::Transactional,
-            (true, _, _) => Path::Outbox,
-        }
-    }
-
-    /// Whether the relay remembers up to which row it has come. Otherwise it deletes each row.
-    fn has_position(&self) -> bool {
-        matches!(self.mode, Mode::LogTailing | Mode::PollingByNumber)
-    }
-
-    fn service(&self) -> NodeId {
-        NodeId(self.clients)
-    }
-
-    fn database(&self) -> NodeId {
-        NodeId(self.clients + 1)
-    }
-
-    fn broker(&self) -> NodeId {
-        NodeId(self.clients + 2)
-    }
-
-    /// A consumer, by its number.
-    fn consumer(&self, index: u16) -> NodeId {
-        NodeId(self.clients + 3 + index)
-    }
-
-    /// The first relay, where there is one.
-    fn relay(&self) -> NodeId {
-        self.consumer(self.consumers)
-    }
-
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.request_every }
-    }
-}
-
 common::entry!(Outbox);
 
 impl Pattern for Outbox {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Outbox>] = Outbox::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Outbox>] = Outbox::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::ALL,
+        input: Input,
+        figure: figure::Pipeline,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::ALWAYS.while_on("outbox").params(&["dual_write"]),
         Unused::unless("mode", &["transactional-messages"]).params(&["check_back"]),
@@ -376,17 +237,6 @@ impl Pattern for Outbox {
         Unused::unless("mode", &["polling-by-number"]).safeguards(&["gap-check"]),
         Unused::with_one("relays").safeguards(&["order-locks"]),
     ];
-    const PROPERTIES: &'static [Property<Outbox>] = properties::ALL;
-    const SCOPES: &'static [Scope<Outbox>] = Outbox::SCOPES;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Outbox>> = Illustration::by::<figure::Pipeline>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
 
     fn validate(&self) -> Result<(), String> {
         match (self.relays, self.mode) {
@@ -416,83 +266,6 @@ impl Pattern for Outbox {
         read().ok_or_else(|| Input::unknown(text))
     }
 
-    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Outbox>) -> Node {
-        let ctx = &mut Context::new(self, disk, cx);
-        match ctx.cx.role() {
-            CLIENT => Node::Client(Client::boot(ctx)),
-            SERVICE => Node::Service(Service::default()),
-            DATABASE => Node::Database(Database::boot(ctx)),
-            BROKER => Node::Broker(Broker::boot(ctx)),
-            CONSUMER => Node::Consumer(Consumer::default()),
-            _ => Node::Relay(Relay::boot(ctx)),
-        }
-    }
-
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Outbox>,
-    ) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match node {
-            Node::Client(it) => it.on_message(ctx, &message),
-            Node::Service(it) => it.on_message(ctx, from, &message),
-            Node::Database(it) => it.on_message(ctx, from, &message),
-            Node::Broker(it) => it.on_message(ctx, from, &message),
-            Node::Consumer(it) => it.on_message(ctx, message),
-            Node::Relay(it) => it.on_message(ctx, &message),
-        }
-    }
-
-    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Outbox>) {
-        let ctx = &mut Context::new(self, disk, cx);
-        match (node, timer) {
-            (Node::Client(it), Timer::Request) => it.send(ctx),
-            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
-            (Node::Service(it), Timer::Database | Timer::Broker) => it.ask(ctx),
-            (Node::Database(it), Timer::Import) => it.finish_import(ctx),
-            (Node::Broker(it), Timer::Redelivery(consumer)) => it.deliver_again(ctx, consumer),
-            (Node::Broker(_), Timer::CheckBack) => broker::check_back(ctx),
-            (Node::Consumer(it), Timer::Processing) => it.finish(ctx),
-            (Node::Relay(it), Timer::Poll) => it.ask_for_rows(ctx),
-            (Node::Relay(it), Timer::Row(index)) => it.repeat(ctx, index),
-            _ => ctx.cx.bug("a timer of another role expired"),
-        }
-    }
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Outbox>) {
-        let (order, step) = match *input {
-            Input::Place(order) | Input::Import(order) => (order, Step::Placed),
-            Input::Pay(order) => (order, Step::Paid),
-            Input::Ship(order) => (order, Step::Shipped),
-        };
-        let (ctx, change) = (&mut Context::new(self, disk, cx), Change { order, step });
-        match (node, input) {
-            (Node::Database(database), Input::Import(_)) => database.import(ctx, change),
-            (_, Input::Import(_)) => ctx.cx.note("only the database has imports"),
-            (Node::Client(client), _) => client.ask(ctx, change),
-            _ => ctx.cx.note("takes no commands by hand: give it to a client"),
-        }
-    }
-
-    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Outbox>, id: NodeId) {
-        audit.observe(self, cluster, id);
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Client(it) => it.state() as u8,
-            Node::Service(it) => it.state() as u8,
-            Node::Database(it) => it.state as u8,
-            Node::Broker(it) => it.state as u8,
-            Node::Consumer(it) => it.state() as u8,
-            Node::Relay(it) => it.state() as u8,
-        }
-    }
-
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         let publishes_first = matches!(self.path(), Path::PublishFirst | Path::Transactional);
         only_if!(role, edge; SERVICE in service::State {
@@ -502,46 +275,38 @@ impl Pattern for Outbox {
             Publishing -> Idle: !publishes_first;
         })
     }
+}
 
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
+/// Nodes are numbered in the order of the topology.
+impl Outbox {
+    fn service(&self) -> NodeId {
+        NodeId(self.clients)
     }
 
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Client(it) => it.show(disk, &mut view),
-            Node::Service(it) => it.show(self, &mut view),
-            Node::Database(it) => {
-                disk.tables.show(self, &mut view);
-                it.show(&mut view);
-            }
-            Node::Broker(_) => disk.topic.show(&mut view),
-            Node::Consumer(it) => {
-                disk.inbox.show(&mut view);
-                it.show(&mut view);
-            }
-            Node::Relay(it) => it.show(&mut view),
-        }
-        common::facts::or(view, "no order")
+    fn database(&self) -> NodeId {
+        NodeId(self.clients + 1)
     }
 
-    /// A disk does not know its role, so the part that was used is shown.
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if !disk.tables.are_unused() {
-            disk.tables.show(self, &mut view);
-        } else if !disk.topic.is_unused() {
-            disk.topic.show(&mut view);
-        } else if !disk.inbox.effects.is_empty() {
-            disk.inbox.show(&mut view);
-        } else {
-            view.field("last number", disk.serial);
-        }
-        view
+    fn broker(&self) -> NodeId {
+        NodeId(self.clients + 2)
     }
 
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe()
+    fn consumer(&self, index: u16) -> NodeId {
+        NodeId(self.clients + 3 + index)
+    }
+
+    fn consumer_ids(&self) -> impl Iterator<Item = NodeId> {
+        (0..self.consumers).map(|index| self.consumer(index))
+    }
+
+    /// The first relay, where there is one.
+    fn relay(&self) -> NodeId {
+        self.consumer(self.consumers)
+    }
+
+    /// The nodes that the service needs for a command. With the outbox, the broker is not among them.
+    fn service_peers(&self) -> impl Iterator<Item = NodeId> {
+        let broker = (self.path() != Path::Outbox).then_some(self.broker());
+        [self.database()].into_iter().chain(broker)
     }
 }

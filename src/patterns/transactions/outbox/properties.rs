@@ -1,14 +1,14 @@
-//! The properties of the outbox: events are published exactly for committed changes, take effect
-//! exactly once, and stay in order for each order.
+//! What the outbox guarantees: exactly the committed changes get events, each takes effect once, and those of one
+//! order stay in sequence.
 
 use super::client::Client;
-use super::database::Database;
+use super::database::{Database, Tables};
 use super::event::{Change, Command, Event, Step};
-use super::message::Kind;
-use super::{BATCH, MAX_CONSUMERS, Node, Outbox, Path, Timer};
+use super::protocol::BATCH;
+use super::{Kind, MAX_CONSUMERS, Node, Outbox, Path, Timer};
 use common::allowance::{fails_over, is_stopped, milestones};
 use common::checked::Checked;
-use kernel::ids::{OpId, RecordId};
+use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
@@ -33,8 +33,8 @@ properties! {
 
     /// At least once: every committed change, and nothing else, is published and takes effect
     "committed-published" from "Richardson 2018, 3.3: transactional messaging":
-        each(unfinished, awaited, within, backlog)
-        .assumes(|p, network| network.outlasts("request_timeout", p.request_timeout, 1))
+        each(unfinished, awaited, time_to_take_effect, backlog)
+        .assumes(|params, network| network.outlasts("request_timeout", params.request_timeout, 1))
         .despite(a_relay_works);
 
     /// Idempotent consumer: no event takes effect twice
@@ -43,13 +43,13 @@ properties! {
 
     /// Ordering: the relay publishes the events of an order in sequence
     "aggregate-order" from "Richardson 2018, 3.3.5: message ordering": always(in_order)
-        .only_if("only with a relay", |p| p.path() == Path::Outbox)
+        .only_if("only with a relay", |params| params.path() == Path::Outbox)
         .subject(ONE_EVENT, has_later_step);
 
     /// Ordering: transactional messages keep the events of an order in sequence
     "transaction-order" from "Apache RocketMQ, Transaction Message: usage limits":
         always(in_order)
-        .only_if("only with mode=transactional-messages", |p| p.path() == Path::Transactional)
+        .only_if("only with mode=transactional-messages", |params| params.path() == Path::Transactional)
         .subject(ONE_EVENT, has_later_step),
         limitation "a half message is delivered when the broker learns that its transaction is committed, which may be after newer ones";
 
@@ -59,167 +59,203 @@ properties! {
         .despite(the_service_works);
 }
 
-/// What the checks remember of the run. A lost disk takes none of it away.
+/// What the checks remember of the run, even if a disk is lost. A `Checked` says how much of a list was read.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// The changes that the database has committed, and how much of its list was read.
     commits: Vec<Change>,
-    committed: Checked,
-    /// How much of the topic was read, and what this event has appended.
-    topic: Checked,
+    commits_read: Checked,
+    topic_read: Checked,
+    /// What the latest event has appended to the topic.
     appended: Vec<Change>,
     /// The first change that was published without being committed.
-    ghost: Option<Change>,
-    /// How many of the commits, from the first one on, have taken effect at each consumer.
+    phantom: Option<Change>,
+    /// For each consumer, how many of `commits` have taken effect without a gap.
     settled: [u32; MAX_CONSUMERS as usize],
-    /// The changes that were confirmed to a client, or to an import at the database, by [`Change::id`].
-    confirmed: VecMap<u32, (Change, NodeId, RecordId)>,
-    /// The command that each client waits for, and whether its order was ready when it was sent.
-    commands: VecMap<NodeId, (Command, bool)>,
-    /// The first command that was rejected although its order was ready.
+    /// By [`Change::id`].
+    confirmed: VecMap<u32, Confirmation>,
+    /// The command for which each client waits.
+    commands: VecMap<NodeId, Request>,
+    /// The first command that was rejected although its order was ready, with its client.
     rejected: Option<(NodeId, Command)>,
-    /// How much of each consumer's effects was read, and when each change took effect there.
-    inboxes: VecMap<NodeId, Checked>,
+    effects_read: VecMap<NodeId, Checked>,
+    /// When a change has taken effect, by consumer and [`Change::id`].
     effects: VecMap<(NodeId, u32), RecordId>,
     /// The changes that have been in the topic, by [`Change::id`].
     published: VecMap<u32, ()>,
 }
 
+/// A client was told that its change is committed, or an import has committed at the database.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Confirmation {
+    change: Change,
+    to: NodeId,
+    record: RecordId,
+}
+
+#[derive(Clone, Copy, Debug, Hash)]
+struct Request {
+    command: Command,
+    /// Whether the previous step of its order was committed when it was sent.
+    was_ready: bool,
+}
+
 impl Audit {
-    pub(super) fn observe(&mut self, p: &Outbox, all: &Cluster, id: NodeId) {
-        let (disk, tables) = (all.disk(id), &all.disk(p.database()).tables);
+    pub(super) fn observe(&mut self, params: &Outbox, cluster: &Cluster, id: NodeId) {
+        let tables = tables(params, cluster);
         self.appended.clear();
-        if id == p.database() {
-            let commits = self.committed.new_items(&tables.commits.0);
-            self.commits.extend(commits);
-            for &change in commits.iter().filter(|_| all.expired(Timer::Import)) {
-                self.confirmed.get_or_insert_with(change.id(), || (change, id, all.record));
+        if id == params.database() {
+            for &change in self.commits_read.new_items(&tables.commits.0) {
+                self.commits.push(change);
+                if cluster.expired(Timer::Import) {
+                    self.confirm(change, id, cluster.record);
+                }
             }
-            self.ghost.take_if(|change| tables.has(*change));
-        } else if id == p.broker() {
-            self.appended
-                .extend(self.topic.new_items(&disk.topic.events).iter().map(|it| it.change));
-            self.ghost = self.ghost.or(self.appended.iter().copied().find(|it| !tables.has(*it)));
-        } else if id.0 < p.clients {
-            self.observe_client(p, all, id);
+            self.phantom.take_if(|change| tables.has(*change));
+        } else if id == params.broker() {
+            let events = self.topic_read.new_items(&cluster.disk(id).topic.events);
+            self.appended.extend(events.iter().map(|event| event.change));
+            let uncommitted = self.appended.iter().copied().find(|change| !tables.has(*change));
+            self.phantom = self.phantom.or(uncommitted);
+        } else if id.0 < params.clients {
+            self.observe_client(tables, cluster, id);
         }
-        for (consumer, settled) in consumers(p).zip(&mut self.settled) {
-            let inbox = &all.disk(consumer).inbox;
-            let before = if inbox.effects.is_empty() { 0 } else { *settled };
-            let rest = self.commits[before as usize..].iter();
-            *settled = before + rest.take_while(|change| inbox.has(**change)).count() as u32;
+
+        for (consumer, settled) in params.consumer_ids().zip(&mut self.settled) {
+            let inbox = &cluster.disk(consumer).inbox;
+            // The consumer may have lost its disk.
+            if inbox.effects.is_empty() {
+                *settled = 0;
+            }
+            let unsettled = self.commits[*settled as usize..].iter();
+            *settled += unsettled.take_while(|change| inbox.has(**change)).count() as u32;
         }
     }
 
-    fn observe_client(&mut self, p: &Outbox, all: &Cluster, id: NodeId) {
-        let now = client(all, id).and_then(Client::waiting);
-        if let Some(&(command, was_ready)) = self.commands.get(&id).filter(|it| Some(it.0) != now) {
+    fn observe_client(&mut self, tables: &Tables, cluster: &Cluster, id: NodeId) {
+        let client = client(cluster, id);
+        let current = client.and_then(|client| client.requests.waiting().copied());
+
+        // The previous command has ended: it was confirmed or rejected, or the client has crashed.
+        if let Some(&Request { command, was_ready }) = self.commands.get(&id)
+            && current != Some(command)
+        {
             self.commands.remove(&id);
-            if client(all, id).is_some_and(|it| it.confirmed == Some(command.change)) {
-                let confirmation = (command.change, id, all.record);
-                self.confirmed.get_or_insert_with(command.change.id(), || confirmation);
-            } else if was_ready && all.node(id).is_some() {
+            if client.is_some_and(|client| client.confirmed == Some(command.change)) {
+                self.confirm(command.change, id, cluster.record);
+            } else if was_ready && client.is_some() {
                 self.rejected.get_or_insert((id, command));
             }
         }
-        if let Some(command) = now {
-            let is_ready =
-                command.change.before().is_none_or(|it| all.disk(p.database()).tables.has(it));
-            self.commands.get_or_insert_with(id, || (command, is_ready));
+
+        if let Some(command) = current {
+            let was_ready = command.change.before().is_none_or(|before| tables.has(before));
+            self.commands.get_or_insert_with(id, || Request { command, was_ready });
         }
+    }
+
+    fn confirm(&mut self, change: Change, to: NodeId, record: RecordId) {
+        self.confirmed.get_or_insert_with(change.id(), || Confirmation { change, to, record });
     }
 }
 
-fn consumers(p: &Outbox) -> impl Iterator<Item = NodeId> {
-    (0..p.consumers).map(|index| p.consumer(index))
-}
-
-fn client<'a>(all: &'a Cluster, id: NodeId) -> Option<&'a Client> {
-    let Node::Client(client) = all.node(id)? else { return None };
+fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
+    let Node::Client(client) = cluster.node(id)? else { return None };
     Some(client)
 }
 
-fn database<'a>(p: &Outbox, all: &'a Cluster) -> Option<&'a Database> {
-    let Node::Database(database) = all.node(p.database())? else { return None };
+fn database<'a>(params: &Outbox, cluster: &'a Cluster) -> Option<&'a Database> {
+    let Node::Database(database) = cluster.node(params.database())? else { return None };
     Some(database)
 }
 
-/// The names of the broker and of the database.
-fn names<'a>(p: &Outbox, all: &'a Cluster) -> (&'a str, &'a str) {
-    (all.name(p.broker()), all.name(p.database()))
+fn tables<'a>(params: &Outbox, cluster: &'a Cluster) -> &'a Tables {
+    &cluster.disk(params.database()).tables
 }
 
-/// After events of the broker, the appended changes are committed. After a crash of the database, the first one still is.
-fn published_is_committed(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
-    let first = all.disk(p.broker()).topic.events.first().map(|event| &event.change);
-    let mut changes = audit.appended.iter().chain(first.filter(|_| id == p.database()));
-    all.violation_if(
-        changes.find(|change| !all.disk(p.database()).tables.has(**change)),
-        |change| {
-            let (broker, database) = names(p, all);
-            format!(
-                "“order {change}” is in the topic of {broker}, but {database} never committed it"
-            )
-        },
-    )
-}
-
-/// A change that is confirmed has an event in the topic, in the outbox, or in a half message. If not, nothing
-/// can publish it any more. After a crash, so have all that a consumer lacks.
-fn confirmed_has_event(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
-    let is_lost = |change: &Change| {
-        consumers(p).any(|id| !all.disk(id).inbox.has(*change))
-            && stage(p, all, *change) == Stage::Lost
-    };
-    let lost = if all.node(id).is_some() {
-        let confirmed = client(all, id).and_then(|it| it.confirmed);
-        let confirmed = confirmed.filter(|_| all.received(Kind::Accepted)).filter(is_lost);
-        confirmed.map(|change| (change, id, None))
-    } else {
-        let mut confirmed = audit.confirmed.iter().map(|(_, it)| (it.0, it.1, Some(it.2)));
-        confirmed.find(|(change, ..)| is_lost(change))
-    };
-    let Some((change, client, earlier)) = lost else { return Ok(()) };
-    let client = if client == p.database() { "its import" } else { all.name(client) };
-    let (broker, database) = names(p, all);
-    let reason = format!(
-        "“order {change}” was confirmed to {client}, but neither {database} nor {broker} has its event"
-    );
-    all.violation_since(reason, earlier)
+fn broker_and_database<'a>(params: &Outbox, cluster: &'a Cluster) -> [&'a str; 2] {
+    [params.broker(), params.database()].map(|id| cluster.name(id))
 }
 
 /// Where the event of a change is.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Stage {
-    InTopic,
-    InOutbox,
+pub(super) enum Location {
+    Topic,
+    Outbox,
     HalfMessage,
-    Lost,
+    Nowhere,
 }
 
-pub(super) fn stage(p: &Outbox, all: &Cluster, change: Change) -> Stage {
-    let of = |event: &Event| event.change == change;
-    let is_in = |rows: &VecMap<u32, Event>| rows.iter().rev().any(|(_, event)| of(event));
-    let topic = &all.disk(p.broker()).topic;
-    if topic.events.iter().rev().any(of) {
-        Stage::InTopic
-    } else if is_in(&all.disk(p.database()).tables.rows) {
-        Stage::InOutbox
-    } else if is_in(&topic.half) {
-        Stage::HalfMessage
+pub(super) fn locate(params: &Outbox, cluster: &Cluster, change: Change) -> Location {
+    let is_in = |rows: &VecMap<u32, Event>| rows.iter().rev().any(|(_, row)| row.change == change);
+    let topic = &cluster.disk(params.broker()).topic;
+    if topic.events.iter().rev().any(|event| event.change == change) {
+        Location::Topic
+    } else if is_in(&tables(params, cluster).rows) {
+        Location::Outbox
+    } else if is_in(&topic.half_messages) {
+        Location::HalfMessage
     } else {
-        Stage::Lost
+        Location::Nowhere
     }
 }
 
-/// After events of a consumer: no new effect repeats an earlier one.
-fn effect_once(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
-    let Some(Node::Consumer(_)) = all.node(id) else { return Ok(()) };
-    let checked = audit.inboxes.get_or_insert_with(id, Checked::default);
-    for change in checked.new_items(&all.disk(id).inbox.effects) {
-        if let Some(first) = audit.effects.insert((id, change.id()), all.record) {
-            let reason = format!("“order {change}” took effect a second time at {}", all.name(id));
-            return all.violation_since(reason, Some(first));
+fn published_is_committed(
+    params: &Outbox,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
+    // A database that has lost its disk lacks all changes, so it is enough to check the first one.
+    let events = &cluster.disk(params.broker()).topic.events;
+    let first = if id == params.database() { events.first() } else { None };
+    let mut changes = audit.appended.iter().copied().chain(first.map(|event| event.change));
+    cluster.violation_if(changes.find(|change| !tables(params, cluster).has(*change)), |change| {
+        let [broker, database] = broker_and_database(params, cluster);
+        format!("“order {change}” is in the topic of {broker}, but {database} never committed it")
+    })
+}
+
+/// Checks a change when its client gets the confirmation, and all confirmed changes after a crash.
+fn confirmed_has_event(
+    params: &Outbox,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
+    let is_lost = |change| {
+        params.consumer_ids().any(|consumer| !cluster.disk(consumer).inbox.has(change))
+            && locate(params, cluster, change) == Location::Nowhere
+    };
+    let report = |change: Change, to: NodeId, earlier| {
+        let client = if to == params.database() { "its import" } else { cluster.name(to) };
+        let [broker, database] = broker_and_database(params, cluster);
+        let reason = format!(
+            "“order {change}” was confirmed to {client}, but neither {database} nor {broker} has its event"
+        );
+        cluster.violation_since(reason, earlier)
+    };
+
+    if cluster.node(id).is_none()
+        && let Some((_, lost)) = audit.confirmed.iter().find(|(_, known)| is_lost(known.change))
+    {
+        return report(lost.change, lost.to, Some(lost.record));
+    }
+    match client(cluster, id).and_then(|client| client.confirmed) {
+        Some(change) if cluster.received(Kind::Accepted) && is_lost(change) => {
+            report(change, id, None)
+        }
+        _ => Ok(()),
+    }
+}
+
+fn effect_once(_: &Outbox, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let Some(Node::Consumer(_)) = cluster.node(id) else { return Ok(()) };
+    let read = audit.effects_read.get_or_insert_with(id, Checked::default);
+    for change in read.new_items(&cluster.disk(id).inbox.effects) {
+        if let Some(first) = audit.effects.insert((id, change.id()), cluster.record) {
+            let name = cluster.name(id);
+            let reason = format!("“order {change}” took effect a second time at {name}");
+            return cluster.violation_since(reason, Some(first));
         }
     }
     Ok(())
@@ -229,144 +265,150 @@ fn has_later_step(_: &Outbox, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
     audit.appended.iter().any(|change| change.step > Step::Placed)
 }
 
-/// After events of the broker: the steps of an order are appended in order. Repeated events are
-/// ignored.
-fn in_order(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
-    for change in &audit.appended {
-        let steps = Step::ALL.into_iter().take_while(|step| *step < change.step);
-        let mut before = steps.map(|step| Change { step, ..*change });
-        if let Some(missed) = before.find(|it| audit.published.get(&it.id()).is_none()) {
-            all.blame(id);
-            let missed = missed.step.name();
-            return all.violation(format!(
-                "“order {change}” reached the topic before the order was {missed}"
-            ));
+/// An event is appended only after all earlier steps of its order. Duplicates do not matter.
+fn in_order(_: &Outbox, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    for &change in &audit.appended {
+        let is_missing = |step| audit.published.get(&Change { step, ..change }.id()).is_none();
+        if let Some(step) =
+            Step::ALL.into_iter().find(|&step| step < change.step && is_missing(step))
+        {
+            cluster.blame(id);
+            let step = step.name();
+            let reason = format!("“order {change}” reached the topic before the order was {step}");
+            return cluster.violation(reason);
         }
         audit.published.insert(change.id(), ());
     }
     Ok(())
 }
 
-/// What has yet to become of a change.
+/// What a change still lacks.
 #[derive(Clone, Copy, Hash)]
-enum Outstanding {
-    /// An import has not committed it.
-    Commit,
-    /// It has not taken effect at this consumer.
-    Effect(NodeId),
-    /// It is published, and not committed.
-    Ghost,
+enum Missing {
+    ImportCommit,
+    EffectAt(NodeId),
+    /// Its event is already published.
+    PhantomCommit,
 }
 
-/// Committed changes that consumers lack, an import, and an event without a change.
-fn unfinished(p: &Outbox, audit: &Audit, all: &Cluster) -> Vec<(Change, Outstanding)> {
-    let lacking = |(id, settled)| {
-        let changes =
-            milestones(settled..audit.commits.len() as u32).map(|at| audit.commits[at as usize]);
-        changes
-            .filter(move |it| !all.disk(id).inbox.has(*it))
-            .map(move |it| (it, Outstanding::Effect(id)))
-    };
-    let import =
-        database(p, all).and_then(|it| it.importing).map(|it| (it.0.change, Outstanding::Commit));
-    let ghost = audit.ghost.map(|change| (change, Outstanding::Ghost));
-    collect(consumers(p).zip(audit.settled).flat_map(lacking).chain(import).chain(ghost))
-}
-
-/// Describes the progress of a change.
-fn awaited(p: &Outbox, all: &Cluster, (change, lack): (Change, Outstanding)) -> String {
-    let consumer = match lack {
-        Outstanding::Effect(consumer) => consumer,
-        Outstanding::Commit => {
-            return format!("“order {change}” is not committed at {}", all.name(p.database()));
+fn unfinished(params: &Outbox, audit: &Audit, cluster: &Cluster) -> Vec<(Change, Missing)> {
+    let mut unfinished = Vec::new();
+    for (consumer, settled) in params.consumer_ids().zip(audit.settled) {
+        // A sample of the backlog is enough to show that it is stuck.
+        for index in milestones(settled..audit.commits.len() as u32) {
+            let change = audit.commits[index as usize];
+            if !cluster.disk(consumer).inbox.has(change) {
+                unfinished.push((change, Missing::EffectAt(consumer)));
+            }
         }
-        Outstanding::Ghost => {
-            let (broker, database) = names(p, all);
-            return format!(
-                "“order {change}” is published at {broker}, but not committed at {database}"
-            );
+    }
+    let import = database(params, cluster).and_then(|database| database.import);
+    unfinished.extend(import.map(|import| (import.event.change, Missing::ImportCommit)));
+    unfinished.extend(audit.phantom.map(|change| (change, Missing::PhantomCommit)));
+    unfinished
+}
+
+fn awaited(params: &Outbox, cluster: &Cluster, (change, missing): (Change, Missing)) -> String {
+    let database = || cluster.name(params.database());
+    let committed_but =
+        |rest| format!("“order {change}” is committed at {}, but {rest}", database());
+    match missing {
+        Missing::ImportCommit => format!("“order {change}” is not committed at {}", database()),
+        Missing::PhantomCommit => {
+            let [broker, database] = broker_and_database(params, cluster);
+            format!("“order {change}” is published at {broker}, but not committed at {database}")
         }
-    };
-    let rest = match stage(p, all, change) {
-        Stage::InTopic => {
-            let consumer = all.name(consumer);
-            return format!("“order {change}” is published, but {consumer} has not processed it");
-        }
-        Stage::InOutbox => "its row waits in the outbox",
-        Stage::HalfMessage => "its half message waits for a check-back",
-        Stage::Lost => "it will never be published",
-    };
-    format!("“order {change}” is committed at {}, but {rest}", all.name(p.database()))
-}
-
-/// Time for the relay's next poll, and a few repetitions.
-fn within(p: &Outbox) -> Duration {
-    let waits = (p.relay_interval + p.request_timeout + p.redelivery) * 4;
-    secs(1) + waits + p.check_back * 2 + p.processing * 10
-}
-
-/// How much longer it may take because of what waits in the outbox and in the topic: all of it goes
-/// on in batches. What was published again and again while nobody answered is in the topic as often.
-/// Rows may be locked by a relay that has stopped, and lost messages are repeated.
-fn backlog(p: &Outbox, all: &Cluster) -> Duration {
-    let (tables, topic) = (&all.disk(p.database()).tables, &all.disk(p.broker()).topic);
-    let (network, database) = (all.network(), database(p, all));
-    let to_publish = tables.rows.len() + topic.half.len();
-    let import = database.and_then(|it| it.importing).map_or(Duration::ZERO, |_| p.import);
-    let locked = database.map(|it| it.locked_until(|relay| is_stopped(all, relay)));
-    let delivery = p.redelivery + p.processing + network.round_trip();
-    // The relay reads a batch, publishes the three steps of an order one after the other, and deletes them.
-    let batch = p.relay_interval + p.request_timeout + network.round_trip() * 4;
-    let repetition = p.relay_interval + p.request_timeout + p.check_back + delivery;
-    import
-        + locked.unwrap_or_default().since(all.clock(p.database()))
-        + batch * (to_publish / BATCH) as u64
-        + delivery * ((topic.lag() + to_publish) / BATCH) as u64
-        + repetition * network.retries(4)
-}
-
-/// Relays stand in for each other.
-fn a_relay_works(p: &Outbox, _: &Audit, all: &Cluster) -> bool {
-    let relays = (0..p.relays).map(|index| NodeId(p.relay().0 + index));
-    p.path() == Path::Outbox
-        && fails_over(all, relays, &[p.database(), p.broker()])
-        && consumers(p).all(|id| all.are_connected(id, p.broker()))
-}
-
-/// The commands that wait for a response, and one that has got the wrong one.
-fn commands(_: &Outbox, audit: &Audit, _: &Cluster) -> Vec<(NodeId, Change, OpId)> {
-    let waiting = audit.commands.iter().map(|(id, (command, _))| (*id, *command));
-    collect(waiting.chain(audit.rejected).map(|(id, command)| (id, command.change, command.op)))
-}
-
-fn awaited_response(_: &Outbox, all: &Cluster, (id, change, op): (NodeId, Change, OpId)) -> String {
-    let (name, command) = (all.name(id), change.command());
-    match client(all, id).and_then(Client::waiting).is_some_and(|it| it.op == op) {
-        true => format!("{name} waits for the response to “{command}”"),
-        false => format!("“{command}” of {name} was rejected, although the order was ready"),
+        Missing::EffectAt(consumer) => match locate(params, cluster, change) {
+            Location::Topic => {
+                let consumer = cluster.name(consumer);
+                format!("“order {change}” is published, but {consumer} has not processed it")
+            }
+            Location::Outbox => committed_but("its row waits in the outbox"),
+            Location::HalfMessage => committed_but("its half message waits for a check-back"),
+            Location::Nowhere => committed_but("it will never be published"),
+        },
     }
 }
 
-/// The client, and the service at the broker and at the database, may each have to ask again.
-fn command_time(p: &Outbox) -> Duration {
-    p.request_timeout * 3 + ms(200)
+/// Time for the relay's next poll, and for a few retries.
+fn time_to_take_effect(params: &Outbox) -> Duration {
+    let waits = (params.relay_interval + params.request_timeout + params.redelivery) * 4;
+    secs(1) + waits + params.check_back * 2 + params.processing * 10
 }
 
-/// The service has up to two commands of each client before this one, and repeats what is lost for each.
-fn queued_commands(p: &Outbox, all: &Cluster) -> Duration {
-    let queued = match all.node(p.service()) {
-        Some(Node::Service(service)) => service.queued() as u64,
+/// Further time for an import, for the locks of stopped relays, for the batches that come first, and for lost messages.
+fn backlog(params: &Outbox, cluster: &Cluster) -> Duration {
+    let database = database(params, cluster);
+    let is_importing = database.is_some_and(|database| database.import.is_some());
+    let import = if is_importing { params.import } else { Duration::ZERO };
+
+    let locks = database.iter().flat_map(|database| database.locks.iter());
+    let stale_locks = locks.filter(|(_, lock)| is_stopped(cluster, lock.relay));
+    let last_expiry = stale_locks.map(|(_, lock)| lock.until).max().unwrap_or_default();
+
+    let network = cluster.network();
+    let topic = &cluster.disk(params.broker()).topic;
+    let unpublished = tables(params, cluster).rows.len() + topic.half_messages.len();
+    // The relay reads a batch, publishes the three steps of an order one after the other, and deletes them.
+    let relaying = params.relay_interval + params.request_timeout + network.round_trip() * 4;
+    let delivery = params.redelivery + params.processing + network.round_trip();
+    let retry = params.relay_interval + params.request_timeout + params.check_back + delivery;
+
+    import
+        + last_expiry.since(cluster.clock(params.database()))
+        + relaying * (unpublished / BATCH) as u64
+        + delivery * ((topic.lag() + unpublished) / BATCH) as u64
+        + retry * network.retries(4)
+}
+
+/// Relays stand in for each other.
+fn a_relay_works(params: &Outbox, _: &Audit, cluster: &Cluster) -> bool {
+    let relays = (0..params.relays).map(|index| NodeId(params.relay().0 + index));
+    params.path() == Path::Outbox
+        && fails_over(cluster, relays, &[params.database(), params.broker()])
+        && params.consumer_ids().all(|id| cluster.are_connected(id, params.broker()))
+}
+
+/// The commands that wait for a response. One that was wrongly rejected stays among them forever.
+fn commands(_: &Outbox, audit: &Audit, _: &Cluster) -> Vec<(NodeId, Change, OpId)> {
+    let waiting = audit.commands.iter().map(|(id, request)| (*id, request.command));
+    collect(waiting.chain(audit.rejected).map(|(id, command)| (id, command.change, command.op)))
+}
+
+fn awaited_response(
+    _: &Outbox,
+    cluster: &Cluster,
+    (id, change, op): (NodeId, Change, OpId),
+) -> String {
+    let name = cluster.name(id);
+    let command = change.command();
+    let current = client(cluster, id).and_then(|client| client.requests.waiting());
+    if current.is_some_and(|current| current.op == op) {
+        format!("{name} waits for the response to “{command}”")
+    } else {
+        format!("“{command}” of {name} was rejected, although the order was ready")
+    }
+}
+
+/// The client may have to retry, and so may the service at the broker and at the database.
+fn command_time(params: &Outbox) -> Duration {
+    params.request_timeout * 3 + ms(200)
+}
+
+/// Further time for the commands that come first: those in the queue, and up to two of each client. Each may lose
+/// messages.
+fn queued_commands(params: &Outbox, cluster: &Cluster) -> Duration {
+    let queued = match cluster.node(params.service()) {
+        Some(Node::Service(service)) => service.requests.queue().len() as u64,
         _ => 0,
     };
-    let (network, before) = (all.network(), queued + 2 * u64::from(p.clients));
-    let repetitions = network.retries(2);
-    network.round_trip() * 2 * before
-        + p.request_timeout * (repetitions + before) * repetitions.min(2)
+    let ahead = queued + 2 * u64::from(params.clients);
+    let retries = cluster.network().retries(2);
+    cluster.network().round_trip() * 2 * ahead
+        + params.request_timeout * (retries + ahead) * retries.min(2)
 }
 
-/// With the outbox, commands need neither the relay nor the broker.
-fn the_service_works(p: &Outbox, _: &Audit, all: &Cluster) -> bool {
-    let broker = (p.path() != Path::Outbox).then(|| p.broker());
-    let mut peers = (0..p.clients).map(NodeId).chain([p.database()]).chain(broker);
-    peers.all(|id| all.are_connected(p.service(), id))
+fn the_service_works(params: &Outbox, _: &Audit, cluster: &Cluster) -> bool {
+    let mut peers = (0..params.clients).map(NodeId).chain(params.service_peers());
+    peers.all(|id| cluster.are_connected(params.service(), id))
 }

@@ -1,4 +1,5 @@
-//! For the observer: the events in the topic and on their way there, and their effects.
+//! For the observer: the events in the topic and on their way there, and their effects. From these it counts the events
+//! that were lost, applied twice or reordered.
 
 use super::event::Change;
 use super::{Outbox, Path};
@@ -6,27 +7,24 @@ use kernel::order::by_key;
 use pattern::clients::{Evidence, Item, Rule, Testimony};
 use pattern::view::collect;
 
-pub(super) fn give(rules: &Outbox, evidence: &Evidence<Outbox>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Outbox, evidence: &Evidence<Outbox>, testimony: &mut Testimony) {
     let cluster = evidence.cluster;
     let item = |change: &Change| -> Item { (change.key(), change.order.into()) };
-    let topic = &cluster.disk(rules.broker()).topic;
-    let inboxes =
-        collect((0..rules.consumers).map(|index| &cluster.disk(rules.consumer(index)).inbox));
+    let tables = &cluster.disk(params.database()).tables;
+    let topic = &cluster.disk(params.broker()).topic;
+    let inboxes = collect(params.consumer_ids().map(|id| &cluster.disk(id).inbox));
     let mut published = collect(topic.events.iter().map(|event| item(&event.change)));
+    // Two commands for the same change have one event.
     testimony.merges_equal_calls = true;
 
-    let waiting = cluster.disk(rules.database()).tables.rows.iter().chain(topic.half.iter());
-    let consumed = inboxes.iter().take(1).flat_map(|inbox| &inbox.effects);
+    // An event is not lost if it is in the topic, on its way there, or already applied by all consumers.
+    let waiting = tables.rows.iter().chain(topic.half_messages.iter());
+    let is_applied = |change: &&Change| inboxes.iter().all(|inbox| inbox.has(**change));
     let mut held = published.clone();
     held.extend(waiting.map(|(_, event)| item(&event.change)));
-    held.extend(
-        consumed.filter(|change| inboxes.iter().all(|inbox| inbox.has(**change))).map(item),
-    );
-    testimony.count(
-        "event",
-        Rule::LostItems(Some(held)),
-        &["confirmed-published", "committed-published"],
-    );
+    held.extend(inboxes[0].effects.iter().filter(is_applied).map(item));
+    let properties = &["confirmed-published", "committed-published"];
+    testimony.count("event", Rule::LostItems(Some(held)), properties);
 
     let effects = collect(inboxes.iter().map(|inbox| collect(inbox.effects.iter().map(item))));
     testimony
@@ -38,5 +36,7 @@ pub(super) fn give(rules: &Outbox, evidence: &Evidence<Outbox>, testimony: &mut 
     let orders = collect(published.chunk_by(|(_, a), (_, b)| a == b).map(<[Item]>::to_vec));
     testimony
         .count("event", Rule::Reordered(orders), &["aggregate-order", "transaction-order"])
-        .allowed_by((rules.path() == Path::Transactional).then_some("mode=transactional-messages"));
+        .allowed_by(
+            (params.path() == Path::Transactional).then_some("mode=transactional-messages"),
+        );
 }

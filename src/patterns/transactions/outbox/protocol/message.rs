@@ -1,37 +1,46 @@
-//! The messages: their kinds and their words.
+//! The messages of the outbox pattern. A command goes from a client to the service, and on to the database as a
+//! transaction. Its event goes from there through a relay to the broker, or from the service, and on to the consumers.
 
-use super::event::{Command, Event};
-use pattern::prelude::*;
+use super::*;
 
-/// The unique number of a transaction.
+/// The service's number for a transaction.
 pub type TransactionId = u32;
 
+/// A row of the outbox, or its record in the log: a number from 1, and an event. Rows are numbered as they commit,
+/// except that an import can get its number earlier.
+pub type Row = (u32, Event);
+
 /// A message. Its [`Kind`] says who sends it, when and why.
-///
-/// A `serial` is a client's number for its command. A `session` is the number of the relay's life: what
-/// was sent to an earlier one is not for it. `LogRecords` has all rows with numbers above `after` and
-/// up to `until` that are not confirmed, `Delete` the number of a row, or of the last one to be
-/// confirmed, and `Ack` the offset of the next event.
 #[derive(Clone, Debug, Hash)]
 pub enum Message {
+    // Between a client, the service and the database. `serial` is the client's number for its command.
     Command(Command),
     CommandResponse { serial: u32, accepted: bool },
     Transaction { id: TransactionId, command: Command, with_event: bool },
     TransactionResponse { id: TransactionId, outcome: Outcome },
+
+    // Between a relay and the database. A relay begins a new `session` at each start. `LogRecords` has the unconfirmed
+    // rows above `after` and up to `until`. `Delete` names one row, or confirms all up to a position.
     Poll,
     OutboxRows(Vec<Row>),
     Follow { session: u32, after: u32 },
     LogRecords { session: u32, after: u32, until: u32, rows: Vec<Row> },
     Delete(u32),
     Deleted(u32),
+
+    // Between the broker and a relay, or the service in a dual write.
     Publish(Event),
     PublishResponse(Event),
+
+    // Only for transactional messages.
     Half { id: TransactionId, event: Event },
     HalfResponse(TransactionId),
     EndTransaction { id: TransactionId, commit: bool },
     CheckTransaction(TransactionId),
     QueryTransaction(TransactionId),
     TransactionStatus { id: TransactionId, committed: bool },
+
+    // Between the broker and a consumer. `Ack` has the offset of the next event.
     Deliver { offset: u32, events: Vec<Event> },
     Ack(u32),
 }
@@ -45,10 +54,6 @@ pub enum Outcome {
     /// It was rolled back, because the order is not ready for the step.
     Refused,
 }
-
-/// An event by its number: a row of the outbox, or a record of it in the log. Rows are numbered from 1 as they are
-/// committed; only the one of an import can get its number earlier.
-pub type Row = (u32, Event);
 
 kinds! {
     /// The kinds of message.
@@ -97,69 +102,4 @@ kinds! {
         /// A consumer has processed all events before an offset.
         Message::Ack(_) => Ack = "Ack", Dot, Good;
     }
-}
-
-impl Message {
-    /// What it carries: the number of that if it has one, and words.
-    fn words(&self) -> (&'static str, Option<u32>, String) {
-        match self {
-            Message::Command(command) => ("command", None, command.change.command()),
-            Message::CommandResponse { serial, .. } => {
-                ("command", None, format!("number {serial}"))
-            }
-            Message::Transaction { id, command, with_event } => {
-                let event = if *with_event { " and its event" } else { "" };
-                ("transaction", Some(*id), command.change.command() + event)
-            }
-            Message::TransactionResponse { id, outcome: Outcome::Repeated } => {
-                ("transaction", Some(*id), "it was done before".into())
-            }
-            Message::TransactionResponse { id, .. }
-            | Message::HalfResponse(id)
-            | Message::CheckTransaction(id)
-            | Message::QueryTransaction(id) => ("transaction", Some(*id), String::new()),
-            Message::EndTransaction { id, commit: committed }
-            | Message::TransactionStatus { id, committed } => {
-                let end = if *committed { "commit" } else { "rollback" };
-                ("transaction", Some(*id), end.into())
-            }
-            Message::Poll => ("rows", None, String::new()),
-            Message::Follow { after, .. } => ("rows", None, format!("after {after}")),
-            Message::OutboxRows(rows) | Message::LogRecords { rows, .. } => {
-                ("rows", None, rows_listed(rows.iter()))
-            }
-            Message::Delete(number) | Message::Deleted(number) => {
-                ("row", Some(*number), String::new())
-            }
-            Message::Publish(event) | Message::PublishResponse(event) => {
-                ("event", None, event.change.to_string())
-            }
-            Message::Half { id, event } => ("event", Some(*id), event.change.to_string()),
-            Message::Deliver { offset, events } => ("event", Some(*offset), listed(events)),
-            Message::Ack(offset) => ("offset", Some(*offset), String::new()),
-        }
-    }
-
-    pub(super) fn describe(&self) -> MessageView {
-        let (name, number, words) = self.words();
-        let words = match number {
-            None => words,
-            Some(number) if words.is_empty() => number.to_string(),
-            Some(number) => format!("{number}: {words}"),
-        };
-        let mut view = MessageView::labelled(&words);
-        view.field(name, words);
-        view
-    }
-}
-
-/// Events in a row: `7 placed, 7 paid`.
-pub fn listed(events: &[Event]) -> String {
-    let words = join(events.iter().map(|event| event.change), ", ");
-    if words.is_empty() { "none".into() } else { words }
-}
-
-/// The events of rows, or of half messages.
-pub fn rows_listed(rows: std::slice::Iter<Row>) -> String {
-    listed(&collect(rows.map(|(_, event)| *event)))
 }

@@ -1,5 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
+use super::protocol::own_value;
 use super::{Current, Edition, Message, Paxos};
 use pattern::bugs::{Bug, Mutation, Planted};
 
@@ -17,28 +18,28 @@ fn wait_for_all(paxos: &mut Paxos) {
     paxos.acceptors = 2 * paxos.acceptors - 1;
 }
 
-const fn bugs<P: Edition>(wait_for_all: fn(&mut P)) -> [Bug<P>; 4] {
+const fn bugs<P: Edition<Msg = Message>>(wait_for_all: fn(&mut P)) -> [Bug<P>; 4] {
     [
         Bug {
             property: "one-value",
             what: "a promise erases what the acceptor has accepted",
             scenario: "pattern paxos\nnetwork latency=20ms\nat 0.07s cut p0-p1\nuntil 1s",
-            mutation: Mutation::<P>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<P>::Message(|edition, node, disk, (from, message), cx| {
                 if let Message::Prepare(_) = message {
                     disk.accepted = None;
                 }
-                it.on_message(node, disk, from, message, cx);
+                edition.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "learned-chosen",
             what: "a proposer that hears of a decision takes its own value for the chosen one",
             scenario: "pattern paxos stagger=500ms\nuntil 1s",
-            mutation: Mutation::<P>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<P>::Message(|edition, node, disk, (from, mut message), cx| {
                 if let Message::Chosen(value) = &mut message {
-                    *value = it.rules().own_value(cx.me());
+                    *value = own_value(cx.me());
                 }
-                it.on_message(node, disk, from, message, cx);
+                edition.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -51,11 +52,11 @@ const fn bugs<P: Edition>(wait_for_all: fn(&mut P)) -> [Bug<P>; 4] {
             property: "validity",
             what: "an acceptor stores a placeholder instead of the proposed value",
             scenario: "pattern paxos proposers=1\nuntil 1s",
-            mutation: Mutation::<P>::Message(|it, node, disk, (from, mut message), cx| {
+            mutation: Mutation::<P>::Message(|edition, node, disk, (from, mut message), cx| {
                 if let Message::Accept(proposal) = &mut message {
                     proposal.value = 'Z';
                 }
-                it.on_message(node, disk, from, message, cx);
+                edition.on_message(node, disk, from, message, cx);
             }),
         },
     ]

@@ -1,7 +1,10 @@
-//! The figure of Paxos: what each acceptor did in each ballot, and every majority that has chosen a value.
+//! The figure of Paxos: a column for each ballot, with its value above what each acceptor did in it. Every majority
+//! that has chosen a value is outlined.
 
-use super::{Edition, Message, Node, Paxos, Proposal, Proposing, Value};
-use common::ballot::{self, Ballot};
+use super::options::{Edition, released};
+use super::protocol::{Value, own_value};
+use super::{Message, Node, Paxos, Proposal, Proposing};
+use common::ballot::Ballot;
 use common::logs::talk;
 use common::quorum::{NodeSet, majority};
 use common::steps::stopped;
@@ -12,6 +15,10 @@ use pattern::prelude::*;
 
 /// How many ballots are remembered, besides the first that has chosen each value.
 const WINDOW: usize = 8;
+/// How many future ballots get an empty column.
+const EMPTY_COLUMNS: Ballot = 5;
+/// The index of the property `value-learned`.
+const VALUE_LEARNED: usize = 2;
 
 #[derive(Clone, Default)]
 pub(super) struct Ballots {
@@ -20,6 +27,7 @@ pub(super) struct Ballots {
     started: u32,
 }
 
+/// What has happened in one ballot.
 #[derive(Clone, Default)]
 struct Round {
     /// What was proposed in phase 2.
@@ -27,65 +35,97 @@ struct Round {
     promised: NodeSet,
     accepted: NodeSet,
     rejected: NodeSet,
-    /// Whether its proposer took the value for chosen.
+    /// Whether its proposer believes that the value is chosen.
     is_learned: bool,
 }
 
 impl<P: Edition> Illustrator<P> for Ballots {
+    /// The first message that a node has sent shows what it did.
     fn observe(&mut self, edition: &P, _: &Cluster<P>, step: &Step<P>) {
-        let Some((_, message)) = step.sent().next() else { return };
-        let (ballot, set): (_, fn(&mut Round) -> &mut NodeSet) = match *message {
-            Message::Prepare(ballot) => return self.start(edition.rules(), ballot),
-            Message::Accept(Proposal { ballot, value }) => {
+        let Some((_, sent)) = step.sent().find_map(released) else { return };
+        match *sent {
+            Message::Prepare(ballot) => self.start(edition.params(), ballot),
+            Message::Accept(Proposal { ballot, value }) => self.round(ballot).value = Some(value),
+            Message::Promise(ballot, _) => self.round(ballot).promised.insert(step.node),
+            Message::Accepted(ballot) => self.round(ballot).accepted.insert(step.node),
+            Message::Refused(ballot, _) => self.round(ballot).rejected.insert(step.node),
+            Message::Chosen(_) => {}
+        }
+        match (step.received().and_then(released), sent) {
+            // A late Accept can bring back a ballot that was forgotten.
+            (Some((_, &Message::Accept(Proposal { ballot, value }))), _) => {
                 self.round(ballot).value = Some(value);
-                return;
             }
-            Message::Promise(ballot, _) => (ballot, |it| &mut it.promised),
-            Message::Accepted(ballot) => (ballot, |it| &mut it.accepted),
-            Message::Refused(ballot, _) => (ballot, |it| &mut it.rejected),
-            Message::Chosen(_) => {
-                if let Some((_, Message::Accepted(ballot))) = step.received() {
-                    self.round(*ballot).is_learned = true;
-                }
-                return;
+            (Some((_, &Message::Accepted(ballot))), Message::Chosen(_)) => {
+                self.round(ballot).is_learned = true;
             }
-        };
-        set(self.round(ballot)).insert(step.node);
-        if let Some((_, Message::Accept(proposal))) = step.received() {
-            self.round(ballot).value = Some(proposal.value);
+            _ => {}
         }
     }
 
     fn figure(&self, edition: &P, cluster: &Cluster<P>) -> Figure {
-        let it = edition.rules();
-        let proposer = |ballot| NodeId(ballot::owner(ballot, it.proposers));
-        let last = self.rounds.iter().next_back().map_or(0, |it| it.0);
-        let ballots = self.rounds.iter().map(|it| it.0).chain(last + 1..last + 6);
-        let column = |ballot| {
-            Column::new(
-                u64::from(ballot),
-                format!("{ballot} · {}|{ballot}", cluster.name(proposer(ballot))),
-            )
-        };
-        let proposal = |(ballot, round): &(Ballot, Round)| {
+        let params = edition.params();
+        let mut grid = self.grid(params, cluster);
+        let violation = self.outline(&mut grid, params, cluster);
+        let sentence = violation.unwrap_or_else(|| self.caption(params, cluster));
+        Figure::new("Acceptors and ballots", Content::Grid(grid), sentence)
+    }
+}
+
+impl Ballots {
+    fn round(&mut self, ballot: Ballot) -> &mut Round {
+        self.rounds.get_or_insert_with(ballot, Round::default)
+    }
+
+    /// Adds a ballot, and forgets the oldest ones, except for the first in which each value was chosen or learned.
+    fn start(&mut self, params: &Paxos, ballot: Ballot) {
+        self.started += 1;
+        self.round(ballot);
+
+        let surplus = self.rounds.len().saturating_sub(WINDOW);
+        let mut earlier = Vec::new();
+        self.rounds.retain(|_, round| {
+            let decided = if round.is_learned { round.value } else { round.chosen(params) };
+            let is_first = decided.is_some() && !earlier.contains(&decided);
+            earlier.push(decided);
+            is_first || earlier.len() > surplus
+        });
+    }
+
+    /// The value of each ballot that has chosen one.
+    fn chosen(&self, params: &Paxos) -> Vec<Value> {
+        collect(self.rounds.iter().filter_map(|(_, round)| round.chosen(params)))
+    }
+
+    fn grid(&self, params: &Paxos, cluster: &Cluster<impl Edition>) -> Grid {
+        let last = self.rounds.iter().next_back().map_or(0, |(ballot, _)| *ballot);
+        let ballots = self.rounds.iter().map(|(ballot, _)| *ballot);
+        let columns = ballots.chain(last + 1..=last + EMPTY_COLUMNS).map(|ballot| {
+            let proposer = cluster.name(params.proposer_of(ballot));
+            Column::new(ballot.into(), format!("{ballot} · {proposer}|{ballot}"))
+        });
+
+        let proposals = self.rounds.iter().map(|(ballot, round)| {
             let Some(value) = round.value else {
                 return Some(Cell::new("prepare|–", Hue::Quiet, Fill::Dashed));
             };
-            let origin =
-                if value == it.own_value(proposer(*ballot)) { "own value|own" } else { "adopted" };
+            let is_own = value == own_value(params.proposer_of(*ballot));
+            let origin = if is_own { "own value|own" } else { "adopted" };
             Some(Cell::new(value, hue(value), Fill::Light).with(origin))
-        };
+        });
         let mut rows = vec![Row {
             label: "proposal|value".into(),
-            cells: collect(self.rounds.iter().map(proposal)),
+            cells: collect(proposals),
             ..Row::default()
         }];
-        rows.extend(acceptors(it).map(|id| {
-            Row::of(id, cluster.name(id), collect(self.rounds.iter().map(|it| it.1.cell(id))))
-        }));
-        let mut grid = Grid {
+        for id in params.acceptor_ids() {
+            let cells = collect(self.rounds.iter().map(|(_, round)| round.cell(id)));
+            rows.push(Row::of(id, cluster.name(id), cells));
+        }
+
+        Grid {
             heading: "ballot".into(),
-            columns: collect(ballots.map(column)),
+            columns: collect(columns),
             is_sequence: true,
             letters: 8,
             rows,
@@ -95,149 +135,129 @@ impl<P: Edition> Illustrator<P> for Ballots {
                 Chip::new("rejected", Hue::Bad, Fill::Dashed),
             ],
             ..Grid::default()
-        };
-        let sentence =
-            self.mark(&mut grid, it, cluster).unwrap_or_else(|| self.progress(it, cluster));
-        Figure::new("Acceptors and ballots", Content::Grid(grid), sentence)
-    }
-}
-
-impl Round {
-    fn cell(&self, id: NodeId) -> Option<Cell> {
-        match self.value {
-            Some(value) if self.accepted.contains(id) => {
-                Some(Cell::new(value, hue(value), Fill::Solid))
-            }
-            _ if self.rejected.contains(id) => {
-                Some(Cell::new("rejected|×", Hue::Bad, Fill::Dashed))
-            }
-            _ => self
-                .promised
-                .contains(id)
-                .then(|| Cell::new("promised|P", Hue::Trying, Fill::Outline)),
         }
     }
 
-    /// Its value, if a majority has accepted that.
-    fn chosen(&self, it: &Paxos) -> Option<Value> {
-        self.value.filter(|_| self.accepted.len() >= majority(it.acceptors))
-    }
-}
-
-impl Ballots {
-    fn round(&mut self, ballot: Ballot) -> &mut Round {
-        self.rounds.get_or_insert_with(ballot, Round::default)
-    }
-
-    /// Adds a ballot, and forgets old ones that prove nothing.
-    fn start(&mut self, it: &Paxos, ballot: Ballot) {
-        self.started += 1;
-        self.round(ballot);
-        let (mut surplus, mut values) = (self.rounds.len().saturating_sub(WINDOW), Vec::new());
-        self.rounds.retain(|_, round| {
-            let claim = round.chosen(it).or(round.value.filter(|_| round.is_learned));
-            let is_first = claim.is_some() && !values.contains(&claim);
-            values.push(claim);
-            let goes = surplus > 0 && !is_first;
-            surplus = surplus.saturating_sub(1);
-            !goes
+    /// Outlines the majorities, and returns a caption if they show that safety is violated.
+    fn outline(
+        &self,
+        grid: &mut Grid,
+        params: &Paxos,
+        cluster: &Cluster<impl Edition>,
+    ) -> Option<String> {
+        let chosen = self.chosen(params);
+        let second = chosen.iter().find(|value| **value != chosen[0]);
+        let mut violation = second.map(|second| {
+            let first = chosen[0];
+            format!(
+                "Two values are chosen: one majority has accepted {first}, and another {second}"
+            )
         });
-    }
 
-    /// Outlines the majorities, and returns a sentence if something is violated.
-    fn mark(&self, grid: &mut Grid, it: &Paxos, cluster: &Cluster<impl Edition>) -> Option<String> {
-        let chosen = || self.rounds.iter().filter_map(|(_, round)| round.chosen(it));
-        let both = chosen().next().and_then(|a| Some((a, chosen().find(|b| *b != a)?)));
-        let mut sentence = both.map(|(a, b)| {
-            format!("Two values are chosen: one majority has accepted {a}, and another {b}")
-        });
         for (ballot, round) in self.rounds.iter() {
             let Some(value) = round.value else { continue };
-            let rows =
-                collect(round.accepted.iter().map(|id| usize::from(id.0 - it.proposers) + 1));
-            let (text, hue) = match (round.chosen(it), both) {
-                (Some(_), Some((first, _))) if value != first => {
-                    (format!("{value} chosen too|{value} too"), Hue::Violation)
-                }
-                (Some(_), Some(_)) => (format!("{value} chosen"), Hue::Violation),
-                (Some(_), None) => (format!("{value} chosen"), Hue::Good),
-                (None, _) if round.is_learned && chosen().all(|it| it != value) => {
-                    let name = cluster.name(NodeId(ballot::owner(*ballot, it.proposers)));
-                    sentence.get_or_insert(format!(
+            let (text, hue) = match round.chosen(params) {
+                Some(_) if second.is_none() => (format!("{value} chosen"), Hue::Good),
+                Some(_) if value == chosen[0] => (format!("{value} chosen"), Hue::Violation),
+                Some(_) => (format!("{value} chosen too|{value} too"), Hue::Violation),
+                None if round.is_learned && !chosen.contains(&value) => {
+                    let name = cluster.name(params.proposer_of(*ballot));
+                    violation.get_or_insert(format!(
                         "{name} believes {value} is chosen, but no majority has accepted it"
                     ));
                     ("no majority".into(), Hue::Violation)
                 }
-                (None, _) => continue,
+                None => continue,
             };
-            grid.outline((*ballot).into(), rows, text, hue);
+            // The first row has the proposals.
+            let rows = round.accepted.iter().map(|id| 1 + usize::from(id.0 - params.proposers));
+            grid.outline((*ballot).into(), collect(rows), text, hue);
         }
 
-        // The third property is that a value is learned.
         if let Some((ballot, _)) = self.rounds.iter().next_back()
-            && chosen().next().is_none()
-            && cluster.is_stuck(2)
+            && chosen.is_empty()
+            && cluster.is_stuck(VALUE_LEARNED)
         {
             let text = format!("nothing chosen in {} ballots|nothing chosen", self.started);
             grid.outline((*ballot).into(), vec![0], text, Hue::Violation);
         }
-        sentence
+        violation
     }
 
-    fn progress(&self, it: &Paxos, cluster: &Cluster<impl Edition>) -> String {
-        let (all, needed) = (it.acceptors, majority(it.acceptors));
-        let reach = |id| acceptors(it).filter(|it| talk(cluster, id, *it)).count();
-        let quorum = if it.majorities { needed } else { 1 };
-        let is_stuck = |id: &NodeId| {
-            matches!(cluster.node(*id), Some(Node::Proposer(it)) if it.state != Proposing::Informed)
-                && !cluster.is_paused(*id)
-                && reach(*id) < quorum.into()
-        };
-        let chosen = self.rounds.iter().find_map(|(_, round)| round.chosen(it));
-        if let Some(id) = cluster.ids().find(is_stuck) {
-            let (name, count) = (cluster.name(id), reach(id));
-            let goal = chosen.map_or("get a value chosen".into(), |value| {
-                format!("learn that {value} is chosen")
-            });
-            return format!("{name} reaches {count} of {all} acceptors, too few to {goal}");
-        } else if let Some(value) = chosen {
-            let consequence =
-                if it.adopts { ", so every later ballot must propose it too" } else { "" };
-            return format!("{value} is chosen: a majority has accepted it{consequence}");
+    /// Names a proposer that is cut off, or else the chosen value, or else how far the latest ballot has come.
+    fn caption(&self, params: &Paxos, cluster: &Cluster<impl Edition>) -> String {
+        let chosen = self.chosen(params).first().copied();
+        let quorum = if params.majorities { majority(params.acceptors) } else { 1 };
+        for id in params.proposer_ids().filter(|id| !cluster.is_paused(*id)) {
+            let Some(Node::Proposer(proposer)) = cluster.node(id) else { continue };
+            let reached = params.acceptor_ids().filter(|other| talk(cluster, id, *other)).count();
+            if proposer.state != Proposing::Informed && reached < quorum.into() {
+                let goal = match chosen {
+                    Some(value) => format!("learn that {value} is chosen"),
+                    None => "get a value chosen".into(),
+                };
+                let (name, total) = (cluster.name(id), params.acceptors);
+                return format!("{name} reaches {reached} of {total} acceptors, too few to {goal}");
+            }
         }
+
+        let Some(value) = chosen else { return self.progress(params, cluster) };
+        let consequence =
+            if params.adopts { ", so every later ballot must propose it too" } else { "" };
+        format!("{value} is chosen: a majority has accepted it{consequence}")
+    }
+
+    fn progress(&self, params: &Paxos, cluster: &Cluster<impl Edition>) -> String {
+        let total = params.acceptors;
+        let needed = majority(total);
         let Some((ballot, round)) = self.rounds.iter().next_back() else {
             return format!(
-                "A value is chosen once {needed} of {all} acceptors have accepted it in the same ballot"
+                "A value is chosen once {needed} of {total} acceptors have accepted it in the same ballot"
             );
         };
-        let proposer = NodeId(ballot::owner(*ballot, it.proposers));
+
+        let proposer = params.proposer_of(*ballot);
         if let Some(state) = stopped(cluster, proposer) {
-            return format!(
-                "No value is chosen: {} {state}, so its ballot {ballot} does not go on",
-                cluster.name(proposer)
-            );
-        }
-        match round.value {
-            _ if self.started > 2 * u32::from(it.proposers) => {
-                format!(
-                    "No value is chosen after {} ballots: each was interrupted before a majority accepted it",
-                    self.started
-                )
-            }
-            Some(value) => format!(
-                "Phase 2 of ballot {ballot}: {} of {all} acceptors have accepted {value}, and it needs {needed}",
+            let name = cluster.name(proposer);
+            format!("No value is chosen: {name} {state}, so its ballot {ballot} does not go on")
+        } else if self.started > 2 * u32::from(params.proposers) {
+            format!(
+                "No value is chosen after {} ballots: each was interrupted before a majority accepted it",
+                self.started
+            )
+        } else if let Some(value) = round.value {
+            format!(
+                "Phase 2 of ballot {ballot}: {} of {total} acceptors have accepted {value}, and it needs {needed}",
                 round.accepted.len()
-            ),
-            None => format!(
-                "Phase 1 of ballot {ballot}: {} of {all} acceptors have promised, and it needs {needed}",
+            )
+        } else {
+            format!(
+                "Phase 1 of ballot {ballot}: {} of {total} acceptors have promised, and it needs {needed}",
                 round.promised.len()
-            ),
+            )
         }
     }
 }
 
-fn acceptors(it: &Paxos) -> impl Iterator<Item = NodeId> + use<> {
-    (it.proposers..it.proposers + it.acceptors).map(NodeId)
+impl Round {
+    /// Its value, if a majority has accepted that.
+    fn chosen(&self, params: &Paxos) -> Option<Value> {
+        if self.accepted.len() >= majority(params.acceptors) { self.value } else { None }
+    }
+
+    fn cell(&self, acceptor: NodeId) -> Option<Cell> {
+        if self.accepted.contains(acceptor)
+            && let Some(value) = self.value
+        {
+            Some(Cell::new(value, hue(value), Fill::Solid))
+        } else if self.rejected.contains(acceptor) {
+            Some(Cell::new("rejected|×", Hue::Bad, Fill::Dashed))
+        } else if self.promised.contains(acceptor) {
+            Some(Cell::new("promised|P", Hue::Trying, Fill::Outline))
+        } else {
+            None
+        }
+    }
 }
 
 fn hue(value: Value) -> Hue {

@@ -1,11 +1,11 @@
-//! The properties: agreement on one value, that it was proposed, and that proposers learn it.
+//! The properties of Paxos: agreement on one value, that it was proposed, and that proposers learn it.
 
-use super::{Edition, Node, Paxos, Proposal, Proposing, Value};
-use common::ballot;
+use super::protocol::{Value, own_value};
+use super::{Edition, Node, Paxos, Proposal, Proposing};
 use common::quorum::{NodeSet, majority};
 use pattern::prelude::*;
 
-/// What the checks remember: all proposals with the acceptors that have accepted them.
+/// All proposals, each with the acceptors that have ever accepted it. An acceptor only remembers its last one.
 pub type Audit = Vec<(Proposal, NodeSet)>;
 
 common::edition_properties! {
@@ -22,140 +22,133 @@ common::edition_properties! {
     /// Every proposer that reaches a majority of the acceptors learns the chosen value
     "value-learned" from "Lamport 2001, section 2.4": each(uninformed, awaited, within, retries)
         .subject("no proposer has learned a value", |_, _, cluster, id| learned(cluster, id).is_some())
-        .despite(|it, _, cluster| (0..it.rules().proposers).any(|id| reaches_majority(it.rules(), cluster, NodeId(id))))
-        .assumes(can_finish);
+        .despite(|edition, _, cluster| can_some_proposer_finish(edition.params(), cluster))
+        .assumes(has_time_to_finish);
 
     /// Validity: only a value that has been proposed is chosen
     "validity" from "Lamport 2001, section 2.1": always(validity)
         .subject("no value has been chosen", has_chosen);
 }
 
-fn has_chosen(edition: &impl Edition, audit: &Audit, _: &Cluster<impl Edition>, _: NodeId) -> bool {
-    let p = edition.rules();
-    audit.iter().any(|(_, by)| by.len() >= majority(p.acceptors))
+/// Records the proposal that the node of the current event has accepted.
+fn observe(audit: &mut Audit, cluster: &Cluster<impl Edition>, id: NodeId) {
+    let Some(accepted) = cluster.disk(id).accepted else { return };
+    match audit.iter_mut().find(|(proposal, _)| *proposal == accepted) {
+        Some((_, acceptors)) => acceptors.insert(id),
+        None => audit.push((accepted, NodeSet::of(id))),
+    }
 }
 
-/// A proposal in words, with the proposer that made it.
-fn in_words(
-    p: &Paxos,
-    cluster: &Cluster<impl Edition>,
-    Proposal { ballot, value }: Proposal,
-) -> String {
-    let proposer = NodeId(ballot::owner(ballot, p.proposers));
-    format!("{value} (ballot {ballot} of {})", cluster.name(proposer))
+/// The proposals that a majority has accepted.
+fn chosen(params: &Paxos, audit: &Audit) -> impl Iterator<Item = Proposal> {
+    let quorum = majority(params.acceptors);
+    audit.iter().filter(move |(_, by)| by.len() >= quorum).map(|(proposal, _)| *proposal)
 }
 
-/// The proposals that a majority has accepted. First remembers what the node of this event has.
-fn chosen<'a, P: Edition>(
-    p: &Paxos,
-    audit: &'a mut Audit,
+fn has_chosen<P: Edition>(edition: &P, audit: &Audit, _: &Cluster<P>, _: NodeId) -> bool {
+    chosen(edition.params(), audit).next().is_some()
+}
+
+fn one_value<P: Edition>(
+    edition: &P,
+    audit: &mut Audit,
     cluster: &Cluster<P>,
     id: NodeId,
-) -> impl Iterator<Item = Proposal> + use<'a, P> {
-    if let Some(accepted) = cluster.disk(id).accepted {
-        match audit.iter_mut().find(|(proposal, _)| *proposal == accepted) {
-            Some((_, by)) => by.insert(id),
-            None => audit.push((accepted, NodeSet::of(id))),
-        }
-    }
-    let enough = majority(p.acceptors);
-    audit.iter().filter(move |(_, by)| by.len() >= enough).map(|(proposal, _)| *proposal)
-}
-
-fn one_value(
-    edition: &impl Edition,
-    audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
-    id: NodeId,
 ) -> Verdict {
-    let p = edition.rules();
-    let mut chosen = chosen(p, audit, cluster, id);
-    let first = chosen.next();
-    let both = first.and_then(|first| Some((first, chosen.find(|it| it.value != first.value)?)));
-    cluster.violation_if(both, |(first, second)| {
-        let [first, second] = [first, second].map(|it| in_words(p, cluster, it));
+    let params = edition.params();
+    observe(audit, cluster, id);
+
+    let mut chosen = chosen(params, audit);
+    let Some(first) = chosen.next() else { return Ok(()) };
+    cluster.violation_if(chosen.find(|other| other.value != first.value), |second| {
+        let [first, second] = [first, second].map(|proposal| in_words(params, cluster, proposal));
         format!("majorities have accepted both {first} and {second}")
     })
 }
 
-/// A value is only adopted after an acceptor has accepted it, so its first proposal comes from the proposer that
-/// wants it.
-fn validity(
-    edition: &impl Edition,
+fn learned_is_chosen<P: Edition>(
+    edition: &P,
     audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
+    cluster: &Cluster<P>,
     id: NodeId,
 ) -> Verdict {
-    let p = edition.rules();
-    let chosen = collect(chosen(p, audit, cluster, id));
-    let is_own =
-        |it: Proposal| it.value == p.own_value(NodeId(ballot::owner(it.ballot, p.proposers)));
-    let is_proposed = |value| audit.iter().any(|(it, _)| it.value == value && is_own(*it));
-    cluster.violation_if(chosen.into_iter().find(|it| !is_proposed(it.value)), |it| {
-        format!(
-            "a majority has accepted {}, which no proposer has put forward",
-            in_words(p, cluster, it)
-        )
-    })
-}
-
-/// The value that a proposer has learned.
-fn learned(cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Value> {
-    match cluster.node(id)? {
-        Node::Proposer(it) if it.state == Proposing::Informed => Some(it.value),
-        Node::Proposer(_) | Node::Acceptor(_) => None,
-    }
-}
-
-fn learned_is_chosen(
-    edition: &impl Edition,
-    audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
-    id: NodeId,
-) -> Verdict {
-    let p = edition.rules();
-    let mut chosen = chosen(p, audit, cluster, id);
-    let rash = learned(cluster, id).filter(|value| chosen.all(|it| it.value != *value));
-    cluster.violation_if(rash, |value| {
+    observe(audit, cluster, id);
+    let is_chosen = |value| chosen(edition.params(), audit).any(|proposal| proposal.value == value);
+    cluster.violation_if(learned(cluster, id).filter(|value| !is_chosen(*value)), |value| {
         format!("{} has learned {value}, which no majority has accepted", cluster.name(id))
     })
 }
 
-fn reaches_majority(p: &Paxos, cluster: &Cluster<impl Edition>, proposer: NodeId) -> bool {
-    let acceptors = cluster.ids().skip(p.proposers.into());
-    acceptors.filter(|it| cluster.are_connected(proposer, *it)).count()
-        >= majority(p.acceptors).into()
-}
+/// A value can be adopted only after an acceptor has accepted it. So a valid one was first accepted in a ballot of the
+/// proposer that wants it.
+fn validity<P: Edition>(
+    edition: &P,
+    audit: &mut Audit,
+    cluster: &Cluster<P>,
+    id: NodeId,
+) -> Verdict {
+    let params = edition.params();
+    observe(audit, cluster, id);
 
-/// The proposers that reach a majority and know no value. While none reaches one, all are waited for.
-fn uninformed(edition: &impl Edition, _: &Audit, cluster: &Cluster<impl Edition>) -> Vec<NodeId> {
-    let p = edition.rules();
-    let all = (0..p.proposers).map(NodeId);
-    let is_awaited = |id: &NodeId| {
-        reaches_majority(p, cluster, *id) || !all.clone().any(|it| reaches_majority(p, cluster, it))
+    let was_proposed = |value| {
+        let mut proposals = audit.iter().filter(|(proposal, _)| proposal.value == value);
+        proposals.any(|(proposal, _)| own_value(params.proposer_of(proposal.ballot)) == value)
     };
-    collect(all.clone().filter(|id| learned(cluster, *id).is_none()).filter(is_awaited))
+    let invalid = chosen(params, audit).find(|proposal| !was_proposed(proposal.value));
+    cluster.violation_if(invalid, |proposal| {
+        let proposal = in_words(params, cluster, proposal);
+        format!("a majority has accepted {proposal}, which no proposer has put forward")
+    })
 }
 
-fn awaited(_: &impl Edition, cluster: &Cluster<impl Edition>, id: NodeId) -> String {
+fn in_words(params: &Paxos, cluster: &Cluster<impl Edition>, proposal: Proposal) -> String {
+    let Proposal { ballot, value } = proposal;
+    format!("{value} (ballot {ballot} of {})", cluster.name(params.proposer_of(ballot)))
+}
+
+/// The value that a proposer has learned.
+fn learned(cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Value> {
+    let Node::Proposer(proposer) = cluster.node(id)? else { return None };
+    (proposer.state == Proposing::Informed).then_some(proposer.value)
+}
+
+fn reaches_majority(params: &Paxos, cluster: &Cluster<impl Edition>, proposer: NodeId) -> bool {
+    let reached = params.acceptor_ids().filter(|id| cluster.are_connected(proposer, *id));
+    reached.count() >= majority(params.acceptors).into()
+}
+
+fn can_some_proposer_finish(params: &Paxos, cluster: &Cluster<impl Edition>) -> bool {
+    params.proposer_ids().any(|id| reaches_majority(params, cluster, id))
+}
+
+/// The proposers that know no value although they reach a majority. While none reaches one, all are waited for.
+fn uninformed<P: Edition>(edition: &P, _: &Audit, cluster: &Cluster<P>) -> Vec<NodeId> {
+    let params = edition.params();
+    let is_awaited =
+        |id| reaches_majority(params, cluster, id) || !can_some_proposer_finish(params, cluster);
+    collect(params.proposer_ids().filter(|id| learned(cluster, *id).is_none() && is_awaited(*id)))
+}
+
+fn awaited<P: Edition>(_: &P, cluster: &Cluster<P>, id: NodeId) -> String {
     format!("{} does not know a chosen value", cluster.name(id))
 }
 
-/// Each proposer may have to try several times until the others wait long enough.
+/// Each proposer may need several ballots until the others back off for long enough.
 fn within(edition: &impl Edition) -> Duration {
-    let p = edition.rules();
-    (p.stagger + (p.answer_timeout + p.back_off) * 4) * p.proposers.into() + secs(1)
+    let params = edition.params();
+    let ballot = params.answer_timeout + params.back_off;
+    (params.stagger + ballot * 4) * params.proposers.into() + secs(1)
 }
 
-/// Nothing is sent again within an attempt, so lost messages can make it fail.
-fn retries(edition: &impl Edition, cluster: &Cluster<impl Edition>) -> Duration {
-    let p = edition.rules();
-    (p.answer_timeout + p.back_off) * cluster.network().retries(4)
+/// Nothing is resent within a ballot, so the loss of one of its four messages can make it fail.
+fn retries<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
+    let params = edition.params();
+    (params.answer_timeout + params.back_off) * cluster.network().retries(4)
 }
 
 /// A phase has to fit into the timeout, and both phases into the back-off of the other proposers.
-fn can_finish(edition: &impl Edition, network: Network) -> Result<(), String> {
-    let p = edition.rules();
-    network.outlasts("answer_timeout", p.answer_timeout, 1)?;
-    if p.proposers == 1 { Ok(()) } else { network.outlasts("back_off", p.back_off, 2) }
+fn has_time_to_finish(edition: &impl Edition, network: Network) -> Result<(), String> {
+    let params = edition.params();
+    network.outlasts("answer_timeout", params.answer_timeout, 1)?;
+    if params.proposers == 1 { Ok(()) } else { network.outlasts("back_off", params.back_off, 2) }
 }

@@ -1,38 +1,26 @@
-//! Single-leader replication: a primary ships its log to replicas, and a manager promotes one when it fails.
-//!
-//! After M. Kleppmann, *Designing Data-Intensive Applications* (2017), chapter 5, and R. van Renesse and
-//! F. Schneider, *Chain replication for supporting high throughput and availability* (OSDI 2004).
-//!
-//! # Why acknowledged writes survive
-//!
-//! The **primary** acknowledges a write when enough **replicas** have stored it. To replace the primary, the
-//! **manager** announces a new **epoch**. A server that has seen it rejects the log of older epochs, so the position
-//! that it reports is final. The manager waits for so many reports that one must come from a server with every
-//! acknowledged write, and promotes the server with the most recent log.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Single-leader replication, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-mod causes;
-mod client;
 mod figure;
-mod handlers;
-mod log;
-mod manager;
+mod options;
 mod properties;
-mod server;
+mod protocol;
 mod testimony;
+mod view;
 
-use crate::shared::reads::{self, Request};
-use client::Client;
-use log::{Config, Position, Suffix, Write};
-use manager::Manager;
-use pattern::clients::{Evidence, Testimony};
+pub use options::{Current, Input};
+pub use protocol::{Disk, Kind, Managing, Message, Node, Serving, Timer, Writing};
+
+use crate::shared::reads;
+use options::{Edition, Packet};
 use pattern::macros::unknown_input;
 use pattern::prelude::*;
-use properties::{Audit, PROPERTIES};
-use server::Server;
+use properties::Audit;
+use protocol::client::Request;
+use protocol::log::Write;
+
+type Context<'a, 'w, D = Disk> = pattern::context::Context<'a, 'w, Current, D>;
 
 choices! {
     /// When a write is acknowledged.
@@ -81,117 +69,6 @@ params! {
     }
 }
 
-choices! {
-    /// Which database serves reads.
-    pub enum ReadFrom {
-        Primary = "primary";
-        Replica = "replica";
-    }
-}
-
-params! {
-    /// The further parameters.
-    pub struct Options {
-        /// The share of a client's automatic requests that are reads.
-        reads: Ppm = percent(0), "Reads";
-        /// Where a client sends a read first. It retries at the primary.
-        read_from: ReadFrom = ReadFrom::Primary, "Read from";
-    }
-    safeguards {}
-}
-
-messages! {
-    /// A message between the manager, the databases and the clients.
-    #[derive(Clone, Debug, Hash)]
-    pub enum Message as Kind {
-        /// A client sends its write with this number to the database that it believes is the primary.
-        Write(u32) = "Write", Square, Trying;
-        /// The primary, or the tail of a chain, acknowledges a write, with its index in the log.
-        Written(u32, u32) = "OK", HollowSquare, Good;
-        /// A database that is not the primary rejects a write.
-        ReadOnly = "ReadOnly", BarredRing, Bad;
-        /// A client whose write was rejected or has timed out asks the manager for the primary.
-        Locate = "Locate", Wedge, Quiet;
-        /// The manager tells a client the latest epoch and its primary.
-        Primary(u32, NodeId) = "Primary", Ring, Quiet;
-        /// The primary, or the predecessor in a chain, ships the end of its log.
-        Append(Config, Suffix) = "Append", Dart, Leading;
-        /// In this epoch, a replica and those after it in a chain have stored so many entries.
-        Ack(u32, u32) = "Ack", Ring, Good;
-        /// In this epoch, a replica asks for the log after so many entries, because it has a gap or a conflict.
-        Missing(u32, u32) = "Missing", BarredRing, Trying;
-        /// A database rejects the log of a deposed primary, because it has seen this later epoch.
-        Fenced(u32) = "Fenced", BarredRing, Bad;
-        /// The manager probes a database and tells it the configuration, which has no members during a failover.
-        Probe(Config) = "Probe", Dot, Quiet;
-        /// A database responds to a probe with its epoch and the position of its log.
-        Status(u32, Position) = "Status", Dot, Quiet;
-    }
-}
-
-type Packet = reads::Packet<Message, { Kind::ALL.len() }>;
-
-timers! {
-    pub enum Timer {
-        /// The manager's next probes are due.
-        Heartbeat = "heartbeat";
-        /// A replica has not acknowledged the whole log.
-        Resend = "resend";
-        /// A semi-synchronous primary has waited too long.
-        Fallback = "fallback timeout", ring;
-        /// A write has timed out.
-        Request = "request timeout", ring;
-        /// The client's next write is due.
-        Workload = "next write";
-    }
-}
-
-states! {
-    /// What the manager is doing.
-    pub enum Managing {
-        /// It probes the databases.
-        Monitoring: Quiet at (20, 50);
-        /// It has announced a new epoch, and waits for the positions of the logs.
-        Reconfiguring: Trying at (80, 50);
-    }
-    moves {
-        Monitoring -> Reconfiguring: "failure or return";
-        Reconfiguring -> Monitoring: "promotes";
-    }
-}
-
-states! {
-    /// The part that a database believes it has.
-    pub enum Serving {
-        /// It copies the log, or waits for a new primary.
-        Replica: Quiet at (15, 70);
-        /// It accepts writes. In a chain, it is the head.
-        Primary: Leading at (50, 20);
-        /// It is a semi-synchronous primary that no longer waits for replicas.
-        Degraded: Bad at (85, 70);
-    }
-    moves {
-        Replica -> Primary: "promoted";
-        Primary -> Replica: "later epoch";
-        Primary -> Degraded: "timeout";
-        Degraded -> Primary: "caught up";
-        Degraded -> Replica: "later epoch";
-    }
-}
-
-states! {
-    /// What a client is doing.
-    pub enum Writing {
-        Idle: Quiet at (20, 50);
-        /// Its request has no response yet.
-        Waiting: Trying at (80, 50);
-    }
-    moves {
-        Idle -> Waiting: "write";
-        Waiting -> Idle: "acknowledged";
-    }
-}
-
 metrics! {
     enum Metric {
         /// From a client's first attempt to the acknowledgement.
@@ -222,19 +99,6 @@ roles! {
 const THE_MANAGER: NodeId = NodeId(0);
 /// The primary of the first epoch.
 const FIRST_PRIMARY: NodeId = NodeId(1);
-
-inputs! {
-    pub enum Input {
-        /// Makes the client's next write, once its earlier ones are acknowledged.
-        Write = "write", for CLIENT;
-    }
-}
-
-const GET: InputSpec = InputSpec {
-    example: "get a",
-    help: "Reads the writes of a client: a stands for the first, b for the second.",
-    roles: &[CLIENT],
-};
 
 const INFO: Info = Info {
     id: "replication",
@@ -268,85 +132,47 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-/// What a running node keeps in memory.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The failover manager.
-    Manager(Manager),
-    /// The primary or a replica.
-    Server(Server),
-    /// A client.
-    Client(Client),
-}
-
-/// What survives a crash: of each role its own part.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    manager: manager::Disk,
-    server: server::Disk,
-    client: client::Disk,
-}
-
-common::edition! {
-    params [0 1 2 3 4 5 6 7 8], safeguards [0 1 2], options [0 1];
-
-    impl Pattern for Replication {
-        const UNUSED: &'static [Unused] = Current::UNUSED;
-        const FIGURE: Option<Illustration<Self>> = Illustration::by::<figure::Logs>();
-
-        fn parse_input(&self, text: &str) -> Result<Input, String> {
-            Input::parse(text)
-        }
-
-        fn memory(&self, audit: &Audit, cluster: &Cluster<Self>) -> u64 {
-            audit.memory(self, cluster)
-        }
-    }
-}
-
 common::entry!(Current);
 
 impl Pattern for Current {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Current>] = Current::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Current>] = Current::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Current>] = PROPERTIES;
-    const SCOPES: &'static [Scope<Current>] = Current::SCOPES;
-    const INPUTS: &'static [InputSpec] =
-        &reads::inputs::<{ Input::ALL.len() + 1 }>(Input::ALL, GET);
-    const FIGURE: Option<Illustration<Current>> = Illustration::by::<figure::Logs>();
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::PROPERTIES,
+        message: Packet,
+        input: Request = options::INPUTS,
+        figure: figure::Logs,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::unless("mode", &["semi-sync"]).params(&["acks", "fallback"]),
         Unused::with("mode", &["async"]).safeguards(&["wait-for-replica"]),
         Unused::with_zero("every").params(&["reads"]),
     ];
 
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Packet;
-    type Timer = Timer;
-    type Input = Request<Input>;
-    type Audit = Audit;
-
     fn adjust(&mut self) -> Vec<String> {
-        let (acks, mut remarks) = (self.acks, Vec::new());
-        if self.mode != Mode::SemiSync {
-            (self.released.acks, self.released.fallback) = (1, Duration::ZERO);
-        } else if acks > self.replicas {
-            self.released.acks = self.replicas;
-            remarks.push(format!(
-                "acks={acks} runs as acks={}, because there are no more replicas",
-                self.acks
-            ));
+        let Replication { mode, acks, replicas, .. } = self.released;
+        if mode != Mode::SemiSync {
+            self.released.acks = 1;
+            self.released.fallback = Duration::ZERO;
+        } else if acks > replicas {
+            self.released.acks = replicas;
+            return vec![format!(
+                "acks={acks} runs as acks={replicas}, because there are no more replicas"
+            )];
         }
-        remarks
+        Vec::new()
     }
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.replicas + 1, self.clients]
     }
-
-    common::edition_handlers!();
 
     fn parse_input(&self, text: &str) -> Result<Self::Input, String> {
         match reads::parse_get(text) {
@@ -355,25 +181,9 @@ impl Pattern for Current {
                 "No client writes “{key}” with clients={}: the first writes a, the second b",
                 self.clients
             )),
-            None => Input::parse(text)
-                .map(Request::Released)
-                .map_err(|_| unknown_input(text, Self::INPUTS)),
-        }
-    }
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Self::Input, cx: &mut Cx<Self>) {
-        match input {
-            Request::Released(input) => handlers::on_input(self, node, disk, input, cx),
-            Request::Get(key) => handlers::on_get(self, node, disk, *key, cx),
-        }
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Manager(it) => it.state as u8,
-            Node::Server(it) => it.state as u8,
-            Node::Client(it) if it.requests.is_idle() => Writing::Idle as u8,
-            Node::Client(_) => Writing::Waiting as u8,
+            None => {
+                Input::parse(text).map(Request::from).map_err(|_| unknown_input(text, Self::INPUTS))
+            }
         }
     }
 
@@ -386,87 +196,16 @@ impl Pattern for Current {
     fn memory(&self, audit: &Audit, cluster: &Cluster<Self>) -> u64 {
         audit.memory(self, cluster)
     }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = self.view_disk(disk);
-        if let Node::Server(server) = node {
-            view.list("waiting for replicas", server.waiting.iter().map(|it| it.0));
-        }
-        view
-    }
-
-    /// A disk does not know its role, so the part that was used is shown.
-    fn view_disk(&self, Disk { manager, server, client }: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if let Some((_, primary)) = client.primary {
-            if let (Some((write, _)), 0) = (client.acknowledged, client.reads) {
-                common::fact!(view, "write {} acked", write.number);
-            }
-            view.field("primary", self.name(primary));
-            view.list("last acknowledged", client.acknowledged.map(|it| it.0));
-            return view;
-        }
-        let config = if manager.epoch > 0 { &manager.config } else { &server.config };
-        let epoch = manager.epoch.max(config.epoch);
-        if let Some(primary) = config.primary().filter(|_| manager.epoch > 0) {
-            common::fact!(view, "{} is primary", self.name(primary));
-        }
-        common::fact!(view, "epoch {epoch}");
-        let log = &server.log;
-        common::facts::log_tail(&mut view, 0..log.len(), log.len(), &|index| {
-            (log[index].epoch.into(), log[index].write.to_string())
-        });
-        view.field("epoch", epoch);
-        view.list("primary", config.primary().map(|id| self.name(id)));
-        view.list("replicas", config.members.iter().skip(1).map(|id| self.name(*id)));
-        if manager.epoch == 0 {
-            view.field("entries", server.log.len());
-            view.list("last entry", server.log.last().map(|it| it.write));
-        }
-        view
-    }
-
-    fn describe(&self, packet: &Packet) -> MessageView {
-        packet.view(|message| match message {
-            Message::Write(number) => MessageView::new(format!("#{number}"), &[("write", number)]),
-            Message::Written(number, index) => {
-                MessageView::new(format!("#{number}"), &[("write", number), ("index", index)])
-            }
-            Message::ReadOnly | Message::Locate => MessageView::default(),
-            Message::Primary(epoch, id) => MessageView::new(self.name(*id), &[("epoch", epoch)]),
-            Message::Append(config, suffix) => MessageView::new(
-                suffix.entries.last().map_or(String::new(), |it| it.write.to_string()),
-                &[
-                    ("epoch", &config.epoch),
-                    ("after", &suffix.after),
-                    ("entries", &suffix.entries.len()),
-                ],
-            ),
-            Message::Ack(epoch, length) | Message::Missing(epoch, length) => {
-                MessageView::new(length, &[("epoch", epoch), ("entries", length)])
-            }
-            Message::Fenced(epoch) | Message::Probe(Config { epoch, .. }) => {
-                MessageView::new(format!("e{epoch}"), &[("epoch", epoch)])
-            }
-            Message::Status(epoch, log) => MessageView::new(
-                log.length,
-                &[("epoch", epoch), ("epoch of the log", &log.epoch), ("entries", &log.length)],
-            ),
-        })
-    }
 }
 
+/// Nodes are numbered in the order of the topology: the manager, the servers, the clients.
 impl Replication {
     fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=self.replicas + 1).map(NodeId)
     }
 
-    fn first_config(&self) -> Config {
-        Config { epoch: 1, members: collect(self.servers()) }
+    fn is_server(&self, id: NodeId) -> bool {
+        self.servers().any(|server| server == id)
     }
 
     /// Whether each write needs every member, so that failed databases have to be left out of a configuration.

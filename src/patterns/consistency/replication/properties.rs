@@ -1,39 +1,53 @@
 //! The properties of replication: acknowledged writes survive failovers, and writes are acknowledged. Asynchronous
 //! replication gives up the first, and synchronous replication the second while a replica is down.
 
-use super::client::Pending;
-use super::log::Write;
-use super::{Edition, Mode, Node, Replication, THE_MANAGER};
+use super::protocol::client::Pending;
+use super::protocol::log::{Logged, Write};
+use super::{Edition, FIRST_PRIMARY, Mode, Node, Replication, THE_MANAGER};
 use common::allowance::{fails_over, is_stopped};
 use common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
-/// A write that its client knows to have succeeded.
-#[derive(Clone, Copy, Debug, Hash)]
-pub(super) struct Acknowledged {
-    write: Write,
-    index: u32,
-    record: RecordId,
-    /// Whether its client had used the number before it lost its disk. No log stores a number twice.
-    is_reused: Unhashed<bool>,
-}
+common::edition_properties! {
+    for Replication;
 
-impl Acknowledged {
-    fn name(&self) -> String {
-        format!(
-            "write “{}”{}",
-            self.write,
-            if self.is_reused.0 { " (a reused number)" } else { "" }
-        )
-    }
+    /// Durability: every new primary has all acknowledged writes
+    "acknowledged-stay" from "Kleppmann 2017, chapter 5: Handling Node Outages": always(none_lost)
+        .only_if("only if the primary always waits for a replica", |params| !may_not_wait(params))
+        .subject("no write was acknowledged, or there was no failover", has_failed_over);
+
+    /// Every write is acknowledged
+    "writes-finish" from "Kleppmann 2017, chapter 5: Handling Node Outages":
+        each(waiting, not_acknowledged, within)
+        .assumes(detects_only_failures)
+        .despite(|params, _, cluster| has_only_stopped_servers(params, cluster) && has_enough_servers(params, cluster));
+
+    /// Durability without waiting: every new primary has all acknowledged writes
+    "async-durability" from "Kleppmann 2017, chapter 5: Synchronous Versus Asynchronous Replication":
+        always(none_lost)
+        .only_if("only with mode=async or a fallback timeout", may_not_wait)
+        .subject("no write was acknowledged, or there was no failover", has_failed_over),
+        limitation "a write can be acknowledged while only the primary has it";
+
+    /// Availability: writes are acknowledged while a replica is down
+    "sync-availability" from "Kleppmann 2017, chapter 5: Synchronous Versus Asynchronous Replication":
+        each(waiting, not_acknowledged, within)
+        .only_if("only if the primary waits for all replicas", waits_for_all)
+        .despite(|params, _, cluster| has_only_stopped_servers(params, cluster) || has_lost_a_replica(params, cluster)),
+        limitation "the primary waits for every replica, even for one that has failed";
+
+    /// No stale reads: a read sees every write that was acknowledged before it began
+    "fresh-reads" from "Kleppmann 2017, chapter 5: Problems with Replication Lag": always(is_fresh)
+        .subject("no read has followed a write", |_, audit, _, _| audit.has_read_after_write),
+        limitation "a database responds from its own log, which may lag or belong to a deposed primary";
 }
 
 /// What the checks remember of the run.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    pub(super) acknowledged: Vec<Acknowledged>,
+    acknowledged: Vec<Acknowledged>,
     /// For each client, the number of its latest acknowledged write.
     latest: [u32; 4],
     /// The highest such number, which differs after the loss of its disk.
@@ -47,6 +61,15 @@ pub struct Audit {
     has_read_after_write: bool,
     /// The first client whose read missed a write, and that write.
     stale: Option<(NodeId, Acknowledged)>,
+}
+
+/// A write that its client knows to have succeeded.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Acknowledged {
+    logged: Logged,
+    record: RecordId,
+    /// Whether its client had used the number before it lost its disk. No log stores a number twice, so it is lost.
+    is_reused: Unhashed<bool>,
 }
 
 #[derive(Clone, Copy, Debug, Hash)]
@@ -67,7 +90,7 @@ pub(super) struct Primary {
 
 impl Default for Primary {
     fn default() -> Primary {
-        Primary { id: super::FIRST_PRIMARY, epoch: 1, length: 0 }
+        Primary { id: FIRST_PRIMARY, epoch: 1, length: 0 }
     }
 }
 
@@ -75,148 +98,124 @@ impl Primary {
     /// Looks at a node. Returns whether writes may be gone: it is a new primary, or the primary's log has shrunk.
     pub(super) fn observe(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) -> bool {
         let disk = &cluster.disk(id).server;
-        let (epoch, length) = (disk.config.epoch, disk.length());
-        if disk.config.primary() == Some(id) && epoch > self.epoch {
-            *self = Primary { id, epoch, length };
+        let length = disk.length();
+        if disk.config.primary() == Some(id) && disk.config.epoch > self.epoch {
+            *self = Primary { id, epoch: disk.config.epoch, length };
             return true;
         }
         id == self.id && length < std::mem::replace(&mut self.length, length)
     }
 
-    pub(super) fn lacks(self, cluster: &Cluster<impl Edition>, write: Write, index: u32) -> bool {
-        !write.is_in(&cluster.disk(self.id).server.log, index)
+    pub(super) fn lacks(self, cluster: &Cluster<impl Edition>, write: Logged) -> bool {
+        !write.is_in(&cluster.disk(self.id).server.log)
+    }
+}
+
+impl Acknowledged {
+    fn name(&self) -> String {
+        let remark = if self.is_reused.0 { " (a reused number)" } else { "" };
+        format!("write “{}”{remark}", self.logged.write)
     }
 }
 
 impl Audit {
     pub(super) fn observe(
         &mut self,
-        rules: &Replication,
+        params: &Replication,
         cluster: &Cluster<impl Edition>,
         id: NodeId,
     ) {
+        // Earlier writes are checked again only if they may be gone.
         let checked = if self.primary.observe(cluster, id) { 0 } else { self.acknowledged.len() };
-        self.observe_writes(rules, cluster, id);
-        let is_lost = |due: &&Acknowledged| {
-            due.is_reused.0 || self.primary.lacks(cluster, due.write, due.index)
-        };
-        self.lost =
-            self.lost.or_else(|| self.acknowledged[checked..].iter().find(is_lost).copied());
-        self.observe_reads(cluster, id);
+        self.observe_write(params, cluster, id);
+        if self.lost.is_none() {
+            let mut unchecked = self.acknowledged[checked..].iter().copied();
+            self.lost =
+                unchecked.find(|due| due.is_reused.0 || self.primary.lacks(cluster, due.logged));
+        }
+        self.observe_read(cluster, id);
     }
 
-    fn observe_writes(&mut self, rules: &Replication, cluster: &Cluster<impl Edition>, id: NodeId) {
+    /// Remembers a write whose acknowledgement a client has just received.
+    fn observe_write(&mut self, params: &Replication, cluster: &Cluster<impl Edition>, id: NodeId) {
         let Some(Node::Client(_)) = cluster.node(id) else { return };
-        let client = usize::from(rules.write(id, 0).client);
+        let client = usize::from(params.write(id, 0).client);
         let acknowledged = cluster.disk(id).client.acknowledged;
-        let number = acknowledged.map_or(0, |(write, _)| write.number);
-        let is_new = std::mem::replace(&mut self.latest[client], number) != number;
-        let Some((write, index)) = acknowledged.filter(|_| is_new) else { return };
+        let number = acknowledged.map_or(0, |logged| logged.write.number);
+        if std::mem::replace(&mut self.latest[client], number) == number {
+            return;
+        }
+        let Some(logged) = acknowledged else { return };
 
         let highest = &mut self.highest.0[client];
-        let is_reused = Unhashed(
-            number <= *highest && self.acknowledged.iter().any(|earlier| earlier.write == write),
-        );
+        let is_same = |earlier: &Acknowledged| earlier.logged.write == logged.write;
+        let is_reused = Unhashed(number <= *highest && self.acknowledged.iter().any(is_same));
         *highest = number.max(*highest);
-        self.acknowledged.push(Acknowledged { write, index, record: cluster.record, is_reused });
+        self.acknowledged.push(Acknowledged { logged, record: cluster.record, is_reused });
     }
 
-    fn observe_reads(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) {
+    fn observe_read(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) {
         let disk = &cluster.disk(id).client;
-        let (finished, seen) = &disk.seen;
         let earlier = self.reads.remove(&id);
-        if let Some(read) = earlier.filter(|read| read.serial == *finished) {
+
+        // A read that has just finished must have all writes of its key that were acknowledged before it began.
+        if let Some(read) = earlier.filter(|read| read.serial == disk.finished_read) {
             let before = self.acknowledged[..read.after].iter();
-            for due in before.filter(|due| due.write.letter() == read.key.0) {
+            for due in before.filter(|due| due.logged.write.letter() == read.key.0) {
                 self.has_read_after_write = true;
-                if due.is_reused.0 || seen.binary_search(&due.write.number).is_err() {
+                if due.is_reused.0 || disk.seen.binary_search(&due.logged.write.number).is_err() {
                     self.stale.get_or_insert((id, *due));
                 }
             }
         }
 
         if let Some(key) = request(cluster, id).and_then(|pending| pending.read) {
+            let ongoing = earlier.filter(|read| read.serial == disk.reads);
             let begun = Read { serial: disk.reads, key, after: self.acknowledged.len() };
-            self.reads
-                .insert(id, earlier.filter(|read| read.serial == disk.reads).unwrap_or(begun));
+            self.reads.insert(id, ongoing.unwrap_or(begun));
         }
     }
 
     /// About how many bytes it takes, together with the logs.
-    pub(super) fn memory(&self, rules: &Replication, cluster: &Cluster<impl Edition>) -> u64 {
-        let logs = rules.servers().map(|id| size_of_val(&cluster.disk(id).server.log[..]));
+    pub(super) fn memory(&self, params: &Replication, cluster: &Cluster<impl Edition>) -> u64 {
+        let logs = params.servers().map(|id| size_of_val(&cluster.disk(id).server.log[..]));
         (logs.sum::<usize>() + size_of_val(&self.acknowledged[..])) as u64
     }
 }
 
-common::edition_properties! {
-    for Replication;
-
-    /// Durability: every new primary has all acknowledged writes
-    "acknowledged-stay" from "Kleppmann 2017, chapter 5: Handling Node Outages": always(none_lost)
-        .only_if("only if the primary always waits for a replica", |it| !may_not_wait(it))
-        .subject("no write was acknowledged, or there was no failover", has_failed_over);
-
-    /// Every write is acknowledged
-    "writes-finish" from "Kleppmann 2017, chapter 5: Handling Node Outages":
-        each(waiting, not_acknowledged, within)
-        .assumes(detects_only_failures)
-        .despite(|it, _, cluster| has_only_stopped_servers(it, cluster) && has_enough_servers(it, cluster));
-
-    /// Durability without waiting: every new primary has all acknowledged writes
-    "async-durability" from "Kleppmann 2017, chapter 5: Synchronous Versus Asynchronous Replication":
-        always(none_lost)
-        .only_if("only with mode=async or a fallback timeout", may_not_wait)
-        .subject("no write was acknowledged, or there was no failover", has_failed_over),
-        limitation "a write can be acknowledged while only the primary has it";
-
-    /// Availability: writes are acknowledged while a replica is down
-    "sync-availability" from "Kleppmann 2017, chapter 5: Synchronous Versus Asynchronous Replication":
-        each(waiting, not_acknowledged, within)
-        .only_if("only if the primary waits for all replicas", |it| {
-            it.mode == Mode::Sync || it.mode == Mode::SemiSync && it.acks == it.replicas && !may_not_wait(it)
-        })
-        .despite(|it, _, cluster| has_only_stopped_servers(it, cluster) || has_lost_a_replica(it, cluster)),
-        limitation "the primary waits for every replica, even for one that has failed";
-
-    /// No stale reads: a read sees every write that was acknowledged before it began
-    "fresh-reads" from "Kleppmann 2017, chapter 5: Problems with Replication Lag": always(is_fresh)
-        .subject("no read has followed a write", |_, audit, _, _| audit.has_read_after_write),
-        limitation "a database responds from its own log, which may lag or belong to a deposed primary";
-}
-
 fn may_not_wait(edition: &impl Edition) -> bool {
-    let it = edition.rules();
-    it.mode == Mode::Async || it.fallback > Duration::ZERO
+    let params = edition.params();
+    params.mode == Mode::Async || params.fallback > Duration::ZERO
 }
 
-fn has_failed_over(_: &impl Edition, audit: &Audit, _: &Cluster<impl Edition>, _: NodeId) -> bool {
+fn waits_for_all(edition: &impl Edition) -> bool {
+    let params = edition.params();
+    params.mode == Mode::Sync
+        || params.mode == Mode::SemiSync && params.acks == params.replicas && !may_not_wait(params)
+}
+
+fn has_failed_over<P: Edition>(_: &P, audit: &Audit, _: &Cluster<P>, _: NodeId) -> bool {
     audit.primary.epoch > 1 && !audit.acknowledged.is_empty()
 }
 
-fn none_lost(
-    edition: &impl Edition,
+fn none_lost<P: Edition>(
+    edition: &P,
     audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
+    cluster: &Cluster<P>,
     _: NodeId,
 ) -> Verdict {
-    let it = edition.rules();
-    let Some(lost @ Acknowledged { write, record, .. }) = audit.lost else { return Ok(()) };
-    let (client, primary) = (cluster.name(it.writer(write)), cluster.name(audit.primary.id));
+    let Some(lost) = audit.lost else { return Ok(()) };
+    let client = cluster.name(edition.params().writer(lost.logged.write));
+    let primary = cluster.name(audit.primary.id);
     let reason = format!(
         "{} was acknowledged to {client}, but {primary}, the primary of epoch {}, does not have it",
         lost.name(),
         audit.primary.epoch
     );
-    cluster.violation_since(reason, Some(record))
+    cluster.violation_since(reason, Some(lost.record))
 }
 
-fn is_fresh(
-    _: &impl Edition,
-    audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
-    _: NodeId,
-) -> Verdict {
+fn is_fresh<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, _: NodeId) -> Verdict {
     let Some((reader, missed)) = audit.stale else { return Ok(()) };
     blame_sender(cluster);
     let reason = format!(
@@ -234,9 +233,9 @@ pub(super) fn request(cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Pen
 }
 
 /// The writes that clients wait for.
-pub(super) fn pending(it: &Replication, cluster: &Cluster<impl Edition>) -> Vec<Write> {
-    let waits = |id: &NodeId| request(cluster, *id).is_some_and(|pending| pending.read.is_none());
-    collect(cluster.ids().filter(waits).map(|id| it.write(id, cluster.disk(id).client.number)))
+pub(super) fn pending(params: &Replication, cluster: &Cluster<impl Edition>) -> Vec<Write> {
+    let writes = |id: &NodeId| request(cluster, *id).is_some_and(|pending| pending.read.is_none());
+    collect(cluster.ids().filter(writes).map(|id| params.write(id, cluster.disk(id).client.writes)))
 }
 
 #[derive(Clone, Copy, Hash)]
@@ -246,21 +245,16 @@ enum Awaited {
     Read(NodeId, u32),
 }
 
-fn waiting(edition: &impl Edition, audit: &Audit, cluster: &Cluster<impl Edition>) -> Vec<Awaited> {
-    let it = edition.rules();
-    let reads = audit.reads.iter().map(|(id, read)| Awaited::Read(*id, read.serial));
-    collect(pending(it, cluster).into_iter().map(Awaited::Write).chain(reads))
+fn waiting<P: Edition>(edition: &P, audit: &Audit, cluster: &Cluster<P>) -> Vec<Awaited> {
+    let writes = pending(edition.params(), cluster).into_iter().map(Awaited::Write);
+    collect(writes.chain(audit.reads.iter().map(|(id, read)| Awaited::Read(*id, read.serial))))
 }
 
-fn not_acknowledged(
-    edition: &impl Edition,
-    cluster: &Cluster<impl Edition>,
-    awaited: Awaited,
-) -> String {
-    let it = edition.rules();
+fn not_acknowledged<P: Edition>(edition: &P, cluster: &Cluster<P>, awaited: Awaited) -> String {
     match awaited {
         Awaited::Write(write) => {
-            format!("write “{write}” of {} is not acknowledged", cluster.name(it.writer(write)))
+            let client = cluster.name(edition.params().writer(write));
+            format!("write “{write}” of {client} is not acknowledged")
         }
         Awaited::Read(id, serial) => {
             format!("read {serial} of {} has no response", cluster.name(id))
@@ -270,48 +264,50 @@ fn not_acknowledged(
 
 /// A failover may have to wait for a second failure to be detected, and a chain catches up link by link.
 fn within(edition: &impl Edition) -> Duration {
-    let it = edition.rules();
-    it.heartbeat * u64::from(2 * it.misses + it.replicas + 2) + it.request_timeout * 2 + secs(1)
+    let params = edition.params();
+    let heartbeats = 2 * params.misses + params.replicas + 2;
+    params.heartbeat * u64::from(heartbeats) + params.request_timeout * 2 + secs(1)
 }
 
 /// Otherwise the manager can keep deposing primaries that work.
 fn detects_only_failures(edition: &impl Edition, network: Network) -> Result<(), String> {
-    let it = edition.rules();
-    if it.misses < 3 && network.retries(2) > 0 {
-        return Err(format!("misses={} takes lost probes for failures", it.misses));
+    let params = edition.params();
+    if params.misses < 3 && network.retries(2) > 0 {
+        return Err(format!("misses={} takes lost probes for failures", params.misses));
     }
-    network.outlasts("heartbeat × misses", it.heartbeat * it.misses.into(), 1)?;
-    // A server that was left out has to be told from one that responds late.
-    if it.needs_all() { network.outlasts("heartbeat", it.heartbeat, 1) } else { Ok(()) }
+    network.outlasts("heartbeat × misses", params.heartbeat * params.misses.into(), 1)?;
+    // The manager must be able to distinguish a server that was left out from one that responds late.
+    if params.needs_all() { network.outlasts("heartbeat", params.heartbeat, 1) } else { Ok(()) }
 }
 
-/// Whether all works but for servers that are crashed or paused.
-fn has_only_stopped_servers(it: &Replication, cluster: &Cluster<impl Edition>) -> bool {
-    let is_server = |id: NodeId| it.servers().any(|server| server == id);
-    let peers = collect(cluster.ids().filter(|id| !(is_server(*id) && is_stopped(cluster, *id))));
-    fails_over(cluster, it.servers(), &peers)
-        && peers.iter().all(|id| cluster.are_connected(*id, THE_MANAGER))
+/// Whether the only faults are crashed or paused servers.
+fn has_only_stopped_servers(params: &Replication, cluster: &Cluster<impl Edition>) -> bool {
+    let others =
+        collect(cluster.ids().filter(|&id| !(params.is_server(id) && is_stopped(cluster, id))));
+    fails_over(cluster, params.servers(), &others)
+        && others.iter().all(|id| cluster.are_connected(*id, THE_MANAGER))
 }
 
 /// Whether the clients and the manager reach the primary, but its link with a replica is cut.
-fn has_lost_a_replica(rules: &Replication, cluster: &Cluster<impl Edition>) -> bool {
+fn has_lost_a_replica(params: &Replication, cluster: &Cluster<impl Edition>) -> bool {
     let members = &cluster.disk(THE_MANAGER).manager.config.members;
     let Some((&primary, replicas)) = members.split_first() else { return false };
-    let mut callers = cluster.ids().filter(|id| rules.servers().all(|server| server != *id));
+    let mut callers = cluster.ids().filter(|id| !params.is_server(*id));
     callers.all(|caller| cluster.are_connected(caller, primary))
         && replicas.iter().any(|id| cluster.is_cut(primary, *id) || cluster.is_cut(*id, primary))
 }
 
 /// Whether the running servers suffice for a failover, and for writes after it.
-fn has_enough_servers(it: &Replication, cluster: &Cluster<impl Edition>) -> bool {
+fn has_enough_servers(params: &Replication, cluster: &Cluster<impl Edition>) -> bool {
     let manager = &cluster.disk(THE_MANAGER).manager;
     let runs = |id: &NodeId| !is_stopped(cluster, *id);
     let is_complete = |id| manager.is_complete(id, cluster.disk(id).server.position());
-    let running = it.servers().filter(runs).count() as u16;
-    match it.mode {
+    let running = params.servers().filter(runs).count() as u16;
+    match params.mode {
         Mode::Async => true,
-        Mode::SemiSync => running > it.acks.max(it.replicas - it.acks),
+        Mode::SemiSync => running > params.acks.max(params.replicas - params.acks),
+        // The failure of a synchronous replica causes no failover, so it keeps blocking writes.
         Mode::Sync if !manager.config.members.iter().skip(1).all(runs) => false,
-        Mode::Sync | Mode::Chain => it.servers().filter(runs).any(is_complete),
+        Mode::Sync | Mode::Chain => params.servers().filter(runs).any(is_complete),
     }
 }

@@ -1,29 +1,15 @@
-//! For the observer: the log of the latest primary, while that is in charge or all servers have the same log.
+//! For the observer: which writes the database holds, so that it can count lost, duplicated and reordered ones.
 
 use super::{Current, Message, Mode};
 use kernel::history::Key;
-use kernel::time::Duration;
-use pattern::clients::{Evidence, Rule, Testimony};
-use pattern::view::collect;
+use pattern::clients::{Evidence, Item, Rule, Testimony};
+use pattern::prelude::*;
 
-pub(super) fn give(rules: &Current, evidence: &Evidence<Current>, testimony: &mut Testimony) {
-    let primary = evidence.audit.primary;
-    let disk = &evidence.cluster.disk(primary.id).server;
-    let is_in_charge =
-        evidence.cluster.node(primary.id).is_some() && disk.config.epoch == primary.epoch;
-    let writes = disk.log.iter().map(|entry| (Key(entry.write.letter()), entry.write.number));
-
-    // Otherwise it depends on the next failover which writes survive.
-    let stored = |id| evidence.cluster.disk(id).server.log.iter().map(|entry| entry.write);
-    let is_shipping = evidence
-        .in_flight
-        .iter()
-        .any(|packet| matches!(packet.released(), Some(Message::Append(..))));
-    let is_settled = !is_shipping && rules.servers().all(|id| stored(id).eq(stored(primary.id)));
-    let log = (is_in_charge || is_settled).then(|| collect(writes));
-    let without_waiting = match rules.mode {
+pub(super) fn give(params: &Current, evidence: &Evidence<Current>, testimony: &mut Testimony) {
+    let log = surviving_log(params, evidence);
+    let without_waiting = match params.mode {
         Mode::Async => Some("mode=async"),
-        _ => (rules.fallback > Duration::ZERO).then_some("the fallback timeout"),
+        _ => (params.fallback > Duration::ZERO).then_some("the fallback timeout"),
     };
 
     testimony
@@ -32,4 +18,21 @@ pub(super) fn give(rules: &Current, evidence: &Evidence<Current>, testimony: &mu
     testimony.count("write", Rule::Duplicated(Vec::from_iter(log.clone())), &[]);
     testimony.count("write", Rule::Reordered(Vec::from_iter(log)), &[]);
     testimony.count("read", Rule::StaleLists, &["fresh-reads"]);
+}
+
+/// The log of the latest primary, while that is in charge or all servers agree. Otherwise it depends on the next
+/// failover which writes survive.
+fn surviving_log(params: &Current, evidence: &Evidence<Current>) -> Option<Vec<Item>> {
+    let Evidence { cluster, audit, in_flight, .. } = evidence;
+    let primary = audit.primary.id;
+    let is_in_charge = cluster.node(primary).is_some()
+        && cluster.disk(primary).server.config.epoch == audit.primary.epoch;
+
+    let writes = |id| cluster.disk(id).server.log.iter().map(|entry| entry.write);
+    let is_shipping =
+        in_flight.iter().any(|packet| matches!(packet.released(), Some(Message::Append(..))));
+    let is_settled = !is_shipping && params.servers().all(|id| writes(id).eq(writes(primary)));
+
+    let items = writes(primary).map(|write| (Key(write.letter()), write.number));
+    (is_in_charge || is_settled).then(|| collect(items))
 }

@@ -1,6 +1,7 @@
 //! Planted bugs, which the properties of both editions must catch.
 
-use super::{Context, Current, Edition, Node, Timer, WriteAheadLog};
+use super::options::{Current, Edition};
+use super::{Context, Node, Timer, WriteAheadLog};
 use pattern::bugs::{Bug, Mutation, Planted};
 
 /// The second write arrives during the fsync of the first, and the power fails during its own.
@@ -27,10 +28,12 @@ const fn bugs<P: Edition>() -> [Bug<P>; 4] {
             property: "durable",
             what: "An fsync also acknowledges the writes that arrived while it was running.",
             scenario: OVERLAP,
-            mutation: Mutation::<P>::Timer(|it, node, disk, timer, cx| {
-                it.on_timer(node, disk, timer, cx);
+            mutation: Mutation::<P>::Timer(|edition, node, disk, timer, cx| {
+                edition.on_timer(node, disk, timer, cx);
                 if let (Node::Store(store), Timer::LogFsync) = (node, timer) {
-                    store.acknowledge(&mut Context::new(it, &mut disk.files, cx), 0);
+                    edition.as_current(cx, |current, cx| {
+                        store.acknowledge(0, &mut Context::new(current, &mut disk.files, cx));
+                    });
                 }
             }),
         },
@@ -49,9 +52,9 @@ const fn bugs<P: Edition>() -> [Bug<P>; 4] {
             property: "no-garbage",
             what: "Recovery replays a record first, and verifies its checksum afterwards.",
             scenario: OVERLAP,
-            mutation: Mutation::<P>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<P>::Timer(|edition, node, disk, timer, cx| {
                 let last = disk.files.read().last();
-                it.on_timer(node, disk, timer, cx);
+                edition.on_timer(node, disk, timer, cx);
                 if let (Node::Store(store), Timer::Recovery, Some(last)) = (node, timer, last) {
                     store.table.insert(last.write.key, last.write);
                 }
@@ -61,9 +64,9 @@ const fn bugs<P: Edition>() -> [Bug<P>; 4] {
             property: "writes-acknowledged",
             what: "The store forgets an fsync that the disk has stalled.",
             scenario: "pattern write-ahead-log\nat 1s input s0 stall 1s\nuntil 8s",
-            mutation: Mutation::<P>::Timer(|it, node, disk, timer, cx| match timer {
+            mutation: Mutation::<P>::Timer(|edition, node, disk, timer, cx| match timer {
                 Timer::Stall => disk.files.drive.stall = None,
-                _ => it.on_timer(node, disk, timer, cx),
+                _ => edition.on_timer(node, disk, timer, cx),
             }),
         },
     ]

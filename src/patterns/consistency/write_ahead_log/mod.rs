@@ -1,45 +1,28 @@
-//! A write-ahead log: a store appends each write to a log and syncs it before the acknowledgement, and replays
-//! the log after a crash.
-//!
-//! After the PostgreSQL manual, chapter *Reliability and the Write-Ahead Log*, and its change *PANIC on fsync()
-//! failure* (2018).
-//!
-//! # How it works
-//!
-//! The **store** keeps its table in memory. It appends each write to the **log**, which only puts it into the
-//! page cache, and starts an **fsync**. Writes that arrive in the meantime share the next one (**group commit**).
-//! When the fsync returns, the store applies them to the table and acknowledges them.
-//!
-//! A **checkpoint** writes the changed pages to the **data file**, syncs that, and discards the log up to there.
-//! **Recovery** loads the data file and replays the rest of the log, up to the first record with a wrong
-//! **checksum**.
-//!
-//! # What it rests on
-//!
-//! An fsync that succeeds has made its writes durable, provided that none has failed before. The disk is
-//! `common::disk`. `doc.md` says where this differs from its sources.
+//! The write-ahead log, as the page and the command line know it. The algorithm is in `protocol/`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-mod client;
 mod figure;
-mod handlers;
+mod options;
 mod properties;
-mod store;
+mod protocol;
 mod testimony;
+mod view;
 
-use crate::shared::reads::{self, Request};
-use common::client::{Requests, parse_call};
+pub use options::Current;
+pub use protocol::{Disk, Kind, Message, Node, Pending, State, Timer, Write};
+
+use crate::shared::reads;
+use common::client::parse_call;
 use common::disk::parse_stall;
-use common::queue::Queue;
-use common::unhashed::Unhashed;
 use kernel::history::{Call, Key};
-use kernel::ids::OpId;
-use pattern::clients::{Evidence, Testimony};
+use options::{Packet, Request};
 use pattern::macros::unknown_input;
 use pattern::prelude::*;
-use properties::{Audit, PROPERTIES};
-use store::{Files, Store};
+use properties::Audit;
+use protocol::Calling;
+
+type Context<'a, 'w, D = Disk> = pattern::context::Context<'a, 'w, Current, D>;
 
 params! {
     /// The parameters.
@@ -70,93 +53,6 @@ params! {
         checksums = "checksum", "Checksums on log records", breaks "no-garbage";
         /// The store retries a failed fsync. The retry succeeds, although the page cache has dropped the data.
         stops_on_error = "stop-on-fsync-error", "Stop after a failed fsync", breaks "durable";
-    }
-}
-
-/// A write as the store has accepted it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Write {
-    /// Its position among all writes, from 1. Unlike a position in the log, it is not used again after a crash.
-    number: u32,
-    key: Key,
-    value: u32,
-}
-
-/// `x=1`.
-impl std::fmt::Display for Write {
-    fn fmt(&self, f: &mut std::fmt::Formatter) -> std::fmt::Result {
-        write!(f, "{}={}", self.key, self.value)
-    }
-}
-
-params! {
-    /// The further parameters.
-    pub struct Options {
-        /// The share of a client's automatic requests that are reads.
-        reads: Ppm = percent(0), "Reads";
-    }
-    safeguards {}
-}
-
-messages! {
-    /// A message between a client and the store. Each has the client's number of the request.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Message as Kind {
-        /// A client asks the store to set a key, and retries until that is acknowledged.
-        Put(u32, Key, u32) = "Put", Dart, Leading;
-        /// The store tells the client that its write is durable.
-        Ack(u32, Write) = "Ack", Ring, Good;
-    }
-}
-
-type Packet = reads::Packet<Message, { Kind::ALL.len() }>;
-
-timers! {
-    pub enum Timer {
-        /// The fsync of the log returns.
-        LogFsync = "fsync of the log", ring;
-        /// The fsync of a checkpoint returns.
-        DataFsync = "fsync of the data file";
-        /// The log is due to be synced in the background.
-        Background = "background sync";
-        /// The disk works again.
-        Stall = "stall";
-        /// The log has been replayed.
-        Recovery = "recovery", ring;
-        /// A request has timed out.
-        Request = "request timeout";
-        /// The client has a write to make.
-        Workload = "next write";
-    }
-}
-
-states! {
-    /// What the store is doing.
-    pub enum State {
-        /// Accepts writes.
-        Serving: Good at (14, 50);
-        /// Replays the log, and accepts no writes.
-        Recovering: Trying at (70, 16);
-        /// Has found a damaged record before intact ones, and refuses to start.
-        Corrupt: Bad at (86, 84);
-    }
-    moves {
-        Serving -> Recovering: "fsync failed";
-        Recovering -> Serving: "log replayed";
-        Recovering -> Corrupt: "damage within the log";
-    }
-}
-
-states! {
-    /// What a client is doing.
-    enum Calling {
-        Idle: Quiet at (20, 50);
-        /// Waits for the acknowledgement of a write.
-        Waiting: Trying at (80, 50);
-    }
-    moves {
-        Idle -> Waiting: "put";
-        Waiting -> Idle: "acknowledged";
     }
 }
 
@@ -200,12 +96,6 @@ inputs! {
     }
 }
 
-const GET: InputSpec = InputSpec {
-    example: "get x",
-    help: "Reads a key, and retries until the store responds.",
-    roles: &[CLIENT],
-};
-
 const INFO: Info = Info {
     id: "write-ahead-log",
     name: "Write-ahead log",
@@ -240,111 +130,50 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-/// What a running node keeps in memory.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The store.
-    Store(Store),
-    /// A client, with its writes.
-    Client(Client),
-}
-
-/// A request that waits for its response.
-#[derive(Clone, Copy, Debug, Hash)]
-pub struct Pending {
-    key: Key,
-    /// What it writes; nothing if it is a read.
-    value: Option<u32>,
-    operation: Unhashed<OpId>,
-    since: Unhashed<Time>,
-}
-
-/// What the kernel keeps across a crash. The store then discards what a power failure would have lost.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// The store's files.
-    files: Files,
-    /// A client's number of its last request.
-    serial: u32,
-    /// Its further requests, which it discards when it boots. The queue of the released [`Node`] has no room for reads.
-    queued: Queue<Call>,
-}
-
-type Client = Requests<(Key, u32), Pending>;
-
-common::edition! {
-    params [0 1 2 3 4 5 6 7 8], safeguards [0 1 2], options [0];
-
-    impl Pattern for WriteAheadLog {
-        const UNUSED: &'static [Unused] = Current::UNUSED;
-        const FIGURE: Option<Illustration<Self>> = Illustration::by::<figure::Layers>();
-
-        fn parse_input(&self, text: &str) -> Result<Input, String> {
-            parse_released(text, Input::ALL)
-        }
-
-        fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
-            kind_of(*input)
-        }
-    }
-}
-
 common::entry!(Current);
 
 impl Pattern for Current {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Self>] = Current::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Self>] = Current::SAFEGUARDS;
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::PROPERTIES,
+        message: Packet,
+        input: Request = options::INPUTS,
+        figure: figure::Layers,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
+    }
+
     const UNUSED: &'static [Unused] = &[
         Unused::ALWAYS.while_on("fsync-before-ack").params(&["sync_every"]),
         Unused::with_zero("every").params(&["reads"]),
     ];
-    const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const SCOPES: &'static [Scope<Self>] = Current::SCOPES;
-    const INPUTS: &'static [InputSpec] =
-        &reads::inputs::<{ Input::ALL.len() + 1 }>(Input::ALL, GET);
     const CHECKS_MESSAGES: bool = true;
-    const FIGURE: Option<Illustration<Self>> = Illustration::by::<figure::Layers>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Packet;
-    type Timer = Timer;
-    type Input = Request<Input>;
-    type Audit = Audit;
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.clients]
     }
 
-    common::edition_handlers!();
-
-    fn parse_input(&self, text: &str) -> Result<Self::Input, String> {
+    fn parse_input(&self, text: &str) -> Result<Request, String> {
         match reads::parse_get(text) {
             Some(key) => Ok(Request::Get(key)),
-            None => parse_released(text, Self::INPUTS).map(Request::Released),
+            None => parse_input(text, Self::INPUTS).map(Request::from),
         }
     }
 
-    fn input_kind(&self, _: NodeId, input: &Self::Input) -> InputKind {
-        match input {
-            Request::Released(input) => kind_of(*input),
-            Request::Get(_) => InputKind::REQUEST,
-        }
-    }
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Self::Input, cx: &mut Cx<Self>) {
-        match input {
-            Request::Released(input) => handlers::on_input(self, node, disk, input, cx),
-            Request::Get(key) => handlers::on_get(self, node, disk, *key, cx),
-        }
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Store(store) => store.state as u8,
-            Node::Client(client) if client.is_idle() => Calling::Idle as u8,
-            Node::Client(_) => Calling::Waiting as u8,
+    fn input_kind(&self, _: NodeId, request: &Request) -> InputKind {
+        match request {
+            Request::Released(Input::Stall(length)) => {
+                InputKind::lasting_fault("stalled").ending_after(*length)
+            }
+            Request::Released(Input::FailFsync | Input::Flip) => InputKind::MOMENTARY_FAULT,
+            Request::Released(Input::Put(..) | Input::Checkpoint) | Request::Get(_) => {
+                InputKind::REQUEST
+            }
         }
     }
 
@@ -354,61 +183,15 @@ impl Pattern for Current {
             Corrupt: self.checksums;
         })
     }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Store(store) => store.show(&disk.files, &mut view),
-            Node::Client(client) => {
-                match client.waiting() {
-                    Some(Pending { key, value: Some(value), .. }) => {
-                        view.field("unacknowledged", format_args!("{key}={value}"))
-                    }
-                    Some(Pending { key, .. }) => view.field("reads", key),
-                    None => {}
-                }
-                view.field("requests", disk.serial);
-            }
-        }
-        view
-    }
-
-    fn describe(&self, packet: &Packet) -> MessageView {
-        packet.view(|message| {
-            let (Message::Put(serial, key, value) | Message::Ack(serial, Write { key, value, .. })) = message;
-            MessageView::new(format_args!("{key}={value}"), &[("request", serial)])
-        })
-    }
-
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match disk.serial {
-            0 => disk.files.after_power_failure().show(&mut view),
-            serial => view.field("requests", serial),
-        }
-        view
-    }
 }
 
-/// Parses a released input. The error for an unknown one lists these.
-fn parse_released(text: &str, known: &[InputSpec]) -> Result<Input, String> {
+/// The error for an unknown input lists those in `known`.
+fn parse_input(text: &str, known: &[InputSpec]) -> Result<Input, String> {
     match (parse_call(text), text) {
         (Some(Call::Write(key, value)), _) => Ok(Input::Put(key, value)),
         (_, "checkpoint") => Ok(Input::Checkpoint),
         (_, "fail-fsync") => Ok(Input::FailFsync),
         (_, "flip") => Ok(Input::Flip),
         _ => parse_stall(text).ok_or_else(|| unknown_input(text, known))?.map(Input::Stall),
-    }
-}
-
-fn kind_of(input: Input) -> InputKind {
-    match input {
-        Input::Put(..) | Input::Checkpoint => InputKind::REQUEST,
-        Input::Stall(length) => InputKind::lasting_fault("stalled").ending_after(length),
-        Input::FailFsync | Input::Flip => InputKind::MOMENTARY_FAULT,
     }
 }

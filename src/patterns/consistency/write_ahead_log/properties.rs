@@ -1,10 +1,10 @@
 //! The properties: acknowledged writes survive, recovery reads no garbage, and writes get acknowledged. One disk
 //! cannot guarantee that a write survives a bit flip.
 
-use super::store::{Files, Store, Table};
-use super::{
-    Edition, Kind, Message, Node, Pending, State, THE_STORE, Write, WriteAheadLog, released,
-};
+use super::options::{Edition, released};
+use super::protocol::files::{Files, Table};
+use super::protocol::store::Store;
+use super::{Kind, Message, Node, Pending, State, THE_STORE, Write, WriteAheadLog};
 use common::disk::Damage;
 use common::unhashed::Unhashed;
 use kernel::blocks::Blocks;
@@ -14,101 +14,6 @@ use pattern::prelude::*;
 
 /// The highest rate of failed fsyncs at which progress is expected.
 const ERRORS_MAX: Ppm = percent(5);
-
-/// What the checks remember of the run.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Audit {
-    /// The value that a client has sent for each write, by its number from 1.
-    sent: Blocks<u32>,
-    /// For each key, the latest write whose acknowledgement a client has received.
-    acknowledged: VecMap<Key, (Write, RecordId)>,
-    /// The writes that a recovery could not replay because of a bit flip: the first number, and the last.
-    unreadable: VecMap<u32, u32>,
-    /// Whether a recovery has begun.
-    has_restarted: bool,
-    /// The request that each client waits for.
-    waiting: Unhashed<VecMap<NodeId, Begun>>,
-}
-
-#[derive(Clone, Copy, Debug)]
-struct Begun {
-    request: Pending,
-    /// How many writes the store had numbered before.
-    after: u32,
-}
-
-impl Audit {
-    pub(super) fn observe(
-        &mut self,
-        _: &WriteAheadLog,
-        cluster: &Cluster<impl Edition>,
-        id: NodeId,
-    ) {
-        let files = files(cluster);
-        match cluster.message().and_then(released) {
-            Some((_, Message::Put(.., value))) if files.writes > 0 => {
-                // A wiped disk numbers its writes from 1 again.
-                self.sent.truncate(self.sent.len().min(files.writes as usize));
-                if self.sent.len() < files.writes as usize {
-                    self.sent.push(*value);
-                }
-            }
-            Some((_, Message::Ack(_, write))) => {
-                let latest = self.acknowledged.get(&write.key);
-                if latest.is_none_or(|it| it.0.number < write.number) {
-                    self.acknowledged.insert(write.key, (*write, cluster.record));
-                }
-            }
-            _ if files.writes == 0 => self.sent.truncate(0),
-            _ => {}
-        }
-        if id == THE_STORE && store(cluster).is_some_and(|it| it.state == State::Recovering) {
-            self.has_restarted = true;
-            if let Some(position) = files.log.first(Damage::Flipped) {
-                let first = files.records[(position - files.base - 1) as usize].write.number;
-                self.unreadable.insert(first, files.writes);
-            }
-        }
-    }
-
-    /// The key and the value of a write that has just ended with the acknowledgement of an earlier one. That happens to a
-    /// client that reuses serial numbers after the loss of its disk.
-    fn taken_for_retry(
-        &mut self,
-        cluster: &Cluster<impl Edition>,
-        id: NodeId,
-    ) -> Option<(Key, u32)> {
-        let (waiting, writes) = (&mut self.waiting.0, files(cluster).writes);
-        // The store may have lost its disk too.
-        for client in cluster.ids().filter(|_| writes == 0) {
-            waiting.get_mut(&client).into_iter().for_each(|begun| begun.after = 0);
-        }
-
-        let Node::Client(client) = cluster.node(id)? else { return None };
-        let operation = client.waiting().map(|request| request.operation);
-        if waiting.get(&id).map(|begun| begun.request.operation) == operation {
-            return None;
-        }
-        let Begun { request, after } = match client.waiting() {
-            Some(&request) => waiting.insert(id, Begun { request, after: writes }),
-            None => waiting.remove(&id),
-        }?;
-
-        let (_, Message::Ack(_, write)) = cluster.message().and_then(released)? else {
-            return None;
-        };
-        let wanted = (request.key, request.value?);
-        (write.number <= after || (write.key, write.value) != wanted).then_some(wanted)
-    }
-
-    /// An acknowledged write that the store has lost, either to a bit flip or otherwise.
-    fn lost(&self, cluster: &Cluster<impl Edition>, to_flip: bool) -> Option<(Write, RecordId)> {
-        let is_unreadable =
-            |it: Write| self.unreadable.iter().any(|(from, to)| (*from..=*to).contains(&it.number));
-        let mut all = self.acknowledged.iter().map(|it| it.1);
-        all.find(|it| lacks(cluster, it.0) && is_unreadable(it.0) == to_flip)
-    }
-}
 
 common::edition_properties! {
     for WriteAheadLog;
@@ -128,12 +33,9 @@ common::edition_properties! {
     "writes-acknowledged" from "PostgreSQL manual: Reliability and the Write-Ahead Log":
         each(unacknowledged, awaited, within, backlog)
         .subject("no write has been acknowledged", |_, _, cluster, _| cluster.received(Kind::Ack))
-        .assumes(|it, _| match it.fsync_errors <= ERRORS_MAX {
-            true => Ok(()),
-            false => Err(format!("more than {ERRORS_MAX} of all fsyncs fail")),
-        })
-        .despite(|it, audit, cluster| {
-            let waiting = unacknowledged(it, audit, cluster);
+        .assumes(has_few_errors)
+        .despite(|edition, audit, cluster| {
+            let waiting = unacknowledged(edition, audit, cluster);
             waiting.iter().all(|(client, _)| cluster.are_connected(THE_STORE, *client))
         });
 
@@ -145,118 +47,157 @@ common::edition_properties! {
         limitation "a checksum detects damage, but one disk has no second copy to repair it from";
 }
 
-pub(super) fn store<'a>(cluster: &'a Cluster<impl Edition>) -> Option<&'a Store> {
-    match cluster.node(THE_STORE)? {
-        Node::Store(store) => Some(store),
-        Node::Client(_) => None,
+/// What the checks remember of the run.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Audit {
+    /// The value that a client has sent for each write, by its number from 1.
+    sent: Blocks<u32>,
+    /// For each key, the latest write whose acknowledgement a client has received.
+    acknowledged: VecMap<Key, Acknowledged>,
+    /// The writes that a recovery could not replay because of a bit flip: the first number, and the last.
+    unreadable: VecMap<u32, u32>,
+    /// Whether a recovery has begun.
+    has_restarted: bool,
+    /// The request that each client waits for.
+    waiting: Unhashed<VecMap<NodeId, Begun>>,
+}
+
+#[derive(Clone, Copy, Debug, Hash)]
+struct Acknowledged {
+    write: Write,
+    /// The event in which the client received the acknowledgement.
+    record: RecordId,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Begun {
+    request: Pending,
+    /// How many writes the store had numbered before.
+    after: u32,
+}
+
+impl Audit {
+    pub(super) fn observe<P: Edition>(&mut self, _: &P, cluster: &Cluster<P>, id: NodeId) {
+        let files = files(cluster);
+        match cluster.message().and_then(released) {
+            Some((_, Message::Put(.., value))) if files.writes > 0 => {
+                // A wiped disk numbers its writes from 1 again. A duplicate gets no number.
+                self.sent.truncate(self.sent.len().min(files.writes as usize));
+                if self.sent.len() < files.writes as usize {
+                    self.sent.push(*value);
+                }
+            }
+            Some((_, &Message::Ack(_, write))) => {
+                let latest = self.acknowledged.get(&write.key);
+                if latest.is_none_or(|latest| latest.write.number < write.number) {
+                    self.acknowledged
+                        .insert(write.key, Acknowledged { write, record: cluster.record });
+                }
+            }
+            _ if files.writes == 0 => self.sent.truncate(0),
+            _ => {}
+        }
+
+        if id == THE_STORE && store(cluster).is_some_and(|store| store.state == State::Recovering) {
+            self.has_restarted = true;
+            if let Some(position) = files.log.first(Damage::Flipped) {
+                let first = files.records[(position - files.base - 1) as usize].write.number;
+                self.unreadable.insert(first, files.writes);
+            }
+        }
+    }
+
+    /// Tracks which request a client waits for, and returns the one that this event has ended.
+    fn ended_request(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Begun> {
+        let waiting = &mut self.waiting.0;
+        let writes = files(cluster).writes;
+        // A store that has lost its disk numbers its writes from 1 again.
+        if writes == 0 {
+            for client in cluster.ids() {
+                if let Some(begun) = waiting.get_mut(&client) {
+                    begun.after = 0;
+                }
+            }
+        }
+
+        let Node::Client(client) = cluster.node(id)? else { return None };
+        let known = waiting.get(&id).map(|begun| begun.request.operation);
+        match client.waiting() {
+            Some(request) if known == Some(request.operation) => None,
+            Some(&request) => waiting.insert(id, Begun { request, after: writes }),
+            None => waiting.remove(&id),
+        }
+    }
+
+    /// Whether a bit flip has kept a recovery from replaying this write.
+    fn is_unreadable(&self, write: Write) -> bool {
+        self.unreadable.iter().any(|(first, last)| (*first..=*last).contains(&write.number))
+    }
+
+    /// Fails if an acknowledged write is lost. `place` says where it is missing.
+    fn none_lost(
+        &self,
+        cluster: &Cluster<impl Edition>,
+        place: &str,
+        is_lost: impl Fn(Write) -> bool,
+    ) -> Verdict {
+        let lost = self.acknowledged.iter().find(|(_, latest)| is_lost(latest.write));
+        let Some((_, Acknowledged { write, record })) = lost else { return Ok(()) };
+        let name = cluster.name(THE_STORE);
+        let reason = format!("{name} acknowledged {write}, and does not have it {place}");
+        cluster.violation_since(reason, Some(*record))
     }
 }
 
-pub(super) fn files<'a>(cluster: &'a Cluster<impl Edition>) -> &'a Files {
-    &cluster.disk(THE_STORE).files
-}
-
-/// The store, if it has loaded all that it could.
-fn recovered<'a>(cluster: &'a Cluster<impl Edition>) -> Option<&'a Store> {
-    store(cluster).filter(|it| it.state != State::Recovering)
-}
-
-fn has_recovered(audit: &Audit, cluster: &Cluster<impl Edition>) -> bool {
-    audit.has_restarted && recovered(cluster).is_some()
-}
-
-/// Whether the store has recovered, and has neither this write nor a later one of its key.
-pub(super) fn lacks(cluster: &Cluster<impl Edition>, write: Write) -> bool {
-    recovered(cluster).is_some_and(|store| is_missing(&store.table, write))
-}
-
-fn report_loss(cluster: &Cluster<impl Edition>, lost: Option<(Write, RecordId)>) -> Verdict {
-    let Some((write, record)) = lost else { return Ok(()) };
-    let name = cluster.name(THE_STORE);
-    let reason = format!("{name} acknowledged {write}, and does not have it after its recovery");
-    cluster.violation_since(reason, Some(record))
-}
-
-fn durable(
-    _: &impl Edition,
-    audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
-    id: NodeId,
-) -> Verdict {
-    cluster.violation_if(audit.taken_for_retry(cluster, id), |(key, value)| {
+/// Losses to bit flips have their own property.
+fn durable<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, id: NodeId) -> Verdict {
+    // A client that has lost its disk reuses serial numbers, so the store may take its write for a retry.
+    if let Some(Begun { request, after }) = audit.ended_request(cluster, id)
+        && let Pending { key, value: Some(value), .. } = request
+        && let Some((_, Message::Ack(_, write))) = cluster.message().and_then(released)
+        && (write.number <= after || (write.key, write.value) != (key, value))
+    {
         let [store, client] = [THE_STORE, id].map(|node| cluster.name(node));
-        format!("{client} believes {key}={value} is stored, but {store} acknowledged an earlier write with the same serial number")
-    })?;
-    report_loss(cluster, audit.lost(cluster, false))
+        return cluster.violation(format!(
+            "{client} believes {key}={value} is stored, but {store} acknowledged an earlier write with the same serial number"
+        ));
+    }
+    let is_lost = |write| lacks(cluster, write) && !audit.is_unreadable(write);
+    audit.none_lost(cluster, "after its recovery", is_lost)
 }
 
 /// Finds an acknowledged write that no recovery will restore, so that a store which stays down cannot hide it.
-fn is_unrecoverable(
-    edition: &impl Edition,
+fn is_unrecoverable<P: Edition>(
+    edition: &P,
     audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
+    cluster: &Cluster<P>,
     _: NodeId,
 ) -> Verdict {
-    // Losses to bit flips have their own property.
-    let Some(table) =
-        left_on_disk(edition.rules(), cluster).filter(|_| audit.unreadable.is_empty())
-    else {
-        return Ok(());
-    };
-    let mut acknowledged = audit.acknowledged.iter().map(|(_, latest)| *latest);
-    let Some((write, record)) = acknowledged.find(|(write, _)| is_missing(&table, *write)) else {
-        return Ok(());
-    };
-
-    let name = cluster.name(THE_STORE);
-    cluster.violation_since(
-        format!("{name} acknowledged {write}, and does not have it on its disk"),
-        Some(record),
-    )
-}
-
-/// What a recovery will restore, if the store is down and no bit has flipped.
-pub(super) fn left_on_disk(
-    rules: &WriteAheadLog,
-    cluster: &Cluster<impl Edition>,
-) -> Option<Table> {
-    let files = files(cluster);
-    if store(cluster).is_some() || files.log.first(Damage::Flipped).is_some() {
-        return None;
+    match left_on_disk(edition.params(), cluster) {
+        Some(table) if audit.unreadable.is_empty() => {
+            audit.none_lost(cluster, "on its disk", |write| is_missing(&table, write))
+        }
+        _ => Ok(()),
     }
-    files.after_power_failure().recoverable(rules.checksums)
 }
 
-pub(super) fn is_missing(table: &Table, write: Write) -> bool {
-    table.get(&write.key).is_none_or(|held| held.number < write.number)
-}
-
-fn is_stopped_by_flip(cluster: &Cluster<impl Edition>) -> bool {
-    store(cluster).is_some_and(|it| it.state == State::Corrupt)
-        && files(cluster).log.first(Damage::Flipped).is_some()
-}
-
-fn survives_bit_flip(
-    _: &impl Edition,
+fn survives_bit_flip<P: Edition>(
+    _: &P,
     audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
+    cluster: &Cluster<P>,
     _: NodeId,
 ) -> Verdict {
     if is_stopped_by_flip(cluster) {
         let name = cluster.name(THE_STORE);
         return cluster.violation(format!("{name} cannot start, because its log is corrupt"));
     }
-    report_loss(cluster, audit.lost(cluster, true))
+    let is_lost = |write| lacks(cluster, write) && audit.is_unreadable(write);
+    audit.none_lost(cluster, "after its recovery", is_lost)
 }
 
-fn no_garbage(
-    _: &impl Edition,
-    audit: &mut Audit,
-    cluster: &Cluster<impl Edition>,
-    _: NodeId,
-) -> Verdict {
-    let mut table = store(cluster).into_iter().flat_map(|it| it.table.iter());
-    let garbage = table.find_map(|(_, write)| {
+fn no_garbage<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, _: NodeId) -> Verdict {
+    let Some(store) = store(cluster) else { return Ok(()) };
+    let garbage = store.table.iter().find_map(|(_, write)| {
         let sent = audit.sent.get(write.number as usize - 1)?;
         (*sent != write.value).then_some((write, sent))
     });
@@ -267,27 +208,20 @@ fn no_garbage(
 }
 
 /// The clients that wait, each with the number of its request.
-fn unacknowledged(
-    _: &impl Edition,
-    _: &Audit,
-    cluster: &Cluster<impl Edition>,
-) -> Vec<(NodeId, u32)> {
-    let waits = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Client(it)) if !it.is_idle());
-    let clients = cluster.ids().filter(waits).filter(|_| !is_stopped_by_flip(cluster));
+fn unacknowledged<P: Edition>(_: &P, _: &Audit, cluster: &Cluster<P>) -> Vec<(NodeId, u32)> {
+    if is_stopped_by_flip(cluster) {
+        return Vec::new();
+    }
+    let clients = cluster.ids().filter(|id| request(cluster, *id).is_some());
     collect(clients.map(|id| (id, cluster.disk(id).serial)))
 }
 
-fn awaited(
-    _: &impl Edition,
-    cluster: &Cluster<impl Edition>,
-    (client, _): (NodeId, u32),
-) -> String {
-    if let Some(Node::Client(requests)) = cluster.node(client)
-        && requests.waiting().is_some_and(|pending| pending.value.is_none())
-    {
-        return format!("the read of {} has no response", cluster.name(client));
+fn awaited<P: Edition>(_: &P, cluster: &Cluster<P>, (id, _): (NodeId, u32)) -> String {
+    let client = cluster.name(id);
+    if request(cluster, id).is_some_and(|pending| pending.value.is_none()) {
+        return format!("the read of {client} has no response");
     }
-    let (client, name) = (cluster.name(client), cluster.name(THE_STORE));
+    let name = cluster.name(THE_STORE);
     match files(cluster).drive.stall {
         Some(_) => {
             format!("{client} waits for its acknowledgement, and the disk of {name} is stalled")
@@ -296,20 +230,77 @@ fn awaited(
     }
 }
 
-/// Without group commit, a write waits for an fsync of every client. It may have to do that again after an error.
-fn within(edition: &impl Edition) -> Duration {
-    let it = edition.rules();
-    (it.fsync * (u64::from(it.clients) + 2) + it.request_timeout) * 2 + secs(1)
+fn has_few_errors(edition: &impl Edition, _: Network) -> Result<(), String> {
+    if edition.params().fsync_errors > ERRORS_MAX {
+        return Err(format!("more than {ERRORS_MAX} of all fsyncs fail"));
+    }
+    Ok(())
 }
 
-/// Time for a stall, a recovery, a long queue, lost messages, and further recoveries after failed fsyncs.
-fn backlog(edition: &impl Edition, cluster: &Cluster<impl Edition>) -> Duration {
-    let it = edition.rules();
-    let (files, queued) = (files(cluster), store(cluster).map_or(0, |it| it.waiting.len()));
-    let restarts = if it.fsync_errors.0 > 0 { 4 + 2 * u64::from(it.clients) } else { 0 };
+/// Without group commit, a write waits for an fsync of every client. It may have to do that again after an error.
+fn within(edition: &impl Edition) -> Duration {
+    let params = edition.params();
+    (params.fsync * (u64::from(params.clients) + 2) + params.request_timeout) * 2 + secs(1)
+}
+
+/// Time for a stall, a recovery, further recoveries after failed fsyncs, a long queue, and lost messages.
+fn backlog<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
+    let params = edition.params();
+    let files = files(cluster);
+    let queued = store(cluster).map_or(0, |store| store.waiting.len());
+    let restarts = if params.fsync_errors.0 > 0 { 4 + 2 * u64::from(params.clients) } else { 0 };
     files.drive.stall.unwrap_or_default()
         + files.recovery_time()
-        + (files.recovery_time() + within(it)) * restarts
-        + it.fsync * queued as u64
-        + it.request_timeout * cluster.network().retries(2)
+        + (files.recovery_time() + within(params)) * restarts
+        + params.fsync * queued as u64
+        + params.request_timeout * cluster.network().retries(2)
+}
+
+pub(super) fn store<'a>(cluster: &'a Cluster<impl Edition>) -> Option<&'a Store> {
+    let Node::Store(store) = cluster.node(THE_STORE)? else { return None };
+    Some(store)
+}
+
+pub(super) fn files<'a>(cluster: &'a Cluster<impl Edition>) -> &'a Files {
+    &cluster.disk(THE_STORE).files
+}
+
+fn request<'a>(cluster: &'a Cluster<impl Edition>, id: NodeId) -> Option<&'a Pending> {
+    let Node::Client(client) = cluster.node(id)? else { return None };
+    client.waiting()
+}
+
+/// The store, if it has loaded all that it could.
+fn recovered<'a>(cluster: &'a Cluster<impl Edition>) -> Option<&'a Store> {
+    store(cluster).filter(|store| store.state != State::Recovering)
+}
+
+fn has_recovered(audit: &Audit, cluster: &Cluster<impl Edition>) -> bool {
+    audit.has_restarted && recovered(cluster).is_some()
+}
+
+pub(super) fn lacks(cluster: &Cluster<impl Edition>, write: Write) -> bool {
+    recovered(cluster).is_some_and(|store| is_missing(&store.table, write))
+}
+
+/// Whether a table has neither this write nor a later one of its key.
+pub(super) fn is_missing(table: &Table, write: Write) -> bool {
+    table.get(&write.key).is_none_or(|held| held.number < write.number)
+}
+
+/// What a recovery will restore, if the store is down and no bit has flipped.
+pub(super) fn left_on_disk(
+    params: &WriteAheadLog,
+    cluster: &Cluster<impl Edition>,
+) -> Option<Table> {
+    let files = files(cluster);
+    if store(cluster).is_some() || files.log.first(Damage::Flipped).is_some() {
+        return None;
+    }
+    files.after_power_failure().recoverable(params.checksums)
+}
+
+fn is_stopped_by_flip(cluster: &Cluster<impl Edition>) -> bool {
+    store(cluster).is_some_and(|store| store.state == State::Corrupt)
+        && files(cluster).log.first(Damage::Flipped).is_some()
 }

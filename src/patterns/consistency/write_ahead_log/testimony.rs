@@ -6,11 +6,11 @@ use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
-pub(super) fn give(rules: &Current, evidence: &Evidence<Current>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Current, evidence: &Evidence<Current>, testimony: &mut Testimony) {
     let serving = store(evidence.cluster).filter(|store| store.state == State::Serving);
     let table = match serving {
         Some(store) => Some(store.table.clone()),
-        None => files(evidence.cluster).after_power_failure().recoverable(rules.checksums),
+        None => files(evidence.cluster).after_power_failure().recoverable(params.checksums),
     };
     let read = |key| Some((key, table.as_ref()?.get(&key).map(|write| write.value)));
     let held = collect((b'a'..=b'z').map(Key).filter_map(read));

@@ -1,8 +1,10 @@
 //! Planted bugs, which the properties of both editions must catch.
 
-use super::log::{Topic, Value};
-use super::message::Batch;
-use super::{Current, Edition, Kafka, Message, Post, Wire};
+use super::options::{Current, Edition, Wire};
+use super::protocol::log::{Topic, Value};
+use super::protocol::message::Batch;
+use super::{Kafka, Message, Packet};
+use pattern::Pattern;
 use pattern::bugs::{Bug, Mutation, Planted};
 
 const RECORDS: &str = "pattern kafka every=300ms\nuntil 8s";
@@ -27,12 +29,12 @@ network latency=10ms
 at 0.2s input p0 send
 at 0.25s crash b0
 until 2s",
-            mutation: Mutation::<P>::Message(|it, node, disk, (from, packet), cx| {
+            mutation: Mutation::<P>::Message(|edition, node, disk, (from, packet), cx| {
                 if matches!(packet.as_released(), Some(Message::Metadata(_))) {
                     let replica = disk.replica_mut(Topic::Input);
                     replica.log.truncate(replica.high_water_mark as usize);
                 }
-                it.on_message(node, disk, from, packet, cx);
+                edition.on_message(node, disk, from, packet, cx);
             }),
         },
         Bug {
@@ -45,18 +47,18 @@ until 2s",
             property: "no-duplicates",
             what: "The leader stores the first record under every sequence number.",
             scenario: RECORDS,
-            mutation: Mutation::<P>::Message(|it, node, disk, (from, packet), cx| {
+            mutation: Mutation::<P>::Message(|edition, node, disk, (from, packet), cx| {
                 let packet = with_value(packet, |_| Value::Event(1));
-                it.on_message(node, disk, from, packet, cx);
+                edition.as_current(cx, |kafka, cx| kafka.on_message(node, disk, from, packet, cx));
             }),
         },
         Bug {
             property: "ordered",
             what: "The leader swaps records.",
             scenario: RECORDS,
-            mutation: Mutation::<P>::Message(|it, node, disk, (from, packet), cx| {
+            mutation: Mutation::<P>::Message(|edition, node, disk, (from, packet), cx| {
                 let packet = with_value(packet, |value| Value::Event(value.number() ^ 1));
-                it.on_message(node, disk, from, packet, cx);
+                edition.as_current(cx, |kafka, cx| kafka.on_message(node, disk, from, packet, cx));
             }),
         },
         Bug {
@@ -83,9 +85,9 @@ until 2s",
             property: "acknowledged",
             what: "The leader stops responding to the producer.",
             scenario: RECORDS,
-            mutation: Mutation::<P>::Message(|it, node, disk, (from, packet), cx| {
+            mutation: Mutation::<P>::Message(|edition, node, disk, (from, packet), cx| {
                 if !matches!(packet.as_released(), Some(Message::Produced(_, 2..))) {
-                    it.on_message(node, disk, from, packet, cx);
+                    edition.on_message(node, disk, from, packet, cx);
                 }
             }),
         },
@@ -93,21 +95,25 @@ until 2s",
             property: "consumed",
             what: "The coordinator confirms an offset without storing it.",
             scenario: RECORDS,
-            mutation: Mutation::<P>::Message(|it, node, disk, (from, packet), cx| {
-                match packet.as_released() {
-                    Some(Message::OffsetCommit(batch)) => cx.post(from, Message::Committed(*batch)),
-                    _ => it.on_message(node, disk, from, packet, cx),
-                }
-            }),
+            mutation: Mutation::<P>::Message(
+                |edition, node, disk, (from, packet), cx| match packet.as_released() {
+                    Some(&Message::OffsetCommit(batch)) => {
+                        edition.as_current(cx, |_, cx| {
+                            cx.send(from, Message::Committed(batch).into())
+                        });
+                    }
+                    _ => edition.on_message(node, disk, from, packet, cx),
+                },
+            ),
         },
     ]
 }
 
 /// A message in which the record that is produced, if there is one, has another value.
-fn with_value<M: Wire>(message: M, change: fn(Value) -> Value) -> M {
-    let mut packet = message.into_packet();
+fn with_value(message: impl Wire, change: fn(Value) -> Value) -> Packet {
+    let mut packet = message.into();
     if let Message::Produce(record, _) = &mut packet.message {
         record.value = change(record.value);
     }
-    M::from_packet(packet).expect("each edition has the message that it has received")
+    packet
 }

@@ -1,53 +1,24 @@
-//! Apache Kafka: a replicated partition, its producer, a consumer group and transactions.
-//!
-//! After KIP-101 (leader epochs), KIP-98 (idempotent producers and transactions), KIP-62 (the poll interval) and
-//! KIP-447 (the generation fences a transaction).
-//!
-//! # How it works
-//!
-//! * `client`: the library through which the `producer`, the consumers and the coordinator write and read.
-//! * `broker`, `leader`, `log`: followers fetch from the leader, and a record is committed when all in-sync
-//!   replicas (the ISR) have it.
-//! * `controller`: decides who leads and who is in the ISR.
-//! * `consumer`, `group`: one member of the group owns the input partition, and commits its offset.
-//! * `transactions`: in a pipeline, the consumer writes a result for each record to an output topic. The results
-//!   and the offset are committed together, and the `reader` sees only committed results.
-//!
-//! `doc.md` says where this differs from its sources.
+//! Apache Kafka, as the page and the command line know it. The algorithm is in `protocol/`.
 
-mod broker;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
-mod client;
-mod consumer;
-mod controller;
 mod figure;
-mod group;
-mod handlers;
-mod leader;
-mod log;
-mod message;
-mod producer;
-mod progress;
+mod options;
 mod properties;
-mod reader;
+mod protocol;
 mod testimony;
-mod transactions;
+mod view;
 
-use broker::Broker;
-use client::Client;
-use common::quorum::NodeSet;
-use consumer::Consumer;
-use controller::Metadata;
-use log::{Replica, Topic};
-use message::{Kind, Message, Packet};
-use pattern::clients::{Evidence, Testimony};
+pub use options::Current;
+pub use protocol::{Disk, Node, Timer};
+
 use pattern::prelude::*;
-use producer::Producer;
-use properties::PROPERTIES;
+use properties::Audit;
+use protocol::log::Topic;
+use protocol::message::{Kind, Message, Packet};
+use protocol::{broker, consumer, controller, group, producer, reader};
 
-type Ctx<'a, 'w, P> = Context<'a, 'w, P>;
-type All<'a, P> = Cluster<'a, P>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Current>;
 
 choices! {
     /// Whom the producer waits for.
@@ -122,39 +93,6 @@ params! {
         sequence_numbers = "sequence-numbers", "Producer sequence numbers", breaks "no-duplicates";
         /// A consumer that has lost its partition can still commit, after its successor has done the same work.
         generation_check = "generation-check", "Generation check", breaks "exactly-once";
-    }
-}
-
-params! {
-    /// The further parameters.
-    pub struct Options {
-        /// How often a broker's page cache is written to its disk; a crash is then a power failure, and loses the
-        /// rest. With 0ms, every write is synced.
-        flush: Duration = Duration::ZERO, "Flush interval", in Duration::ZERO..=secs(60);
-    }
-    safeguards {}
-}
-
-timers! {
-    pub enum Timer {
-        /// The next heartbeat of a broker or a consumer is due.
-        Heartbeat = "heartbeat";
-        /// A broker or a consumer has sent no heartbeat.
-        Session(NodeId) = "session timeout";
-        /// A follower has not caught up with its leader.
-        Lag(Topic, NodeId) = "replica lag";
-        /// A leader has not responded to a client.
-        Request = "request timeout";
-        /// The coordinator has not responded to a consumer.
-        Coordinator = "coordinator timeout";
-        /// A consumer finishes processing a record.
-        Processing = "processing";
-        /// A consumer has worked on a batch for too long.
-        MaxPoll = "poll interval", ring;
-        /// The transaction of a consumer has been open for too long.
-        Transaction(NodeId) = "transaction timeout", ring;
-        /// The producer's next record is due.
-        Workload = "next record";
     }
 }
 
@@ -251,68 +189,71 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-/// What a running node keeps in memory.
-#[derive(Clone, Debug, Hash)]
-pub enum Node {
-    /// The producer of the input topic.
-    Producer(Producer),
-    /// The controller, whose data is on its disk.
-    Controller(controller::State),
-    /// A broker.
-    Broker(Broker),
-    /// A member of the consumer group.
-    Consumer(Consumer),
-    /// The coordinator of the group and of transactions, which writes markers through a client.
-    Coordinator(group::State, Client),
-    /// The reader of the output topic.
-    Reader(Client),
-}
+common::entry!(Current);
 
-/// What survives a crash. Each role uses its own fields.
-#[derive(Clone, Debug, Default, Hash)]
-pub struct Disk {
-    /// Producer: the number of its last record.
-    sent: u32,
-    /// Producer and consumer: how often it has booted, which is its producer epoch outside transactions.
-    boots: u32,
-    /// Controller and broker: the latest metadata.
-    metadata: Metadata,
-    /// Controller: the brokers that have confirmed some metadata since they got their disks.
-    registered: NodeSet,
-    /// Broker: its replica of each topic.
-    replicas: [Replica; 2],
-    /// Broker: how often it has lost its page cache. It registers anew each time.
-    broker_epoch: u32,
-    /// Consumer: the last generation that it has belonged to.
-    generation: u32,
-    /// Coordinator: the consumer group.
-    group: group::Group,
-    /// Coordinator: the latest transaction of each consumer.
-    transactions: transactions::Transactions,
-    /// Reader: what it has read.
-    read: reader::Progress,
-}
-
-impl Disk {
-    fn replica(&self, topic: Topic) -> &Replica {
-        &self.replicas[topic as usize]
+impl Pattern for Current {
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: properties::PROPERTIES,
+        message: Packet,
+        input: Input,
+        figure: figure::Topics,
+        state: view::state,
+        view: view::node,
+        view_disk: view::disk,
+        describe: view::message,
+        observe: Audit::observe,
+        testify: testimony::give,
     }
 
-    fn replica_mut(&mut self, topic: Topic) -> &mut Replica {
-        &mut self.replicas[topic as usize]
+    const UNUSED: &'static [Unused] = &[
+        Unused::unless("pipeline", &["exactly-once"]).params(&["isolation", "transaction_timeout"]),
+        Unused::with_zero("consumers")
+            .params(&["batch", "processing", "max_poll", "pipeline"])
+            .safeguards(&["generation-check"]),
+        Unused::unless("acks", &["all"]).safeguards(&["acks-all"]),
+    ];
+    const CHECKS_MESSAGES: bool = true;
+
+    fn adjust(&mut self) -> Vec<String> {
+        let mut remarks = Vec::new();
+        let Kafka { brokers, min_isr, pipeline, .. } = self.released;
+        if min_isr > brokers {
+            self.released.min_isr = brokers;
+            remarks.push(format!(
+                "min_isr={min_isr} runs as min_isr={brokers}, because there are only {brokers} brokers"
+            ));
+        }
+        if self.consumers == 0 && pipeline != Pipeline::Off {
+            self.released.pipeline = Pipeline::Off;
+            let word = pipeline.word();
+            remarks.push(format!(
+                "pipeline={word} runs as pipeline=off, because there are no consumers"
+            ));
+        }
+        remarks
+    }
+
+    fn topology(&self) -> Vec<u16> {
+        let readers = u16::from(self.pipeline != Pipeline::Off);
+        vec![1, 1, self.brokers, self.consumers, self.consumers.min(1), readers]
+    }
+
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        Input::parse(text)
+    }
+
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; PRODUCER in producer::State {
+            Sending: self.acks != Acks::Nobody;
+        } CONSUMER in consumer::State {
+            Standby: self.consumers > 1;
+        })
     }
 }
 
 impl Kafka {
-    /// The setting of a topic's writers. Those of the output topic always wait for all in-sync replicas.
-    fn acks_of(&self, topic: Topic) -> Acks {
-        match (topic, self.acks) {
-            (Topic::Output, _) => Acks::All,
-            (Topic::Input, Acks::All) if !self.acks_all => Acks::Leader,
-            (Topic::Input, acks) => acks,
-        }
-    }
-
     fn has_transactions(&self) -> bool {
         self.pipeline == Pipeline::ExactlyOnce
     }
@@ -347,144 +288,5 @@ impl Kafka {
     /// It exists only in a pipeline.
     fn reader(&self) -> NodeId {
         NodeId(self.coordinator().0 + 1)
-    }
-}
-
-common::edition! {
-    params [0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15], safeguards [0 1 2 3 4], options [0];
-
-    impl Pattern for Kafka {
-        const UNUSED: &'static [Unused] = Current::UNUSED;
-        const FIGURE: Option<Illustration<Self>> = Illustration::by::<figure::Topics>();
-
-        fn parse_input(&self, text: &str) -> Result<Input, String> {
-            Input::parse(text)
-        }
-    }
-}
-
-common::entry!(Current);
-
-impl Pattern for Current {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Current>] = Current::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Current>] = Current::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Current>] = PROPERTIES;
-    const SCOPES: &'static [Scope<Current>] = Current::SCOPES;
-    const UNUSED: &'static [Unused] = &[
-        Unused::unless("pipeline", &["exactly-once"]).params(&["isolation", "transaction_timeout"]),
-        Unused::with_zero("consumers")
-            .params(&["batch", "processing", "max_poll", "pipeline"])
-            .safeguards(&["generation-check"]),
-        Unused::unless("acks", &["all"]).safeguards(&["acks-all"]),
-    ];
-    const CHECKS_MESSAGES: bool = true;
-    const INPUTS: &'static [InputSpec] = Input::ALL;
-    const FIGURE: Option<Illustration<Current>> = Illustration::by::<figure::Topics>();
-
-    type Node = Node;
-    type Disk = Disk;
-    type Msg = Packet;
-    type Timer = Timer;
-    type Input = Input;
-    type Audit = properties::Audit;
-
-    fn adjust(&mut self) -> Vec<String> {
-        let mut remarks = Vec::new();
-        let Kafka { brokers, min_isr, pipeline, .. } = self.released;
-        if min_isr > brokers {
-            self.released.min_isr = brokers;
-            remarks.push(format!(
-                "min_isr={min_isr} runs as min_isr={brokers}, because there are only {brokers} brokers"
-            ));
-        }
-        if self.consumers == 0 && pipeline != Pipeline::Off {
-            self.released.pipeline = Pipeline::Off;
-            let word = pipeline.word();
-            remarks.push(format!(
-                "pipeline={word} runs as pipeline=off, because there are no consumers"
-            ));
-        }
-        remarks
-    }
-
-    fn topology(&self) -> Vec<u16> {
-        let readers = u16::from(self.pipeline != Pipeline::Off);
-        vec![1, 1, self.brokers, self.consumers, self.consumers.min(1), readers]
-    }
-
-    common::edition_handlers!();
-
-    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Self>) {
-        handlers::on_input(self, node, disk, input, cx);
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
-    }
-
-    fn state(&self, node: &Node) -> u8 {
-        match node {
-            Node::Producer(producer) => producer.state() as u8,
-            Node::Controller(state) => *state as u8,
-            Node::Broker(broker) => broker.state() as u8,
-            Node::Consumer(consumer) => consumer.state() as u8,
-            Node::Coordinator(state, _) => *state as u8,
-            Node::Reader(_) => reader::State::Reading as u8,
-        }
-    }
-
-    fn allows(&self, role: u8, edge: &Edge) -> bool {
-        only_if!(role, edge; PRODUCER in producer::State {
-            Sending: self.acks != Acks::Nobody;
-        } CONSUMER in consumer::State {
-            Standby: self.consumers > 1;
-        })
-    }
-
-    fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
-        testimony::give(self, evidence, testimony);
-    }
-
-    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        match node {
-            Node::Producer(producer) => producer.show(disk, &mut view),
-            Node::Controller(_) => {
-                let input = disk.metadata.of(Topic::Input);
-                common::fact!(
-                    view,
-                    "{} leads",
-                    input.leader.map_or("nobody".into(), |id| self.name(id))
-                );
-                common::fact!(view, "{} in ISR", input.isr.len());
-                disk.metadata.show(self, &mut view);
-            }
-            Node::Broker(_) => broker::show(self, disk, &mut view),
-            Node::Consumer(consumer) => consumer.show(disk, &mut view),
-            Node::Coordinator(..) => {
-                disk.group.show(self, &mut view);
-                transactions::show(self, disk, &mut view);
-            }
-            Node::Reader(_) => disk.read.show(&mut view),
-        }
-        view
-    }
-
-    /// A disk does not know its role, so the part that was used is shown.
-    fn view_disk(&self, disk: &Disk) -> NodeView {
-        let mut view = NodeView::default();
-        if disk.replica(Topic::Input).end() > 0 {
-            broker::show(self, disk, &mut view);
-        } else if disk.metadata.version > 0 {
-            disk.metadata.show(self, &mut view);
-        } else if disk.group.generation > 0 {
-            disk.group.show(self, &mut view);
-        }
-        view
-    }
-
-    fn describe(&self, packet: &Packet) -> MessageView {
-        packet.message.view(self)
     }
 }

@@ -1,17 +1,14 @@
-//! The input topic with the group's committed offset and, in a pipeline, the output topic and what its reader saw.
+//! The panel of consumption: the input topic with the group's committed offset. Below it are the group's members or, in
+//! a pipeline, the output topic and the results that the reader has read.
 
-use super::super::log::{Replica, Topic, Value};
-use super::super::message::{Batch, Error};
-use super::super::properties::consumer;
-use super::super::{All, Edition, Kafka, Message, Pipeline, THE_CONTROLLER, Timer, released};
-use super::{News, REMEMBERED};
-use common::steps::{obstacle, stopped};
-use kernel::vec_map::VecMap;
+use super::*;
+use crate::kafka::group::Group;
+use crate::kafka::protocol::message::{Batch, Error};
 use pattern::figure::offsets::{Cell, Offsets, Row};
-use pattern::figure::{Fill, Hue, Step};
-use pattern::prelude::*;
 
 const ANY_GENERATION: &str = "the coordinator accepts a commit from an old generation";
+/// As the focus of a row, this shows its last cells.
+const LATEST: u32 = u32::MAX;
 
 #[derive(Clone, Default)]
 pub(super) struct Consumption {
@@ -30,156 +27,145 @@ pub(super) struct Consumption {
 }
 
 impl Consumption {
-    pub(super) fn observe(
+    pub(super) fn observe<P: Edition>(
         &mut self,
-        it: &Kafka,
-        all: &All<impl Edition>,
-        step: &Step<impl Edition>,
+        edition: &P,
+        cluster: &Cluster<P>,
+        step: &Step<P>,
     ) {
-        let Batch { end: offset, leader_epoch, .. } = all.disk(step.node).group.committed;
-        if step.node == it.coordinator()
-            && (leader_epoch, offset) > (self.leader_epoch, self.highest)
-        {
+        let Batch { end, leader_epoch, .. } = cluster.disk(step.node).group.committed;
+        let has_advanced = (leader_epoch, end) > (self.leader_epoch, self.highest);
+        if step.node == edition.params().coordinator() && has_advanced {
             self.leader_epoch = leader_epoch;
-            (self.highest, self.rejected, self.overruns) = (offset, None, 0);
+            self.highest = end;
+            self.rejected = None;
+            self.overruns = 0;
         }
-        let Some(consumer) = consumer(all, step.node) else { return };
-        if let Some((_, Message::DivergingEpoch(.., end))) = step.received().and_then(released) {
-            self.processed.retain(|offset, _| offset < end);
+
+        let Some(consumer) = consumer(cluster, step.node) else { return };
+        match step.received().and_then(released).map(|(_, message)| message) {
+            // Other records will have these offsets.
+            Some(Message::DivergingEpoch(.., end)) => {
+                self.processed.retain(|offset, _| offset < end)
+            }
+            Some(
+                &Message::CommitFailed(_, error)
+                | &Message::ProduceError(_, error @ Error::ProducerFenced),
+            ) => {
+                self.rejected = Some((step.node, error));
+            }
+            _ => {}
         }
-        let before = self.current.insert(step.node, consumer.current().map(|it| it.0)).flatten();
-        match (step.expired(), before) {
-            (Some(Timer::Processing), Some(offset)) => {
-                *self.processed.get_or_insert_with(offset, || 0) += 1;
-                self.processed.retain(|it, _| it.abs_diff(offset) as usize <= REMEMBERED);
+        let current = consumer.current().map(|(offset, _)| offset);
+        match (step.expired(), self.current.insert(step.node, current).flatten()) {
+            (Some(Timer::Processing), Some(finished)) => {
+                *self.processed.get_or_insert_with(finished, || 0) += 1;
+                self.processed.retain(|offset, _| offset.abs_diff(finished) as usize <= REMEMBERED);
             }
             (Some(Timer::MaxPoll), _) => self.overruns += 1,
             _ => {}
         }
-        if let Some((
-            _,
-            &Message::CommitFailed(_, error)
-            | &Message::ProduceError(_, error @ Error::ProducerFenced),
-        )) = step.received().and_then(released)
-        {
-            self.rejected = Some((step.node, error));
-        }
     }
 
-    pub(super) fn draw(&self, it: &Kafka, all: &All<impl Edition>) -> (Offsets, News) {
-        let mut rows = vec![self.input(it, all)];
+    pub(super) fn draw(&self, params: &Kafka, cluster: &Cluster<impl Edition>) -> (Panel, News) {
+        let mut rows = vec![self.input_row(params, cluster)];
         let mut repeated = None;
-        if it.pipeline == Pipeline::Off {
-            rows.push(self.members(it, all));
+        let (title, sample) = if params.pipeline == Pipeline::Off {
+            rows.push(self.members_row(params, cluster));
+            ("Consumer group", "consumer 0|standby")
         } else {
-            let results = results(it, all);
-            repeated = results
-                .violation()
-                .map(|(index, _)| all.disk(it.reader()).read.results[index as usize]);
-            rows.extend([self.output(it, all), results]);
-        }
-        let group = &all.disk(it.coordinator()).group;
-        let news = match repeated {
-            Some(result) => News::Violation(
-                format!("{} has read {result} twice", all.name(it.reader())),
-                why_repeated(it, all, result),
-            ),
-            None if group.committed.end < self.highest => News::Violation(
+            let results = &cluster.disk(params.reader()).read.results;
+            let row = results_row(params, results);
+            repeated = row.violation().map(|(index, _)| results[index as usize]);
+            rows.extend([self.output_row(params, cluster), row]);
+            ("Pipeline", "processed|commit")
+        };
+
+        let (highest, committed) = (self.highest, group(params, cluster).committed.end);
+        let news = if let Some(result) = repeated {
+            let sentence = format!("{} has read {result} twice", cluster.name(params.reader()));
+            News::Violation(sentence, why_repeated(params, cluster, result))
+        } else if committed < highest {
+            News::Violation(
                 format!(
-                    "A stale commit has moved the committed offset from {} back to {}",
-                    self.highest, group.committed.end
+                    "A stale commit has moved the committed offset from {highest} back to {committed}"
                 ),
-                (!it.generation_check).then(|| ANY_GENERATION.into()),
-            ),
-            None if self.is_looping(it) => News::Violation(
+                (!params.generation_check).then(|| ANY_GENERATION.into()),
+            )
+        } else if self.is_looping(params) {
+            let (needed, allowed) = (params.batch_time(), params.max_poll);
+            News::Violation(
                 "Every batch exceeds the poll interval, so the group rebalances and never commits"
                     .into(),
                 Some(format!(
-                    "a full batch takes {}, but the poll interval allows only {}",
-                    it.batch_time(),
-                    it.max_poll
+                    "a full batch takes {needed}, but the poll interval allows only {allowed}"
                 )),
-            ),
-            None => self.situation(it, all),
+            )
+        } else {
+            self.situation(params, cluster)
         };
-        let sample =
-            if it.pipeline == Pipeline::Off { "consumer 0|standby" } else { "processed|commit" };
-        (Offsets { sample, rows }, news)
+        (Panel { title: title.into(), content: Content::Offsets(Offsets { sample, rows }) }, news)
     }
 
     /// Pauses make consumers exceed the poll interval too, but that ends with them.
-    fn is_looping(&self, kafka: &Kafka) -> bool {
-        self.overruns > 1 && self.rejected.is_some() && kafka.batch_time() >= kafka.max_poll
+    fn is_looping(&self, params: &Kafka) -> bool {
+        self.overruns > 1 && self.rejected.is_some() && params.batch_time() >= params.max_poll
     }
 
-    fn input(&self, it: &Kafka, all: &All<impl Edition>) -> Row {
-        let (broker, replica) = newest(it, all, Topic::Input);
-        let group = &all.disk(it.coordinator()).group;
-        let (committed, generation) = (group.committed.end, group.generation);
+    fn input_row(&self, params: &Kafka, cluster: &Cluster<impl Edition>) -> Row {
+        let (broker, replica) = newest(params, cluster, Topic::Input);
+        let &Group { generation, joined, owner, .. } = group(params, cluster);
+        let committed = group(params, cluster).committed.end;
+        let is_looping = self.is_looping(params);
+        let current = |id| consumer(cluster, id)?.current().map(|(offset, _)| offset);
         let cell = |offset: u32| {
-            let name = replica.value(offset).map(|it| it.to_string()).unwrap_or_default();
-            let is_current =
-                |id| consumer(all, id).and_then(|it| it.current()).is_some_and(|it| it.0 == offset);
-            let (note, hue, fill) = match self.processed.get(&offset) {
+            let name = replica.value(offset).map(|record| record.to_string()).unwrap_or_default();
+            let cell = |note: &str, hue, fill| Cell::new(&name, note, hue, fill);
+            let is_current = params.consumer_ids().any(|id| current(id) == Some(offset));
+            match self.processed.get(&offset) {
                 Some(times @ 2..) => {
-                    let hue = if self.is_looping(it) && offset >= committed {
-                        Hue::Violation
-                    } else {
-                        Hue::Trying
-                    };
-                    return Cell::new(
-                        &name,
-                        &format!("processed {times}×|{times} times|{times}×"),
-                        hue,
-                        Fill::Light,
-                    );
+                    let is_stuck = is_looping && offset >= committed;
+                    let hue = if is_stuck { Hue::Violation } else { Hue::Trying };
+                    cell(&format!("processed {times}×|{times} times|{times}×"), hue, Fill::Light)
                 }
-                _ if offset < committed => ("done", Hue::Leading, Fill::Light),
-                Some(_) => ("processed|once", Hue::Trying, Fill::Light),
-                None if it.consumer_ids().any(is_current) => {
-                    ("in progress|current", Hue::Trying, Fill::Dashed)
-                }
-                None => ("waiting", Hue::Quiet, Fill::Outline),
-            };
-            Cell::new(&name, note, hue, fill)
+                _ if offset < committed => cell("done", Hue::Leading, Fill::Light),
+                Some(_) => cell("processed|once", Hue::Trying, Fill::Light),
+                None if is_current => cell("in progress|current", Hue::Trying, Fill::Dashed),
+                None => cell("waiting", Hue::Quiet, Fill::Outline),
+            }
         };
+
         let mut row =
             Row::new("input topic|input", broker).around(committed, replica.high_water_mark, &cell);
-        row.point(
-            committed,
-            it.coordinator(),
-            format!("committed offset {committed}|committed {committed}"),
-        );
-        match group.owner.map(|id| all.name(id)) {
-            _ if committed < self.highest => {
-                row.say("offset moved back|moved back", Hue::Violation)
-            }
-            _ if self.is_looping(it) => row.say("rebalance loop|loop", Hue::Violation),
-            Some(owner) if group.joined.is_none() => row.say(
-                &format!("{owner} in generation {generation}|generation {generation}"),
-                Hue::Quiet,
-            ),
-            _ if group.joined.is_some() => row.say("rebalancing", Hue::Trying),
-            _ => row.say("no consumer", Hue::Bad),
+        let label = format!("committed offset {committed}|committed {committed}");
+        row.point(committed, params.coordinator(), label);
+        if committed < self.highest {
+            row.say("offset moved back|moved back", Hue::Violation);
+        } else if is_looping {
+            row.say("rebalance loop|loop", Hue::Violation);
+        } else if joined.is_some() {
+            row.say("rebalancing", Hue::Trying);
+        } else if let Some(owner) = owner.map(|id| cluster.name(id)) {
+            let status = format!("{owner} in generation {generation}|generation {generation}");
+            row.say(&status, Hue::Quiet);
+        } else {
+            row.say("no consumer", Hue::Bad);
         }
         row
     }
 
-    fn members(&self, it: &Kafka, all: &All<impl Edition>) -> Row {
-        let group = &all.disk(it.coordinator()).group;
-        let mut row = Row::new("members", it.coordinator());
-        for id in it.consumer_ids() {
-            let (note, hue, fill) = match group.owner == Some(id) {
-                true => ("owner", Hue::Leading, Fill::Solid),
-                false if group.members.contains(id) => ("standby", Hue::Quiet, Fill::Outline),
-                false => ("removed", Hue::Bad, Fill::Dashed),
-            };
+    fn members_row(&self, params: &Kafka, cluster: &Cluster<impl Edition>) -> Row {
+        let group = group(params, cluster);
+        let mut row = Row::new("members", params.coordinator());
+        for id in params.consumer_ids() {
             // The group keeps a member that has stopped until its session times out.
-            let (note, hue, fill) = match stopped(all, id) {
+            let (note, hue, fill) = match stopped(cluster, id) {
                 Some(state) => (state.trim_start_matches("is "), Hue::Bad, Fill::Dashed),
-                None => (note, hue, fill),
+                None if group.owner == Some(id) => ("owner", Hue::Leading, Fill::Solid),
+                None if group.members.contains(id) => ("standby", Hue::Quiet, Fill::Outline),
+                None => ("removed", Hue::Bad, Fill::Dashed),
             };
-            row.push(Cell::new(&format!("{}|#{}", all.name(id), row.end), note, hue, fill));
+            row.push(Cell::new(&format!("{}|#{}", cluster.name(id), row.end), note, hue, fill));
         }
         if self.rejected.is_some() {
             row.say("commit rejected|rejected", Hue::Bad);
@@ -187,137 +173,141 @@ impl Consumption {
         row
     }
 
-    fn output(&self, it: &Kafka, all: &All<impl Edition>) -> Row {
-        let (broker, replica) = newest(it, all, Topic::Output);
+    fn output_row(&self, params: &Kafka, cluster: &Cluster<impl Edition>) -> Row {
+        let (broker, replica) = newest(params, cluster, Topic::Output);
         let cell = |offset: u32| {
             let record = replica.log[offset as usize].record;
-            let (name, by) =
-                (record.value.to_string(), format!("by {}", all.name(record.producer)));
+            let cell =
+                |note: &str, hue, fill| Cell::new(&record.value.to_string(), note, hue, fill);
             match (record.value, replica.marker_after(offset)) {
                 (Value::Commit, _) => Cell::new("commit|C", "marker", Hue::Good, Fill::Outline),
                 (Value::Abort, _) => Cell::new("abort|A", "marker", Hue::Bad, Fill::Outline),
-                (_, Some(Value::Abort)) => Cell::new(&name, "aborted", Hue::Bad, Fill::Dashed),
-                (_, None) if it.has_transactions() => {
-                    Cell::new(&name, "open", Hue::Trying, Fill::Dashed)
-                }
-                _ => Cell::new(&name, &by, Hue::Good, Fill::Light),
+                (_, Some(Value::Abort)) => cell("aborted", Hue::Bad, Fill::Dashed),
+                (_, None) if params.has_transactions() => cell("open", Hue::Trying, Fill::Dashed),
+                _ => cell(&format!("by {}", cluster.name(record.producer)), Hue::Good, Fill::Light),
             }
         };
-        let mut row =
-            Row::new("output topic|output", broker).around(u32::MAX, replica.end(), &cell);
-        match (self.rejected, blocking(it, all)) {
-            (Some((id, Error::ProducerFenced)), _) => {
-                row.say(&format!("{} fenced|fenced", all.name(id)), Hue::Good)
-            }
-            (Some(_), _) => row.say("commit rejected|rejected", Hue::Good),
-            (None, Some((offset, _))) => {
-                row.say(&format!("last stable offset {offset}|LSO {offset}"), Hue::Trying)
-            }
-            (None, None) => {}
+        let mut row = Row::new("output topic|output", broker).around(LATEST, replica.end(), &cell);
+        if let Some((id, Error::ProducerFenced)) = self.rejected {
+            row.say(&format!("{} fenced|fenced", cluster.name(id)), Hue::Good);
+        } else if self.rejected.is_some() {
+            row.say("commit rejected|rejected", Hue::Good);
+        } else if let Some((offset, _)) = blocking(params, cluster) {
+            row.say(&format!("last stable offset {offset}|LSO {offset}"), Hue::Trying);
         }
         row
     }
 
-    fn situation(&self, it: &Kafka, all: &All<impl Edition>) -> News {
-        let (coordinator, metadata) = (it.coordinator(), &all.disk(THE_CONTROLLER).metadata);
-        let group = &all.disk(coordinator).group;
-        let between = |id, topic| obstacle(all, id, metadata.of(topic).leader?);
-        let to_brokers = || it.topics().find_map(|topic| between(group.owner?, topic));
-        let to_reader = || it.topics().skip(1).find_map(|topic| between(it.reader(), topic));
-        let abandoned = blocking(it, all).filter(|it| Some(it.1) != group.owner);
-        News::Trouble(
-            if let Some(obstacle) = group.owner.and_then(|id| obstacle(all, id, coordinator)) {
-                format!(
-                    "{obstacle}, so the group commits no offset until it recovers or rebalances"
-                )
-            } else if it.topics().any(|topic| metadata.of(topic).leader.is_none()) {
-                "The controller has no in-sync replica to elect for one of the partitions".into()
-            } else if let Some(obstacle) = to_brokers() {
-                format!("The consumer group falls behind while {obstacle}")
-            } else if let Some(obstacle) = to_reader() {
-                format!("No result reaches the reader while {obstacle}")
-            } else if let Some((offset, id)) = abandoned {
-                format!(
-                    "The open transaction of {} holds the reader at offset {offset} until it is aborted",
-                    all.name(id)
-                )
-            } else if let Some((id, error)) = self.rejected {
-                let reason =
-                    if error == Error::ProducerFenced { "producer epoch" } else { "generation" };
-                format!(
-                    "{} was rejected because its {reason} is stale, and had to abandon its batch",
-                    all.name(id)
-                )
-            } else if let Some(owner) = group.owner.filter(|_| group.joined.is_none()) {
-                let (owner, generation, offset) =
-                    (all.name(owner), group.generation, group.committed.end);
-                return News::Normal(format!(
-                    "{owner} owns the partition in generation {generation}, and the committed offset is {offset}"
-                ));
-            } else if group.joined.is_some() {
-                "The group is rebalancing, and waits for all its members to join".into()
-            } else {
-                "No consumer is in the group, so nothing is processed".into()
-            },
-        )
+    /// What holds the group or the reader up, or else where the group stands.
+    fn situation(&self, params: &Kafka, cluster: &Cluster<impl Edition>) -> News {
+        let &Group { generation, joined, owner, committed, .. } = group(params, cluster);
+        let leader = |topic| cluster.disk(THE_CONTROLLER).metadata.of(topic).leader;
+        let to_leader = |id, topic| obstacle(cluster, id, leader(topic)?);
+        let to_coordinator = owner.and_then(|id| obstacle(cluster, id, params.coordinator()));
+        let to_brokers = params.topics().find_map(|topic| to_leader(owner?, topic));
+        let to_reader =
+            params.topics().skip(1).find_map(|output| to_leader(params.reader(), output));
+        let abandoned = blocking(params, cluster).filter(|(_, producer)| Some(*producer) != owner);
+
+        News::Trouble(if let Some(obstacle) = to_coordinator {
+            format!("{obstacle}, so the group commits no offset until it recovers or rebalances")
+        } else if params.topics().any(|topic| leader(topic).is_none()) {
+            "The controller has no in-sync replica to elect for one of the partitions".into()
+        } else if let Some(obstacle) = to_brokers {
+            format!("The consumer group falls behind while {obstacle}")
+        } else if let Some(obstacle) = to_reader {
+            format!("No result reaches the reader while {obstacle}")
+        } else if let Some((offset, id)) = abandoned {
+            format!(
+                "The open transaction of {} holds the reader at offset {offset} until it is aborted",
+                cluster.name(id)
+            )
+        } else if let Some((id, error)) = self.rejected {
+            let name = cluster.name(id);
+            let token =
+                if error == Error::ProducerFenced { "producer epoch" } else { "generation" };
+            format!(
+                "{name} was rejected because its {token} is stale, and had to abandon its batch"
+            )
+        } else if joined.is_some() {
+            "The group is rebalancing, and waits for all its members to join".into()
+        } else if let Some(owner) = owner.map(|id| cluster.name(id)) {
+            return News::Normal(format!(
+                "{owner} owns the partition in generation {generation}, and the committed offset is {}",
+                committed.end
+            ));
+        } else {
+            "No consumer is in the group, so nothing is processed".into()
+        })
     }
 }
 
-/// Why the reader has got a second result of a record.
-fn why_repeated(kafka: &Kafka, all: &All<impl Edition>, result: Value) -> Option<String> {
-    let output = newest(kafka, all, Topic::Output).1;
-    let mut copies =
-        (0..).zip(&output.log).filter(|(_, entry)| entry.record.value.number() == result.number());
-    let ((offset, first), (_, second)) = (copies.next()?, copies.next()?);
-    let [one, other] = [first, second].map(|entry| all.name(entry.record.producer));
-    let input = Value::Event(result.number());
-
-    if first.record.value != second.record.value {
-        Some(format!("{input} is in the input topic twice"))
-    } else if !kafka.has_transactions() {
-        Some(format!(
-            "{one} wrote {result} without committing its offset, so {other} processed {input} again"
-        ))
-    } else if !kafka.is_exactly_once() && output.marker_after(offset) != Some(Value::Commit) {
-        Some(format!("the reader is read-uncommitted, and {one} never committed its {result}"))
-    } else {
-        (!kafka.generation_check)
-            .then(|| format!("{one} and {other} both committed {result}: {ANY_GENERATION}"))
-    }
-}
-
-/// The replica with the highest high-water mark, and its broker.
-fn newest<'a>(it: &Kafka, all: &'a All<impl Edition>, topic: Topic) -> (NodeId, &'a Replica) {
-    let leader = all.disk(THE_CONTROLLER).metadata.of(topic).leader;
-    let rank = |id: &NodeId| (all.disk(*id).replica(topic).high_water_mark, Some(*id) == leader);
-    let id = it.broker_ids().max_by_key(rank).unwrap_or(THE_CONTROLLER);
-    (id, all.disk(id).replica(topic))
-}
-
-/// The offset and the producer of the open transaction that the reader waits for.
-fn blocking(it: &Kafka, all: &All<impl Edition>) -> Option<(u32, NodeId)> {
-    let offset = it.is_exactly_once().then(|| all.disk(it.reader()).read.offset)?;
-    let replica = newest(it, all, Topic::Output).1;
-    let entry =
-        replica.log.get(offset as usize).filter(|_| replica.marker_after(offset).is_none())?;
-    Some((offset, entry.record.producer))
-}
-
-fn results(it: &Kafka, all: &All<impl Edition>) -> Row {
-    let results = &all.disk(it.reader()).read.results;
+fn results_row(params: &Kafka, results: &[Value]) -> Row {
     let cell = |index: u32| {
-        let (earlier, result) = (&results[..index as usize], results[index as usize]);
-        match earlier.iter().rev().take(2 * REMEMBERED).any(|it| it.number() == result.number()) {
-            true => Cell::new(&result.to_string(), "again", Hue::Violation, Fill::Solid),
-            false => Cell::new(&result.to_string(), "", Hue::Good, Fill::Light),
+        let result = results[index as usize];
+        let mut earlier = results[..index as usize].iter().rev().take(2 * REMEMBERED);
+        if earlier.any(|other| other.number() == result.number()) {
+            Cell::new(&result.to_string(), "again", Hue::Violation, Fill::Solid)
+        } else {
+            Cell::new(&result.to_string(), "", Hue::Good, Fill::Light)
         }
     };
     let mut row =
-        Row::new("results read|read", it.reader()).around(u32::MAX, results.len() as u32, &cell);
-    match row.violation() {
-        Some(_) => row.say("read twice|twice", Hue::Violation),
-        None if it.has_transactions() => row.say(it.isolation.word(), Hue::Quiet),
-        None => {}
+        Row::new("results read|read", params.reader()).around(LATEST, results.len() as u32, &cell);
+    if row.violation().is_some() {
+        row.say("read twice|twice", Hue::Violation);
+    } else if params.has_transactions() {
+        row.say(params.isolation.word(), Hue::Quiet);
     }
     row
+}
+
+/// Why the reader has got a second result of a record.
+fn why_repeated(params: &Kafka, cluster: &Cluster<impl Edition>, result: Value) -> Option<String> {
+    let (_, output) = newest(params, cluster, Topic::Output);
+    let records = (0..).zip(output.log.iter().map(|entry| entry.record));
+    let mut copies = records.filter(|(_, record)| record.value.number() == result.number());
+    let (offset, first) = copies.next()?;
+    let (_, second) = copies.next()?;
+    let [one, other] = [first, second].map(|record| cluster.name(record.producer));
+    let input = Value::Event(result.number());
+
+    Some(if first.value != second.value {
+        format!("{input} is in the input topic twice")
+    } else if !params.has_transactions() {
+        format!(
+            "{one} wrote {result} without committing its offset, so {other} processed {input} again"
+        )
+    } else if !params.is_exactly_once() && output.marker_after(offset) != Some(Value::Commit) {
+        format!("the reader is read-uncommitted, and {one} never committed its {result}")
+    } else if !params.generation_check {
+        format!("{one} and {other} both committed {result}: {ANY_GENERATION}")
+    } else {
+        return None;
+    })
+}
+
+fn group<'a>(params: &Kafka, cluster: &'a Cluster<impl Edition>) -> &'a Group {
+    &cluster.disk(params.coordinator()).group
+}
+
+/// The broker with the highest high-water mark, preferably the leader, and its replica.
+fn newest<'a>(
+    params: &Kafka,
+    cluster: &'a Cluster<impl Edition>,
+    topic: Topic,
+) -> (NodeId, &'a Replica) {
+    let leader = cluster.disk(THE_CONTROLLER).metadata.of(topic).leader;
+    let rank =
+        |id: &NodeId| (cluster.disk(*id).replica(topic).high_water_mark, Some(*id) == leader);
+    let id = params.broker_ids().max_by_key(rank).unwrap_or(THE_CONTROLLER);
+    (id, cluster.disk(id).replica(topic))
+}
+
+/// The offset and the producer of the open transaction that the reader waits for.
+fn blocking(params: &Kafka, cluster: &Cluster<impl Edition>) -> Option<(u32, NodeId)> {
+    let offset = params.is_exactly_once().then(|| cluster.disk(params.reader()).read.offset)?;
+    let (_, output) = newest(params, cluster, Topic::Output);
+    let producer = output.log.get(offset as usize)?.record.producer;
+    output.marker_after(offset).is_none().then_some((offset, producer))
 }

@@ -1,12 +1,7 @@
 //! Why a leader lacks an acknowledged record: it never had a copy, or it has dropped its copy.
 
-use super::super::log::{Topic, Value};
-use super::super::{Acks, All, Edition, Kafka};
-use common::quorum::NodeSet;
-use kernel::vec_map::VecMap;
-use pattern::figure::Step;
+use super::*;
 use pattern::handler::Event;
-use pattern::prelude::*;
 use std::ops::Range;
 
 /// A record at the moment when its acknowledgement reached the producer.
@@ -15,7 +10,7 @@ pub(super) struct Acknowledged {
     pub(super) offset: u32,
     pub(super) record: Value,
     /// The brokers that had it.
-    holders: NodeSet,
+    pub(super) holders: NodeSet,
 }
 
 /// How the logs of the brokers have shrunk.
@@ -41,67 +36,53 @@ enum Loss {
     Truncated,
 }
 
-impl Acknowledged {
-    pub(super) fn now(
-        kafka: &Kafka,
-        all: &All<impl Edition>,
-        offset: u32,
-        record: Value,
-    ) -> Acknowledged {
-        let has = |id: &NodeId| all.disk(*id).replica(Topic::Input).find(record).is_some();
-        Acknowledged { offset, record, holders: kafka.broker_ids().filter(has).collect() }
-    }
-}
-
 impl Losses {
-    pub(super) fn observe<P: Edition>(&mut self, edition: &P, all: &All<P>, step: &Step<P>) {
-        let (kafka, id) = (edition.rules(), step.node);
-        if kafka.broker_ids().all(|broker| broker != id) {
-            return;
-        }
-
-        let replica = all.disk(id).replica(Topic::Input);
+    pub(super) fn observe<P: Edition>(
+        &mut self,
+        edition: &P,
+        cluster: &Cluster<P>,
+        step: &Step<P>,
+    ) {
+        // Only the logs of brokers have records, so only they can shrink.
+        let replica = replica(cluster, step.node);
         let end = replica.end();
-        let before = self.ends.insert(id, Ends { log: end, flushed: replica.flushed });
+        let before = self.ends.insert(step.node, Ends { log: end, flushed: replica.flushed });
         let Some(before) = before.filter(|before| before.log > end) else { return };
 
         let is_boot = matches!(step.event, Some(Event::Boot));
-        let loss = if all.node(id).is_none() {
+        let loss = if cluster.node(step.node).is_none() {
             Loss::Disk
         } else if is_boot && end == before.flushed && edition.options().flush > Duration::ZERO {
             Loss::PageCache
-        } else if !kafka.epoch_truncation {
+        } else if !edition.params().epoch_truncation {
             Loss::Truncated
         } else {
             // It has followed a leader, whose loss is the cause.
             return;
         };
-        self.dropped.insert(id, (end..before.log, loss));
+        self.dropped.insert(step.node, (end..before.log, loss));
     }
 
-    /// Why a leader lacks a record.
     pub(super) fn cause(
         &self,
-        kafka: &Kafka,
-        all: &All<impl Edition>,
+        params: &Kafka,
         leader: NodeId,
-        lost: &Acknowledged,
+        lost: Acknowledged,
     ) -> Option<String> {
-        let Acknowledged { offset, record, holders } = *lost;
-        let (name, copies) =
-            (all.name(leader), format!("{} of {} copies", holders.len(), kafka.brokers));
-
+        let Acknowledged { offset, record, holders } = lost;
+        let name = params.name(leader);
         if !holders.contains(leader) {
-            let reason = match kafka.acks_of(Topic::Input) {
-                Acks::All if !kafka.clean_election => {
-                    format!(", and {name} was elected from outside the ISR")
-                }
-                Acks::All => format!(", and {name} was elected without it"),
-                Acks::Leader | Acks::Nobody => {
-                    format!(" (acks=1), and {name} was elected without it")
-                }
+            let copies = format!("{} of {} copies", holders.len(), params.brokers);
+            let is_all = params.acks_of(Topic::Input) == Acks::All;
+            let acks = if is_all { "" } else { " (acks=1)" };
+            let how = if is_all && !params.clean_election {
+                "from outside the ISR"
+            } else {
+                "without it"
             };
-            return Some(format!("{record} was acknowledged with {copies}{reason}"));
+            return Some(format!(
+                "{record} was acknowledged with {copies}{acks}, and {name} was elected {how}"
+            ));
         }
 
         let (_, loss) =

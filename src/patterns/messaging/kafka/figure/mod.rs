@@ -1,22 +1,29 @@
-//! The figure of Kafka: the replicas of the input partition, and what the consumer group has made of its records.
+//! The figure of Kafka has two panels: the [`replicas`] of the input partition, and the [`consumption`] of its records.
+//! Each has some news, and the more urgent news is the caption.
 
 mod consumption;
 mod losses;
 mod replicas;
 
-use super::{All, Edition, Pipeline, THE_CONTROLLER};
-use consumption::Consumption;
+use super::controller::Partition;
+use super::options::{Edition, released};
+use super::properties::{consumer, holders, partition, replica};
+use super::protocol::log::{Replica, Topic, Value};
+use super::{Acks, Kafka, Message, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer};
+use common::quorum::NodeSet;
+use common::steps::{obstacle, stopped};
+use kernel::vec_map::VecMap;
 use pattern::figure::cause::with_cause;
-use pattern::figure::{Content, Figure, Illustrator, Step};
-use replicas::Replicas;
+use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Panel, Step};
+use pattern::prelude::*;
 
 /// How many records are remembered.
 const REMEMBERED: usize = 24;
 
 #[derive(Clone, Default)]
 pub(super) struct Topics {
-    replicas: Replicas,
-    consumption: Consumption,
+    replicas: replicas::Replicas,
+    consumption: consumption::Consumption,
 }
 
 /// What a panel has to say.
@@ -28,53 +35,48 @@ enum News {
 }
 
 impl<P: Edition> Illustrator<P> for Topics {
-    fn observe(&mut self, edition: &P, all: &All<P>, step: &Step<P>) {
-        let it = edition.rules();
-        self.replicas.losses.observe(edition, all, step);
-        self.replicas.observe(it, all, step);
-        self.consumption.observe(it, all, step);
+    fn observe(&mut self, edition: &P, cluster: &Cluster<P>, step: &Step<P>) {
+        self.replicas.observe(edition, cluster, step);
+        self.consumption.observe(edition, cluster, step);
     }
 
-    fn figure(&self, edition: &P, all: &All<P>) -> Figure {
-        let it = edition.rules();
-        let (grid, news) = self.replicas.draw(it, all);
-        let logs = ("Replicas of the partition", Content::Grid(grid), news);
-        if it.consumers == 0 {
-            return with_cause(Figure::new(logs.0, logs.1, logs.2.sentence()), logs.2.cause());
+    fn figure(&self, edition: &P, cluster: &Cluster<P>) -> Figure {
+        let params = edition.params();
+        let (logs, logs_news) = self.replicas.draw(params, cluster);
+        if params.consumers == 0 {
+            return logs_news.caption(vec![logs]);
         }
-        let (offsets, news) = self.consumption.draw(it, all);
-        let title = if it.pipeline == Pipeline::Off { "Consumer group" } else { "Pipeline" };
-        let group = (title, Content::Offsets(offsets), news);
+        let (group, group_news) = self.consumption.draw(params, cluster);
+
         // The panel that these settings are about comes first. If that is the group, it has all the room until
         // something happens to the replicas.
-        let is_about_group = it.pipeline != Pipeline::Off || it.batch_time() * 4 >= it.max_poll;
-        let is_calm = all.disk(THE_CONTROLLER).metadata.version <= 1
-            && !matches!(logs.2, News::Violation(..));
-        let (first, second) = if is_about_group { (group, logs) } else { (logs, group) };
-        let news = if second.2.urgency() < first.2.urgency() { second.2 } else { first.2 };
-        let figure = Figure::new(first.0, first.1, news.sentence());
-        let figure =
-            if is_about_group && is_calm { figure } else { figure.and(second.0, second.1) };
-        with_cause(figure, news.cause())
+        let is_about_group =
+            params.pipeline != Pipeline::Off || params.batch_time() * 4 >= params.max_poll;
+        if !is_about_group {
+            return logs_news.or(group_news).caption(vec![logs, group]);
+        }
+        let is_calm = cluster.disk(THE_CONTROLLER).metadata.version <= 1
+            && !matches!(logs_news, News::Violation(..));
+        group_news.or(logs_news).caption(if is_calm { vec![group] } else { vec![group, logs] })
     }
 }
 
 impl News {
-    fn sentence(&self) -> String {
-        let (News::Violation(sentence, _) | News::Trouble(sentence) | News::Normal(sentence)) =
-            self;
-        sentence.clone()
-    }
-
-    fn cause(self) -> Option<String> {
-        if let News::Violation(_, cause) = self { cause } else { None }
-    }
-
-    fn urgency(&self) -> u8 {
-        match self {
-            News::Violation(..) => 0,
-            News::Trouble(_) => 1,
-            News::Normal(_) => 2,
+    /// This news, unless the other is more urgent.
+    fn or(self, other: News) -> News {
+        match (&self, &other) {
+            (News::Normal(_), News::Trouble(_) | News::Violation(..)) => other,
+            (News::Trouble(_), News::Violation(..)) => other,
+            _ => self,
         }
+    }
+
+    /// The figure with these panels, and this news below them.
+    fn caption(self, panels: Vec<Panel>) -> Figure {
+        let (sentence, cause) = match self {
+            News::Violation(sentence, cause) => (sentence, cause),
+            News::Trouble(sentence) | News::Normal(sentence) => (sentence, None),
+        };
+        with_cause(Figure { panels, sentence, outages: Vec::new() }, cause)
     }
 }

@@ -65,7 +65,7 @@ pub(super) fn disk(params: &Outbox, disk: &Disk) -> NodeView {
 impl Tables {
     /// Whether it has never stored anything.
     pub fn are_unused(&self) -> bool {
-        self.transactions.is_empty()
+        self.transactions.is_empty() && self.changes.is_empty()
     }
 }
 

@@ -3,7 +3,7 @@
 
 use super::properties::{leads, leads_with};
 use super::protocol::{Message, Znode};
-use super::{Cluster, Electing, Node, Reply, ZookeeperElection};
+use super::{Cluster, Electing, Node, Params, Reply};
 use crate::shared::lock::service_trouble;
 use crate::shared::service::{Answer, Session};
 use common::tenure::{Tenures, Terms, title};
@@ -28,13 +28,8 @@ pub(super) struct Election {
     woken: VecMap<NodeId, u32>,
 }
 
-impl Illustrator<ZookeeperElection> for Election {
-    fn observe(
-        &mut self,
-        params: &ZookeeperElection,
-        cluster: &Cluster,
-        step: &Step<ZookeeperElection>,
-    ) {
+impl Illustrator<Params> for Election {
+    fn observe(&mut self, params: &Params, cluster: &Cluster, step: &Step<Params>) {
         let terms = Terms { grant: "znode", holders: "leaders", first_client: params.servers };
         let now = cluster.now;
         if step.node.0 >= params.servers {
@@ -62,7 +57,7 @@ impl Illustrator<ZookeeperElection> for Election {
         }
     }
 
-    fn figure(&self, params: &ZookeeperElection, cluster: &Cluster) -> Figure {
+    fn figure(&self, params: &Params, cluster: &Cluster) -> Figure {
         let mut rows = collect(self.znodes.iter().map(|znode| self.row(cluster, znode)));
         for (znode, owner) in self.shown_deleted(cluster) {
             rows.push(self.deleted_row(cluster, znode, owner));
@@ -152,7 +147,7 @@ impl Election {
     }
 
     /// The gravest of: a wrong leader, a fault that blocks the election, a herd, and who has the lowest znode.
-    fn caption(&self, params: &ZookeeperElection, cluster: &Cluster) -> String {
+    fn caption(&self, params: &Params, cluster: &Cluster) -> String {
         let name = |id| cluster.name(id);
         let owner = self.znodes.first().map(|lowest| lowest.session.client);
         if let Some(zombie) = self.tenures.zombie(owner) {

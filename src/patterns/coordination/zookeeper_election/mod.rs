@@ -17,6 +17,7 @@ use pattern::prelude::*;
 use properties::Audit;
 use protocol::Message;
 
+type Params = ZookeeperElection;
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, ZookeeperElection>;
 type Cluster<'a> = pattern::declare::Cluster<'a, ZookeeperElection>;
 

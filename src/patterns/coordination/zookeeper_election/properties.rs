@@ -1,6 +1,6 @@
 //! The properties of the election: only the candidate with the lowest znode leads, and there is no herd.
 
-use super::{Candidate, Cluster, Electing, Node, ZookeeperElection};
+use super::{Candidate, Cluster, Electing, Node, Params};
 use crate::shared::lock::one_at_most;
 use common::checked::Committed;
 use common::replicated::failover;
@@ -9,7 +9,7 @@ use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 properties! {
-    pub(super) const PROPERTIES: [Property<ZookeeperElection>];
+    pub(super) const PROPERTIES: [Property<Params>];
 
     /// No herd effect: a deleted znode wakes at most one candidate
     "one-notified" from "Hunt et al. 2010, section 2.4: locks without herd effect": always(one_notified)
@@ -58,7 +58,7 @@ struct Lowest {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, _: &ZookeeperElection, cluster: &Cluster, id: NodeId) {
+    pub(super) fn observe(&mut self, _: &Params, cluster: &Cluster, id: NodeId) {
         let Some(Node::Server(server)) = cluster.node(id) else { return };
         let lowest = || match server.store.list.first() {
             Some(znode) => Lowest { number: znode.number, owner: Some(znode.session.client) },
@@ -85,12 +85,7 @@ pub(super) fn leads_with(cluster: &Cluster, id: NodeId) -> Option<u32> {
     candidate(cluster, id, Electing::Leader).map(|leader| leader.znode)
 }
 
-fn one_notified(
-    _: &ZookeeperElection,
-    audit: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
+fn one_notified(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(Node::Candidate(candidate)) = cluster.node(id) else { return Ok(()) };
     if candidate.state == Electing::Watching {
         audit.watching.insert(id, candidate.watched);
@@ -111,12 +106,7 @@ fn one_notified(
     cluster.violation_since(reason, Some(record))
 }
 
-fn lowest_leads(
-    _: &ZookeeperElection,
-    audit: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
+fn lowest_leads(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     match (leads_with(cluster, id), audit.lowest.state) {
         (Some(own), Lowest { number: lower, owner: Some(owner) }) if lower < own => {
             let (name, other) = (cluster.name(id), cluster.name(owner));
@@ -127,17 +117,12 @@ fn lowest_leads(
     }
 }
 
-fn one_leader(_: &ZookeeperElection, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn one_leader(_: &Params, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     one_at_most(cluster, id, |id| leads(cluster, id), "believe they are the leader")
 }
 
 /// Judges only the candidate that has just handled an event: unlike a paused one, it could have checked its clock.
-fn stops_in_time(
-    _: &ZookeeperElection,
-    audit: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
+fn stops_in_time(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let deleted = leads_with(cluster, id).filter(|own| *own < audit.lowest.state.number);
     let Some(own) = deleted else { return Ok(()) };
     let reason = format!("{} still leads, but its znode {own} is deleted", cluster.name(id));
@@ -145,17 +130,17 @@ fn stops_in_time(
 }
 
 /// Whether the first znode of the run is gone, and another one is the lowest.
-fn has_successor(_: &ZookeeperElection, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
+fn has_successor(_: &Params, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
     matches!(audit.lowest.state, Lowest { number: 2.., owner: Some(_) })
 }
 
 /// `Some` while no running candidate leads. It holds the owner of the lowest znode, if there is one.
-fn vacant(_: &ZookeeperElection, audit: &Audit, cluster: &Cluster) -> Option<Option<NodeId>> {
+fn vacant(_: &Params, audit: &Audit, cluster: &Cluster) -> Option<Option<NodeId>> {
     let is_vacant = !cluster.ids().any(|id| leads(cluster, id) && !cluster.is_paused(id));
     is_vacant.then_some(audit.lowest.state.owner)
 }
 
-fn awaited(params: &ZookeeperElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
+fn awaited(params: &Params, cluster: &Cluster, owner: Option<NodeId>) -> String {
     match owner {
         Some(owner) => format!("{} has the lowest znode, but does not lead", cluster.name(owner)),
         None => {
@@ -166,6 +151,6 @@ fn awaited(params: &ZookeeperElection, cluster: &Cluster, owner: Option<NodeId>)
 }
 
 /// The znodes of failed candidates have to expire, at worst under a new leading server.
-fn within(params: &ZookeeperElection) -> Duration {
+fn within(params: &Params) -> Duration {
     params.session_timeout * 3 + failover(params.tick) + secs(1)
 }

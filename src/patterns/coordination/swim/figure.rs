@@ -1,7 +1,7 @@
 //! The figure of SWIM. A grid shows what each member believes of each other one. A timeline follows one member, the
 //! *subject*: when it refutes, and how many others suspect it or consider it dead.
 
-use super::{MemberState, Message, Status, Swim, Verb};
+use super::{Cluster, MemberState, Message, Status, Swim, Verb};
 use common::logs::talk;
 use common::pool_figure::solid;
 use kernel::vec_map::VecMap;
@@ -57,7 +57,7 @@ struct FalseDeath {
 }
 
 impl Illustrator<Swim> for Gossip {
-    fn observe(&mut self, params: &Swim, cluster: &Cluster<Swim>, step: &Step<Swim>) {
+    fn observe(&mut self, params: &Swim, cluster: &Cluster, step: &Step<Swim>) {
         self.observe_false_death(cluster, step);
 
         if let Some(subject) = self.spread.next_subject(cluster, step.node)
@@ -76,7 +76,7 @@ impl Illustrator<Swim> for Gossip {
         }
     }
 
-    fn figure(&self, params: &Swim, cluster: &Cluster<Swim>) -> Figure {
+    fn figure(&self, params: &Swim, cluster: &Cluster) -> Figure {
         let subject = self.spread.subject.unwrap_or(NodeId(0));
         let name = cluster.name(subject);
         let caption = self.caption(cluster, subject);
@@ -103,7 +103,7 @@ impl Illustrator<Swim> for Gossip {
 }
 
 impl Spread {
-    fn about(subject: NodeId, cluster: &Cluster<Swim>) -> Spread {
+    fn about(subject: NodeId, cluster: &Cluster) -> Spread {
         let beliefs = collect(cluster.ids().map(|by| belief(cluster, by, subject)));
         let mut counts = [0; 3];
         beliefs.iter().for_each(|status| counts[*status as usize] += 1);
@@ -116,7 +116,7 @@ impl Spread {
 
     /// The new subject after an event at `node`, if any. A stopped subject stays. A running one gives way to a member
     /// that stops or, once nobody doubts it, to a member that `node` doubts.
-    fn next_subject(&self, cluster: &Cluster<Swim>, node: NodeId) -> Option<NodeId> {
+    fn next_subject(&self, cluster: &Cluster, node: NodeId) -> Option<NodeId> {
         match self.subject {
             None => return Some(node),
             Some(subject) if is_stopped(cluster, subject) => return None,
@@ -132,7 +132,7 @@ impl Spread {
         doubt.map(|(about, _)| *about)
     }
 
-    fn observe(&mut self, params: &Swim, cluster: &Cluster<Swim>, node: NodeId) {
+    fn observe(&mut self, params: &Swim, cluster: &Cluster, node: NodeId) {
         let Some(subject) = self.subject else { return };
         let now = cluster.now;
         let status = belief(cluster, node, subject);
@@ -156,7 +156,7 @@ impl Spread {
 }
 
 impl Gossip {
-    fn observe_false_death(&mut self, cluster: &Cluster<Swim>, step: &Step<Swim>) {
+    fn observe_false_death(&mut self, cluster: &Cluster, step: &Step<Swim>) {
         let by = step.node;
         let Some(member) = cluster.node(by) else {
             self.false_deaths.remove(&by);
@@ -177,13 +177,13 @@ impl Gossip {
     }
 
     /// The asker and the target of a recently relayed ack.
-    fn relayed(&self, cluster: &Cluster<Swim>) -> Option<(NodeId, NodeId)> {
+    fn relayed(&self, cluster: &Cluster) -> Option<(NodeId, NodeId)> {
         let recent = self.last_relayed.filter(|ack| cluster.now < ack.shown_until);
         recent.map(|ack| (ack.asker, ack.target))
     }
 
     /// A row for each member, with a cell for each other member's opinion of it. The first wrong death is outlined.
-    fn grid(&self, cluster: &Cluster<Swim>, subject: NodeId) -> Content {
+    fn grid(&self, cluster: &Cluster, subject: NodeId) -> Content {
         let shown = || cluster.ids().take(GRID_MAX.into());
         let row = |about| {
             let cells = collect(shown().map(|by| self.cell(cluster, by, about)));
@@ -216,7 +216,7 @@ impl Gossip {
         Content::Grid(grid)
     }
 
-    fn cell(&self, cluster: &Cluster<Swim>, by: NodeId, about: NodeId) -> Option<Cell> {
+    fn cell(&self, cluster: &Cluster, by: NodeId, about: NodeId) -> Option<Cell> {
         if by == about {
             return None;
         }
@@ -241,7 +241,7 @@ impl Gossip {
     }
 
     /// What the group believes of the subject or, if nobody doubts it, what else is going on.
-    fn caption(&self, cluster: &Cluster<Swim>, subject: NodeId) -> String {
+    fn caption(&self, cluster: &Cluster, subject: NodeId) -> String {
         let name = cluster.name(subject);
         let is_cut_off = cluster.ids().any(|id| cluster.is_cut(id, subject));
         let state = match cluster.node(subject) {
@@ -279,7 +279,7 @@ impl Gossip {
     }
 
     /// Why a running member is considered dead, if one is.
-    fn cause(&self, params: &Swim, cluster: &Cluster<Swim>) -> Option<String> {
+    fn cause(&self, params: &Swim, cluster: &Cluster) -> Option<String> {
         let (about, death, believer) = self.false_deaths.iter().find_map(|&(about, death)| {
             let believer = cluster.ids().find(|by| belief(cluster, *by, about) == Status::Dead)?;
             Some((about, death, believer))
@@ -305,11 +305,11 @@ impl Gossip {
 }
 
 /// A member that is down doubts nobody.
-fn belief(cluster: &Cluster<Swim>, by: NodeId, about: NodeId) -> Status {
+fn belief(cluster: &Cluster, by: NodeId, about: NodeId) -> Status {
     cluster.node(by).map_or(Status::Alive, |member| member.opinion(about).status)
 }
 
-fn is_stopped(cluster: &Cluster<Swim>, id: NodeId) -> bool {
+fn is_stopped(cluster: &Cluster, id: NodeId) -> bool {
     cluster.node(id).is_none() || cluster.is_paused(id)
 }
 

@@ -14,6 +14,7 @@ use properties::Audit;
 use protocol::Member as Node;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Swim>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Swim>;
 type Disk = ();
 
 params! {

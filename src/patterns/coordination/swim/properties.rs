@@ -2,7 +2,7 @@
 //! can still be declared dead.
 
 use super::protocol::Member;
-use super::{MemberState, Opinion, Status, Swim};
+use super::{Cluster, MemberState, Opinion, Status, Swim};
 use crate::shared::detector::LatestCrash;
 use kernel::ids::RecordId;
 use kernel::vec_map::VecMap;
@@ -18,7 +18,7 @@ pub struct Audit {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, _: &Swim, cluster: &Cluster<Swim>, id: NodeId) {
+    pub(super) fn observe(&mut self, _: &Swim, cluster: &Cluster, id: NodeId) {
         self.crash.observe(cluster, id, |crashed| misjudging(cluster, crashed).is_none());
     }
 }
@@ -54,21 +54,16 @@ properties! {
         until dead_are_down;
 }
 
-fn has_doubts(_: &Swim, _: &Audit, cluster: &Cluster<Swim>, id: NodeId) -> bool {
+fn has_doubts(_: &Swim, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
     cluster.node(id).is_some_and(|member| member.state != MemberState::AllAlive)
 }
 
 /// The member that another has declared dead in its last event.
-fn declared_dead(cluster: &Cluster<Swim>, by: NodeId) -> Option<NodeId> {
+fn declared_dead(cluster: &Cluster, by: NodeId) -> Option<NodeId> {
     cluster.node(by)?.verdict.map(|(dead, _)| dead)
 }
 
-fn time_to_refute(
-    params: &Swim,
-    audit: &mut Audit,
-    cluster: &Cluster<Swim>,
-    id: NodeId,
-) -> Verdict {
+fn time_to_refute(params: &Swim, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(member) = cluster.node(id) else { return Ok(()) };
     audit.suspicions.resize(params.members.into(), VecMap::default());
     let suspicions = &mut audit.suspicions[id.index()];
@@ -95,7 +90,7 @@ fn time_to_refute(
     Ok(())
 }
 
-fn no_false_death(_: &Swim, _: &mut Audit, cluster: &Cluster<Swim>, id: NodeId) -> Verdict {
+fn no_false_death(_: &Swim, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let running = declared_dead(cluster, id).filter(|dead| cluster.node(*dead).is_some());
     cluster.violation_if(running, |dead| {
         format!("{} is running, but {} declared it dead", cluster.name(dead), cluster.name(id))
@@ -103,20 +98,20 @@ fn no_false_death(_: &Swim, _: &mut Audit, cluster: &Cluster<Swim>, id: NodeId) 
 }
 
 /// The limitation is over for a running member when nobody considers it dead any more.
-fn dead_are_down(params: &Swim, _: &mut Audit, cluster: &Cluster<Swim>, id: NodeId) -> Verdict {
+fn dead_are_down(params: &Swim, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let wrong = cluster.node(id).and_then(|_| misjudging(cluster, id));
     cluster.violation_if(wrong, |_| awaited(params, cluster, id))
 }
 
 /// A running member that believes another is dead while it runs, or not dead while it is down.
-fn misjudging(cluster: &Cluster<Swim>, about: NodeId) -> Option<NodeId> {
+fn misjudging(cluster: &Cluster, about: NodeId) -> Option<NodeId> {
     let is_down = cluster.node(about).is_none();
     let is_wrong = |member: &Member| (member.opinion(about).status == Status::Dead) != is_down;
     cluster.ids().find(|by| *by != about && cluster.node(*by).is_some_and(is_wrong))
 }
 
 /// For each member, whether a running one believes that it is dead.
-fn believed_dead(cluster: &Cluster<Swim>) -> Vec<bool> {
+fn believed_dead(cluster: &Cluster) -> Vec<bool> {
     let mut is_dead = vec![false; cluster.ids().count()];
     for member in cluster.ids().filter_map(|id| cluster.node(id)) {
         member.members_with(Status::Dead).for_each(|dead| is_dead[dead.index()] = true);
@@ -125,13 +120,13 @@ fn believed_dead(cluster: &Cluster<Swim>) -> Vec<bool> {
 }
 
 /// The members whose status a running member has wrong. Only those that are down or declared dead can be.
-fn misjudged(_: &Swim, _: &Audit, cluster: &Cluster<Swim>) -> Vec<NodeId> {
+fn misjudged(_: &Swim, _: &Audit, cluster: &Cluster) -> Vec<NodeId> {
     let is_dead = believed_dead(cluster);
     let doubtful = cluster.ids().filter(|id| is_dead[id.index()] || cluster.node(*id).is_none());
     collect(doubtful.filter(|about| misjudging(cluster, *about).is_some()))
 }
 
-fn awaited(_: &Swim, cluster: &Cluster<Swim>, about: NodeId) -> String {
+fn awaited(_: &Swim, cluster: &Cluster, about: NodeId) -> String {
     let name = cluster.name(about);
     let by = misjudging(cluster, about).map_or("a member", |by| cluster.name(by));
     match cluster.node(about) {

@@ -18,9 +18,9 @@ at 0.3s crash n0
 at 0.4s input c1 get x
 until 1s",
             mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+                |params, node, disk, (from, message), cx| match message {
                     Message::Store(copy) => cx.send(from, Message::Stored(copy)),
-                    message => it.on_message(node, disk, from, message, cx),
+                    message => params.on_message(node, disk, from, message, cx),
                 },
             ),
         },
@@ -32,11 +32,11 @@ pattern quorum request_every=0ms
 at 0.1s input c0 put x=1
 at 0.3s input c1 put x=2
 until 1s",
-            mutation: Mutation::<Self>::Message(|it, node, disk, (from, message), cx| {
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 if let Message::Store(copy) = &message {
                     disk.versions.insert(copy.key, Siblings::default());
                 }
-                it.on_message(node, disk, from, message, cx);
+                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -44,9 +44,9 @@ until 1s",
             what: "one replica acknowledges writes without storing them, while clients go on writing",
             scenario: "pattern quorum request_every=100ms\nuntil 5s",
             mutation: Mutation::<Self>::Message(
-                |it, node, disk, (from, message), cx| match message {
+                |params, node, disk, (from, message), cx| match message {
                     Message::Store(copy) if cx.index() == 2 => cx.send(from, Message::Stored(copy)),
-                    message => it.on_message(node, disk, from, message, cx),
+                    message => params.on_message(node, disk, from, message, cx),
                 },
             ),
         },
@@ -54,7 +54,7 @@ until 1s",
             property: "answered",
             what: "a coordinator waits for all replicas, although one is down",
             scenario: "pattern quorum\nat 0.1s crash n2\nuntil 6s",
-            mutation: Mutation::<Self>::Params(|it| it.write_quorum = it.replicas),
+            mutation: Mutation::<Self>::Params(|params| params.write_quorum = params.replicas),
         },
         Bug {
             property: "monotonic-reads",
@@ -72,8 +72,8 @@ at 0.5s heal
 at 0.5s restart n1
 at 0.6s input c2 get x
 until 1s\n# needs options",
-            mutation: Mutation::Options(|it| {
-                if let Some(options) = it.downcast_mut::<Options>() {
+            mutation: Mutation::Options(|options| {
+                if let Some(options) = options.downcast_mut::<Options>() {
                     options.read_repair = ReadRepair::Background;
                 }
             }),
@@ -88,10 +88,10 @@ at 0.2s crash n2
 at 0.3s input c0 delete x
 at 1.2s restart n2
 until 4s\n# needs options",
-            mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 disk.versions.retain(|_, versions| !versions.live().0.is_empty());
                 disk.hints.retain(|_, versions| !versions.live().0.is_empty());
-                it.on_timer(node, disk, timer, cx);
+                params.on_timer(node, disk, timer, cx);
             }),
         },
     ];

@@ -1,12 +1,9 @@
-//! The further parameters, messages, timers and inputs of quorum replication.
+//! The options of quorum replication: the parameters, input and hooks that `Extensible` adds to the released pattern.
 
-use super::client::Asked;
-use super::merkle::{self, Index};
-use super::versions::{Siblings, Version};
-use super::{CLIENT, Context, Disk, Node, Quorum, Quorums, tombstones};
+use super::client::Command;
+use super::protocol::maintenance::{Kind, Maintenance, Task};
+use super::*;
 use kernel::action::{Action, LinkChange, LinkSettings};
-use kernel::history::Key;
-use pattern::prelude::*;
 
 choices! {
     /// When a coordinator repairs the stale replicas that a read has found.
@@ -48,30 +45,6 @@ params! {
     }
 }
 
-messages! {
-    /// A message between nodes, for anti-entropy or about a tombstone.
-    #[derive(Clone, Debug, Hash)]
-    pub enum Maintenance as Kind {
-        /// A node sends hashes of its Merkle tree: first the root, then the children of those that differ.
-        Hashes(Vec<(Index, u32)>), Dot, Quiet;
-        /// A node sends its versions in the ranges that differ. The other one returns what it has beyond these.
-        Ranges(Vec<Index>, Vec<(Key, Siblings)>), Diamond, Leading;
-        /// During the grace period, a replica announces a tombstone to all nodes, in numbered rounds.
-        Tombstone { round: u32, key: Key, tombstone: Version, is_first: bool }, Dot, Trying;
-        /// A node confirms that it holds nothing that the tombstone replaces.
-        Cleared(u32, Key, Version), Dot, Good;
-    }
-}
-
-timers! {
-    pub enum Task {
-        /// It is time to compare Merkle trees with the next replica.
-        Repair = "next repair";
-        /// It is time to look for tombstones that can be dropped.
-        Compaction = "next compaction";
-    }
-}
-
 inputs! {
     pub enum Input {
         /// Deletes the values of a key that this client has read or written before.
@@ -98,31 +71,15 @@ impl Extensible for Quorum {
         message: Maintenance,
         cx: &mut Cx<Quorum>,
     ) {
-        let Node::Replica(replica) = node else { return };
-        let ctx = &mut Context::new(self, disk, cx);
-        match message {
-            Maintenance::Hashes(hashes) => replica.repairs.compare(ctx, from, &hashes),
-            Maintenance::Ranges(leaves, rows) => merkle::merge(ctx, from, &leaves, &rows),
-            Maintenance::Tombstone { round, key, tombstone, is_first } => {
-                tombstones::clear(replica, ctx, key, &tombstone, is_first);
-                ctx.cx.send_added(from, Maintenance::Cleared(round, key, tombstone));
-            }
-            Maintenance::Cleared(round, key, tombstone) => {
-                replica.grace.confirm(from, round, key, &tombstone);
-            }
+        if let Node::Replica(replica) = node {
+            replica.on_maintenance(from, message, &mut Context::new(self, disk, cx));
         }
-        replica.update_state(ctx.disk);
     }
 
     fn on_added_timer(&self, node: &mut Node, disk: &mut Disk, task: Task, cx: &mut Cx<Quorum>) {
-        let Node::Replica(replica) = node else { return };
-        let ctx = &mut Context::new(self, disk, cx);
-        ctx.cx.set_added_timer(task, ctx.cx.options().interval(task));
-        match task {
-            Task::Repair => replica.repairs.start(ctx),
-            Task::Compaction => tombstones::compact(replica, ctx),
+        if let Node::Replica(replica) = node {
+            replica.on_task(task, &mut Context::new(self, disk, cx));
         }
-        replica.update_state(ctx.disk);
     }
 
     fn parse_added_input(&self, _: &Options, text: &str) -> Option<Result<Input, String>> {
@@ -135,19 +92,12 @@ impl Extensible for Quorum {
 
     fn on_added_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Quorum>) {
         if let (Node::Client(client), Input::Delete(key)) = (node, input) {
-            client.ask(&mut Context::new(self, disk, cx), Asked::Delete(*key));
+            client.enqueue(Command::Delete(*key), &mut Context::new(self, disk, cx));
         }
     }
 
     fn describe_added(&self, message: &Maintenance) -> MessageView {
-        MessageView::labelled(match message {
-            Maintenance::Hashes(hashes) => join(hashes.iter().map(|it| merkle::short(it.1)), " "),
-            Maintenance::Ranges(_, rows) if rows.is_empty() => "empty".into(),
-            Maintenance::Ranges(_, rows) => {
-                join(rows.iter().map(|(key, versions)| format!("{key}={versions}")), " ")
-            }
-            Maintenance::Tombstone { key, .. } | Maintenance::Cleared(_, key, _) => key.to_string(),
-        })
+        view::maintenance(message)
     }
 
     fn validate_with(&self, options: &Options) -> Result<(), String> {
@@ -183,29 +133,5 @@ impl Extensible for Quorum {
             Agreed -> Empty: purges;
             Siblings -> Empty: purges;
         })
-    }
-}
-
-impl Options {
-    /// How often a task runs; zero if it is off.
-    pub(super) fn interval(&self, task: Task) -> Duration {
-        match task {
-            Task::Repair if self.repair_every > Duration::ZERO => self.repair_every.max(ms(1)),
-            Task::Compaction if self.gc_grace > Duration::ZERO => {
-                Duration(self.gc_grace.0 / u64::from(tombstones::ROUNDS)).max(ms(1))
-            }
-            Task::Repair | Task::Compaction => Duration::ZERO,
-        }
-    }
-}
-
-/// Starts the tasks that are on, each at a random time within its first interval.
-pub(super) fn start_tasks(cx: &mut Cx<Quorum>) {
-    for task in [Task::Repair, Task::Compaction] {
-        let every = cx.options().interval(task);
-        if every > Duration::ZERO {
-            let first = cx.rng().between(Duration::ZERO, every);
-            cx.set_added_timer(task, first);
-        }
     }
 }

@@ -1,13 +1,13 @@
-//! For the observer: all versions of each key, wherever they are, and which writes have lost to which.
+//! Evidence for the observer, which counts lost writes and stale reads from the clients' history: which values still
+//! exist anywhere, and which writes have lost to which.
 
+use super::properties::{copies, waiting};
 use super::versions::{Siblings, Version};
-use super::{Message, Node, Quorum, Quorums};
+use super::*;
 use common::steps::obstacle;
-use kernel::history::Key;
-use pattern::clients::{self, Evidence, Rule, Sighting, Testimony, witness};
-use pattern::prelude::*;
+use pattern::clients::{self, Evidence, Rule, Sighting, Testimony};
 
-pub(super) fn give(rules: &Quorum, evidence: &Evidence<Quorum>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Quorum, evidence: &Evidence<Quorum>, testimony: &mut Testimony) {
     testimony
         .count("write", Rule::LostWrites(held(evidence)), &["keeps-siblings", "reaches-replicas"])
         .assumes_disks();
@@ -15,33 +15,25 @@ pub(super) fn give(rules: &Quorum, evidence: &Evidence<Quorum>, testimony: &mut 
     let properties = &["reads-see-writes", "sloppy-reads-see-writes", "keeps-siblings"];
     testimony
         .count("read", Rule::StaleValues { tombstone: Some(0) }, properties)
-        .allowed_by((rules.quorums == Quorums::Sloppy).then_some("quorums=sloppy"));
+        .allowed_by((params.quorums == Quorums::Sloppy).then_some("quorums=sloppy"));
 
-    if rules.quorums == Quorums::Strict && lacks_quorums(rules, evidence.cluster) {
+    if params.quorums == Quorums::Strict && lacks_quorums(params, evidence.cluster) {
         clients::obstacle(testimony, "no quorum is reachable");
     }
 }
 
+/// Each value on a disk, at a coordinator or in a message. `None` stands for the initial state of a key.
 fn held(evidence: &Evidence<Quorum>) -> Vec<(Key, Option<u32>)> {
     let keys = || (b'a'..=b'z').map(Key);
     let mut held = collect(keys().map(|key| (key, None)));
     let mut add = |key: Key, versions: &Siblings| {
         held.extend(versions.0.iter().map(|version| (key, Some(version.value))));
     };
-
-    for id in evidence.cluster.ids() {
-        let disk = evidence.cluster.disk(id);
-        disk.versions.iter().for_each(|(key, versions)| add(*key, versions));
-        disk.hints.iter().for_each(|((_, key), versions)| add(*key, versions));
-        let Some(Node::Replica(replica)) = evidence.cluster.node(id) else { continue };
-        for request in &replica.requests {
-            add(request.op.key(), &request.carried());
-        }
-    }
+    keys().for_each(|key| add(key, &copies(evidence.cluster, key)));
     for message in &evidence.in_flight {
         match message {
             Message::Store(copy) | Message::Hint(copy) => add(copy.key, &copy.versions),
-            // It does not name its key.
+            // This message does not name its key, so it counts for all.
             Message::Found(.., versions) => keys().for_each(|key| add(key, versions)),
             _ => {}
         }
@@ -52,55 +44,36 @@ fn held(evidence: &Evidence<Quorum>) -> Vec<(Key, Option<u32>)> {
     held
 }
 
-/// Adds a version of a key to what a node has stored, and tells the observer.
-pub(super) fn store(
-    rules: &Quorum,
-    cx: &mut Cx<Quorum>,
-    stored: &mut Siblings,
-    key: Key,
-    new: &Version,
-) {
-    let outranked = |loser: &Version, winner: &Version| Sighting::Outranked {
-        key,
-        loser: loser.value,
-        winner: winner.value,
-    };
-    let mut is_witnessed = false;
-    for old in &stored.0 {
-        match () {
-            () if old.value == new.value => {}
-            () if old.replaces(new, rules) => witness(cx, outranked(new, old)),
-            () if new.replaces(old, rules) => witness(cx, outranked(old, new)),
-            () => continue,
+/// What the observer learns when a version meets a node's own: which value outranks which, or else that it is held.
+pub(super) fn arrival(params: &Quorum, key: Key, own: &Siblings, new: &Version) -> Vec<Sighting> {
+    let mut sightings = Vec::new();
+    for old in own.0.iter().filter(|old| old.value != new.value) {
+        if old.replaces(new, params) {
+            sightings.push(Sighting::Outranked { key, loser: new.value, winner: old.value });
+        } else if new.replaces(old, params) {
+            sightings.push(Sighting::Outranked { key, loser: old.value, winner: new.value });
         }
-        is_witnessed = true;
     }
-    if !is_witnessed {
-        witness(cx, Sighting::Held(key, new.value));
+    if sightings.is_empty() && own.0.iter().all(|old| old.value != new.value) {
+        sightings.push(Sighting::Held(key, new.value));
     }
-    stored.add(new, rules);
+    sightings
 }
 
 /// Whether requests wait, and none of them can reach enough replicas.
-fn lacks_quorums(rules: &Quorum, cluster: &Cluster<Quorum>) -> bool {
+fn lacks_quorums(params: &Quorum, cluster: &Cluster) -> bool {
     let blocked = collect(cluster.ids().filter_map(|id| {
-        let Node::Client(client) = cluster.node(id)? else { return None };
-        let op = &client.waiting()?.op;
-        let is_short = usize::from(reachable(rules, cluster, id, op.key())) < rules.enough(op);
+        let op = &waiting(cluster, id)?.op;
+        let is_short = usize::from(reachable(params, cluster, id, op.key())) < params.quorum(op);
         Some(is_short && !cluster.is_paused(id))
     }));
     !blocked.is_empty() && !blocked.contains(&false)
 }
 
 /// How many replicas of a key a client reaches through the best coordinator.
-pub(super) fn reachable(
-    rules: &Quorum,
-    cluster: &Cluster<Quorum>,
-    client: NodeId,
-    key: Key,
-) -> u16 {
+pub(super) fn reachable(params: &Quorum, cluster: &Cluster, client: NodeId, key: Key) -> u16 {
     let works = |from, to| obstacle(cluster, from, to).is_none();
-    let coordinators = rules.ring(key).filter(|id| works(client, *id));
-    let reached = coordinators.map(|from| rules.owners(key).filter(|to| works(from, *to)).count());
+    let coordinators = params.ring(key).filter(|id| works(client, *id));
+    let reached = coordinators.map(|from| params.owners(key).filter(|to| works(from, *to)).count());
     reached.max().unwrap_or_default() as u16
 }

@@ -1,14 +1,10 @@
 //! The Merkle trees of the last two replicas that found a difference, and how far they have descended.
 
-use super::Cluster;
-use crate::quorum::merkle::{self, Compared, LEAVES, Tree, level};
-use crate::quorum::{Node, Quorum};
+use super::*;
+use crate::quorum::protocol::merkle::{self, Compared, LEAVES, Tree, level};
+use crate::quorum::view::short_hash;
 use common::logs::talk;
-use kernel::vec_map::VecMap;
 use pattern::figure::hash_trees::{HashTree, HashTrees};
-use pattern::figure::ledger::marked;
-use pattern::figure::{Chip, Content, Fill, Hue};
-use pattern::prelude::*;
 
 pub(super) const TITLE: &str = "Merkle trees";
 
@@ -22,8 +18,9 @@ pub(super) struct Trees {
 #[derive(Clone)]
 struct Comparison {
     pair: [NodeId; 2],
-    /// The trees when it began, and the keys of each leaf.
+    /// The trees when the comparison began.
     trees: [Tree; 2],
+    /// The letters of the keys in each leaf.
     ranges: Vec<String>,
     began: Time,
     /// How many levels have been compared.
@@ -31,87 +28,93 @@ struct Comparison {
 }
 
 impl Trees {
-    pub(super) fn observe(&mut self, it: &Quorum, cluster: &Cluster, id: NodeId) {
+    pub(super) fn observe(&mut self, params: &Quorum, cluster: &Cluster, id: NodeId) {
         let Some(Node::Replica(replica)) = cluster.node(id) else { return };
-        let compared = replica.repairs.compared;
-        let is_new = self.seen.insert(id, compared) != Some(compared);
-        let Some((_, peer, depth)) = compared.filter(|_| is_new) else { return };
-        let (pair, every) = ([id.min(peer), id.max(peer)], cluster.options().repair_every);
+        let before = self.seen.insert(id, replica.repairs.compared).flatten();
+        let new = replica.repairs.compared.filter(|latest| Some(*latest) != before);
+        let Some(Compared { peer, depth, .. }) = new else { return };
+
         // A comparison stays for an interval, so that it can be followed to its end.
-        if depth == 0 && self.last.as_ref().is_none_or(|it| it.began + every <= cluster.now) {
-            let found = Some(Comparison::of(it, cluster, pair)).filter(Comparison::differs);
-            self.last = found.or(self.last.take());
+        let pair = [id.min(peer), id.max(peer)];
+        let every = cluster.options().repair_every;
+        if depth == 0 && self.last.as_ref().is_none_or(|last| last.began + every <= cluster.now) {
+            let comparison = Comparison::of(params, cluster, pair);
+            if comparison.differs() {
+                self.last = Some(comparison);
+            }
         }
-        if let Some(last) = self.last.as_mut().filter(|it| it.pair == pair) {
+        if let Some(last) = self.last.as_mut().filter(|last| last.pair == pair) {
             last.levels = last.levels.max(depth + 1);
         }
     }
 
-    /// The panel and its sentence, unless no two nodes share keys.
-    pub(super) fn show(&self, it: &Quorum, cluster: &Cluster) -> Option<(Content, String)> {
-        let shown = self.last.clone().or_else(|| most_telling(it, cluster))?;
-        let [a, b] = shown.pair.map(|id| cluster.name(id));
-        let ranges = (LEAVES - 1..2 * LEAVES - 1).filter(|it| shown.differs_at(*it)).count();
-        let is_old = shown.began + cluster.options().repair_every * 2 < cluster.now;
-        let (result, sentence) = match shown.levels {
-            0 if shown.differs() => (
-                marked("the root hashes differ", Hue::Trying),
-                format!("{a} and {b} differ, but have not compared their Merkle trees yet"),
-            ),
-            0 => (
-                marked("equal roots: nothing to send", Hue::Good),
-                format!("The root hashes of {a} and {b} are equal, so all their keys are"),
-            ),
-            // A comparison takes a few round trips, and the next one begins after an interval.
-            levels
-                if levels <= level(LEAVES)
-                    && (is_old || !talk(cluster, shown.pair[0], shown.pair[1])) =>
-            {
-                (
-                    marked(
-                        format!("stopped at level {levels} of {}", level(LEAVES) + 1),
-                        Hue::Trying,
-                    ),
-                    format!(
-                        "{a} and {b} found different hashes, but their comparison has not got further"
-                    ),
-                )
-            }
-            levels if levels <= level(LEAVES) => (
-                marked(format!("level {levels} of {} differs", level(LEAVES) + 1), Hue::Trying),
-                format!("{a} and {b} descend into the subtrees whose hashes differ"),
-            ),
-            _ => (
-                marked(format!("{ranges} of {LEAVES} ranges sent"), Hue::Good),
-                format!("{a} and {b} differed in {ranges} of {LEAVES} ranges, and sent no others"),
-            ),
-        };
+    /// The panel and its caption, unless anti-entropy is off or no two nodes share keys.
+    pub(super) fn show(&self, params: &Quorum, cluster: &Cluster) -> Option<(Content, String)> {
+        if cluster.options().repair_every == Duration::ZERO {
+            return None;
+        }
+        let shown = self.last.clone().or_else(|| most_telling(params, cluster))?;
+        let (result, caption) = shown.progress(cluster);
         let trees = [0, 1].map(|side| HashTree {
             node: shown.pair[side],
             label: cluster.name(shown.pair[side]).into(),
             hashes: collect((0..2 * LEAVES - 1).map(|index| shown.chip(side, index))),
         });
         let trees = HashTrees { trees, ranges: shown.ranges, result: Some(result) };
-        Some((Content::HashTrees(trees), sentence))
+        Some((Content::HashTrees(trees), caption))
     }
 }
 
 /// Before any comparison has found a difference: two replicas that differ, or else the first two.
-fn most_telling(it: &Quorum, cluster: &Cluster) -> Option<Comparison> {
-    let pairs = (0..it.nodes).flat_map(|a| (a..it.nodes).map(move |b| [a, b].map(NodeId)));
-    let all = pairs.filter(|pair| merkle::share_keys(it, *pair));
-    all.map(|pair| Comparison::of(it, cluster, pair)).min_by_key(|it| !it.differs())
+fn most_telling(params: &Quorum, cluster: &Cluster) -> Option<Comparison> {
+    let pairs = (0..params.nodes).flat_map(|a| (a..params.nodes).map(move |b| [a, b].map(NodeId)));
+    let partners = pairs.filter(|pair| merkle::share_keys(params, *pair));
+    let comparisons = partners.map(|pair| Comparison::of(params, cluster, pair));
+    comparisons.min_by_key(|comparison| !comparison.differs())
 }
 
 impl Comparison {
-    fn of(it: &Quorum, cluster: &Cluster, pair: [NodeId; 2]) -> Comparison {
+    fn of(params: &Quorum, cluster: &Cluster, pair: [NodeId; 2]) -> Comparison {
         let mut ranges = vec![String::new(); LEAVES];
-        for (key, _) in pair.iter().flat_map(|id| merkle::shared(it, cluster.disk(*id), pair)) {
-            let range = &mut ranges[usize::from(merkle::leaf(*key)) + 1 - LEAVES];
-            range.extend(Some(char::from(key.0)).filter(|it| !range.contains(*it)));
+        for (key, _) in pair.iter().flat_map(|id| merkle::shared(params, cluster.disk(*id), pair)) {
+            let range = &mut ranges[usize::from(merkle::leaf(key)) + 1 - LEAVES];
+            range.extend(Some(char::from(key.0)).filter(|letter| !range.contains(*letter)));
         }
-        let trees = pair.map(|id| merkle::tree(it, cluster.disk(id), pair));
+        let trees = pair.map(|id| merkle::tree(params, cluster.disk(id), pair));
         Comparison { pair, trees, ranges, began: cluster.now, levels: 0 }
+    }
+
+    /// The line below the trees, and the caption.
+    fn progress(&self, cluster: &Cluster) -> (Chip, String) {
+        let [a, b] = self.pair.map(|id| cluster.name(id));
+        let levels = self.levels;
+        let height = level(LEAVES) + 1;
+        // A comparison takes a few round trips, and the next one begins after an interval.
+        let is_old = self.began + cluster.options().repair_every * 2 < cluster.now;
+        let is_stuck = is_old || !talk(cluster, self.pair[0], self.pair[1]);
+
+        if levels == 0 && self.differs() {
+            let caption =
+                format!("{a} and {b} differ, but have not compared their Merkle trees yet");
+            (marked("the root hashes differ", Hue::Trying), caption)
+        } else if levels == 0 {
+            let caption =
+                format!("The root hashes of {a} and {b} are equal, so all their keys are");
+            (marked("equal roots: nothing to send", Hue::Good), caption)
+        } else if levels < height && is_stuck {
+            let caption = format!(
+                "{a} and {b} found different hashes, but their comparison has not got further"
+            );
+            (marked(format!("stopped at level {levels} of {height}"), Hue::Trying), caption)
+        } else if levels < height {
+            let caption = format!("{a} and {b} descend into the subtrees whose hashes differ");
+            (marked(format!("level {levels} of {height} differs"), Hue::Trying), caption)
+        } else {
+            let ranges = (LEAVES - 1..2 * LEAVES - 1).filter(|leaf| self.differs_at(*leaf)).count();
+            let caption =
+                format!("{a} and {b} differed in {ranges} of {LEAVES} ranges, and sent no others");
+            (marked(format!("{ranges} of {LEAVES} ranges sent"), Hue::Good), caption)
+        }
     }
 
     fn differs(&self) -> bool {
@@ -124,7 +127,7 @@ impl Comparison {
 
     /// A hash is solid if it was found to differ, tinted if it was found equal, and plain if it was not sent.
     fn chip(&self, side: usize, index: usize) -> Chip {
-        let text = merkle::short(self.trees[side][index]);
+        let text = short_hash(self.trees[side][index]);
         let is_compared =
             level(index) < self.levels && (index == 0 || self.differs_at((index - 1) / 2));
         match (is_compared, self.differs_at(index)) {

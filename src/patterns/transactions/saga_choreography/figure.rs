@@ -5,7 +5,7 @@
 
 use super::service::{Effect, Job, Task};
 use super::{Event, Id, Message, Node, SagaChoreography, Timer, What};
-use crate::shared::saga::{Driver, Leg, Past, obstacle};
+use crate::shared::saga::{Action, Driver, Leg, Outcome, Past, obstacle};
 use common::steps::{Picture, Recent, broken, idle, settled, stalled};
 use pattern::figure::{Chip, Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
@@ -78,7 +78,8 @@ impl Sagas {
         let is_retried = disk.effects.get(&id.next_attempt()).is_some();
         if let Some(attempt) = self.attempts.get_mut(id) {
             let outcome = disk.sagas.get(&id.saga).and_then(|saga| saga.outcome);
-            attempt.past.ended = if is_retried { Some(false) } else { outcome };
+            attempt.past.ended =
+                if is_retried { Some(Outcome::Cancelled) } else { outcome.map(Outcome::new) };
         }
         if is_retried {
             self.begin(id.next_attempt(), cluster.now);
@@ -98,16 +99,20 @@ impl Sagas {
         }
 
         let Some(Attempt { past, .. }) = self.attempts.get_mut(job.id) else { return };
-        past.requested[usize::from(is_compensation)] |= 1 << step;
-        if is_known && !is_compensation && params.idempotence {
-            past.ignored |= 1 << step;
+        if is_compensation {
+            past.requested_compensations |= 1 << step;
+            return;
+        }
+        past.requested_steps |= 1 << step;
+        if is_known && params.idempotence {
+            past.deduplicated |= 1 << step;
         }
     }
 
     fn begin(&mut self, id: Id, now: Time) {
         if self.attempts.get_mut(id).is_none() {
-            // So far the first step is requested, and no compensation.
-            let past = Past { has_begun: true, requested: [1, 0], ..Past::default() };
+            // So far the first step is requested.
+            let past = Past { has_begun: true, requested_steps: 1, ..Past::default() };
             self.attempts.begin(id, Attempt { past, latest_event: None }, now);
         }
     }
@@ -160,7 +165,7 @@ fn why_stalled(params: &SagaChoreography, cluster: &Cluster, legs: &[Leg]) -> Op
     publishing.chain(acts_next).find_map(|leg| obstacle(cluster, params.bus(), leg.node))
 }
 
-/// The facts for one service's two boxes. Each array has those of the step, then those of its compensation.
+/// The facts for one service's two boxes.
 fn leg(params: &SagaChoreography, cluster: &Cluster, id: Id, step: u16) -> Leg {
     let node = params.service(step);
     let words = params.words(step);
@@ -185,14 +190,23 @@ fn leg(params: &SagaChoreography, cluster: &Cluster, id: Id, step: u16) -> Leg {
     let step_label =
         if refused { event_label(What::Refused, true) } else { event_label(What::Done, done > 0) };
 
+    let [step_title, compensation_title] = words.titles;
     Leg {
         node,
         name: words.name,
-        titles: words.titles,
-        times: [done, undone],
+        step: Action {
+            title: step_title,
+            times: done,
+            is_running: is_running(Task::Execute),
+            detail: step_label,
+        },
+        compensation: Action {
+            title: compensation_title,
+            times: undone,
+            is_running: is_running(Task::Compensate),
+            detail: event_label(What::Undone, undone > 0),
+        },
         has_failed: refused,
-        is_running: [is_running(Task::Execute), is_running(Task::Compensate)],
-        details: [step_label, event_label(What::Undone, undone > 0)],
         is_compensatable: true,
         mistake: (undone > 0 && !has_saga_failed).then_some("in the wrong saga|wrong saga|wrong"),
     }

@@ -5,7 +5,7 @@
 use super::properties::{Step as Report, was_rejected};
 use super::protocol::RoleState;
 use super::{Message, Saga, SagaOrchestration, THE_ORCHESTRATOR};
-use crate::shared::saga::{Driver, Leg, Past, obstacle};
+use crate::shared::saga::{Action, Driver, Leg, Outcome, Past, obstacle};
 use common::steps::{Picture, Recent, broken, idle, pending, settled, stalled};
 use pattern::figure::ledger::{Ledger, Row, marked, plain};
 use pattern::figure::{Chip, Content, Figure, Hue, Illustrator};
@@ -14,10 +14,6 @@ use pattern::prelude::*;
 type Cluster<'a> = pattern::declare::Cluster<'a, SagaOrchestration>;
 /// One event of the simulation, not to be confused with a step of a saga.
 type Event<'a> = pattern::figure::Step<'a, SagaOrchestration>;
-
-/// The two sets in `Past::requested`.
-const STEPS: usize = 0;
-const COMPENSATIONS: usize = 1;
 
 #[derive(Clone, Default)]
 pub(super) struct Sagas {
@@ -78,7 +74,7 @@ impl Sagas {
                 self.recent.begin(saga, Trace { past, ..Trace::default() }, cluster.now);
             }
             Report::Ended(saga, completed) => {
-                self.update(saga, &|trace| trace.past.ended = Some(completed));
+                self.update(saga, &|trace| trace.past.ended = Some(Outcome::new(completed)));
             }
             Report::Compensated(saga, true) => {
                 let mut later = (0..length).map(|step| params.service(step)).filter(|at| *at > id);
@@ -99,24 +95,24 @@ impl Sagas {
         if let Some(Message::Execute(saga, _)) = received
             && let Some(trace) = self.recent.get_mut(*saga)
         {
-            trace.late |= trace.past.requested[COMPENSATIONS] & own_step;
+            trace.late |= trace.past.requested_compensations & own_step;
         }
 
         for (to, message) in event.sent() {
             let target = step_bit(params, cluster, to);
             match *message {
                 Message::Execute(saga, _) => {
-                    self.update(saga, &|trace| trace.past.requested[STEPS] |= target)
+                    self.update(saga, &|trace| trace.past.requested_steps |= target)
                 }
                 Message::Compensate(saga, _) => {
-                    self.update(saga, &|trace| trace.past.requested[COMPENSATIONS] |= target)
+                    self.update(saga, &|trace| trace.past.requested_compensations |= target)
                 }
                 Message::CompensationFailed(saga) => {
                     self.update(saga, &|trace| trace.stumbled |= own_step)
                 }
                 // A service responds with Executed immediately only if it has recognised a duplicate.
                 Message::Executed(saga) if matches!(received, Some(Message::Execute(..))) => {
-                    self.update(saga, &|trace| trace.past.ignored |= own_step);
+                    self.update(saga, &|trace| trace.past.deduplicated |= own_step);
                 }
                 _ => {}
             }
@@ -153,8 +149,8 @@ impl Trace {
         };
         let step = open.and_then(|open| open.current_step(params, cluster.options()));
         let state = match (self.past.ended, open.zip(step)) {
-            (Some(true), _) => settled("completed", Hue::Good),
-            (Some(false), _) => settled("ended as compensated", Hue::Quiet),
+            (Some(Outcome::Completed), _) => settled("completed", Hue::Good),
+            (Some(Outcome::Cancelled), _) => settled("ended as compensated", Hue::Quiet),
             (None, Some((open, step))) => {
                 let action = params.words(step).action(open.is_compensating());
                 let retry = match open.attempts {
@@ -176,15 +172,15 @@ impl Trace {
         Driver { node, title, state, detail: log.into(), obstacle }
     }
 
-    /// The facts for one service's two boxes. Each array has those of the step, then those of its compensation.
+    /// The facts for one service's two boxes.
     fn leg(&self, params: &SagaOrchestration, cluster: &Cluster, saga: Saga, step: u8) -> Leg {
         let node = params.service(step);
         let effect = cluster.disk(node).effect(saga);
         let is_in = |steps: u8| steps & (1 << step) != 0;
         let is_pivot = u16::from(step) + 1 == params.pivot;
-        let is_running = match role(cluster, node) {
-            Some(RoleState::Service(own)) => [own.is_executing(saga), own.is_compensating(saga)],
-            _ => [false; 2],
+        let (is_executing, is_compensating) = match role(cluster, node) {
+            Some(RoleState::Service(own)) => (own.is_executing(saga), own.is_compensating(saga)),
+            _ => (false, false),
         };
 
         let step_detail = if is_in(self.late) && effect.done > 0 && effect.undone == 0 {
@@ -205,14 +201,23 @@ impl Trace {
             is_in(self.early).then_some("out of order|early")
         };
 
+        let [step_title, compensation_title] = titles(params.words(step).word);
         Leg {
             node,
             name: params.words(step).word,
-            titles: titles(params.words(step).word),
-            times: [effect.done, effect.undone],
+            step: Action {
+                title: step_title,
+                times: effect.done,
+                is_running: is_executing,
+                detail: step_detail.into(),
+            },
+            compensation: Action {
+                title: compensation_title,
+                times: effect.undone,
+                is_running: is_compensating,
+                detail: compensation_detail.into(),
+            },
             has_failed: effect.refused,
-            is_running,
-            details: [step_detail.into(), compensation_detail.into()],
             is_compensatable: params.is_compensatable(step),
             mistake,
         }

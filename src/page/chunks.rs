@@ -45,6 +45,7 @@ use catalogue::{Card, LoadError, chunk};
 use page_core::importing::draft::{IMPORTER, Importer};
 use page_core::model::Model;
 use page_core::share::export_file::EXPORTER;
+use page_core::stage::Stage;
 use page_core::startup::first_drag;
 use page_core::startup::update::StartupSources;
 use page_core::storage::file;
@@ -61,7 +62,7 @@ static INTERACTIVE: InteractiveChunk = InteractiveChunk {
     digest: |text| {
         let scenario = read(text)?;
         let mut sim = scenario.start()?;
-        if sim.language().is_some() {
+        if Stage::of(scenario.pattern).is_design() {
             sim.keep_window();
         }
         scenario.end().reach(sim.as_mut())?;

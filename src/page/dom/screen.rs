@@ -88,7 +88,7 @@ impl Screen {
             now,
             frame: pane.session.frame(),
             layout: pane.picture.shown(),
-            has_nodes: !pane.is_design(),
+            has_nodes: !pane.stage().is_design(),
             zoom: pane.gestures.zoom(),
             info: pane.session.info(),
             names: &pane.names,

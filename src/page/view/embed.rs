@@ -106,7 +106,7 @@ impl Page<'_> {
                     aria-valuetext={text::clock(now)} oninput={seek} />
                 <output class="readout" id="readout" aria-label="Time" />
             </div>
-            if self.pane().session.architecture().is_some() {
+            if self.pane().stage().is_design() {
                 <div class="embedded-charts" inert=true>{ self.charts() }</div>
             }
             </footer>

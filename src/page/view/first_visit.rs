@@ -4,7 +4,7 @@
 use crate::view::bar::welcome;
 use crate::view::props::Page;
 use crate::view::stage;
-use crate::view::stage::props::Stage;
+use crate::view::stage::props::StageProps;
 use compare::Side;
 use kernel::ids::NodeId;
 use page_core::shared::{ByAddress, Declared};
@@ -46,7 +46,7 @@ impl Page<'_> {
         let embedded = self.model.browser.embedded;
         let pane = self.pane();
         // The row of controls has its height already, so that the stage keeps its size.
-        let has_controls = !embedded && (!pane.is_design() || pane.is_live());
+        let has_controls = !embedded && (!pane.stage().is_design() || pane.is_live());
         let row = classes!("sandbox", pane.is_live().then_some("of-live-run"));
         let notices = html! { <><div class="banners" />if has_controls { <div class={row} /> }</> };
         let size = (pane.width, pane.timeline_state.page_height);
@@ -100,7 +100,7 @@ impl Page<'_> {
         classes!(
             "app",
             is_reading.then_some("reading-only"),
-            self.pane().is_design().then_some("of-design"),
+            self.pane().stage().is_design().then_some("of-design"),
             self.model.replies().then_some("replying"),
             panels.layout.hidden.then_some("wide"),
             panels.has_legend.then_some("with-legend")
@@ -131,8 +131,9 @@ impl Page<'_> {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let (run, point) = self.send.on(side, self.model.comparison.pair.is_some());
         let hovered = if side == self.model.panes.side() { &self.model.marked[..] } else { &[] };
-        stage::stage(&Stage {
+        stage::stage(&StageProps {
             info: Declared(pane.session.info()),
+            stage: pane.stage(),
             second: side == Side::B,
             frame: &ByAddress(Rc::clone(pane.session.frame())),
             gestures: &pane.gestures,
@@ -156,7 +157,7 @@ impl Page<'_> {
             canvas: &self.refs.stages[side.index()],
             point,
             run,
-            diagram: pane.is_design().then_some(around.diagram),
+            diagram: around.diagram,
             figure: pane
                 .figure
                 .as_ref()

@@ -114,7 +114,7 @@ impl Page<'_> {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let hint = if self.model.designs() {
             self.canvas_hint()
-        } else if pane.is_design() {
+        } else if pane.stage().is_design() {
             html! { "Press a block or an edge to break it. Drag a block away to partition it." }
         } else {
             guide::hint(
@@ -167,7 +167,7 @@ impl Page<'_> {
         // A story keeps the room for its picture until a tab is opened.
         let has_room = self.model.designs() || !self.model.panels.layout.hidden;
         html! {
-            if has_room && !is_watched && self.model.panes.on(side).is_some_and(|pane| pane.is_design()) {
+            if has_room && !is_watched && self.model.panes.on(side).is_some_and(|pane| pane.stage().is_design()) {
                 <div class="traffic-bar">{ for self.chunks.tools.map(|tools| (tools.traffic)(self, side)) }</div>
             }
         }

@@ -5,6 +5,7 @@ use page_core::command::Command;
 use page_core::reruns::command::RerunsCommand;
 use page_core::reruns::{FAULTS, LOADS, Question, RerunCell, Reruns, violated};
 use page_core::snapshot::Snapshot;
+use page_core::stage::Stage;
 use search::recovery::Stability;
 use view::text;
 use yew::prelude::*;
@@ -13,12 +14,12 @@ use yew::prelude::*;
 pub fn questions(reruns: Option<&Reruns>, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let broken = violated(&snapshot.frame.properties).is_some();
     let about = |question| reruns.filter(|it| it.question == question);
-    let is_design = snapshot.scenario.pattern.editor.is_some();
+    let stage = Stage::of(snapshot.scenario.pattern);
     html! {
         <>
             { section("When did it become inevitable?", Question::When, "Reruns this scenario from earlier \
                 moments with other seeds, and counts the reruns that violate the same property.", broken, about(Question::When), run, when) }
-            if is_design {
+            if stage.is_design() {
                 { section("What does it survive?", Question::Map, "Runs the design with lower and \
                     higher load, and with shorter and longer faults.", true, about(Question::Map), run, map) }
             }

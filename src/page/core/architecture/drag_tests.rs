@@ -5,6 +5,7 @@ use std::rc::Rc;
 use super::tests::{diagram, drag, page};
 use crate::command::{Command, Edit};
 use crate::model::Model;
+use crate::stage::Stage;
 use crate::stage::pointer::Target;
 use crate::update::update;
 use kernel::ids::NodeId;
@@ -229,7 +230,7 @@ fn drag_everything(mut scenario: Scenario) -> usize {
 
 #[test]
 fn every_part_of_the_gallerys_designs_is_cut_off_alone() {
-    let designs = catalogue::ALL.iter().filter(|entry| entry.editor.is_some());
+    let designs = catalogue::ALL.iter().filter(|entry| Stage::of(entry).is_design());
     let stories = designs.flat_map(|entry| scenario::stories::selected(entry, &|_| true));
     let mut scenarios: Vec<Scenario> = stories.collect();
     scenarios.dedup_by(|a, b| a.architecture() == b.architecture());
@@ -344,7 +345,7 @@ fn a_dragged_card_stays_cut_off_through_edits_of_the_design() {
 #[test]
 fn in_a_pattern_the_larger_side_is_cut_off_if_it_was_moved() {
     let mut drags = 0;
-    for entry in catalogue::ALL.iter().filter(|entry| entry.editor.is_none()) {
+    for entry in catalogue::ALL.iter().filter(|entry| !Stage::of(entry).is_design()) {
         let Some(live) = Mode::Live.text(entry) else { continue };
         let mut model = open(&live);
         let layout = Rc::clone(model.panes.active().picture.shown());

@@ -4,6 +4,7 @@ use crate::architecture::Diagram;
 use crate::command::{Command, Selection};
 use crate::design::command::CanvasCommand;
 use crate::model::{Browser, Model};
+use crate::stage::Stage;
 use crate::stage::command::StageCommand;
 use crate::stage::pointer::{PointerInput, Press, Target};
 use crate::startup::opening;
@@ -265,7 +266,7 @@ fn a_block_that_is_looked_for_comes_out_of_its_group() {
 
 #[test]
 fn no_story_has_a_small_text() {
-    let designs = catalogue::ALL.iter().filter(|it| it.editor.is_some());
+    let designs = catalogue::ALL.iter().filter(|it| Stage::of(it).is_design());
     for story in designs.filter_map(|it| opening::stories(it).into_iter().next()) {
         let model = page(Rc::clone(&story), story.notes[1].at);
         let diagram = diagram(&model);

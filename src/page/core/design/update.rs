@@ -31,7 +31,7 @@ impl Model {
     /// Whether the open design can be put on the canvas. Slides and embedded pages are only watched.
     pub fn can_design(&self) -> bool {
         let is_watched = self.present.is_some() || self.browser.embedded;
-        self.panes.active().is_design() && !is_watched && !self.panes.are_two()
+        self.panes.active().stage().is_design() && !is_watched && !self.panes.are_two()
     }
 
     /// Whether the open scenario is a story, a live run or a sandbox, and not the user's own.

@@ -120,8 +120,11 @@ impl Pane {
         if caption.source == Source::Live && !self.sandbox.response.is_empty() {
             let response = self.session.frame().labels.sentence(&self.sandbox.response);
             // A design has no figure, and its sentence would only name the request again.
-            caption.text =
-                if self.is_design() { response } else { format!("{response}. {}", caption.text) };
+            caption.text = if self.stage().is_design() {
+                response
+            } else {
+                format!("{response}. {}", caption.text)
+            };
         }
         std::mem::replace(&mut self.narration.caption, caption) != self.narration.caption
     }

@@ -25,11 +25,6 @@ fn card_area(diagram: &Diagram, card: usize, gestures: &Gestures) -> Rect {
 }
 
 impl Pane {
-    /// Whether the stage shows an architecture diagram, and not single nodes.
-    pub fn is_design(&self) -> bool {
-        self.session.architecture().is_some()
-    }
-
     /// Pans the stage until a card of the diagram is in view.
     pub(crate) fn scroll_to_card(&mut self, card: usize) {
         let Some(diagram) = &self.diagram else { return };

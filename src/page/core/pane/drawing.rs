@@ -3,6 +3,7 @@
 use crate::command::Measure;
 use crate::pane::{Charted, Pane, Rendered, figure, log, looks};
 use crate::shared::ByAddress;
+use crate::stage::Stage;
 use crate::timeline::chart::{self, TimelineView, VisiblePart};
 use kernel::ids::NodeId;
 use kernel::limits::WINDOW;
@@ -19,7 +20,7 @@ impl Pane {
     pub fn is_shown(&mut self) -> bool {
         let frame = self.session.frame();
         let same = Rc::ptr_eq(&self.shown.frame, frame)
-            || !self.is_design()
+            || !self.stage().is_design()
                 && looks::looks_same(&self.shown.frame, frame, self.picture.shown());
         if same {
             // It need not be compared again.
@@ -74,8 +75,8 @@ impl Pane {
         // page.
         let size = (self.width, self.timeline_state.page_height);
         let (visible, subject) = (self.timeline_state.visible(), self.metrics_subject());
-        let known = match self.session.architecture() {
-            Some(_) => {
+        let known = match self.stage() {
+            Stage::Design => {
                 let scale = chart::scale(&self.session, self.width, visible);
                 let sim = self.session.sim();
                 (
@@ -83,7 +84,7 @@ impl Pane {
                     self.timeline.violations() + sim.misses().len(),
                 )
             }
-            None => (self.session.sim().records().len(), 0),
+            Stage::Cluster => (self.session.sim().records().len(), 0),
         };
         let shown = Some(Charted {
             edition: self.session.edition(),

@@ -24,7 +24,7 @@ impl Pane {
     /// Draws the machine at the cursor, in the colours that the figure gives to owners. Returns whether it looks different.
     pub(crate) fn draw_machine(&mut self) -> bool {
         // That of a design is drawn with its diagram, since its counts change in every frame.
-        !self.is_design() && self.machine_painter.is_some_and(|paint| paint(self))
+        !self.stage().is_design() && self.machine_painter.is_some_and(|paint| paint(self))
     }
 
     /// Draws the machine of a design that the user has chosen or selected, or else the one that its story is about.

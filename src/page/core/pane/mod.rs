@@ -27,6 +27,7 @@ use crate::session::Session;
 use crate::session::Version;
 use crate::share::stamp::Expected;
 use crate::shared::ByAddress;
+use crate::stage::Stage;
 use crate::stage::arrows::Arrows;
 use crate::stage::gestures::Gestures;
 use crate::stage::picture::Picture;
@@ -250,6 +251,10 @@ impl Pane {
         }
     }
 
+    pub fn stage(&self) -> Stage {
+        self.session.stage()
+    }
+
     /// Replaces the session.
     pub fn take(
         &mut self,
@@ -352,7 +357,7 @@ impl Pane {
         (self.picture.cut_tool, self.picture.instant) = (cut_tool, instant);
         self.fit_cluster();
         // A diagram sets its own zoom, and keeps it when a block is added.
-        if !self.is_design() {
+        if !self.stage().is_design() {
             self.gestures.reset();
         }
         self.generation += 1;

@@ -2,6 +2,7 @@
 
 use crate::session::Session;
 use crate::session::runs::same_start;
+use crate::stage::Stage;
 use scenario::Scenario;
 use std::rc::Rc;
 use view::stage::split::{Needs, Split};
@@ -28,8 +29,10 @@ pub struct Scene {
 impl Scene {
     /// The scene of a session. The diagram of a design has all of it, until `provide` is called.
     pub fn new(session: &Session, room: SceneRoom) -> Scene {
-        let is_design = session.architecture().is_some();
-        let needs = if is_design { Needs::default() } else { Needs::of(session.run()) };
+        let needs = match session.stage() {
+            Stage::Cluster => Needs::of(session.run()),
+            Stage::Design => Needs::default(),
+        };
         let split = Split::of(room.size, &needs, room.can_scroll);
         Scene { room, scenario: Rc::clone(session.scenario()), needs, split }
     }
@@ -57,7 +60,7 @@ impl Scene {
     /// Shares the room again if the run has another pattern or other settings.
     pub fn follow(&mut self, session: &Session) {
         let stays_design =
-            session.architecture().is_some() && self.scenario.pattern.editor.is_some();
+            session.stage().is_design() && Stage::of(self.scenario.pattern).is_design();
         if !stays_design && !same_start(&self.scenario, session.scenario()) {
             *self = Scene::new(session, self.room);
         }

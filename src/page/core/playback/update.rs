@@ -51,7 +51,7 @@ impl Model {
         let notes = self.panes.iter().flat_map(|it| &it.session.scenario().notes);
         let (now, last) = (pane.session.now(), notes.map(|it| it.at).max());
         let length = last.unwrap_or(pane.session.scenario().until);
-        let is_about_rates = pane.is_design() && length >= WATCHED_IN_REAL_TIME;
+        let is_about_rates = pane.stage().is_design() && length >= WATCHED_IN_REAL_TIME;
         let slowest = if is_about_rates { REAL_TIME } else { OPENING_SPEED };
         let way = (now, last.unwrap_or_default());
         let pairs =

@@ -235,7 +235,7 @@ impl Model {
         let is_presenting = self.present.is_some();
         for pane in self.panes.iter_mut() {
             let has_room = pane.timeline_state.page_height >= CHARTS_PAGE_HEIGHT;
-            let is_slim = is_presenting && !(pane.is_design() && has_room);
+            let is_slim = is_presenting && !(pane.stage().is_design() && has_room);
             let state = &mut pane.timeline_state;
             if (state.is_slim, state.is_in_slides) != (is_slim, is_presenting) {
                 (state.is_slim, state.is_in_slides) = (is_slim, is_presenting);

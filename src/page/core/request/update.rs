@@ -68,10 +68,9 @@ impl Model {
         if self.request.run != run {
             self.request = Following { run, ..Following::default() };
         }
-        let is_shown = self.shows(Panel::Request)
-            && self.present.is_none()
-            && pane.session.scenario().pattern.language().is_some();
-        let shows_harm = pane.is_design()
+        let is_shown =
+            self.shows(Panel::Request) && self.present.is_none() && pane.stage().is_design();
+        let shows_harm = pane.stage().is_design()
             && !self.playback.playing
             && pane.session.assessments().iter().any(|assessment| assessment.result.is_broken());
         if is_shown || shows_harm {

@@ -24,7 +24,7 @@ impl Model {
     pub(crate) fn show_linked_recap(&mut self, fragment: &str) {
         let text = fragment.trim().split('&').find_map(|part| part.strip_prefix("reviewed="));
         let pane = self.panes.active();
-        if let Some(text) = text.filter(|_| pane.is_design() && !self.browser.embedded) {
+        if let Some(text) = text.filter(|_| pane.stage().is_design() && !self.browser.embedded) {
             let document = Some(pane.session.document_id());
             self.review.recap = Some(Packed { text: text.into(), document });
             self.open_panel(Tab::Break);
@@ -36,7 +36,7 @@ impl Model {
         let property = fragment.split('&').find_map(|part| part.strip_prefix(KEY)?.parse().ok());
         let pane = self.panes.active_mut();
         if !self.browser.embedded
-            && pane.is_design()
+            && pane.stage().is_design()
             && property.is_some_and(|property| pane.session.regard_as_example(property))
         {
             self.open_panel(Tab::Break);

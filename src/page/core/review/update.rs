@@ -133,7 +133,7 @@ impl Model {
         }
 
         let known = review.earlier.take_if(|earlier| earlier.is_current(session));
-        let mut next = known.or_else(|| pane.is_design().then(|| Study::new(session)));
+        let mut next = known.or_else(|| pane.stage().is_design().then(|| Study::new(session)));
         if let Some(next) = &mut next {
             next.follow(session);
             review.study.iter().for_each(|left| next.succeed(left));

@@ -119,7 +119,7 @@ impl Questions {
         let before = self.count;
         for pane in panes.iter_mut() {
             let (scenario, known) = (pane.session.scenario(), pane.session.known_until());
-            if scenario.pattern.language().is_some() && self.of(pane).is_none() {
+            if pane.stage().is_design() && self.of(pane).is_none() {
                 self.count += 1;
                 self.list.push(Question {
                     ticket: self.count,

@@ -1,5 +1,6 @@
 //! The buttons for requests, and the main settings. They are a function of its scenario, so they follow undo and links.
 
+use crate::stage::Stage;
 use kernel::action::Action;
 use kernel::ids::NodeId;
 use pattern::declare::{Info, Outline};
@@ -156,7 +157,7 @@ fn derived_buttons(scenario: &Scenario, info: &Info, nodes: &[NodeFrame]) -> Vec
         nodes.iter().filter(|node| info.roles[usize::from(node.role)].outline == Outline::Square);
     let mut inputs = scenario.pattern.inputs.iter().map(|input| input.example);
 
-    if scenario.pattern.editor.is_some() {
+    if Stage::of(scenario.pattern).is_design() {
         let request = inputs.next().unwrap_or_default();
         return clients.filter_map(|load| button(load, request)).take(DERIVED_BUTTONS).collect();
     }

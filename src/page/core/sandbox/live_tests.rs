@@ -74,7 +74,7 @@ fn served(model: &Model) -> u64 {
 
 /// Drags the nodes to the edge of the stage, or back to the others.
 fn move_nodes(model: &mut Model, expected: &Expectation, is_away: bool) {
-    if model.panes.active().is_design() {
+    if model.panes.active().stage().is_design() {
         let (index, at) = grip(model, expected.dragged[0]);
         let load = model.panes.active().names.of(NodeId(0)).to_string();
         let to = if is_away { at + point(0.0, 900.0) } else { grip(model, &load).1 };
@@ -232,7 +232,7 @@ fn each_pattern_opens_a_live_run_at_its_own_address() {
         let pane = model.panes.active();
         let is_expected = expectations().any(|expected| expected.id == card.id);
         assert_eq!(pane.is_live(), is_expected, "{}", card.id);
-        assert!(is_expected || pane.is_design(), "{}", card.id);
+        assert!(is_expected || pane.stage().is_design(), "{}", card.id);
 
         if is_expected {
             assert_eq!(super::address(&pane.session), Some(format!("#{}/live", card.id)));

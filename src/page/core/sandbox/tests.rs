@@ -7,6 +7,7 @@ use crate::model::{Browser, Model};
 use crate::pane::Pane;
 use crate::sandbox::controls::{Button, Controls};
 use crate::sandbox::transcript;
+use crate::stage::Stage;
 use crate::startup::update::StartupSources;
 use crate::update::{settle, update};
 use kernel::action::Action;
@@ -108,7 +109,10 @@ fn every_sandbox_is_quiet_and_each_of_its_controls_works() {
         let mut model = open(id);
         let Controls { buttons, settings } = controls(&model);
         let declaration = Declaration::of(entry);
-        assert!(entry.editor.is_some() || !declaration.is_empty(), "{id} declares no sandbox");
+        assert!(
+            Stage::of(entry).is_design() || !declaration.is_empty(),
+            "{id} declares no sandbox"
+        );
         assert!(
             declaration.is_empty() || declaration.lines("setting").count() == settings.len(),
             "{id}"
@@ -133,7 +137,7 @@ fn every_sandbox_is_quiet_and_each_of_its_controls_works() {
                 response = press(&mut open(id), button);
             }
             // The report of one incident holds its transaction open for longer than a request is played.
-            if entry.editor.is_some() && waiting(&model) > 0 {
+            if Stage::of(entry).is_design() && waiting(&model) > 0 {
                 let later = now(&model) + Duration::secs(60);
                 act(&mut model, Command::Seek(later));
             }

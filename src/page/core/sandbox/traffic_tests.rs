@@ -5,6 +5,7 @@ use super::live_tests::{card, expectations, headline, press, watch};
 use crate::account::Tone;
 use crate::command::{Command, Edit};
 use crate::model::Model;
+use crate::stage::Stage;
 use crate::update::update;
 use kernel::time::Duration;
 use scenario::Scenario;
@@ -120,7 +121,7 @@ fn each_fault_button_injects_its_fault_and_then_repairs_it() {
 #[test]
 fn a_lasting_fault_starts_traffic_in_each_story_that_has_none() {
     let mut started = 0;
-    for entry in catalogue::loaded().iter().filter(|entry| entry.editor.is_none()) {
+    for entry in catalogue::loaded().iter().filter(|entry| !Stage::of(entry).is_design()) {
         let story = Rc::new(scenario::stories::selected(entry, &|_| true).remove(0));
         if traffic::has_workload(&story) != Some(false) || traffic::declared(&story).is_empty() {
             continue;

@@ -45,7 +45,7 @@ impl Pane {
         let declaration = Declaration::of(shown.pattern);
         let has_consoles = declaration.lines("consoles").next().is_some();
         self.sandbox.tracker = Tracker::new(has_consoles && !has_demand);
-        let has_controls = mode.is_some() || !self.is_design();
+        let has_controls = mode.is_some() || !self.stage().is_design();
         self.sandbox.declaration = has_controls.then(|| ByAddress::new(declaration));
         true
     }
@@ -203,7 +203,7 @@ impl Model {
 
         // It has no captions to choose a speed by, but things take as long as in the first story.
         let pane = self.panes.active();
-        if let Some(story) = pane.stories.first().filter(|_| !pane.is_design()) {
+        if let Some(story) = pane.stories.first().filter(|_| !pane.stage().is_design()) {
             self.playback.suit((Time::ZERO, story.until), OPENING_SPEED, &[], |_| [None, None]);
         }
     }

@@ -32,6 +32,7 @@ mod written;
 pub use version::{Example, Version};
 
 use crate::session::runs::{Run, Runs};
+use crate::stage::Stage;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
@@ -151,6 +152,10 @@ impl Session {
     /// The scenario of the shown branch.
     pub fn scenario(&self) -> &Rc<Scenario> {
         &self.shown
+    }
+
+    pub fn stage(&self) -> Stage {
+        Stage::of(self.shown.pattern)
     }
 
     /// Its blocks and edges, if it is a design.

@@ -4,6 +4,7 @@
 //! when branches are renamed, removed or restored. The cache is small, because a run can always be
 //! computed again.
 
+use crate::stage::Stage;
 use kernel::action::Timed;
 use run::Sim;
 pub use run::assessment::ongoing_results as results;
@@ -72,7 +73,7 @@ impl Runs {
 /// only a window of its records.
 pub fn start(scenario: &Scenario) -> Result<Box<dyn Sim>, String> {
     let mut sim = scenario.start()?;
-    if sim.language().is_some() {
+    if Stage::of(scenario.pattern).is_design() {
         sim.keep_window();
         sim.monitor()?;
     }

@@ -15,7 +15,7 @@ impl Session {
     pub fn story_to_save(&self) -> Option<String> {
         let written = self.written();
         let differs = written.setup.actions != self.document().setup.actions;
-        (differs && written.pattern.language().is_some())
+        (differs && self.stage().is_design())
             .then(|| Scenario { branches: Vec::new(), ..written.clone() }.to_text())
     }
 

@@ -14,6 +14,7 @@ pub mod update;
 use crate::share::command::{CopyTarget, HtmlStatus, ReviewDraft, ShareTab};
 use crate::share::export_file::{ExportFile, Exporter};
 use crate::share::hosting::{Audience, Hosting};
+use crate::stage::Stage;
 use kernel::time::Time;
 
 /// The id of the dialog.
@@ -52,8 +53,8 @@ pub struct ShareContent {
     pub audience: Audience,
     /// What became of the HTML file, if the user has asked for it.
     pub html: Option<HtmlStatus>,
-    /// Whether the scenario is a design, and so has a review.
-    pub is_design: bool,
+    /// Only a design has a review.
+    pub stage: Stage,
     /// That review, while its tab is open.
     pub review: ReviewDraft,
     /// Whether the link opens the start of the run.
@@ -117,7 +118,9 @@ impl Sharing {
 impl ShareContent {
     /// Its tabs in order, with their names.
     pub fn tabs(&self) -> Vec<(ShareTab, &'static str)> {
-        TABS.into_iter().filter(|(tab, _)| self.is_design || *tab != ShareTab::Review).collect()
+        TABS.into_iter()
+            .filter(|(tab, _)| self.stage.is_design() || *tab != ShareTab::Review)
+            .collect()
     }
 
     /// The shared address, depending on the options.

@@ -128,7 +128,7 @@ impl Model {
             addresses,
             audience,
             html: None,
-            is_design: pane.is_design(),
+            stage: pane.stage(),
             review: ReviewDraft::default(),
             from_start: before.is_some_and(|before| before.from_start),
             slides: before.is_some_and(|before| before.slides),

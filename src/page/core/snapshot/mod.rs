@@ -5,6 +5,7 @@ pub mod update;
 use crate::notes::outdated::Outdated;
 use crate::pane::{Pane, figure};
 use crate::panels::layout::Panel;
+use crate::stage::Stage;
 use pattern::declare::Info;
 
 use crate::command::Selection;
@@ -125,7 +126,7 @@ impl Snapshot {
             Panel::History => self.asked,
             Panel::Services => !self.services.is_empty(),
             Panel::Blocks | Panel::Promises | Panel::Statements | Panel::Request => {
-                self.scenario.pattern.editor.is_some()
+                Stage::of(self.scenario.pattern).is_design()
             }
             _ => true,
         }
@@ -179,10 +180,12 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         past: None,
         because: Vec::new(),
         idle: session.idle(),
-        graph: match session.architecture() {
+        graph: match session.stage() {
             // The machines of a design belong to its mechanisms, and are on the stage.
-            Some(_) => None,
-            None => frame.nodes.get(node.index()).map(|node| Graph::of(session.run(), node.role)),
+            Stage::Design => None,
+            Stage::Cluster => {
+                frame.nodes.get(node.index()).map(|node| Graph::of(session.run(), node.role))
+            }
         },
         owners: figure::owners(session),
         frame: ByAddress(frame),

@@ -65,7 +65,7 @@ impl Model {
 
     /// Passes a pointer event to what the stage shows; true if it has completed a gesture.
     fn act_on_stage(&mut self, pointer: Pointer) -> bool {
-        if self.panes.active().is_design() {
+        if self.panes.active().stage().is_design() {
             return self.point_at_diagram(pointer);
         }
         let pane = self.panes.active_mut();

@@ -20,7 +20,7 @@ pub enum Handled {
 pub fn update(model: &mut Model, command: Command) -> Handled {
     let can_drag = first_visit::has_usual_layout(model)
         && !model.browser.embedded
-        && !model.panes.active().is_design();
+        && !model.panes.active().stage().is_design();
     let played = first_visit::update(model, &command);
 
     let pane = model.panes.active_mut();

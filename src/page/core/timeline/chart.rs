@@ -2,6 +2,7 @@
 
 use crate::session::Session;
 use crate::shared::AttrValue;
+use crate::stage::Stage;
 use crate::timeline::branches;
 use crate::timeline::lanes::{
     Lane, LaneSource, LaneStack, group_height, is_narrow, names_width, pitch,
@@ -261,9 +262,9 @@ pub fn expected_height(
     let alone = nodes.filter(|node| !grouped_roles.contains(&node.role)).count();
     let room = room(session, page_height);
     let pitch = pitch((alone, grouped_roles.len()), is_narrow(width), room);
-    let lanes = match session.architecture() {
-        Some(_) => room.min(metrics::HEIGHT),
-        None => alone as f64 * pitch + grouped_roles.len() as f64 * group_height(pitch),
+    let lanes = match session.stage() {
+        Stage::Design => room.min(metrics::HEIGHT),
+        Stage::Cluster => alone as f64 * pitch + grouped_roles.len() as f64 * group_height(pitch),
     };
     TOP + lanes + branches::height(session.document().branches.len()) + BOTTOM
 }
@@ -276,10 +277,11 @@ fn room(session: &Session, page_height: f64) -> f64 {
 
 /// The time axis of a timeline.
 pub fn scale(session: &Session, width: f64, visible: VisiblePart) -> Scale {
-    let left = match session.architecture().filter(|_| visible != VisiblePart::Slim) {
-        Some(_) if width < 3.0 * metrics::LABELS => 8.0,
-        Some(_) => metrics::LABELS,
-        None => names_width(session.frame(), width),
+    let has_charts = session.stage().is_design() && visible != VisiblePart::Slim;
+    let left = match has_charts {
+        true if width < 3.0 * metrics::LABELS => 8.0,
+        true => metrics::LABELS,
+        false => names_width(session.frame(), width),
     };
     let right = (width - if is_narrow(width) { 16.0 } else { 26.0 }).max(left + 1.0);
     match visible {

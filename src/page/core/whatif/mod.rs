@@ -8,6 +8,7 @@ mod tests;
 mod update;
 
 use crate::review::crew::NO_WORKERS;
+use crate::stage::Stage;
 use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, PAGE, WorkerPool};
 use scenario::Scenario;
@@ -75,7 +76,7 @@ fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
 impl JobState for Question {
     fn ask(&mut self, worker: u32) -> Option<Request> {
         // The diagnosis of a design cannot be interrupted, so it would freeze the page.
-        if worker == PAGE && self.scenario.pattern.language().is_some() {
+        if worker == PAGE && Stage::of(self.scenario.pattern).is_design() {
             self.answer = Answer::Refused(NO_WORKERS.into());
             return None;
         }

@@ -227,7 +227,7 @@ impl Model {
         // What was watched beyond the row's end was another run, so the next fault must not branch off it.
         let now = row.until.min(pane.session.now());
         // Trying a change must not alter a user's own design.
-        let edit = match pane.is_design() && !pane.is_live() {
+        let edit = match pane.stage().is_design() && !pane.is_live() {
             true => Edit::ShowExample(label, Rc::new(row), None),
             false => Edit::Typed(Rc::new(Scenario { notes: shown.notes.clone(), ..row })),
         };

@@ -4,6 +4,7 @@ use kernel::host::Status;
 use kernel::narrate::Line;
 use page_core::command::{Command, Selection};
 use page_core::snapshot::Snapshot;
+use page_core::stage::Stage;
 use pattern::declare::Info;
 use pattern::view::Field;
 use run::frame::NodeFrame;
@@ -127,10 +128,10 @@ pub fn variables(info: &Info, snapshot: &Snapshot, run: &Callback<Command>) -> H
         let was = old.map(|it| it.map_or("was not there".into(), change));
         changed(field.name, field.value.clone(), was)
     };
-    let is_design = snapshot.scenario.pattern.editor.is_some();
-    let status = status(info, node, is_design);
+    let stage = Stage::of(snapshot.scenario.pattern);
+    let status = status(info, node, stage);
     let was = before
-        .map(|it| crate::view::panels::inspector::status(info, it, is_design))
+        .map(|it| crate::view::panels::inspector::status(info, it, stage))
         .filter(|it| *it != status);
     let held = node.view.widgets.iter().filter_map(contents);
     html! {
@@ -146,10 +147,10 @@ pub fn variables(info: &Info, snapshot: &Snapshot, run: &Callback<Command>) -> H
 }
 
 /// Describes the state of a node.
-fn status(info: &Info, node: &NodeFrame, is_design: bool) -> String {
+fn status(info: &Info, node: &NodeFrame, stage: Stage) -> String {
     let role = &info.roles[usize::from(node.role)];
     // The state of a design's node only says whether its queue is short.
-    let is_routine = is_design && node.state == 0;
+    let is_routine = stage.is_design() && node.state == 0;
     let state = if is_routine { "running" } else { view::cluster::state::name(role, node) };
     match node.status {
         Status::Up => state.to_string(),

@@ -14,6 +14,7 @@ use page_core::command::{Command, Edit};
 use page_core::sandbox::controls::{Button, Controls, Setting};
 use page_core::sandbox::faults::{self, FaultButton};
 use page_core::shared::{ByAddress, Declared};
+use page_core::stage::Stage;
 use pattern::declare::Info;
 use run::frame::{Frame, NodeFrame};
 use scenario::Scenario;
@@ -113,7 +114,7 @@ impl Row {
         let has_peers =
             self.frame.nodes.iter().any(|other| other.role == node.role && other.id != node.id);
         // The loads of a design all have the same request.
-        let names_node = has_peers || self.scenario.pattern.editor.is_some();
+        let names_node = has_peers || Stage::of(self.scenario.pattern).is_design();
         let title = format!("Give “{}” to {}", button.input, self.frame.labels.of(node.id));
         let command = enter(&node.name, &button.input);
         html! {

@@ -29,7 +29,7 @@ pub fn list(pane: &Pane, run: &Callback<Command>) -> Html {
     memo(List {
         explanation: ByAddress(Rc::clone(&pane.arrows.explanation)),
         reached: pane.arrows.reached(pane.session.now()),
-        is_numbered: !pane.is_design() || pane.shows_own_numbers(),
+        is_numbered: !pane.stage().is_design() || pane.shows_own_numbers(),
         run: run.clone(),
     })
 }

@@ -5,7 +5,7 @@
 
 use crate::view::drawing::element;
 use crate::view::memo::{MemoView, keyed, memo};
-use crate::view::stage::props::Stage;
+use crate::view::stage::props::StageProps;
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use page_core::command::Selection;
@@ -22,8 +22,8 @@ use view::stage::links::LinkState;
 use yew::prelude::*;
 
 /// All that lies below the messages.
-pub fn cluster(stage: &Stage) -> Html {
-    let Stage { info, frame, layout, owners, verdicts, selection, .. } = *stage;
+pub fn cluster(stage: &StageProps) -> Html {
+    let StageProps { info, frame, layout, owners, verdicts, selection, .. } = *stage;
     let scene = Scene { info: info.0, layout, frame, owners, verdicts };
     let grips = scene.nodes().into_iter().filter_map(|item| match item.subject {
         Subject::Node(id) => Some(keyed(u32::from(id.0), Grip::node(item, id, stage))),
@@ -160,7 +160,7 @@ struct NodeFacts {
 }
 
 impl Grip {
-    fn node(item: Item, id: NodeId, stage: &Stage) -> Grip {
+    fn node(item: Item, id: NodeId, stage: &StageProps) -> Grip {
         let (info, layout, node) = (stage.info.0, stage.layout, &stage.frame.nodes[id.index()]);
         let card = layout.measures.footprint(Point::default(), layout.build(id));
         let facts = NodeFacts {
@@ -183,7 +183,7 @@ impl Grip {
         }
     }
 
-    fn group(item: Item, index: usize, stage: &Stage) -> Grip {
+    fn group(item: Item, index: usize, stage: &StageProps) -> Grip {
         let group = &stage.layout.node_groups[index];
         Grip {
             item,

@@ -12,6 +12,7 @@ use page_core::command::Command;
 use page_core::machine::DrawnMachine;
 use page_core::pane::Pane;
 use page_core::shared::Declared;
+use page_core::stage::Stage;
 use page_core::stage::command::StageCommand;
 use pattern::declare::Info;
 use std::rc::Rc;
@@ -27,7 +28,7 @@ pub fn machine(pane: &Pane, marked: &[NodeId], run: &Callback<Command>) -> Html 
         memo(MachineView {
             info,
             drawn,
-            is_design: pane.is_design(),
+            stage: pane.stage(),
             selected,
             marked: marked.to_vec(),
             run: run.clone(),
@@ -41,7 +42,7 @@ struct MachineView {
     info: Declared<Info>,
     drawn: DrawnMachine,
     /// The transitions of a design are not in its records, so they lead nowhere.
-    is_design: bool,
+    stage: Stage,
     selected: Option<NodeId>,
     marked: Vec<NodeId>,
     run: Callback<Command>,
@@ -51,7 +52,7 @@ impl MemoView for MachineView {
     fn view(&self) -> Html {
         let picture = &self.drawn.picture;
         let items: Vec<_> = picture.items.iter().cloned().map(Rc::new).collect();
-        let (role, label) = match self.is_design {
+        let (role, label) = match self.stage.is_design() {
             true => ("img", "States and transitions"),
             false => ("toolbar", "Go to the next time at which a transition is taken"),
         };
@@ -93,7 +94,7 @@ impl MachineView {
 
     fn transition(&self, arrow: &Arrow, is_first: bool) -> Html {
         let Arrow { transition, is_lit, item, target } = arrow;
-        if self.is_design {
+        if self.stage.is_design() {
             return html! { <g transform={format!("translate({})", item.at)}>{ for item.elements.iter().map(element) }</g> };
         }
         let go = Command::Stage(StageCommand::GoToTransition(*transition));

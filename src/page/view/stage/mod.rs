@@ -19,19 +19,20 @@ pub mod verdict;
 use crate::dom::pointer;
 use crate::dom::pointer::Listeners;
 use crate::view::controls::side_id;
-use crate::view::stage::props::Stage;
+use crate::view::stage::props::StageProps;
 use page_core::command::Command;
+use page_core::stage::Stage;
 use view::geometry::point;
 use view::stage::zoom::Zoom;
 use yew::prelude::*;
 
-pub fn stage(props: &Stage) -> Html {
+pub fn stage(props: &StageProps) -> Html {
     let info = props.info;
     let size = point(props.layout.size.0, props.layout.size.1);
     let listen = Listeners::new(props.canvas, props.point);
-    let [below, above] = match &props.diagram {
-        Some(diagram) => [diagram.clone(), html! {}],
-        None => [cluster::cluster(props), above_messages(props)],
+    let [below, above] = match props.stage {
+        Stage::Design => [props.diagram.clone(), html! {}],
+        Stage::Cluster => [cluster::cluster(props), above_messages(props)],
     };
     let id = |name: &'static str| side_id(name, props.second);
     let (zoom, gestures) = (props.gestures.zoom(), props.gestures);
@@ -51,7 +52,7 @@ pub fn stage(props: &Stage) -> Html {
             <div class="scene" id={id("scene")} tabindex="-1">
                 <div class="canvas" ref={props.canvas.clone()}>
                     <svg id={id("stage")} viewBox={format!("0 0 {size}")} role="group" tabindex="0"
-                        aria-label={format!("{} {}", info.0.name, if props.diagram.is_some() { "diagram" } else { "cluster" })}
+                        aria-label={format!("{} {}", info.0.name, if props.stage.is_design() { "diagram" } else { "cluster" })}
                         onpointerdown={listen.down} onpointermove={listen.moved}
                         onpointerup={listen.up} onpointercancel={listen.cancel}
                         onwheel={listen.wheel} oncontextmenu={listen.menu} onauxclick={listen.aux_click}
@@ -83,6 +84,6 @@ pub fn stage(props: &Stage) -> Html {
 }
 
 /// The stroke that is being drawn.
-fn above_messages(props: &Stage) -> Html {
+fn above_messages(props: &StageProps) -> Html {
     html! { if let Some(d) = &props.stroke { <path class="stroke" d={d.clone()} /> } }
 }

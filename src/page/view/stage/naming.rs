@@ -61,7 +61,7 @@ impl Page<'_> {
         let (layout, frame) = (pane.picture.shown(), pane.session.frame());
         let node = frame.nodes.get(id.index())?;
         let name_line = layout.measures.label(point(0.0, 0.0), layout.build(id));
-        let offset = name_line.filter(|_| !pane.is_design()).unwrap_or_default().centre();
+        let offset = name_line.filter(|_| !pane.stage().is_design()).unwrap_or_default().centre();
         let middle = pane.gestures.zoom().onto(pane.position(id) + offset);
         let area = Rect::around(middle, SIZE.0, SIZE.1);
         let area = area.moved(point(

@@ -3,6 +3,7 @@
 use kernel::ids::NodeId;
 use page_core::command::{Command, Selection};
 use page_core::shared::{ByAddress, Declared};
+use page_core::stage::Stage;
 use page_core::stage::gestures::Gestures;
 use page_core::stage::pointer::PointerInput;
 use pattern::declare::Info;
@@ -12,8 +13,9 @@ use view::layout::{DragTarget, Layout};
 use view::stage::verdict::Verdict;
 use yew::prelude::*;
 
-pub struct Stage<'a> {
+pub struct StageProps<'a> {
     pub info: Declared<Info>,
+    pub stage: Stage,
     /// Whether this is the right pane.
     pub second: bool,
     pub frame: &'a ByAddress<Frame>,
@@ -51,7 +53,7 @@ pub struct Stage<'a> {
     pub point: &'a Callback<PointerInput>,
     pub run: &'a Callback<Command>,
     /// For a design, its diagram, which is drawn instead of the nodes.
-    pub diagram: Option<Html>,
+    pub diagram: Html,
     /// The figure beside the cluster.
     pub figure: Option<Html>,
     /// The card of the state machine.

@@ -16,6 +16,7 @@ use page_core::panels::command::PanelCommand;
 use page_core::panels::tab::Tab;
 use page_core::sandbox::faults;
 use page_core::shared::{Declared, tone_class};
+use page_core::stage::Stage;
 use page_core::stage::command::StageCommand;
 use pattern::declare::Info;
 use view::stage::zoom::Zoom;
@@ -57,9 +58,9 @@ impl Page<'_> {
                         Some(declaration) => faults::labels(declaration),
                         None => Vec::new(),
                     },
-                    is_design: pane.is_design(),
+                    stage: pane.stage(),
                     is_second: side == Side::B,
-                    offers_fit: pane.gestures.zoom() != Zoom::FIT && !self.model.panels.has_legend && !pane.is_design(),
+                    offers_fit: pane.gestures.zoom() != Zoom::FIT && !self.model.panels.has_legend && !pane.stage().is_design(),
                     run: run.clone(),
                 }) }
                 { self.story_switch() }
@@ -75,7 +76,7 @@ pub fn foot(pane: &Pane, run: &Callback<Command>) -> Html {
     html! {
         <>
             <div class="legend-place">
-                if pane.is_design() {
+                if pane.stage().is_design() {
                     { tools::legend() }
                 } else {
                     { memo(Legend { info, kinds: pane.timeline.kinds() }) }
@@ -159,7 +160,7 @@ struct Tools {
     cutting: bool,
     /// The label and the script of each fault that the pattern declares.
     scripted: Vec<(String, String)>,
-    is_design: bool,
+    stage: Stage,
     is_second: bool,
     /// Whether the stage is zoomed in, and no other button ends that.
     offers_fit: bool,
@@ -202,7 +203,7 @@ impl Tools {
             .scripted
             .iter()
             .map(|(label, script)| row(icons::FLAG, label, Command::Inject(script.clone())));
-        let search = if self.is_design {
+        let search = if self.stage.is_design() {
             "Review: try every fault…"
         } else {
             "Search with random faults…"
@@ -211,8 +212,11 @@ impl Tools {
             row(icons::CUT, "Draw across links to cut them", Command::ToggleCutTool),
             row(icons::DIE, search, Command::Panels(PanelCommand::TurnMain(Tab::Break))),
         ];
-        let subject =
-            if self.is_design { "a block or an edge" } else { "a node, a link or a message" };
+        let subject = if self.stage.is_design() {
+            "a block or an edge"
+        } else {
+            "a node, a link or a message"
+        };
         let faults = Menu {
             id: if self.is_second { "faults-2" } else { "faults" },
             name: "Faults".into(),

@@ -4,14 +4,15 @@
 
 use crate::view::controls::side_id;
 use crate::view::memo::{MemoView, keyed};
-use crate::view::stage::props::Stage;
+use crate::view::stage::props::StageProps;
+use page_core::stage::Stage;
 use yew::prelude::*;
 
-pub fn tabs(props: &Stage) -> Html {
+pub fn tabs(props: &StageProps) -> Html {
     let tabs = Tabs {
         has_figure: props.figure.is_some(),
         has_machine: props.machine.is_some(),
-        is_design: props.diagram.is_some(),
+        stage: props.stage,
         is_second: props.second,
     };
     // Rendering chooses the cluster again, so it happens only for another pattern or other tabs.
@@ -22,7 +23,7 @@ pub fn tabs(props: &Stage) -> Html {
 struct Tabs {
     has_figure: bool,
     has_machine: bool,
-    is_design: bool,
+    stage: Stage,
     is_second: bool,
 }
 
@@ -34,7 +35,7 @@ impl MemoView for Tabs {
         };
         html! {
             <div class="picture-tabs" role="radiogroup" aria-label="Picture">
-                { tab("cluster", if self.is_design { "Diagram" } else { "Cluster" }, true) }
+                { tab("cluster", if self.stage.is_design() { "Diagram" } else { "Cluster" }, true) }
                 { for self.has_figure.then(|| tab("figure", "Figure", false)) }
                 { for self.has_machine.then(|| tab("machine", "State machine", false)) }
             </div>

@@ -7,6 +7,7 @@ use page_core::command::Command;
 use page_core::comparison::before::Before;
 use page_core::comparison::command::ComparisonCommand;
 use page_core::comparison::divergence::word;
+use page_core::stage::Stage;
 use page_core::timeline::TimelineState;
 use page_core::timeline::command::TimelineCommand;
 use view::{icons, text};
@@ -15,9 +16,9 @@ use yew::prelude::*;
 /// The factor by which a button zooms.
 pub const STEP: f64 = 1.6;
 
-/// The buttons. `diagram` says whether the space-time diagram is shown, and `is_design` whether there are charts
+/// The buttons. `diagram` says whether the space-time diagram is shown, and `stage` whether there are charts
 /// otherwise; `here` is the active pane, if there are two.
-pub fn tools(diagram: bool, is_design: bool, here: Option<Side>, run: &Callback<Command>) -> Html {
+pub fn tools(diagram: bool, stage: Stage, here: Option<Side>, run: &Callback<Command>) -> Html {
     let act = |act: TimelineCommand| run.reform(move |_: MouseEvent| Command::Timeline(act));
     let choice = |of_diagram: bool, name: &'static str, title: &'static str| {
         let on = diagram == of_diagram;
@@ -39,7 +40,7 @@ pub fn tools(diagram: bool, is_design: bool, here: Option<Side>, run: &Callback<
     html! {
         <div class="strip-tools" role="group" aria-label="View of the timeline">
             <span class="choices">
-                if is_design {
+                if stage.is_design() {
                     { choice(false, "Metrics", "Charts of the design, or of the selected block or edge (D)") }
                 } else {
                     { choice(false, "Lanes", "The state of each node (D)") }
@@ -59,13 +60,13 @@ pub fn tools(diagram: bool, is_design: bool, here: Option<Side>, run: &Callback<
 }
 
 /// The button that unfolds the timeline, which is named after what it will show, or folds it.
-pub fn fold(state: &TimelineState, is_design: bool, run: &Callback<Command>) -> Html {
+pub fn fold(state: &TimelineState, stage: Stage, run: &Callback<Command>) -> Html {
     let is_folded = state.is_folded;
     let (name, title) = match is_folded {
         true if state.race.is_some() => {
             ("Space-time", "Show the messages that race, and the buttons for time")
         }
-        true if is_design => ("Charts", "Show more charts, and the buttons for time"),
+        true if stage.is_design() => ("Charts", "Show more charts, and the buttons for time"),
         true => ("Lanes", "Show the states of all nodes, and the buttons for time"),
         false => ("Fold", "Fold the timeline into one line"),
     };

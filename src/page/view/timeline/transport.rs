@@ -10,6 +10,7 @@ use kernel::time::Time;
 use page_core::command::Command;
 use page_core::playback::{Pace, SPEEDS};
 use page_core::shared::ByAddress;
+use page_core::stage::Stage;
 use page_core::timeline::TimelineState;
 use page_core::timeline::steps::RunStep;
 use scenario::{BranchId, Scenario};
@@ -30,7 +31,7 @@ pub struct Timing<'a> {
 
 pub fn timing(props: Timing) -> Html {
     let Timing { transport, charts, until, diagram, timeline_state, run } = props;
-    let fold = fold(timeline_state, transport.scenario.pattern.editor.is_some(), run);
+    let fold = fold(timeline_state, Stage::of(transport.scenario.pattern), run);
     let transport = Rc::new(transport);
     html! {
         <footer class={classes!("time", timeline_state.is_line().then_some("folded"))} aria-label="Time">
@@ -160,7 +161,7 @@ impl MemoView for Choices {
                     <button type="button" class="button to-note" title={format!("To the note at {}", text::clock(at))}
                         onclick={props.run.reform(move |_| Command::Seek(at))}>{ prose::count(count, "note") }</button>
                 }
-                { tools(props.diagram, props.scenario.pattern.editor.is_some(), props.here, &props.run) }
+                { tools(props.diagram, Stage::of(props.scenario.pattern), props.here, &props.run) }
             </>
         }
     }

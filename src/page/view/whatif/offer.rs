@@ -4,6 +4,7 @@ use crate::view::memo::{MemoView, memo};
 use crate::view::props::Page;
 use page_core::command::Command;
 use page_core::sandbox::lesson::Lesson;
+use page_core::stage::Stage;
 use page_core::whatif::command::WhatIfCommand;
 use page_core::whatif::{CARD, NextStep, TOGGLE};
 use yew::prelude::*;
@@ -19,7 +20,7 @@ pub fn offer(page: &Page) -> Html {
         lesson: if is_done { Lesson::of(page.pane()) } else { None },
         step,
         is_open: model.whatif.is_open,
-        is_design: page.pane().is_design(),
+        stage: page.pane().stage(),
         run: page.send.run.clone(),
     })
 }
@@ -29,7 +30,7 @@ struct Offer {
     step: Option<NextStep>,
     lesson: Option<Lesson>,
     is_open: bool,
-    is_design: bool,
+    stage: Stage,
     run: Callback<Command>,
 }
 
@@ -47,7 +48,7 @@ impl MemoView for Offer {
             _ => (None, None),
         };
         // “What if” is the table of a design's questions and options.
-        let toggle = if self.is_design { "Changes" } else { "What if" };
+        let toggle = if self.stage.is_design() { "Changes" } else { "What if" };
         html! {
             <div class={classes!("offer", sentence.map(|_| "made"))} role="group" aria-label="Next step">
                 <div role="status">{ for sentence }</div>

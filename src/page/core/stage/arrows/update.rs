@@ -101,8 +101,9 @@ impl Pane {
     }
 
     fn place_numbers(&mut self) {
-        let has_no_place =
-            self.is_design() || self.picture.dragged().is_some() || self.picture.is_gliding();
+        let has_no_place = self.stage().is_design()
+            || self.picture.dragged().is_some()
+            || self.picture.is_gliding();
         let (arrows, layout) = (&mut self.arrows, self.picture.shown());
         if has_no_place || arrows.explanation.events.is_empty() {
             arrows.placed = Rc::default();

@@ -9,6 +9,7 @@ use kernel::ids::NodeId;
 use kernel::time::Duration;
 use page_core::command::{Command, Edit, Selection};
 use page_core::panels::tab::Tab;
+use page_core::stage::Stage;
 use page_core::stage::command::StageCommand;
 use pattern::declare::InputSpec;
 use run::entry::Entry;
@@ -28,7 +29,7 @@ pub fn body(menu: &Menu, node: &NodeFrame) -> Html {
     let role = &menu.info.roles[usize::from(node.role)];
     let state = match node.status {
         // The state of a design's node only says whether its queue is short.
-        Status::Up if menu.diagram.is_some() && node.state == 0 => "running",
+        Status::Up if Stage::of(menu.entry).is_design() && node.state == 0 => "running",
         Status::Up => view::cluster::state::name(role, node),
         Status::Paused => "paused",
         Status::Down => "down",
@@ -53,7 +54,7 @@ pub fn body(menu: &Menu, node: &NodeFrame) -> Html {
                 }
                 { button("Rename", Command::Stage(StageCommand::EditName(Some(node.id))), run) }
             </div>
-            if menu.entry.editor.is_some() && role.fails { { process(menu, &node.name) } }
+            if Stage::of(menu.entry).is_design() && role.fails { { process(menu, &node.name) } }
             { islands(menu, node) }
             { speed(node, run) }
             { clock(node, run) }

@@ -199,7 +199,7 @@ impl App {
             Msg::Changed => true,
         };
         if !render {
-            self.draw(!self.model.playback.playing);
+            self.draw(!self.model.playback.is_playing());
         }
         render
     }

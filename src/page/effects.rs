@@ -35,7 +35,7 @@ impl App {
         journal::install(|scenario, branch, at| {
             crash_guard::trying(&file::write(&convert::unrun(scenario, branch, at)));
         });
-        self.model.sharing.hosting = standalone::hosting();
+        self.model.sharing.set_hosting(standalone::hosting());
         let run = &self.send.run;
         self.services.keeper = Some(FocusKeeper::new());
         self.services.listeners.extend(listen::listeners(run));
@@ -63,7 +63,7 @@ impl App {
     pub fn run_interactive(&mut self, command: Command) -> bool {
         let Some(command) = self.unless_awaited(command) else { return true };
         if !matches!(command, Command::Frame(_)) {
-            self.model.browser.dark = theme::is_dark();
+            self.model.browser.set_dark(theme::is_dark());
         }
         self.model.effects = update(&mut self.model, command);
         self.carry_out_all()
@@ -92,14 +92,14 @@ impl App {
         self.services.keeper.iter().for_each(FocusKeeper::mend);
         self.load_editor();
         let sight = &mut self.services.table;
-        if self.model.panels.table.visible
+        if self.model.events.is_visible()
             && sight.as_ref().is_none_or(table::VisibilityObserver::is_outdated)
         {
             *sight = table::VisibilityObserver::observe(self.send.run.clone());
         }
         // Which cards of the gallery are visible is known now, and some may need pictures.
         let pictures = self.model.gallery.is_some() && !self.model.thumbnails.is_busy();
-        if table::settle(&mut self.model.panels.table) || pictures {
+        if table::settle(&mut self.model.events) || pictures {
             self.frames.request();
         }
     }
@@ -134,7 +134,7 @@ impl App {
     fn carry_out(&mut self, effect: Effect) -> bool {
         match effect {
             Effect::Render => {
-                table::scroll_ahead(&mut self.model.panels.table);
+                table::scroll_ahead(&mut self.model.events);
                 return true;
             }
             Effect::Frame => self.frames.request(),

@@ -44,7 +44,7 @@ impl App {
     /// The command, if it can be carried out now. Otherwise it waits for its code.
     pub fn unless_awaited(&mut self, command: Command) -> Option<Command> {
         if self.awaited.extract_if(.., |it| loading::replaces(&command, it)).count() > 0 {
-            self.model.sharing.copied_early = None;
+            self.model.sharing.forget_early_copy();
             self.inbox.emit(Msg::Changed);
         }
         if let Command::Import(import) = &command
@@ -93,7 +93,7 @@ impl App {
             Command::Tab(_) => return Some(command),
             Command::Share => {
                 // The user wants to share this moment, not a later one.
-                if self.model.playback.playing {
+                if self.model.playback.is_playing() {
                     self.run(Command::TogglePlay);
                 }
                 self.model.copy_link_early();
@@ -134,10 +134,10 @@ impl App {
             editor: editor.or(known.editor),
         };
         self.model.reviewer = self.chunks.tools.map(|tools| tools.reviewer);
-        self.model.sharing.exporter = self.chunks.share.map(|share| share.exporter);
+        self.model.sharing.install(self.chunks.share.map(|share| share.exporter));
         let chunk =
             tools.map(|_| Chunk::Tools).or(share.map(|_| Chunk::Share)).unwrap_or(Chunk::Editor);
-        self.model.notices.retain(|notice| !notice.text.starts_with(&chunk.not_loaded()));
+        self.model.notices.withdraw(|notice| notice.text.starts_with(&chunk.not_loaded()));
         chunk
     }
 

@@ -29,7 +29,7 @@ impl Model {
 
     /// Replaces the address, because the scenario is no longer the one in its link.
     pub fn show_address(&mut self) {
-        self.linked = false;
+        self.sharing.set_linked(false);
         if !self.browser.embedded {
             self.emit(Effect::SetFragment(self.fragment()));
         }
@@ -39,7 +39,7 @@ impl Model {
     /// Sets the title of the tab.
     pub fn show_title(&mut self) {
         let session = &self.left_pane().session;
-        let title = match (&self.gallery, session.document().title.as_str()) {
+        let title = match (self.gallery.as_ref(), session.document().title.as_str()) {
             (Some(open), _) => format!("{} · {NAME}", gallery::address::title(open.table)),
             (None, opening::TITLE) => NAME.into(),
             (None, "") => format!("{} · {NAME}", session.info().name),
@@ -54,7 +54,7 @@ impl Model {
 
     /// The fragment for what is open; `None` for the opening scenario, and if it is too large for a link.
     fn fragment(&self) -> Option<String> {
-        if let Some(open) = &self.gallery {
+        if let Some(open) = self.gallery.as_ref() {
             return Some(gallery::address::fragment(open.table));
         }
         let (left, right) = (self.left_pane(), self.own_right_pane());

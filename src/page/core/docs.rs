@@ -6,6 +6,7 @@
 //! available without this file.
 
 use crate::shared::ByAddress;
+use crate::shared::readable;
 
 /// The beginning of the line before each document.
 const MARK: &str = "%% ";
@@ -20,6 +21,29 @@ pub enum Docs {
     There(ByAddress<str>),
     /// It could not be loaded.
     Missing,
+}
+
+/// What the page has of the documentation.
+#[derive(Default)]
+pub struct Documentation {
+    docs: Docs,
+}
+
+readable!(Documentation.docs: Docs);
+
+impl Documentation {
+    pub(crate) fn receive(&mut self, docs: Docs) {
+        self.docs = docs;
+    }
+
+    /// Awaits it again if it could not be loaded; true if it has to be fetched.
+    pub(crate) fn retry(&mut self) -> bool {
+        let is_missing = self.docs == Docs::Missing;
+        if is_missing {
+            self.docs = Docs::Awaited;
+        }
+        is_missing
+    }
 }
 
 impl Docs {

@@ -1,35 +1,37 @@
 //! The state of the page.
 
-use std::rc::Rc;
-
-use crate::command::Selection;
+use crate::announcements::Announced;
 use crate::comparison::{CHOOSER, Comparison};
+use crate::decision_table::Deciding;
 use crate::design::Canvas;
-use crate::docs::Docs;
+use crate::docs::Documentation;
 use crate::editor::TextEditor;
 use crate::effect::Effect;
+use crate::events::EventTable;
 use crate::gallery::GALLERY;
+use crate::gallery::Gallery;
 use crate::gallery::thumbnails::Thumbnails;
 use crate::history::History;
-use crate::importing::{IMPORT_DIALOG, Importing};
+use crate::importing::IMPORT_DIALOG;
+use crate::importing::ImportDialog;
 use crate::notes::Notes;
-use crate::notices::Notice;
+use crate::notices::Notices;
 use crate::onboarding::Onboarding;
 use crate::pane::Pane;
 use crate::pane::scene::SceneRoom;
-use crate::panels::tab::Tab;
 use crate::panels::{HELP, Panels};
 use crate::panes::Panes;
 use crate::playback::Playback;
-use crate::present::Present;
+use crate::present::Presentation;
 use crate::request::Following;
 use crate::review::Review;
 use crate::review::command::ReviewCommand;
 use crate::search::panel::SearchPanel;
-use crate::session::compared::Compared;
 use crate::share::{SHARE_DIALOG, Sharing};
 use crate::shared::ByAddress;
-use crate::snapshot::Snapshot;
+use crate::shared::readable;
+use crate::snapshot::LatestSnapshot;
+use crate::stage::menu::Menu;
 use crate::startup::{PendingStartup, Startup};
 use crate::storage::entry::{self, Entry, PREFIX};
 use crate::storage::known::SavedWork;
@@ -39,90 +41,44 @@ use crate::tables::Tables;
 use crate::timeline::TimelineState;
 use crate::until::Until;
 use crate::whatif::WhatIf;
-use kernel::ids::NodeId;
-use view::geometry::Point;
 
 /// Everything that the page shows or needs to carry out a command.
+///
+/// Each field is a feature whose own fields are private. The others read it, and change it through its methods.
 pub struct Model {
-    /// The open panes.
     pub panes: Panes,
-    /// The changes that can be undone and redone.
     pub history: History,
-    /// The state of comparisons.
     pub comparison: Comparison,
-    /// The playback clock.
     pub playback: Playback,
-    /// The context menu of the stage.
     pub menu: Menu,
-    /// The nodes of the row under the pointer.
-    pub marked: Vec<NodeId>,
-    /// The open tab.
-    pub tab: Tab,
-    /// The side panel.
     pub panels: Panels,
-    /// The canvas of a design.
+    pub events: EventTable,
+    pub announced: Announced,
     pub canvas: Canvas,
-    /// The text editor for designs.
     pub editor: TextEditor,
-    /// Notices to the user.
-    pub notices: Vec<Notice>,
-    /// The dialog for sharing.
+    pub notices: Notices,
     pub sharing: Sharing,
-    /// The result of comparing the shown branch with another.
-    pub compared: Option<Rc<Compared>>,
-    /// The form for notes.
     pub notes: Notes,
-    /// The presentation, while one is running.
-    pub present: Option<Present>,
-    /// Hints for new users, and the tour.
+    pub present: Presentation,
     pub guide: Onboarding,
-    /// The form “Run until” and its search.
     pub until: Until,
-    /// The gallery of patterns, while it is open.
-    pub gallery: Option<Gallery>,
-    /// The text in its search when it was closed.
-    pub last_search: String,
-    /// How far its cards were last scrolled, in pixels.
-    pub(crate) gallery_top: i32,
-    /// The tables that compare patterns.
+    pub gallery: Gallery,
     pub tables: Tables,
-    /// Small pictures of scenarios for the gallery and the list of recent scenarios.
     pub thumbnails: Thumbnails,
-    /// The search for violations.
     pub search: ByAddress<SearchPanel>,
-    /// The same faults with one change.
     pub whatif: WhatIf,
-    /// The request of a design that is followed.
     pub request: Following,
-    /// The review of a design.
     pub review: Review,
-    /// Its handlers, once they are loaded.
-    pub reviewer: Option<&'static Reviewer>,
-    /// What is known of saved scenarios.
+    pub decision: Deciding,
     pub saved: SavedWork,
-    /// The dialog of the import, while it is open.
-    pub importing: Option<Importing>,
-    /// Whether the list of keyboard shortcuts is open.
-    pub help: bool,
-    /// The patterns' documentation.
-    pub docs: Docs,
-    /// Whether the address bar has the link that was opened or shared, and the scenario is still the same.
-    pub linked: bool,
-    /// The data that the side panel shows.
-    pub snapshot: ByAddress<Snapshot>,
-    /// The wall time at which that was computed.
-    pub snapshot_ms: f64,
-    /// The timestamp of the animation frame for which the frame of the run was made.
-    pub framed_ms: f64,
-    /// The timestamp of the animation frame that was rendered last.
-    pub rendered_ms: f64,
-    /// The timestamp at which the figures were last checked for changes.
-    pub figures_polled_ms: f64,
-    /// Properties of the browser, and access to its clock and random numbers.
-    pub browser: Browser,
-    /// The steps that remain to open the page.
+    pub importing: ImportDialog,
+    pub docs: Documentation,
+    pub snapshot: LatestSnapshot,
+    pub browser: Environment,
     pub opening: PendingStartup,
-    /// Effects that the browser has to carry out.
+    /// The handlers of the review, once the page has loaded them.
+    pub reviewer: Option<&'static Reviewer>,
+    /// What the browser has yet to carry out. Every feature adds to it.
     pub effects: Vec<Effect>,
 }
 
@@ -134,32 +90,25 @@ pub struct Reviewer {
     pub follow: fn(&mut Model) -> bool,
 }
 
-/// The context menu of the stage.
-#[derive(Default)]
-pub struct Menu {
-    /// What it belongs to, and its position.
-    pub open: Option<(Selection, Point)>,
-    /// The text with which members of a node group are searched.
-    pub query: String,
-    /// Whether closing the menu resumes the playback.
-    pub resume: bool,
-    /// The node that is being named.
-    pub naming: Option<NodeId>,
+/// The browser that the page runs in.
+pub struct Environment {
+    browser: Browser,
 }
 
-/// The gallery of patterns.
-#[derive(Default)]
-pub struct Gallery {
-    /// The search text, as typed.
-    pub query: String,
-    /// Whether closing the gallery resumes the playback.
-    pub resume: bool,
-    /// The table or the guide that it shows instead of the patterns, by its index.
-    pub table: Option<usize>,
-    /// Whether its first entry in the browser's history is known to follow that of the run.
-    pub follows_run: bool,
-    /// Whether the entry of its table or guide is known to follow that of the patterns.
-    pub follows_cards: bool,
+readable!(Environment.browser: Browser);
+
+impl Environment {
+    pub fn set_dark(&mut self, dark: bool) {
+        self.browser.dark = dark;
+    }
+
+    pub(crate) fn set_single_keys(&mut self, is_on: bool) {
+        self.browser.single_keys = is_on;
+    }
+
+    pub(crate) fn set_full_screen(&mut self, is_full: bool) {
+        self.browser.full_screen = is_full;
+    }
 }
 
 /// Properties of the browser, and access to its clock and random numbers.
@@ -239,7 +188,7 @@ impl Model {
             Pane::new(session, selection, stamp, browser.reduced_motion, browser.scene(), timeline);
         let auto = setting(settings::PACE) != Some("even");
         Model {
-            snapshot: ByAddress::new(crate::snapshot::snapshot(&mut pane)),
+            snapshot: LatestSnapshot::new(&mut pane),
             canvas: Canvas::default(),
             editor: TextEditor::new(stored),
             panes: Panes::new(pane),
@@ -247,39 +196,28 @@ impl Model {
             comparison: Comparison::default(),
             playback: Playback::new(playing).with_auto(auto),
             menu: Menu::default(),
-            marked: Vec::new(),
-            tab: Tab::default(),
             panels: Panels::read(stored),
-            notices,
-            sharing: Sharing::default(),
-            compared: None,
+            events: EventTable::default(),
+            announced: Announced::default(),
+            notices: Notices::new(notices),
+            sharing: Sharing::new(linked),
             whatif: WhatIf::default(),
-            notes: Notes {
-                author: setting(settings::AUTHOR).unwrap_or_default().into(),
-                ..Notes::default()
-            },
-            present: None,
+            notes: Notes::new(setting(settings::AUTHOR).unwrap_or_default()),
+            present: Presentation::default(),
             guide: Onboarding::read(setting(settings::GUIDE)),
             until: Until::default(),
-            gallery: None,
-            last_search: String::new(),
-            gallery_top: 0,
+            gallery: Gallery::default(),
             tables: Tables::default(),
             thumbnails: Thumbnails::default(),
             search: ByAddress::new(SearchPanel::default()),
             request: Following::default(),
             review: Review::new(setting(settings::RECAP)),
+            decision: Deciding::default(),
             reviewer: None,
             saved: SavedWork::default(),
-            importing: None,
-            help: false,
-            docs: Docs::default(),
-            linked,
-            snapshot_ms: 0.0,
-            framed_ms: 0.0,
-            rendered_ms: 0.0,
-            figures_polled_ms: 0.0,
-            browser,
+            importing: ImportDialog::default(),
+            docs: Documentation::default(),
+            browser: Environment { browser },
             opening: PendingStartup::default(),
             effects: Vec::new(),
         }
@@ -288,10 +226,10 @@ impl Model {
     /// The ids of the modal dialogs, and whether each is open.
     pub fn dialogs(&self) -> [(&'static str, bool); 6] {
         [
-            (HELP, self.help),
+            (HELP, self.panels.has_help),
             (GALLERY, self.gallery.is_some()),
-            (RECENT, self.saved.recent.is_some()),
-            (CHOOSER, self.comparison.chooser.is_some()),
+            (RECENT, self.saved.recent().is_some()),
+            (CHOOSER, self.comparison.chooser().is_some()),
             (SHARE_DIALOG, self.sharing.is_open()),
             (IMPORT_DIALOG, self.importing.is_some()),
         ]

@@ -2,6 +2,7 @@
 
 use crate::command::Command;
 use crate::share::releases::ReleaseOffer;
+use crate::shared::readable;
 use run::syntax::shown;
 use view::text::capital;
 
@@ -19,6 +20,11 @@ pub struct Notice {
 }
 
 impl Notice {
+    /// Whether its button sends this command.
+    pub(crate) fn offers(&self, command: &Command) -> bool {
+        self.action.as_ref().is_some_and(|(_, own)| own == command)
+    }
+
     /// Reports an error. The text gets a capital letter and a full stop.
     pub fn alert(text: impl Into<String>) -> Notice {
         Notice { alert: true, text: sentence(&shown(&text.into())), action: None, release: None }
@@ -28,9 +34,7 @@ impl Notice {
     pub fn info(text: &str, action: Option<(&'static str, Command)>) -> Notice {
         Notice { alert: false, text: sentence(text), action, release: None }
     }
-}
 
-impl Notice {
     /// One notice with the texts of two. A first sentence that both have is not repeated.
     pub fn join(self, next: Notice) -> Notice {
         let repeated = next.text.split_once(". ").filter(|(first, _)| self.text.starts_with(first));
@@ -43,6 +47,50 @@ impl Notice {
             ),
             action: self.action.or(next.action),
             release: self.release.or(next.release),
+        }
+    }
+}
+
+/// The notices that are shown.
+pub struct Notices {
+    shown: Vec<Notice>,
+}
+
+readable!(Notices.shown: [Notice]);
+
+impl Notices {
+    pub(crate) fn new(shown: Vec<Notice>) -> Notices {
+        Notices { shown }
+    }
+
+    /// Shows a notice, unless it is already visible. Only one without a button is shown at a time.
+    pub(crate) fn show(&mut self, notice: Notice) {
+        if !self.shown.iter().any(|other| other.text == notice.text) {
+            self.shown.retain(|other| other.action.is_some() || notice.action.is_some());
+            self.shown.push(notice);
+        }
+    }
+
+    pub fn withdraw(&mut self, is_outdated: impl Fn(&Notice) -> bool) {
+        self.shown.retain(|notice| !is_outdated(notice));
+    }
+
+    pub(crate) fn dismiss(&mut self, index: usize) {
+        if index < self.shown.len() {
+            self.shown.remove(index);
+        }
+    }
+
+    /// Whether a notice has begun to wait for the list of releases. Returns true once for each.
+    pub(crate) fn request_releases(&mut self) -> bool {
+        let mut offers = self.shown.iter_mut().filter_map(|notice| notice.release.as_mut());
+        offers.any(ReleaseOffer::request)
+    }
+
+    /// Offers the releases that notices wait for, as far as the list has them.
+    pub(crate) fn offer_releases(&mut self, list: Option<&str>, address: &str) {
+        for notice in &mut self.shown {
+            notice.release = notice.release.take().and_then(|offer| offer.resolve(list, address));
         }
     }
 }

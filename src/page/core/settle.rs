@@ -13,7 +13,7 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
     let is_moving = is_seeking || model.is_moving();
 
     // While the cursor moves, animation frames take their own snapshots.
-    if needs_render && !(is_frame && (model.playback.playing || is_seeking)) {
+    if needs_render && !(is_frame && (model.playback.is_playing() || is_seeking)) {
         model.take_snapshot();
     }
     // This comes after the snapshot, which can leave work for the table of events.
@@ -38,7 +38,7 @@ impl Model {
         changed |= self.pause_after_request();
 
         self.fit_timelines();
-        if !self.playback.playing {
+        if !self.playback.is_playing() {
             self.panes.active_mut().catch_up();
         }
         self.thumbnails.match_look(self.browser.dark);
@@ -55,7 +55,7 @@ impl Model {
         changed |= self.match_chart_scales();
         self.panes.iter_mut().for_each(Pane::follow_requests);
         // While the run plays, animation frames narrate in their own time.
-        if !(is_frame && self.playback.playing) {
+        if !(is_frame && self.playback.is_playing()) {
             changed |= self.narrate();
         }
         changed | self.follow_whatif()
@@ -63,7 +63,7 @@ impl Model {
 
     fn is_moving(&self) -> bool {
         let pane = self.panes.active();
-        self.playback.playing
+        self.playback.is_playing()
             || pane.picture.is_gliding()
             || pane.gestures.is_waiting()
             || self.other_moves()
@@ -72,7 +72,7 @@ impl Model {
     /// Whether some work goes on in portions, one in each animation frame.
     fn has_unfinished_work(&self) -> bool {
         self.until.is_searching()
-            || self.panels.table.is_busy()
+            || self.events.is_busy()
             || self.seeks_transition()
             || self.draws_slides()
             || self.is_comparing_with_before()
@@ -92,7 +92,7 @@ impl Model {
         self.drop_outdated_selection();
         self.follow_flows();
 
-        let is_paused = !self.playback.playing;
+        let is_paused = !self.playback.is_playing();
         let is_on_canvas = self.designs();
         self.panes.iter_mut().for_each(|pane| pane.draw_architecture(is_paused, is_on_canvas));
     }

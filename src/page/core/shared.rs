@@ -8,6 +8,20 @@ use view::text::decimal::tenths;
 /// A text that is cheap to clone. Yew uses the same type for attributes.
 pub type AttrValue = implicit_clone::unsync::IString;
 
+/// Lets the whole page read a private field of a feature, as if the feature were that field. Only the feature's own
+/// module can name the field, so no other can change it.
+macro_rules! readable {
+    ($feature:ident.$field:ident: $state:ty) => {
+        impl std::ops::Deref for $feature {
+            type Target = $state;
+            fn deref(&self) -> &$state {
+                &self.$field
+            }
+        }
+    };
+}
+pub(crate) use readable;
+
 /// Shared data that Yew compares by address. This is cheap, and different only after a change.
 #[derive(Debug)]
 pub struct ByAddress<T: ?Sized>(pub Rc<T>);

@@ -6,15 +6,14 @@
 
 use crate::command::{Command, Edit, Selection};
 use crate::comparison::command::ComparisonCommand;
-use crate::docs::Docs;
 use crate::effect::Effect;
 use crate::embed;
+use crate::importing::ImportDialog;
 use crate::importing::command::ImportCommand;
 use crate::model::Model;
 use crate::notices::Notice;
-use crate::panels::COMPARED;
+use crate::notices::Notices;
 use crate::panels::tab::Tab;
-use crate::playback::SPEEDS;
 use crate::session::{LONGEST, Session};
 pub use crate::settle::settle;
 use crate::share::command::ShareCommand;
@@ -59,15 +58,17 @@ impl Model {
             Command::Frame(stamp_ms) => return self.frame(stamp_ms),
             Command::Measured(measures) => return self.measured(&measures),
             Command::Docs(docs) => {
-                self.docs = docs;
+                self.docs.receive(docs);
                 self.narrate();
                 self.renew_slides();
             }
-            Command::Releases(list) => self.offer_releases(list.as_deref()),
+            Command::Releases(list) => {
+                self.notices.offer_releases(list.as_deref(), &self.browser.address)
+            }
             Command::FragmentChanged(fragment) => self.follow_address(&fragment),
             Command::Step if self.panes.are_two() => self.step_both(),
             Command::StepBack if self.panes.are_two() => self.step_both_back(),
-            Command::TogglePlay => self.set_playing(!self.playback.playing),
+            Command::TogglePlay => self.set_playing(!self.playback.is_playing()),
             Command::Step => self.pause_and(|session| {
                 session.step();
             }),
@@ -100,7 +101,7 @@ impl Model {
             Command::Timeline(command) => return self.timeline_command(command),
             Command::Faster(faster) => self.playback.shift_speed(faster),
             Command::Auto(auto) => self.set_auto(auto),
-            Command::Speed(index) => self.playback.speed = index.min(SPEEDS.len() - 1),
+            Command::Speed(index) => self.playback.choose_speed(index),
             Command::Edit(edit) => self.edit_and_play(edit, Model::edit),
             Command::Design(change) => self.change_design(change),
             Command::Editor(command) => return self.execute_editor(command),
@@ -110,7 +111,7 @@ impl Model {
                 self.edit_and_play(Edit::ActFromText(text), Model::act_from_text)
             }
             Command::Inject(script) => self.inject(&script),
-            Command::FindMember(name) => self.menu.query = name.trim().into(),
+            Command::FindMember(name) => self.menu.find_member(&name),
             Command::Isolate(grip) => {
                 self.close_menu();
                 if let Some(command) = self.panes.active_mut().picture.isolate(grip) {
@@ -122,18 +123,12 @@ impl Model {
                 // The dialog would hide the notice.
                 self.execute_import(ImportCommand::Show(false));
                 self.show_gallery(false);
-                self.saved.recent = None;
-                self.comparison.chooser = None;
+                self.saved.close_recent();
+                self.comparison.close_chooser();
                 self.notify(Notice::alert(sentence));
             }
             Command::ShowBranch(branch) => self.switch_version(|session| session.show(branch)),
-            Command::Compare(branch) => match self.panes.active_mut().session.compare(branch) {
-                Ok(compared) => {
-                    self.compared = Some(Rc::new(compared));
-                    self.emit(Effect::Focus(COMPARED.into()));
-                }
-                Err(sentence) => self.notify(Notice::alert(sentence)),
-            },
+            Command::Compare(branch) => self.compare_branch(branch),
             Command::Undo if self.preview().is_some() => self.return_to_design(),
             Command::Undo => self.step_history(false),
             Command::Redo => self.step_history(true),
@@ -146,8 +141,7 @@ impl Model {
             Command::Gallery(open) => self.show_gallery(open),
             Command::FindPattern(words) => self.find_pattern(words),
             Command::GalleryScrolled(top) => {
-                self.gallery_top = top;
-                self.emit(Effect::Frame);
+                self.scroll_gallery(top);
                 return false;
             }
             Command::PatternLoaded => return self.gallery.is_some(),
@@ -169,7 +163,7 @@ impl Model {
             Command::Tables(command) => return self.execute_tables(command),
             Command::Select(selection) => {
                 // It would act on what was selected before.
-                if self.menu.open.is_some_and(|(of, _)| of != selection) {
+                if self.menu.target().is_some_and(|(of, _)| of != selection) {
                     self.close_menu();
                 }
                 self.panes.active_mut().selection = selection;
@@ -180,12 +174,7 @@ impl Model {
                 self.close_menu();
                 self.panes.active_mut().selection = Selection::Nothing;
             }
-            Command::Mark(nodes) => {
-                if nodes == self.marked {
-                    return false;
-                }
-                self.marked = nodes;
-            }
+            Command::Mark(nodes) => return self.panels.mark(nodes),
             Command::Hover(id) => {
                 self.panes.active_mut().hover(id);
                 return false;
@@ -195,37 +184,22 @@ impl Model {
                 self.panes.active_mut().picture.lose_aim();
                 self.panes.active_mut().picture.cut_tool = !self.panes.active().picture.cut_tool;
             }
-            Command::Tab(tab) => {
-                let left = self.open_tab();
-                self.panels.left_in[left.main() as usize] = Some(left);
-                self.open_panel(tab);
-                self.panels.table.settled = None;
-                if tab == Tab::Inspect {
-                    self.close_menu();
-                }
-                self.emit(Effect::ShowPanels);
-                if tab == Tab::About && self.docs == Docs::Missing {
-                    self.docs = Docs::Awaited;
-                    self.emit(Effect::FetchDocs);
-                }
-            }
+            Command::Tab(tab) => self.choose_tab(tab),
             Command::Panels(command) => return self.execute_panels(command),
             Command::Trace(trace) => self.panes.active_mut().trace = trace,
             Command::OpenManual => self.emit(Effect::OpenTab("manual/index.html".into())),
             Command::ToggleTheme => {
-                self.browser.dark = !self.browser.dark;
+                self.browser.set_dark(!self.browser.dark);
                 self.emit(Effect::Theme(self.browser.dark));
             }
-            Command::Help(open) => self.help = open,
+            Command::Help(open) => self.panels.show_help(open),
             Command::ShortcutKeys(on) => {
-                self.browser.single_keys = on;
+                self.browser.set_single_keys(on);
                 self.emit(Effect::Store(settings::KEYS, if on { "on" } else { "off" }.into()));
             }
             Command::Share => self.share(),
             Command::Sharing(command) => return self.execute_share(command),
-            Command::Dismiss(index) => {
-                drop((index < self.notices.len()).then(|| self.notices.remove(index)))
-            }
+            Command::Dismiss(index) => self.notices.dismiss(index),
             Command::Storage(command) => return self.execute_storage(command),
             Command::Import(command) => self.execute_import(command),
             Command::Notes(command) => self.execute_notes(command),
@@ -240,7 +214,7 @@ impl Model {
     pub fn advance(&mut self, stamp_ms: f64) {
         let from = self.panes.active().session.now();
         let to = self.playback.tick(stamp_ms, from);
-        let to = self.held_at_slide(to).min(self.playback.stops_at.unwrap_or(to));
+        let to = self.held_at_slide(to).min(self.playback.stops_at().unwrap_or(to));
         if to == from {
             return;
         }
@@ -289,7 +263,7 @@ impl Model {
             self.cancel_seek();
         }
         self.playback.set_playing(playing);
-        self.menu.resume = false;
+        self.menu.release_playback();
     }
 
     /// Pauses the playback and moves the cursor.
@@ -312,16 +286,12 @@ impl Model {
     pub fn stop_with(&mut self, sentence: &str) {
         // This function is in the page's main file, into which `Model::set_playing` would pull the parser and the timeline.
         self.playback.set_playing(false);
-        self.menu.resume = false;
+        self.menu.release_playback();
         self.notify(Notice::alert(sentence));
     }
 
-    /// Shows a notice, unless it is already visible. Only one without a button is shown at a time.
     pub fn notify(&mut self, notice: Notice) {
-        if !self.notices.iter().any(|it| it.text == notice.text) {
-            self.notices.retain(|it| it.action.is_some() || notice.action.is_some());
-            self.notices.push(notice);
-        }
+        self.notices.show(notice);
     }
 
     /// Changes the scenario. On failure shows the error and returns false.
@@ -338,14 +308,6 @@ impl Model {
             Err(sentence) => self.notify(Notice::alert(sentence)),
         }
         false
-    }
-
-    fn act_from_text(&mut self, edit: Edit) -> bool {
-        self.panels.fault_error = self.change(edit).err();
-        if self.panels.fault_error.is_none() {
-            self.changed();
-        }
-        self.panels.fault_error.is_none()
     }
 
     fn heal(&mut self) {
@@ -368,7 +330,7 @@ impl Model {
         self.panes.active_mut().follow();
         // An offer to undo was about the change before this one.
         let undoes = |it: &Notice| matches!(it.action, Some((_, Command::Undo)));
-        self.notices.retain(|notice| !notice.alert && !undoes(notice));
+        self.notices.withdraw(|notice| notice.alert || undoes(notice));
         self.sharing.reset();
         self.emit(Effect::WithdrawFile);
         self.save_work();
@@ -387,10 +349,10 @@ impl Model {
     /// Opens a story. This can be undone.
     pub fn open_story(&mut self, story: Rc<Scenario>) {
         self.leave();
-        self.panels.left_in = [None; 4];
+        self.panels.forget_views();
         self.push_history();
         self.close_menu();
-        self.notices.clear();
+        self.notices.withdraw(|_| true);
         self.edit(Edit::Replace(story));
         self.begin_story();
     }
@@ -415,37 +377,15 @@ impl Model {
         self.close_menu();
         if self.edit(Edit::Adopt("Counter-example".into(), scenario)) {
             self.seek(at);
-            self.tab = Tab::Watch;
+            self.panels.turn_to(Tab::Watch);
             self.emit(Effect::Focus(Tab::Watch.main().id().into()));
-        }
-    }
-
-    pub(crate) fn open_menu(&mut self, selection: Selection, at: view::geometry::Point) {
-        self.panes.active_mut().selection = selection;
-        self.menu.open = Some((selection, at));
-        self.menu.query.clear();
-        self.canvas.refusal = None;
-        self.canvas.former_name = None;
-        // The menu shows the same text as the label.
-        self.panes.active_mut().hovered = None;
-        if matches!(selection, Selection::Message(_)) && self.playback.playing {
-            self.set_playing(false);
-            self.menu.resume = true;
-        }
-    }
-
-    /// Closes the menu, and resumes the playback if opening the menu has paused it.
-    pub fn close_menu(&mut self) {
-        self.menu.open = None;
-        if std::mem::take(&mut self.menu.resume) {
-            self.set_playing(true);
         }
     }
 
     /// Opens another scenario. The previous one stays saved.
     pub fn replace_scenario(&mut self, startup: Startup) {
         self.leave();
-        self.panels.left_in = [None; 4];
+        self.panels.forget_views();
         if let Some(closed) = self.close_other_pane() {
             self.history.forget(closed.pane.id);
         }
@@ -454,20 +394,20 @@ impl Model {
         let change = before.map(|it| (pane.id, it)).into_iter().collect();
         self.history.record(change);
         startup.beside.into_iter().for_each(|it| self.add_second_pane(it));
-        self.notices = startup.notices;
-        self.linked = startup.linked;
-        self.menu.open = None;
+        self.notices = Notices::new(startup.notices);
+        self.sharing.set_linked(startup.linked);
+        self.menu.retarget(None);
         self.sharing.reset();
         self.emit(Effect::WithdrawFile);
         self.leave_gallery();
-        self.importing = None;
+        self.importing = ImportDialog::default();
         self.set_playing(startup.playing);
         self.panes.active_mut().follow();
         self.suit_speed();
         if let Some(entry) = startup.entry {
             self.saved.know(self.documents(), entry);
         }
-        if self.linked {
+        if self.sharing.is_linked() {
             self.show_title()
         } else {
             self.show_address()
@@ -479,11 +419,11 @@ impl Model {
     fn escape(&mut self) -> bool {
         if self.importing.is_some() {
             self.execute_import(ImportCommand::Show(false));
-        } else if self.comparison.chooser.is_some() {
-            self.comparison.chooser = None;
+        } else if self.comparison.chooser().is_some() {
+            self.comparison.close_chooser();
         } else if self.gallery.is_some() {
             self.show_gallery(false);
-        } else if self.saved.recent.take().is_some() || self.close_note() {
+        } else if self.saved.close_recent() || self.close_note() {
             // The list or the form was open and is closed now.
         } else if self.panes.active().picture.is_busy() {
             self.panes.active_mut().picture.point(Pointer::Cancel);
@@ -491,11 +431,11 @@ impl Model {
             self.cancel_seek();
         } else if self.sharing.is_open() {
             return self.execute_share(ShareCommand::Close);
-        } else if self.menu.open.is_some() {
+        } else if self.menu.target().is_some() {
             self.close_menu();
-        } else if self.whatif.is_open {
+        } else if self.whatif.is_open() {
             self.show_whatif(false);
-        } else if self.until.open {
+        } else if self.until.is_open() {
             self.open_until(false);
         } else if self.panes.active_mut().picture.cut_tool {
             self.panes.active_mut().picture.cut_tool = false;

@@ -47,9 +47,7 @@ impl Drop for VisibilityObserver {
 /// Scrolls to the wanted row before rendering. Afterwards, the browser would have to lay out the page
 /// for it, and again for what is rendered next.
 pub fn scroll_ahead(table: &mut EventTable) {
-    if table.settled.is_some()
-        && table.is_to_be_settled()
-        && let Some(wanted) = table.wanted_scroll()
+    if let Some(wanted) = table.scroll_ahead()
         && let Some(scroller) = browser::element::<Element>(SCROLLER)
     {
         scroller.set_scroll_top(wanted);

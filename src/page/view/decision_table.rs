@@ -20,7 +20,7 @@ use yew::prelude::*;
 
 pub fn table(page: &Page) -> Html {
     let model = page.model;
-    let Some(decision) = model.review.decision.as_deref() else { return html! {} };
+    let Some(decision) = model.decision.as_deref() else { return html! {} };
     let is_watched = model.is_watched();
     if model.panes.are_two() || decision.is_empty() && (decision.is_folded || is_watched) {
         return html! {};

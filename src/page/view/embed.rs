@@ -21,7 +21,7 @@ impl Page<'_> {
         let title = self.pane().title();
         // If the link cannot be opened, no other run is shown, because readers would think that it
         // is the linked one.
-        let failed = !self.model.linked;
+        let failed = !self.model.sharing.is_linked();
         html! {
             <div class={classes!("app", "embed", self.model.presenting())} ref={self.refs.root.clone()}>
                 <header class="bar">
@@ -51,7 +51,7 @@ impl Page<'_> {
     /// about the other.
     fn watched(&self) -> Html {
         let stage = |side: Side| self.whole_stage(side, notices::notices(&[], &self.send.run));
-        if self.model.comparison.pair.is_none() {
+        if self.model.comparison.pair().is_none() {
             return html! { <div class="shown" inert=true>{ stage(Side::A) }</div> };
         }
         let halves = Side::BOTH.map(|side| {
@@ -88,7 +88,7 @@ impl Page<'_> {
     fn scrubber(&self) -> Html {
         let run = &self.send.run;
         let do_it = |command: Command| run.reform(move |_: MouseEvent| command.clone());
-        let playing = self.model.playback.playing;
+        let playing = self.model.playback.is_playing();
         let (path, name) = if playing { (icons::PAUSE, "Pause") } else { (icons::PLAY, "Play") };
         let (now, until) = (self.pane().session.now(), self.pane().session.scenario().until);
         let seek = run.reform(|event: InputEvent| {

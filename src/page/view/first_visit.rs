@@ -56,7 +56,7 @@ impl Page<'_> {
                 as u32;
         // An embedded page whose link cannot be opened shows no other run.
         let verdicts = pane.session.verdicts();
-        let stage = (!embedded || self.model.linked).then(|| {
+        let stage = (!embedded || self.model.sharing.is_linked()).then(|| {
             let caption = if embedded {
                 html! {}
             } else {
@@ -96,7 +96,7 @@ impl Page<'_> {
     pub fn layout_classes(&self) -> Classes {
         let panels = &self.model.panels;
         // The tour points at the tools.
-        let is_reading = panels.is_reading == Some(true) && self.model.guide.step.is_none();
+        let is_reading = panels.is_reading == Some(true) && self.model.guide.step().is_none();
         classes!(
             "app",
             is_reading.then_some("reading-only"),
@@ -115,10 +115,10 @@ impl Page<'_> {
 
     /// The nodes that a slide is about, that the row under the pointer mentions, or that the caption is about.
     pub fn marked(&self, side: Side) -> &[NodeId] {
-        match &self.model.present {
+        match self.model.present.as_ref() {
             Some(presentation) => presentation.about(side),
-            None if side == self.model.panes.side() && !self.model.marked.is_empty() => {
-                &self.model.marked
+            None if side == self.model.panes.side() && !self.model.panels.marked.is_empty() => {
+                &self.model.panels.marked
             }
             None => {
                 self.model.panes.on(side).map_or(&[], |it| it.narration.caption.node.as_slice())
@@ -129,8 +129,9 @@ impl Page<'_> {
     /// The stage of a pane.
     pub fn stage_view(&self, side: Side, around: StageSlots) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let (run, point) = self.send.on(side, self.model.comparison.pair.is_some());
-        let hovered = if side == self.model.panes.side() { &self.model.marked[..] } else { &[] };
+        let (run, point) = self.send.on(side, self.model.comparison.pair().is_some());
+        let hovered =
+            if side == self.model.panes.side() { &self.model.panels.marked[..] } else { &[] };
         stage::stage(&StageProps {
             info: Declared(pane.session.info()),
             stage: pane.stage(),

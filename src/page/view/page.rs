@@ -59,7 +59,7 @@ impl Page<'_> {
             tab: self.model.open_tab(),
             layout: self.model.panels.layout.clone(),
             search: self.model.search.clone(),
-            review: self.model.review.panel.clone(),
+            review: self.model.review.panel().cloned(),
             steps: self.model.step_list(),
             details: self.chunks.tools.map(|it| Declared(it.panels)),
             editor: self.chunks.editor.map(Declared),
@@ -78,7 +78,7 @@ impl Page<'_> {
                 { memo(side) }
                 { self.timing(html! {
                     <>
-                        { closable(self.model.until.open, until::until(&UntilProps {
+                        { closable(self.model.until.is_open(), until::until(&UntilProps {
                             until: &self.model.until,
                             scenario: self.pane().session.scenario(),
                             frame: self.pane().session.frame(),
@@ -86,7 +86,7 @@ impl Page<'_> {
                             side: here,
                             run: &self.send.run,
                         })) }
-                        { tools::before(self.model.comparison.before.as_deref(), &self.send.run) }
+                        { tools::before(self.model.comparison.before(), &self.send.run) }
                     </>
                 }) }
                 { self.overlays() }
@@ -104,7 +104,7 @@ impl Page<'_> {
             <>
                 { chunks.share.map(|it| closable_view(it.dialog)).unwrap_or_default() }
                 { chunks.tools.map(|it| closable_view(it.dialogs)).unwrap_or_default() }
-                { closable(model.saved.dragged, files(model.saved.dragged && model.importing.is_none(), &self.send.run)) }
+                { closable(model.saved.is_dragged_over(), files(model.saved.is_dragged_over() && model.importing.is_none(), &self.send.run)) }
             </>
         }
     }
@@ -120,14 +120,14 @@ impl Page<'_> {
             guide::hint(
                 &self.model.guide,
                 !pane.session.frame().partition.is_empty(),
-                self.model.linked,
+                self.model.sharing.is_linked(),
                 &self.send.run,
             )
         };
         let here = side == self.model.panes.side();
         let form = || self.note_form().or_else(|| self.name_field());
         let over = here.then(form).flatten().or_else(|| self.menu(side));
-        let run = self.send.on(side, self.model.comparison.pair.is_some()).0;
+        let run = self.send.on(side, self.model.comparison.pair().is_some()).0;
         let verdicts = pane.session.verdicts();
         let strip = self.strip(side, hint);
         let foot = surroundings::foot(pane, run);
@@ -140,7 +140,8 @@ impl Page<'_> {
         let notices = html! { <>{ notices }{ self.consoles(side) }{ self.traffic(side) }{ self.sandbox_controls(side) }</> };
         let over = html! { <><div>{ self.tool(|tools| tools.starts) }</div><div>{ self.diagram_tools(pane, run) }</div><div>{ for over }</div></> };
         let diagram = architecture::diagram(pane, self.marked(side), self.model.designs(), run);
-        let machine = machine::machine(pane, if here { &self.model.marked } else { &[] }, run);
+        let machine =
+            machine::machine(pane, if here { &self.model.panels.marked } else { &[] }, run);
         self.stage_view(
             side,
             StageSlots {
@@ -176,7 +177,7 @@ impl Page<'_> {
     /// The menu over the stage of a pane, if it is open there.
     fn menu(&self, side: Side) -> Option<Html> {
         let pane = self.model.panes.on(side).filter(|_| side == self.model.panes.side())?;
-        let (of, at) = self.model.menu.open?;
+        let (of, at) = self.model.menu.target()?;
         let scenario = pane.session.scenario();
         let frame = |faults| match (self.model.popover(), self.chunks.tools) {
             (Some(part), Some(tools)) => (tools.popover)(self, part, faults),
@@ -202,8 +203,8 @@ impl Page<'_> {
             adjacency: &pane.picture.shown().adjacency,
             node_groups: &pane.picture.shown().node_groups,
             diagram: pane.diagram.as_ref(),
-            query: &self.model.menu.query,
-            run: self.send.on(side, self.model.comparison.pair.is_some()).0,
+            query: self.model.menu.query(),
+            run: self.send.on(side, self.model.comparison.pair().is_some()).0,
             of,
             at,
             beside: pane.gestures.zoom().onto(at),
@@ -217,9 +218,9 @@ impl Page<'_> {
         let next_note = steps.notes.iter().find(|at| **at > now).or(steps.notes.first());
         transport::timing(Timing {
             transport: Transport {
-                playing: self.model.playback.playing,
-                speed: self.model.playback.speed,
-                auto: self.model.playback.auto,
+                playing: self.model.playback.is_playing(),
+                speed: self.model.playback.speed(),
+                auto: self.model.playback.is_auto(),
                 pace: self.model.playback.auto_pace(),
                 moments: steps.nearby(now).map(Option::<&_>::cloned),
                 notes: next_note.map(|at| (steps.notes.len(), *at)),

@@ -16,7 +16,7 @@ use yew::prelude::*;
 impl Page<'_> {
     /// The presentation over the page.
     pub fn deck(&self) -> Html {
-        let Some(present) = &self.model.present else { return html! {} };
+        let Some(present) = self.model.present.as_ref() else { return html! {} };
         let sides = || Side::BOTH.into_iter().filter_map(|it| Some((it, self.model.panes.on(it)?)));
         let aside =
             sides().find(|(side, pane)| pane.session.branch() != present.branch_ids[side.index()]);
@@ -43,7 +43,7 @@ impl Page<'_> {
             has_left: is_story && self.pane().session.now() > present.slide().at,
         };
         let embedded = self.model.browser.embedded;
-        Deck { present, embedded }.view(&shown, self.model.playback.playing, &self.send.run)
+        Deck { present, embedded }.view(&shown, self.model.playback.is_playing(), &self.send.run)
     }
 }
 

@@ -31,7 +31,7 @@ pub fn panel(
     run: &Callback<Command>,
 ) -> Html {
     let act = run.reform(Command::Search);
-    let search = panel.search.as_ref();
+    let search = panel.search();
     html! {
         <div class="tab-body search" id={ID} role="tabpanel" tabindex="0" aria-labelledby="tab-Test"
             key="search" hidden={!open}>
@@ -60,7 +60,7 @@ fn form(panel: &SearchPanel, scenario: &Scenario, run: &Callback<Command>) -> Ht
         <section class="panel" aria-label="Try to break it">
             <h2>{ "Try to break it" }</h2>
             // After the first search, the space is used for the result.
-            if panel.search.is_none() {
+            if panel.search().is_none() {
                 <p class="help">
                     { "Runs this scenario with many random fault schedules until a property is violated. Then it looks for the smallest scenario that violates the same property." }
                 </p>
@@ -70,7 +70,7 @@ fn form(panel: &SearchPanel, scenario: &Scenario, run: &Callback<Command>) -> Ht
                     <div class="setting wide">
                         <label for="schedules">{ "Schedules" }</label>
                         <input id="schedules" class="field mono" inputmode="numeric" maxlength="9"
-                            autocomplete="off" value={panel.schedules.clone()} oninput={onschedules} />
+                            autocomplete="off" value={panel.schedules().to_string()} oninput={onschedules} />
                     </div>
                     <div class="setting wide">
                         <label for="lasts">{ "Each lasts" }</label>
@@ -89,7 +89,7 @@ fn form(panel: &SearchPanel, scenario: &Scenario, run: &Callback<Command>) -> Ht
                 </div>
                 { wanted.map(|id| requirement(id, scenario, run)).unwrap_or_default() }
                 <div role="alert">
-                    if let Some(mistake) = &panel.mistake { <p class="error">{ mistake }</p> }
+                    if let Some(mistake) = panel.mistake() { <p class="error">{ mistake }</p> }
                 </div>
                 <p class="row">
                     <button type="submit" class="button primary" id="search">{ "Search" }</button>

@@ -39,7 +39,7 @@ fn dialogs(page: &Page) -> Html {
     html! {
         <>
             { help }
-            { choose::chooser(&choose::ChooserProps { error: model.comparison.chooser.as_ref(), session, run }) }
+            { choose::chooser(&choose::ChooserProps { error: model.comparison.chooser(), session, run }) }
             { gallery::gallery(&gallery::GalleryProps {
                 gallery: model.gallery.as_ref(),
                 current: session.info().id,
@@ -49,12 +49,12 @@ fn dialogs(page: &Page) -> Html {
                 run,
             }) }
             { recent::recent(&recent::RecentProps {
-                recent: model.saved.recent.as_ref(),
+                recent: model.saved.recent(),
                 current: model.saved.of(model.documents()).map(|it| it.key.as_str()),
                 thumbnails: &model.thumbnails,
                 run,
             }) }
-            { importing::dialog(model.importing.as_ref().map(|it| &it.draft), model.saved.dragged, run) }
+            { importing::dialog(model.importing.as_ref().map(|it| &it.draft), model.saved.is_dragged_over(), run) }
         </>
     }
 }

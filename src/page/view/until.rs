@@ -28,7 +28,7 @@ pub struct UntilProps<'a> {
 /// The button, and the form that it opens.
 pub fn until(shown: &UntilProps) -> Html {
     let (until, run) = (shown.until, shown.run);
-    let open = until.open;
+    let open = until.is_open();
     html! {
         <div class="until">
             <button type="button" id={BUTTON} class="button plain" aria-label="Run until …" aria-expanded={open.to_string()}
@@ -59,7 +59,7 @@ fn form(shown: &UntilProps) -> Html {
         run.emit(if looking { Command::CancelUntil } else { Command::RunUntil(text) });
     });
     let onchange = shown.run.reform(|event: Event| Command::ChooseUntil(value_of(&event)));
-    let text = match (until.text.as_str(), &shown.scenario.goal) {
+    let text = match (until.text(), &shown.scenario.goal) {
         ("", Some(_)) => shown.scenario.end_in_words(&shown.scenario.end()),
         (text, _) => text.to_string(),
     };
@@ -89,7 +89,7 @@ fn form(shown: &UntilProps) -> Html {
                 if let Some(awaited) = until.awaited() {
                     { awaited }
                 } else {
-                    { &until.result }
+                    { until.result() }
                 }
             </p>
         </form></div>

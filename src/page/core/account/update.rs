@@ -48,7 +48,7 @@ impl Model {
     }
 
     fn is_cursor_moving(&self) -> bool {
-        self.playback.playing || self.until.is_searching()
+        self.playback.is_playing() || self.until.is_searching()
     }
 }
 

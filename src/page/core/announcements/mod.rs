@@ -6,13 +6,19 @@ pub mod update;
 #[derive(Default)]
 pub struct Announced {
     /// The number of records that have been taken into account.
-    pub position: u32,
+    position: u32,
     /// The edition of the run that `position` refers to.
-    pub edition: u32,
+    edition: u32,
     /// The wall time of the announcement.
-    pub at_ms: f64,
+    at_ms: f64,
     /// Its text.
-    pub words: String,
+    words: String,
     /// The last story whose headline was announced.
-    pub story: Option<observer::Story>,
+    story: Option<observer::Story>,
+}
+
+impl Announced {
+    pub(crate) fn words(&self) -> &str {
+        &self.words
+    }
 }

@@ -18,7 +18,7 @@ impl Model {
     pub fn announce(&mut self, stamp_ms: f64) -> bool {
         let (position, edition) =
             (self.panes.active().session.frame().records, self.panes.active().session.edition());
-        let announced = &mut self.panels.announced;
+        let announced = &mut self.announced;
         // After a jump, only events from there on are announced.
         let from = announced.position;
         if announced.edition != edition || position < from || self.panels.layout.silent {
@@ -60,15 +60,14 @@ impl Model {
             0 => String::new(),
             before => format!("{before} more, then "),
         };
-        self.panels.announced.words =
-            format!("{}: {before}{}", text::clock(last.at), texts.join("; "));
-        self.panels.announced.at_ms = stamp_ms;
+        self.announced.words = format!("{}: {before}{}", text::clock(last.at), texts.join("; "));
+        self.announced.at_ms = stamp_ms;
         true
     }
 
     /// Reads out the headline when a fault has given the run a new result, but not when only its numbers change.
     fn announce_result(&mut self, stamp_ms: f64) -> bool {
-        let (account, announced) = (&self.panes.active().account, &mut self.panels.announced);
+        let (account, announced) = (&self.panes.active().account, &mut self.announced);
         let Some((story, headline)) = account.story.as_ref().zip(account.headline.as_ref()) else {
             return false;
         };

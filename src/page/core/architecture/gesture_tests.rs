@@ -70,7 +70,7 @@ fn pull(model: &mut Model, name: &str, by: Point) {
 }
 
 fn paste(model: &mut Model) {
-    update(model, for_paste(model.canvas.copied.clone().unwrap_or(OLD_LINK.into())));
+    update(model, for_paste(model.canvas.copied().cloned().unwrap_or(OLD_LINK.into())));
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn blocks_that_were_cut_are_pasted_into_another_design_with_the_calls_between_th
     );
     assert_eq!(model.selected_blocks(), ["mail", "log"]);
 
-    let damaged = model.canvas.copied.as_ref().unwrap().replace("service", "?");
+    let damaged = model.canvas.copied().unwrap().replace("service", "?");
     update(&mut model, for_paste(damaged));
     assert!(document(&model).to_text() == text && model.notices.iter().any(|notice| notice.alert));
 }

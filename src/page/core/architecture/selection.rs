@@ -145,7 +145,7 @@ impl Model {
     fn copy_blocks(&mut self, blocks: Vec<String>) {
         let statements = scenario::places::without(self.panes.active().session.scenario()).to_vec();
         let text = Clipping { blocks, statements }.to_text();
-        self.canvas.copied = Some(text.clone());
+        self.canvas.keep_copy(text.clone());
         self.emit(Effect::Copy(text, Copied::Blocks));
     }
 

@@ -19,6 +19,7 @@ use crate::comparison::before::Before;
 use crate::comparison::divergence::Divergence;
 use crate::pane::Pane;
 use crate::session::Session;
+use crate::session::compared::Compared;
 use crate::share::stamp::Expected;
 use compare::Side;
 use compare::statistics::RunStatistics;
@@ -33,13 +34,37 @@ pub const CHOOSER: &str = "beside";
 #[derive(Default)]
 pub struct Comparison {
     /// `Some` while the dialog is open; inside, why the last choice was refused, if it was.
-    pub chooser: Option<Option<String>>,
+    chooser: Option<Option<String>>,
     /// What the two panes share, while there are two.
-    pub pair: Option<Pair>,
+    pair: Option<Pair>,
     /// The run before the last edit, while there is one pane.
-    pub before: Option<Box<Before>>,
+    before: Option<Box<Before>>,
     /// The pane that was closed last.
-    pub closed: Option<Box<ClosedPane>>,
+    closed: Option<Box<ClosedPane>>,
+    /// The result of comparing the shown branch with another.
+    of_branches: Option<Rc<Compared>>,
+}
+
+impl Comparison {
+    pub fn chooser(&self) -> Option<&Option<String>> {
+        self.chooser.as_ref()
+    }
+
+    pub fn pair(&self) -> Option<&Pair> {
+        self.pair.as_ref()
+    }
+
+    pub fn before(&self) -> Option<&Before> {
+        self.before.as_deref()
+    }
+
+    pub(crate) fn of_branches(&self, edition: u32) -> Option<Rc<Compared>> {
+        self.of_branches.clone().filter(|compared| compared.edition == edition)
+    }
+
+    pub(crate) fn close_chooser(&mut self) {
+        self.chooser = None;
+    }
 }
 
 /// What two panes share.

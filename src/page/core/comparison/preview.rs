@@ -10,6 +10,7 @@ use crate::model::Model;
 use crate::notices::Notice;
 use crate::pane::Pane;
 use crate::review::shown::HEADING;
+use crate::session::Session;
 use crate::stage::command::StageCommand;
 use compare::Side;
 use kernel::time::Time;
@@ -46,6 +47,13 @@ impl Model {
             Command::Stage(_) | Command::Open(..) | Command::Select(_) | Command::Notes(_) => false,
             // The panes share their clock.
             _ => self.execute(command),
+        }
+    }
+
+    pub(crate) fn open_preview(&mut self, fixed: Session, preview: Preview) {
+        self.put_beside(fixed, true, None);
+        if let Some(pair) = &mut self.comparison.pair {
+            pair.preview = Some(preview);
         }
     }
 

@@ -23,7 +23,7 @@ until 3s
 /// Previews the fix of the first finding, and points at its pane.
 fn preview(page: &mut Page) {
     page.work(usize::MAX);
-    let table = page.model.review.panel.as_ref().unwrap().faults.as_ref().unwrap();
+    let table = page.model.review.panel().unwrap().faults.as_ref().unwrap();
     page.review(ReviewCommand::CompareFinding(table.findings.cards[0].cell.unwrap()));
     for command in
         [Command::Mark(Vec::new()), Command::Select(Selection::Node(NodeId(0))), Command::SeekEnd]

@@ -1,5 +1,6 @@
 //! Opens and closes the second pane of a comparison, and switches between the panes.
 
+use crate::panels::COMPARED;
 use crate::share::stamp::Expected;
 use std::rc::Rc;
 
@@ -16,7 +17,7 @@ use crate::session::Session;
 use crate::stage::pointer::PointerInput;
 use compare::Side;
 use kernel::time::Time;
-use scenario::Scenario;
+use scenario::{BranchId, Scenario};
 
 impl Model {
     /// Carries out a command for comparisons; true if the page has to be rendered.
@@ -94,9 +95,18 @@ impl Model {
             active.follow();
         }
         self.close_menu();
-        self.marked.clear();
-        self.panels.fault_error = None;
-        self.compared = None;
+        self.panels.forget_pane();
+        self.comparison.of_branches = None;
+    }
+
+    pub(crate) fn compare_branch(&mut self, other: BranchId) {
+        match self.panes.active_mut().session.compare(other) {
+            Ok(compared) => {
+                self.comparison.of_branches = Some(Rc::new(compared));
+                self.emit(Effect::Focus(COMPARED.into()));
+            }
+            Err(sentence) => self.notify(Notice::alert(sentence)),
+        }
     }
 
     /// Opens a second pane on the right.
@@ -199,7 +209,7 @@ impl Model {
             divergence: None,
             statistics: Default::default(),
         });
-        self.tab = Tab::Compare;
+        self.panels.turn_to(Tab::Compare);
         self.align_ends();
         self.emit(Effect::Frame);
     }
@@ -215,7 +225,7 @@ impl Model {
             return;
         }
         self.changed();
-        self.notices.retain(|it| it.action.as_ref().is_none_or(|(_, it)| *it != back()));
+        self.notices.withdraw(|notice| notice.offers(&back()));
         self.notify(Notice::info("The other scenario was closed", Some(("Back to both", back()))));
     }
 
@@ -227,8 +237,8 @@ impl Model {
         let pane = self.panes.close_other()?;
         pair.divergence = None;
         self.panes.active_mut().mark_divergence(None);
-        if self.tab == Tab::Compare {
-            self.tab = Tab::Watch;
+        if self.panels.tab == Tab::Compare {
+            self.panels.turn_to(Tab::Watch);
         }
         Some(ClosedPane { pane, side, pair })
     }
@@ -242,11 +252,11 @@ impl Model {
 
     /// Reopens the closed pane on its side.
     fn return_to_both(&mut self) {
-        self.notices.retain(|it| it.action.as_ref().is_none_or(|(_, it)| *it != back()));
+        self.notices.withdraw(|notice| notice.offers(&back()));
         let Some(closed) = self.comparison.closed.take() else { return };
         self.panes.open_beside(closed.pane, closed.side);
         self.comparison.pair = Some(closed.pair);
-        self.tab = Tab::Compare;
+        self.panels.turn_to(Tab::Compare);
         self.follow_clock();
         self.align_ends();
         self.save_work();

@@ -13,9 +13,18 @@ use std::rc::Rc;
 use review::decision_table::{DecisionTable, Head};
 
 use crate::review::crew::Crew;
+use crate::shared::readable;
 
 /// The id of the button that folds the table.
 pub const HEADING: &str = "what-if-heading";
+
+/// The table, once the design has one or the user has asked for it.
+#[derive(Default)]
+pub struct Deciding {
+    shown: Option<Box<Decision>>,
+}
+
+readable!(Deciding.shown: Option<Box<Decision>>);
 
 /// The table of the open design, and where the user is in it.
 pub struct Decision {

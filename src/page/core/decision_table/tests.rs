@@ -23,7 +23,7 @@ promise charged at most once\nuntil 3s\n";
 
 impl Page {
     fn decision(&self) -> &Decision {
-        self.model.review.decision.as_ref().expect("a table")
+        self.model.decision.as_ref().expect("a table")
     }
 
     fn decide(&mut self, command: DecisionCommand) {
@@ -138,7 +138,7 @@ fn the_links_of_the_markdown_open_their_cells_in_the_same_table() {
     for (cell, fragment) in links.enumerate() {
         let mut reader = Page::at(fragment.map(String::from), vec![0]);
         assert!(markdown.contains(&reader.headline()) || cell % 3 == 2);
-        assert_eq!((reader.decision().cell, &reader.model.notices), (Some(cell), &Vec::new()));
+        assert_eq!((reader.decision().cell, &*reader.model.notices), (Some(cell), &[][..]));
         reader.decide(Open(2));
         assert_eq!(reader.branches(), page.branches());
     }

@@ -18,7 +18,6 @@ use crate::command::Command;
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::notices::Notice;
-use crate::present::command::PresentCommand;
 use crate::review::crew::{Crew, Status};
 use crate::review::work::bare;
 use crate::session::{Session, Version};
@@ -31,7 +30,7 @@ impl Model {
     pub(crate) fn execute_decision(&mut self, command: DecisionCommand) {
         match command {
             DecisionCommand::Toggle => {
-                match &mut self.review.decision {
+                match &mut self.decision.shown {
                     Some(decision) => decision.is_folded ^= true,
                     None => self.renew_decision(),
                 }
@@ -41,7 +40,7 @@ impl Model {
             DecisionCommand::AddQuestion => self.add_question(),
             DecisionCommand::AddOption => {
                 let design = self.panes.active().session.scenario().clone();
-                let count = self.review.decision.as_ref().map_or(1, |own| own.table.options.len());
+                let count = self.decision.as_ref().map_or(1, |own| own.table.options.len());
                 self.add_option(&format!("Option {}", count + 1), &design);
             }
             DecisionCommand::AddFix(index) => self.add_fix(index),
@@ -57,7 +56,7 @@ impl Model {
             }
             DecisionCommand::Open(cell) => self.open_decision_cell(cell),
             DecisionCommand::Copy => {
-                let Some(decision) = &self.review.decision else { return };
+                let Some(decision) = &self.decision.shown else { return };
                 let page = self.page_of_table_links();
                 let text = export::decision_table::table(&decision.table, page).to_markdown();
                 self.emit(Effect::Copy(text, Copied::WhatIf));
@@ -72,7 +71,7 @@ impl Model {
             return false;
         }
         let session = &self.panes.active().session;
-        let known = &mut self.review.decision;
+        let known = &mut self.decision.shown;
         let left = known.take_if(|decision| decision.document != session.document_id());
         let is_outdated = match known {
             Some(decision) => decision.edition != session.edition(),
@@ -97,7 +96,7 @@ impl Model {
         }
 
         let (mut crew, mut is_folded, mut is_same) = (Crew::default(), false, false);
-        if let Some(earlier) = self.review.decision.take() {
+        if let Some(earlier) = self.decision.shown.take() {
             is_same = table.succeed(&earlier.table);
             // A new question or option is shown.
             is_folded = earlier.is_folded && table.cells.len() <= earlier.table.cells.len();
@@ -112,27 +111,27 @@ impl Model {
         let table = Rc::new(table);
         let decision = Decision { table, crew, row, cell, is_folded, document, edition };
         let is_due = !is_same && !decision.is_empty();
-        self.review.decision = Some(Box::new(decision));
+        self.decision.shown = Some(Box::new(decision));
         if is_due {
             self.start_decision();
         }
     }
 
     pub(crate) fn start_decision(&mut self) {
-        if let Some(decision) = self.review.decision.as_mut().filter(|own| !own.table.is_done()) {
+        if let Some(decision) = self.decision.shown.as_mut().filter(|own| !own.table.is_done()) {
             let (finished, all) = decision.table.progress();
             decision.crew.start(Job::Decision, all - finished, &mut self.effects);
         }
     }
 
     pub(crate) fn stop_decision(&mut self) {
-        if let Some(decision) = &mut self.review.decision {
+        if let Some(decision) = &mut self.decision.shown {
             decision.crew.end(Job::Decision, Status::Stopped, &mut self.effects);
         }
     }
 
     pub(crate) fn on_decision_workers(&mut self, event: WorkerEvent) {
-        if let Some(Decision { table, crew, .. }) = self.review.decision.as_deref_mut() {
+        if let Some(Decision { table, crew, .. }) = self.decision.shown.as_deref_mut() {
             crew.drive(Job::Decision, Rc::make_mut(table), event, &mut self.effects);
         }
     }
@@ -154,7 +153,7 @@ impl Model {
     }
 
     fn open_decision_cell(&mut self, cell: usize) {
-        let Some(table) = self.review.decision.as_ref().map(|own| Rc::clone(&own.table)) else {
+        let Some(table) = self.decision.as_ref().map(|own| Rc::clone(&own.table)) else {
             return;
         };
         let Some(run) = table.cells.get(cell).and_then(|cell| cell.run.as_ref()) else { return };
@@ -162,12 +161,7 @@ impl Model {
         if !self.edit_table(&|version| version.show_cell(option, &name, run)) {
             return;
         }
-        // A presentation goes on with the slides of this run.
-        if let Some(present) = &mut self.present {
-            present.branch_ids[0] = self.panes.active().session.branch();
-            self.sync_presentation();
-            self.execute_present(PresentCommand::Last);
-        }
+        self.present_shown_branch();
         self.seek(run.until);
     }
 
@@ -175,7 +169,7 @@ impl Model {
     fn new_question(&self) -> Option<(String, Scenario)> {
         let session = &self.panes.active().session;
         let shown = session.scenario();
-        let is_known = self.review.decision.as_ref().is_some_and(|own| own.cell.is_some());
+        let is_known = self.decision.as_ref().is_some_and(|own| own.cell.is_some());
         if is_known || workload(shown).setup.actions == shown.setup.actions {
             return None;
         }
@@ -212,7 +206,7 @@ impl Model {
 
     /// The branch of the option whose design is shown, or else the trunk.
     fn shown_option(&self) -> BranchId {
-        let decision = self.review.decision.as_ref();
+        let decision = self.decision.as_ref();
         decision.and_then(|own| Some(own.table.options[own.row?].branch)).unwrap_or_default()
     }
 
@@ -222,7 +216,7 @@ impl Model {
         let option = self.shown_option();
         let Some((name, question)) = self.new_question() else {
             // The next question is not to inherit the faults of a cell.
-            let own = self.review.decision.as_ref();
+            let own = self.decision.as_ref();
             let last = own.and_then(|own| Some((own.row? + 1) * own.table.width() - 1));
             if let Some(last) = last.filter(|last| own.is_some_and(|own| own.cell != Some(*last))) {
                 self.open_decision_cell(last);
@@ -231,7 +225,7 @@ impl Model {
         };
         if self.edit_table(&|version| version.add_question(&name, &question, option)) {
             // Questions that begin at the same time are easier to compare.
-            let is_playing = self.playback.playing;
+            let is_playing = self.playback.is_playing();
             self.seek(question.setup.actions.first().map_or(Time::ZERO, |first| first.at));
             self.set_playing(is_playing);
             self.focus_last(Role::Question);
@@ -265,7 +259,7 @@ impl Model {
 
     /// Lets the user type a name for what they have added.
     fn focus_last(&mut self, role: Role) {
-        let Some(Decision { table, .. }) = self.review.decision.as_deref() else { return };
+        let Some(Decision { table, .. }) = self.decision.as_deref() else { return };
         let heads = if role == Role::Option { &table.options } else { &table.questions };
         self.effects.extend(heads.last().map(|head| Effect::Focus(field_id(head).into())));
     }

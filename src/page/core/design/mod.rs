@@ -32,17 +32,45 @@ pub struct Canvas {
     /// The id of the document, if a story was put on the canvas.
     story: Option<u32>,
     /// The section that popovers show.
-    pub section: Section,
+    section: Section,
     /// The blocks that were copied last. A button cannot read the clipboard without asking.
-    pub copied: Option<String>,
+    copied: Option<String>,
     /// The requests of the design, while it is on the canvas.
-    pub requests: Option<Requests>,
+    requests: Option<Requests>,
     /// The name that the block of the open popover had before the last change.
-    pub(crate) former_name: Option<String>,
+    former_name: Option<String>,
     /// The open chip in the list of steps.
     chip: Option<ChipId>,
     /// Why the last change in the open popover or chip was impossible.
-    pub refusal: Option<ByAddress<String>>,
+    refusal: Option<ByAddress<String>>,
+}
+
+impl Canvas {
+    pub fn section(&self) -> Section {
+        self.section
+    }
+
+    pub fn copied(&self) -> Option<&String> {
+        self.copied.as_ref()
+    }
+
+    pub fn flows(&self) -> Option<&ByAddress<Vec<flow::Flow>>> {
+        self.requests.as_ref().map(|requests| &requests.flows)
+    }
+
+    pub fn refusal(&self) -> Option<&ByAddress<String>> {
+        self.refusal.as_ref()
+    }
+
+    pub(crate) fn keep_copy(&mut self, text: String) {
+        self.copied = Some(text);
+    }
+
+    /// Forgets what has happened in the last popover.
+    pub(crate) fn begin_popover(&mut self) {
+        self.refusal = None;
+        self.former_name = None;
+    }
 }
 
 /// The statements of a scenario, as its editor takes them.

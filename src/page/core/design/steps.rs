@@ -55,7 +55,7 @@ impl Model {
         if let Some((_, grown)) = pairs.find(|(old, new)| new.steps.len() > old.steps.len()) {
             self.read_flow(Some(&grown.id));
             if !self.shows_text() {
-                self.tab = Tab::Steps;
+                self.panels.turn_to(Tab::Steps);
             }
         }
     }
@@ -136,8 +136,8 @@ impl Model {
         });
         if flow.is_none() {
             self.canvas.chip = None;
-            if self.tab == Tab::Steps {
-                self.tab = Tab::Break;
+            if self.panels.tab == Tab::Steps {
+                self.panels.turn_to(Tab::Break);
             }
         }
         self.panes.iter_mut().for_each(|pane| pane.flow = None);

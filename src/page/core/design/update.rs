@@ -61,7 +61,7 @@ impl Model {
 
     /// Whether the side panel has the text of the design.
     pub fn shows_text(&self) -> bool {
-        self.tab == Tab::Design && !self.panels.layout.hidden
+        self.panels.tab == Tab::Design && !self.panels.layout.hidden
     }
 
     /// The name of the block that a node belongs to, if a design states that block.
@@ -191,7 +191,7 @@ impl Model {
     /// Makes an edit, or shows its error where the user asked for it.
     fn rewrite_design(&mut self, edit: Result<Edit, String>, selected: Option<Part>) -> bool {
         let session = &self.panes.active().session;
-        let is_calm = self.playback.playing && session.scenario().setup.actions.is_empty();
+        let is_calm = self.playback.is_playing() && session.scenario().setup.actions.is_empty();
         if edit.is_ok() && is_calm && session.now() > LONGEST_REPLAY {
             self.seek(Time::ZERO);
             self.set_playing(true);
@@ -222,7 +222,7 @@ impl Model {
 
     /// The part whose popover is open.
     pub fn popover(&self) -> Option<Part> {
-        let (of, _) = self.menu.open.filter(|_| self.designs())?;
+        let (of, _) = self.menu.target().filter(|_| self.designs())?;
         self.part_of(of).filter(|_| !matches!(of, Selection::Node(_)))
     }
 
@@ -238,10 +238,10 @@ impl Model {
         self.leave_gallery();
         self.execute(Command::Unselect);
         self.open_story(Rc::new(scenario));
-        if !self.playback.playing {
+        if !self.playback.is_playing() {
             self.seek(FIRST_METRICS);
         }
-        self.panels.is_reading = None;
+        self.panels.offer_reading(false);
         self.open_panel(Tab::Break);
         self.canvas.section = Section::Settings;
     }
@@ -287,7 +287,7 @@ impl Model {
 
     /// Finds the selected part again after a change, which renumbers nodes and cards. Without a part, the nodes are the same.
     fn follow_part(&mut self, part: Option<Part>) {
-        let menu = self.menu.open;
+        let menu = self.menu.target();
         if part.is_some() {
             self.point_at_part(part);
         }
@@ -295,7 +295,7 @@ impl Model {
         pane.draw_architecture(false, true);
 
         let Some(diagram) = &pane.diagram else { return };
-        self.menu.open = menu.and_then(|(of, at)| match (of, pane.selection) {
+        let target = menu.and_then(|(of, at)| match (of, pane.selection) {
             (Selection::NodeGroup(_), Selection::Node(node)) => {
                 Some((Selection::NodeGroup(diagram.card_of(node)?), at))
             }
@@ -304,5 +304,6 @@ impl Model {
             }
             _ => None,
         });
+        self.menu.retarget(target);
     }
 }

@@ -19,7 +19,7 @@ impl Model {
         match command {
             EditorCommand::Open => {
                 self.editor.wants_focus = self.has_tab(Tab::Design);
-                self.panels.layout.folded.retain(|it| *it != Panel::Statements);
+                self.panels.unfold(Panel::Statements);
                 let first = self.views(MainTab::Edit).next().unwrap_or_default();
                 self.execute(Command::Tab(first));
             }

@@ -48,48 +48,48 @@ pub const FRAME_MS: f64 = 5.0;
 #[derive(Default)]
 pub struct EventTable {
     /// The rows that match the filter.
-    pub rows: EventRows,
+    rows: EventRows,
     /// The texts of records.
-    pub words: EventText,
+    words: EventText,
     /// The search for a text.
-    pub search: Option<TextSearch>,
+    search: Option<TextSearch>,
     /// The search text, as typed.
-    pub query: String,
+    query: String,
     /// Whether only rows that contain the search text are listed.
-    pub only: bool,
+    only: bool,
     /// Whether only records of the selected node are listed.
-    pub of_selected: bool,
+    of_selected: bool,
     /// The edition of the run for which rows and texts were computed.
-    pub edition: u32,
+    edition: u32,
     /// The index of the first visible row.
-    pub top: usize,
+    top: usize,
     /// The number of rows that fit.
-    pub fit: usize,
+    fit: usize,
     /// The last scroll offset, set by the user or by the page.
-    pub scrolled: f64,
+    scrolled: f64,
     /// Whether the user has scrolled away from the cursor.
-    pub scrolled_away: bool,
+    scrolled_away: bool,
     /// The row that gets the focus when the table does.
-    pub active: Option<u32>,
+    active: Option<u32>,
     /// Whether that row has to be focused after rendering.
-    pub focus: bool,
+    focus: bool,
     /// Whether the number of rows that fit has changed.
-    pub resized: bool,
+    resized: bool,
     /// Whether there are more portions to do.
-    pub busy: bool,
+    busy: bool,
     /// Whether the table is on the page.
-    pub visible: bool,
+    visible: bool,
     /// Whether it is scrolled off the screen. Then it does not follow a playing run.
-    pub off_screen: bool,
+    off_screen: bool,
     /// Whether the next update is due because the run plays, and not because of the user.
-    pub playing: bool,
+    playing: bool,
     /// The number of rows before the cursor when the table was last updated.
-    pub passed: usize,
+    passed: usize,
     /// How often it was not updated since then.
-    pub kept: u8,
+    kept: u8,
     /// The scroll offset that the browser reported after the last request. `None` if it has to be
     /// asked again, because the height of the table may have changed.
-    pub settled: Option<i32>,
+    settled: Option<i32>,
 }
 
 /// The table as it is shown.
@@ -260,6 +260,25 @@ impl EventTable {
         self.busy
     }
 
+    pub fn is_visible(&self) -> bool {
+        self.visible
+    }
+
+    /// The next update is due because the run plays.
+    pub(crate) fn follow_playback(&mut self) {
+        self.playing = true;
+    }
+
+    /// The height of the table may have changed.
+    pub(crate) fn measure_again(&mut self) {
+        self.settled = None;
+    }
+
+    /// The offset to scroll to before rendering, which is known while the table keeps its height.
+    pub fn scroll_ahead(&self) -> Option<i32> {
+        if self.settled.is_some() && self.is_to_be_settled() { self.wanted_scroll() } else { None }
+    }
+
     /// Sets the filter and restarts the search.
     pub fn begin(&mut self, filter: Filter) {
         self.rows = EventRows::of(filter);
@@ -316,6 +335,20 @@ impl EventTable {
         self.scrolled_away = true;
         let before = std::mem::replace(&mut self.top, (top / ROW) as usize);
         before != self.top
+    }
+}
+
+#[cfg(test)]
+impl EventTable {
+    /// A table with room for this many rows, which has begun to search for a text.
+    pub(crate) fn searching(query: &str, fit: usize) -> EventTable {
+        let mut table = EventTable { query: query.into(), fit, ..EventTable::default() };
+        table.begin(Filter::default());
+        table
+    }
+
+    pub(crate) fn search_mut(&mut self) -> &mut Option<TextSearch> {
+        &mut self.search
     }
 }
 

@@ -13,7 +13,7 @@ use view::events;
 impl Model {
     /// Carries out a command for the table of events; true if the page has to be rendered.
     pub fn execute_events(&mut self, command: EventsCommand) -> bool {
-        let table = &mut self.panels.table;
+        let table = &mut self.events;
         match command {
             EventsCommand::Filter(filter) => {
                 table.of_selected = false;
@@ -34,13 +34,13 @@ impl Model {
             }
             EventsCommand::Next(forward) => {
                 let from = table.active.unwrap_or(self.panes.active_mut().session.sim().position());
-                let table = &self.panels.table;
+                let table = &self.events;
                 let next = table.search.as_ref().and_then(|it| it.next(from, forward));
                 return next.is_some_and(|record| self.show_event(record));
             }
             EventsCommand::Find => {
                 if !self.shows(Panel::Events) {
-                    self.panels.layout.folded.retain(|it| *it != Panel::Events);
+                    self.panels.unfold(Panel::Events);
                     self.open_panel(Tab::Events);
                 }
                 self.emit(Effect::Focus(SEARCH.into()));
@@ -48,7 +48,7 @@ impl Model {
             EventsCommand::Scrolled(top, height) => return table.scrolled(top, height),
             EventsCommand::InSight(in_sight) => {
                 table.off_screen = !in_sight;
-                return in_sight && self.playback.playing;
+                return in_sight && self.playback.is_playing();
             }
             EventsCommand::Move(by) => self.move_focus(by),
             EventsCommand::Point(record) => return self.point_at_event(record),
@@ -69,7 +69,7 @@ impl Model {
 
     /// The tab that is open. The chosen one may not exist in this run.
     pub fn open_tab(&self) -> Tab {
-        if self.has_tab(self.tab) { self.tab } else { Tab::Watch }
+        if self.has_tab(self.panels.tab) { self.panels.tab } else { Tab::Watch }
     }
 
     /// Whether this run has a tab.
@@ -89,14 +89,14 @@ impl Model {
     /// Moves to the time of a record, and scrolls to its row.
     fn show_event(&mut self, record: RecordId) -> bool {
         self.execute(Command::Show(record));
-        let table = &mut self.panels.table;
+        let table = &mut self.events;
         table.active = Some(record.0);
         table.scrolled_away = false;
         true
     }
 
     fn move_focus(&mut self, by: i64) {
-        let table = &mut self.panels.table;
+        let table = &mut self.events;
         let ids: &[u32] = match &table.search {
             Some(search) if table.only => search.found(),
             _ => table.rows.ids(),

@@ -5,8 +5,9 @@
 //! entries before it are unknown, and leaving rewrites the current one.
 
 use crate::effect::Effect;
+use crate::gallery::OpenGallery;
 use crate::gallery::{FIELD, LIST, address};
-use crate::model::{Gallery, Model};
+use crate::model::Model;
 use crate::notices::Notice;
 use crate::startup::update::entry_of_tab;
 use crate::storage::format;
@@ -18,7 +19,7 @@ impl Model {
     pub fn show_gallery(&mut self, open: bool) {
         if open && self.gallery.is_none() {
             self.push_history();
-            self.gallery_top = 0;
+            self.gallery.top = 0;
             self.cover_run().follows_run = true;
             self.show_gallery_address();
         } else if !open && let Some(gallery) = self.uncover_run() {
@@ -51,12 +52,12 @@ impl Model {
 
     /// Returns from a table or a guide to the cards.
     pub fn close_gallery_page(&mut self) {
-        let Some(gallery) = &mut self.gallery else { return };
+        let Some(gallery) = &mut self.gallery.open else { return };
         if std::mem::take(&mut gallery.follows_cards) {
             self.emit(Effect::GoBack(1));
         }
         self.turn_to(None);
-        self.emit(Effect::Scroll(LIST, self.gallery_top));
+        self.emit(Effect::Scroll(LIST, self.gallery.top));
     }
 
     /// The address bar has an address of the gallery.
@@ -75,16 +76,16 @@ impl Model {
         }
 
         // Back from a story returns to the search that has found it.
-        let query = self.gallery.is_none().then(|| self.last_search.clone());
+        let query = self.gallery.is_none().then(|| self.gallery.last_search.clone());
         let gallery = self.cover_run();
         gallery.follows_run &= std::mem::take(&mut gallery.follows_cards) && page.is_none();
         if let Some(query) = query {
             gallery.query.clone_from(&query);
             self.emit(Effect::SetField(FIELD, query));
         }
-        self.notices.retain(|notice| !notice.alert);
+        self.notices.withdraw(|notice| notice.alert);
         self.turn_to(page);
-        self.emit(Effect::Scroll(LIST, self.gallery_top));
+        self.emit(Effect::Scroll(LIST, self.gallery.top));
     }
 
     /// The browser has returned to an entry that showed `visit`. If that is the run below the gallery, the gallery
@@ -101,17 +102,18 @@ impl Model {
     }
 
     /// Closes the gallery because another scenario is opened, which sets the address.
-    pub fn leave_gallery(&mut self) -> Option<Gallery> {
+    pub fn leave_gallery(&mut self) -> Option<OpenGallery> {
         self.stop_measuring();
-        let gallery = self.gallery.take()?;
-        self.last_search.clone_from(&gallery.query);
+        let gallery = self.gallery.open.take()?;
+        self.gallery.last_search.clone_from(&gallery.query);
         Some(gallery)
     }
 
     /// The gallery, which is opened if it is closed.
-    fn cover_run(&mut self) -> &mut Gallery {
-        let resume = self.playback.playing || self.menu.resume;
+    fn cover_run(&mut self) -> &mut OpenGallery {
+        let mut resume = self.playback.is_playing();
         if self.gallery.is_none() {
+            resume |= self.menu.release_playback();
             self.close_menu();
             self.set_playing(false);
             if catalogue::CARDS.iter().any(|card| card.entry().is_none()) {
@@ -119,10 +121,10 @@ impl Model {
             }
             self.thumbnails.retry();
         }
-        self.gallery.get_or_insert(Gallery { resume, ..Gallery::default() })
+        self.gallery.open.get_or_insert(OpenGallery { resume, ..OpenGallery::default() })
     }
 
-    fn uncover_run(&mut self) -> Option<Gallery> {
+    fn uncover_run(&mut self) -> Option<OpenGallery> {
         let gallery = self.leave_gallery()?;
         if gallery.resume {
             self.set_playing(true);

@@ -23,7 +23,13 @@ const FRAME_MS: f64 = 8.0;
 impl Model {
     /// Filters the gallery by words.
     pub fn find_pattern(&mut self, words: String) {
-        self.gallery.iter_mut().for_each(|it| it.query = words.clone());
+        self.gallery.open.iter_mut().for_each(|it| it.query = words.clone());
+    }
+
+    /// The cards have been scrolled, so others may need their pictures.
+    pub(crate) fn scroll_gallery(&mut self, top: i32) {
+        self.gallery.top = top;
+        self.emit(Effect::Frame);
     }
 
     /// Opens a story of a pattern.
@@ -49,9 +55,9 @@ impl Model {
         self.open_story(Rc::new(scenario));
         // Otherwise the focus returns to the button that opens the gallery, and Space presses it.
         self.emit(Effect::Focus(STAGE.into()));
-        if self.tab == Tab::Design {
+        if self.panels.tab == Tab::Design {
             // A design is watched first, like any story.
-            self.tab = Tab::Watch;
+            self.panels.turn_to(Tab::Watch);
         }
     }
 
@@ -76,7 +82,7 @@ impl Model {
 
     /// Continues the pictures in an open list; true if one is finished.
     pub fn draw_thumbnails(&mut self) -> bool {
-        let recent = self.saved.recent.as_ref();
+        let recent = self.saved.recent();
         if self.gallery.is_none() && recent.is_none() {
             return false;
         }

@@ -42,7 +42,7 @@ impl Model {
         if matches!(edit, Edit::Replace(_)) {
             self.search_panel().drop_results();
         }
-        let both = self.comparison.pair.as_ref().is_some_and(|pair| pair.both);
+        let both = self.comparison.pair().is_some_and(|pair| pair.both);
         let setting = edit.setting().map(|(part, key)| (part.clone(), key.to_string()));
         let changes_past = edit.changes_past();
         let pane = self.panes.active_mut();

@@ -10,6 +10,7 @@ mod tests;
 pub mod update;
 
 use crate::shared::Declared;
+use crate::shared::readable;
 use draft::{Draft, Importer};
 
 /// The id of the dialog.
@@ -18,6 +19,13 @@ pub const IMPORT_DIALOG: &str = "import";
 pub const OPEN: &str = "import-open";
 /// The id of its button that adds files.
 pub const ADD: &str = "import-add";
+
+#[derive(Default)]
+pub struct ImportDialog {
+    open: Option<Importing>,
+}
+
+readable!(ImportDialog.open: Option<Importing>);
 
 /// The state of the dialog while it is open.
 #[derive(Default)]

@@ -120,9 +120,9 @@ fn cancelling_keeps_the_scenario_and_resumes_it() {
     let before = page.text();
     page.add(&[("shop.mmd", SHOP)]);
     page.add(&[("compose.yaml", COMPOSE)]);
-    assert!(!page.0.playback.playing);
+    assert!(!page.0.playback.is_playing());
     page.run(Command::Escape);
-    assert!(page.0.importing.is_none() && page.0.playback.playing);
+    assert!(page.0.importing.is_none() && page.0.playback.is_playing());
     assert_eq!(page.text(), before);
 }
 

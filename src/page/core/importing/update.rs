@@ -62,14 +62,14 @@ impl Model {
         match command {
             ImportCommand::Show(true) => self.show_import(Importing::default()),
             ImportCommand::Show(false) => {
-                if self.importing.take().is_some_and(|it| it.resume) {
+                if self.importing.open.take().is_some_and(|it| it.resume) {
                     self.set_playing(true);
                 }
             }
             ImportCommand::Add(..) => {}
             ImportCommand::AddWith(importer, sources, origin) => {
                 let is_open = self.importing.is_some();
-                let mut importing = self.importing.take().unwrap_or_default();
+                let mut importing = self.importing.open.take().unwrap_or_default();
                 if importing.importer.replace(importer).is_none() {
                     importing.draft.open_design = self.imported_design();
                 }
@@ -84,7 +84,8 @@ impl Model {
                 }
             }
             ImportCommand::Change(change) => {
-                let Some(Importing { draft, importer: Some(importer), .. }) = &mut self.importing
+                let Some(Importing { draft, importer: Some(importer), .. }) =
+                    &mut self.importing.open
                 else {
                     return;
                 };
@@ -119,14 +120,14 @@ impl Model {
 
     fn show_import(&mut self, mut importing: Importing) {
         self.close_menu();
-        importing.resume |= self.playback.playing;
+        importing.resume |= self.playback.is_playing();
         self.set_playing(false);
         self.emit(next_step(&importing.draft));
-        self.importing = Some(importing);
+        self.importing.open = Some(importing);
     }
 
     fn open_import(&mut self) {
-        let Some(Importing { draft, .. }) = &mut self.importing else { return };
+        let Some(Importing { draft, .. }) = &mut self.importing.open else { return };
         match draft.scenario().map(open) {
             Some(Ok(opened)) => {
                 self.open_given(opened);

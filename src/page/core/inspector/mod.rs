@@ -6,6 +6,15 @@ pub mod update;
 use kernel::ids::{NodeId, RecordId};
 use kernel::narrate::Line;
 use run::frame::NodeFrame;
+use std::rc::Rc;
+
+/// What has been replayed of a pane's run to explain its events.
+#[derive(Default)]
+pub struct Inspector {
+    /// The edition of the run, and the texts of its records.
+    lines: (u32, Vec<Line>),
+    past: Option<(PastKey, Rc<Past>)>,
+}
 
 /// A node before its last event, and that event.
 #[derive(Debug)]

@@ -19,13 +19,13 @@ impl Model {
     /// is paused, because it repeats a part of the run.
     pub fn past(&mut self) -> Option<Rc<Past>> {
         let seen = self.shows(Panel::Variables) || self.shows(Panel::Timers);
-        if !seen || self.playback.playing {
+        if !seen || self.playback.is_playing() {
             return None;
         }
         let node = self.panes.active_mut().subject();
         let event = last_event(self.panes.active_mut().session.sim(), node)?;
         let asked = (self.panes.active().session.edition(), node, event);
-        if let Some((known, past)) = &self.panels.past
+        if let Some((known, past)) = &self.panes.active().inspector.past
             && *known == asked
         {
             return Some(Rc::clone(past));
@@ -33,7 +33,7 @@ impl Model {
         let before = self.panes.active_mut().session.sim().node_before(node, event);
         let chain = self.panes.active_mut().chain(event);
         let past = Rc::new(Past { node: before, chain });
-        self.panels.past = Some((asked, Rc::clone(&past)));
+        self.panes.active_mut().inspector.past = Some((asked, Rc::clone(&past)));
         Some(past)
     }
 

@@ -57,7 +57,7 @@ impl Model {
     /// Ends the move, and warns if the run differs from the one that a link described.
     fn arrived(&mut self) {
         self.panes.active_mut().long_seek.began_ms = None;
-        self.notices.retain(|notice| !is_seek_notice(notice));
+        self.notices.withdraw(|notice| notice.offers(&Command::CancelSeek));
         let warning = self.panes.active_mut().warning();
         warning.into_iter().for_each(|warning| self.notify(warning));
     }
@@ -66,8 +66,4 @@ impl Model {
 fn seek_notice(goal: Time) -> Notice {
     let text = format!("Simulating up to {}", text::clock(goal));
     Notice::info(&text, Some(("Stop here", Command::CancelSeek)))
-}
-
-fn is_seek_notice(notice: &Notice) -> bool {
-    notice.action.as_ref().is_some_and(|(_, command)| *command == Command::CancelSeek)
 }

@@ -177,7 +177,7 @@ fn a_broken_story_ends_with_its_lesson_and_its_remedy_plays_beside_it() {
         let [left, right] = model.panes.both().expect("two panes").map(|it| it.session.scenario());
         assert_eq!(left.title, story.title);
         assert!(right.title != left.title && right.setup.without.is_empty(), "{}", right.title);
-        assert!(right.notes != left.notes && model.playback.playing);
+        assert!(right.notes != left.notes && model.playback.is_playing());
     }
 }
 

@@ -16,7 +16,7 @@ use view::timeline::MomentKind;
 impl Model {
     /// Updates the captions; true if the page has to be rendered.
     pub fn narrate(&mut self) -> bool {
-        let playing_ms = self.playback.playing.then_some(self.framed_ms);
+        let playing_ms = self.playback.playing_ms();
         let mut changed = self.has_stale_account();
         self.ensure_accounts();
         changed |= self.follow_race();
@@ -32,7 +32,7 @@ impl Model {
 
     /// Limits how far an animation frame moves the cursor, so that every caption is shown, and can be read.
     pub fn held_for_reading(&mut self, (from, to): (Time, Time), stamp_ms: f64) -> Time {
-        if !self.playback.auto || self.playback.pace.is_some() {
+        if !self.playback.waits_for_reader() {
             return to;
         }
         let haste = self.playback.haste();

@@ -33,9 +33,23 @@ pub struct NoteShown {
 #[derive(Default)]
 pub struct Notes {
     /// The form, while it is open.
-    pub form: Option<Form>,
+    form: Option<Form>,
     /// The name with which the user signs notes; it may be empty.
-    pub author: String,
+    author: String,
+}
+
+impl Notes {
+    pub(crate) fn new(author: &str) -> Notes {
+        Notes { form: None, author: author.into() }
+    }
+
+    pub fn form(&self) -> Option<&Form> {
+        self.form.as_ref()
+    }
+
+    pub fn author(&self) -> &str {
+        &self.author
+    }
 }
 
 impl Pane {

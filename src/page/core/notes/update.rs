@@ -48,7 +48,7 @@ impl Model {
     fn open_form(&mut self, mut form: Form) {
         self.close_menu();
         // The playback pauses while a note is written.
-        let playing = self.playback.playing;
+        let playing = self.playback.is_playing();
         self.set_playing(false);
         form.resume = self.notes.form.take().map_or(playing, |before| before.resume);
         self.notes.form = Some(form);

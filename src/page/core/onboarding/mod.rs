@@ -155,9 +155,9 @@ fn bit(step: OnboardingStep) -> u8 {
 /// The state of hints and the tour.
 pub struct Onboarding {
     /// The steps that the user has done.
-    pub done: OnboardingSteps,
+    done: OnboardingSteps,
     /// The index of the current step of the tour, and whether the tour continues after it.
-    pub step: Option<(usize, bool)>,
+    step: Option<(usize, bool)>,
 }
 
 impl Onboarding {
@@ -165,6 +165,14 @@ impl Onboarding {
     pub fn read(stored: Option<&str>) -> Onboarding {
         let done = OnboardingSteps::read(stored.unwrap_or_default());
         Onboarding { done, step: None }
+    }
+
+    pub fn done(&self) -> OnboardingSteps {
+        self.done
+    }
+
+    pub fn step(&self) -> Option<(usize, bool)> {
+        self.step
     }
 }
 

@@ -15,6 +15,7 @@ pub mod scene;
 use crate::account::Account;
 use crate::architecture::Diagram;
 use crate::command::Selection;
+use crate::inspector::Inspector;
 use crate::long_seek::LongSeek;
 use crate::machine::MachineCard;
 use crate::narration::Narration;
@@ -37,7 +38,6 @@ use crate::timeline::chart::{TimelineView, VisiblePart};
 use crate::timeline::steps::StepState;
 use crate::traffic::Traffic;
 use kernel::ids::{MessageId, Names};
-use kernel::narrate::Line;
 use kernel::time::Time;
 use run::entry::Entry;
 use run::frame::Frame;
@@ -86,8 +86,7 @@ pub struct Pane {
     pub hovered: Option<(MessageId, String)>,
     /// The selected trace; `None` is the latest.
     pub trace: Option<u32>,
-    /// The edition of the run, and the texts of the records that violated properties refer to.
-    pub blamed: (u32, Vec<Line>),
+    pub inspector: Inspector,
     /// The pattern whose names and stories the fields below have.
     pub pattern: &'static Entry,
     /// The stories of that pattern.
@@ -215,7 +214,7 @@ impl Pane {
             selection,
             hovered: None,
             trace: None,
-            blamed: (0, Vec::new()),
+            inspector: Inspector::default(),
             pattern,
             stories: ByAddress::new(Vec::new()),
             account: Account::default(),

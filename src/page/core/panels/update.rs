@@ -2,6 +2,7 @@
 //! width.
 
 use crate::command::Command;
+use crate::command::Edit;
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::panels::command::PanelCommand;
@@ -22,8 +23,8 @@ impl Model {
             PanelCommand::Fold(_, true) if self.panels.pressed.is_some_and(|it| it.moved) => {
                 return false;
             }
-            PanelCommand::Fold(panel, _) => self.panels.layout.fold(panel),
-            PanelCommand::Pin(panel, pinned) => self.panels.layout.set_pinned(panel, pinned),
+            PanelCommand::Fold(panel, _) => self.panels.state.layout.fold(panel),
+            PanelCommand::Pin(panel, pinned) => self.panels.state.layout.set_pinned(panel, pinned),
             PanelCommand::Shift(panel, down) => self.shift(panel, down),
             PanelCommand::Press(panel, y, held) => {
                 self.panels.pressed = Some(Pressed { panel, y, held, moved: false });
@@ -42,27 +43,27 @@ impl Model {
                 self.emit(Effect::Focus(tab.main().id().into()));
                 return self.execute(Command::Tab(tab));
             }
-            PanelCommand::Width(width) => self.panels.layout.widen(width),
-            PanelCommand::UsualWidth => self.panels.layout.width = None,
+            PanelCommand::Width(width) => self.panels.state.layout.widen(width),
+            PanelCommand::UsualWidth => self.panels.state.layout.width = None,
             PanelCommand::Toggle => self.toggle_panels(),
             PanelCommand::Legend => {
-                self.panels.has_legend = !self.panels.has_legend;
+                self.panels.state.has_legend = !self.panels.has_legend;
                 let stored = if self.panels.has_legend { "open" } else { "closed" };
                 self.emit(Effect::Store(settings::LEGEND, stored.into()));
                 return true;
             }
             PanelCommand::Read(is_reading) => {
-                self.panels.is_reading = Some(is_reading);
+                self.panels.state.is_reading = Some(is_reading);
                 return true;
             }
-            PanelCommand::Reset => self.panels.layout.reset(),
-            PanelCommand::Announce(on) => self.panels.layout.silent = !on,
+            PanelCommand::Reset => self.panels.state.layout.reset(),
+            PanelCommand::Announce(on) => self.panels.state.layout.silent = !on,
             PanelCommand::Events(command) => return self.execute_events(command),
         }
         if before == self.panels.layout {
             return false;
         }
-        self.panels.table.settled = None;
+        self.events.measure_again();
         self.emit(Effect::Store(settings::PANELS, self.panels.layout.write()));
         self.emit(Effect::PanelWidth(self.panels.layout.width));
         true
@@ -82,11 +83,11 @@ impl Model {
 
     /// Opens the side panel with a view. A reload closes it again, unless the user has opened it by its button.
     pub(crate) fn open_panel(&mut self, tab: Tab) {
-        (self.tab, self.panels.layout.hidden) = (tab, false);
+        (self.panels.state.tab, self.panels.state.layout.hidden) = (tab, false);
     }
 
     fn toggle_panels(&mut self) {
-        self.panels.layout.hidden = !self.panels.layout.hidden;
+        self.panels.state.layout.hidden = !self.panels.layout.hidden;
         // The button moves between the stage and the side panel.
         self.emit(Effect::MoveFocus(if self.panels.layout.hidden { SIDE } else { TOGGLE }, TOGGLE));
         if !self.panels.layout.hidden {
@@ -103,7 +104,7 @@ impl Model {
         let other =
             if down { drawn.get(at + 1) } else { at.checked_sub(1).and_then(|it| drawn.get(it)) };
         if let Some(other) = other {
-            self.panels.layout.put_beside(panel, *other, down);
+            self.panels.state.layout.put_beside(panel, *other, down);
             self.emit(Effect::FocusPanelButton(panel, down));
         }
     }
@@ -111,7 +112,8 @@ impl Model {
     /// Moves the dragged panel past those whose centre the pointer has passed.
     fn drag_panel(&mut self, y: i32, drawn: &[(Panel, f64)]) {
         let Some(pressed) = self.panels.pressed.as_mut().filter(|it| it.held) else { return };
-        if self.tab != Tab::Watch || (!pressed.moved && (y - pressed.y).abs() < SLACK) {
+        if self.panels.state.tab != Tab::Watch || (!pressed.moved && (y - pressed.y).abs() < SLACK)
+        {
             return;
         }
         pressed.moved = true;
@@ -121,9 +123,32 @@ impl Model {
         let above = drawn[..at].iter().find(|(_, middle)| y < *middle);
         let below = drawn[at + 1..].iter().rev().find(|(_, middle)| y > *middle);
         if let Some((other, _)) = above {
-            self.panels.layout.put_beside(panel, *other, false);
+            self.panels.state.layout.put_beside(panel, *other, false);
         } else if let Some((other, _)) = below {
-            self.panels.layout.put_beside(panel, *other, true);
+            self.panels.state.layout.put_beside(panel, *other, true);
         }
+    }
+
+    /// Opens a view that the user has chosen.
+    pub(crate) fn choose_tab(&mut self, tab: Tab) {
+        let left = self.open_tab();
+        self.panels.left_in[left.main() as usize] = Some(left);
+        self.open_panel(tab);
+        self.events.measure_again();
+        if tab == Tab::Inspect {
+            self.close_menu();
+        }
+        self.emit(Effect::ShowPanels);
+        if tab == Tab::About && self.docs.retry() {
+            self.emit(Effect::FetchDocs);
+        }
+    }
+
+    pub(crate) fn act_from_text(&mut self, edit: Edit) -> bool {
+        self.panels.state.fault_error = self.change(edit).err();
+        if self.panels.fault_error.is_none() {
+            self.changed();
+        }
+        self.panels.fault_error.is_none()
     }
 }

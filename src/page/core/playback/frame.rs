@@ -25,9 +25,10 @@ impl Model {
     /// last one; true if it has.
     pub fn make_due_frame(&mut self, stamp_ms: f64) -> bool {
         let nodes = self.panes.active().session.frame().nodes.len();
-        let due = stamp_ms - self.framed_ms >= FRAME_MS.max(nodes as f64 * FRAME_OF_NODE_MS);
+        let due =
+            stamp_ms - self.playback.framed_ms >= FRAME_MS.max(nodes as f64 * FRAME_OF_NODE_MS);
         if due && self.panes.active_mut().session.refresh() {
-            self.framed_ms = stamp_ms;
+            self.playback.framed_ms = stamp_ms;
         }
         due
     }
@@ -35,10 +36,10 @@ impl Model {
     /// Whether a figure looks different. Only drawing it shows that, so this looks no more often than the stage
     /// may be rendered.
     pub fn poll_figures(&mut self, stamp_ms: f64) -> bool {
-        if stamp_ms - self.figures_polled_ms < RENDER_MS {
+        if stamp_ms - self.playback.figures_polled_ms < RENDER_MS {
             return false;
         }
-        self.figures_polled_ms = stamp_ms;
+        self.playback.figures_polled_ms = stamp_ms;
         self.panes.iter_mut().any(|pane| pane.draw_figure())
     }
 
@@ -75,20 +76,20 @@ impl Model {
         changed |= played != self.playback.playing;
         changed |= due && self.narrate();
         // The panels wait for the stage, so that the page is rendered once for both.
-        let may_render = due && stamp_ms - self.rendered_ms >= RENDER_MS;
-        let old_ms = stamp_ms - self.snapshot_ms;
+        let may_render = due && stamp_ms - self.playback.rendered_ms >= RENDER_MS;
+        let old_ms = stamp_ms - self.playback.snapshot_ms;
         if self.playback.playing && (may_render || changed) && old_ms >= SNAPSHOT_MS {
             let records = self.panes.active().session.frame().records;
             let has_changed = self.panes.are_two() || self.snapshot.frame.records != records;
             if has_changed || old_ms >= QUIET_MS {
-                self.snapshot_ms = stamp_ms;
+                self.playback.snapshot_ms = stamp_ms;
                 self.announce(stamp_ms);
-                self.panels.table.playing = true;
+                self.events.follow_playback();
                 self.take_snapshot();
                 changed = true;
             }
         }
-        if !self.playback.playing && self.panels.table.is_busy() {
+        if !self.playback.playing && self.events.is_busy() {
             self.take_snapshot();
             changed = true;
         }
@@ -98,14 +99,14 @@ impl Model {
             changed |= self.browser.embedded && self.playback.playing;
         }
         if changed {
-            self.rendered_ms = stamp_ms;
+            self.playback.rendered_ms = stamp_ms;
         }
         changed
     }
 
     /// Handles the sizes of elements; true if one has changed.
     pub fn measured(&mut self, measures: &Measures) -> bool {
-        self.panels.table.settled = None;
+        self.events.measure_again();
         let mut changed = false;
         for (pane, measure) in self.panes.iter_mut().zip(measures.sides) {
             pane.timeline_state.page_height = measures.page_height;

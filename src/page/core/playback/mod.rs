@@ -85,16 +85,16 @@ const TRIAL_MS: f64 = 50.0;
 #[derive(Clone, Debug)]
 pub struct Playback {
     /// Whether the run plays.
-    pub playing: bool,
+    playing: bool,
     /// The index of the chosen speed in [`SPEEDS`].
-    pub speed: usize,
+    speed: usize,
     /// A speed in virtual seconds per second that replaces the chosen one, while a presentation
     /// plays to its next slide.
-    pub pace: Option<f64>,
+    pace: Option<f64>,
     /// The time at which it pauses again, while it plays a request at that pace.
-    pub stops_at: Option<Time>,
+    stops_at: Option<Time>,
     /// Whether time slows down around interesting moments and speeds up between them.
-    pub auto: bool,
+    auto: bool,
     /// The index of the speed at which the scenario opened.
     suited: usize,
     /// The current factor of the chosen speed.
@@ -103,6 +103,11 @@ pub struct Playback {
     /// Virtual time in microseconds by which the cursor lags. It is less than one microsecond,
     /// unless the cursor moves from event to event.
     owed_us: f64,
+    /// The timestamps of the animation frames that last made a frame of the run, took a snapshot, looked at the figures, and rendered.
+    framed_ms: f64,
+    snapshot_ms: f64,
+    figures_polled_ms: f64,
+    rendered_ms: f64,
 }
 
 impl Playback {
@@ -118,12 +123,56 @@ impl Playback {
             factor: 1.0,
             last_ms: None,
             owed_us: 0.0,
+            framed_ms: 0.0,
+            snapshot_ms: 0.0,
+            figures_polled_ms: 0.0,
+            rendered_ms: 0.0,
         }
     }
 
     /// Sets whether time slows down around interesting moments.
     pub fn with_auto(self, auto: bool) -> Playback {
         Playback { auto, ..self }
+    }
+
+    pub fn is_playing(&self) -> bool {
+        self.playing
+    }
+
+    pub fn is_auto(&self) -> bool {
+        self.auto
+    }
+
+    pub fn speed(&self) -> usize {
+        self.speed
+    }
+
+    pub(crate) fn stops_at(&self) -> Option<Time> {
+        self.stops_at
+    }
+
+    /// While the run plays, the timestamp of its latest frame.
+    pub(crate) fn playing_ms(&self) -> Option<f64> {
+        self.playing.then_some(self.framed_ms)
+    }
+
+    /// Whether captions may hold the cursor back.
+    pub(crate) fn waits_for_reader(&self) -> bool {
+        self.auto && self.pace.is_none()
+    }
+
+    /// Replaces the chosen speed by a rate; `None` returns to it.
+    pub(crate) fn set_pace(&mut self, rate: Option<f64>) {
+        self.pace = rate;
+    }
+
+    /// Goes on at a rate, and pauses at a time.
+    pub(crate) fn head_for(&mut self, stop: Time, rate: f64) {
+        (self.stops_at, self.pace) = (Some(stop), Some(rate));
+    }
+
+    pub(crate) fn choose_speed(&mut self, index: usize) {
+        self.speed = index.min(SPEEDS.len() - 1);
     }
 
     /// Starts or pauses the clock.
@@ -138,10 +187,7 @@ impl Playback {
 
     /// Takes the next faster or slower speed, if there is one.
     pub fn shift_speed(&mut self, faster: bool) {
-        self.speed = match faster {
-            true => (self.speed + 1).min(SPEEDS.len() - 1),
-            false => self.speed.saturating_sub(1),
-        };
+        self.choose_speed(if faster { self.speed + 1 } else { self.speed.saturating_sub(1) });
     }
 
     /// The chosen speed in virtual seconds per second.

@@ -11,11 +11,20 @@ pub mod update;
 
 use crate::present::pictures::SlidePictures;
 use crate::present::slides::Slide;
+use crate::shared::readable;
 use compare::Side;
 use kernel::ids::NodeId;
 use kernel::time::Time;
 use scenario::BranchId;
 use view::geometry::Point;
+
+/// The presentation, while one is running.
+#[derive(Default)]
+pub struct Presentation {
+    running: Option<Present>,
+}
+
+readable!(Presentation.running: Option<Present>);
 
 /// The state of a presentation.
 pub struct Present {

@@ -43,9 +43,9 @@ impl Model {
             return self.start_presenting(Time::ZERO);
         }
         if let PresentCommand::FullScreenChanged(full) = command {
-            self.browser.full_screen = full;
+            self.browser.set_full_screen(full);
         }
-        let Some(present) = &mut self.present else { return };
+        let Some(present) = &mut self.present.running else { return };
         let (at, last) = (present.at, present.slides.len() - 1);
         match command {
             PresentCommand::Start => {}
@@ -65,8 +65,8 @@ impl Model {
             PresentCommand::Go(index) => self.show_slide(index.min(last), false),
             PresentCommand::Play => {
                 present.playing_to = None;
-                self.playback.pace = None;
-                self.set_playing(!self.playback.playing);
+                self.playback.set_pace(None);
+                self.set_playing(!self.playback.is_playing());
             }
             PresentCommand::Overview => {
                 present.overview = !present.overview;
@@ -84,7 +84,7 @@ impl Model {
                             document.branch(branch_ids[side.index()])
                         });
                         let pictures = SlidePictures::of(shown, self.browser.dark);
-                        if let Some(present) = &mut self.present {
+                        if let Some(present) = &mut self.present.running {
                             present.pictures = Some(pictures);
                         }
                     }
@@ -117,7 +117,7 @@ impl Model {
 
     /// Starts a presentation if the link asks for it.
     pub fn present_linked(&mut self, fragment: &str) {
-        if self.linked && link::is_presented(fragment) {
+        if self.sharing.is_linked() && link::is_presented(fragment) {
             self.start_presenting(self.panes.active().session.now());
         }
     }
@@ -125,9 +125,9 @@ impl Model {
     /// Handles commands that have another meaning during a presentation; `None` if the page handles
     /// the command as usual.
     pub fn intercept_while_presenting(&mut self, command: &Command) -> Option<bool> {
-        let present = self.present.as_mut()?;
+        let present = self.present.running.as_mut()?;
         let idle =
-            self.menu.open.is_none() && self.panes.active_mut().selection == Selection::Nothing;
+            self.menu.target().is_none() && self.panes.active_mut().selection == Selection::Nothing;
         match command {
             // A click on the background.
             Command::Unselect if idle && !present.is_aside() => {
@@ -144,7 +144,7 @@ impl Model {
     pub fn swiped(&mut self, raw: &PointerInput) -> bool {
         let fits = self.panes.active().gestures.zoom() == Zoom::FIT
             && !self.panes.active().picture.cut_tool;
-        let Some(present) = &mut self.present else { return false };
+        let Some(present) = &mut self.present.running else { return false };
         match *raw {
             PointerInput::Down(press) => {
                 let alone = press.touch && press.target == Target::Ground && fits;
@@ -174,7 +174,7 @@ impl Model {
 
     /// Handles Escape: returns to the slide, or ends the presentation; false if there is none.
     pub fn escape_presenting(&mut self) -> bool {
-        let Some(present) = &self.present else { return false };
+        let Some(present) = &self.present.running else { return false };
         self.execute_present(if present.is_aside() {
             PresentCommand::Return
         } else {
@@ -192,27 +192,38 @@ impl Model {
     /// Checks for changes of the page: a new what-if branch starts to play, the run may have
     /// arrived at its slide, and changed notes become new slides. True if anything has changed.
     pub fn sync_presentation(&mut self) -> bool {
-        let Some(present) = &mut self.present else { return false };
+        let Some(present) = &mut self.present.running else { return false };
         let now = self.panes.active().session.now();
-        let arrived = present.playing_to.is_some_and(|goal| now >= goal || !self.playback.playing);
+        let arrived =
+            present.playing_to.is_some_and(|goal| now >= goal || !self.playback.is_playing());
         if arrived {
             present.playing_to = None;
-            self.playback.pace = None;
+            self.playback.set_pace(None);
             self.set_playing(false);
         }
         let shown_state = self.shown_state();
-        let Some(present) = self.present.as_mut().filter(|it| it.shown_state != shown_state) else {
+        let Some(present) =
+            self.present.running.as_mut().filter(|it| it.shown_state != shown_state)
+        else {
             return arrived;
         };
         let was_aside = present.is_aside();
         present.shown_state = shown_state;
         present.playing_to = None;
-        self.playback.pace = None;
+        self.playback.set_pace(None);
         if present.is_aside() && !was_aside && !self.browser.reduced_motion {
             self.set_playing(true);
         }
         self.renew_slides();
         true
+    }
+
+    /// Goes on with the slides of the branch that is shown now, at the last one.
+    pub(crate) fn present_shown_branch(&mut self) {
+        let Some(present) = &mut self.present.running else { return };
+        present.branch_ids[0] = self.panes.active().session.branch();
+        self.sync_presentation();
+        self.execute_present(PresentCommand::Last);
     }
 
     /// Makes the slides again, unless a what-if branch is shown.
@@ -222,7 +233,7 @@ impl Model {
         }
         let slides = self.slides();
         if let Some(present) =
-            self.present.as_mut().filter(|it| it.slides != slides || !it.overview)
+            self.present.running.as_mut().filter(|it| it.slides != slides || !it.overview)
         {
             present.at = present.at.min(slides.len() - 1);
             present.slides = slides;
@@ -304,7 +315,7 @@ impl Model {
         let shown_state = self.shown_state();
         let first = slides::nearest(&slides, at);
         let first = if at == Time::ZERO { 0 } else { first };
-        self.present = Some(Present {
+        self.present.running = Some(Present {
             slides,
             at: first,
             began: (first, self.panes.active().session.now()),
@@ -327,8 +338,8 @@ impl Model {
     }
 
     fn stop_presenting(&mut self) {
-        let left = self.present.take();
-        self.playback.pace = None;
+        let left = self.present.running.take();
+        self.playback.set_pace(None);
         self.set_playing(false);
         // A user who has not left the first slide returns to where the cursor was before.
         if let Some(Present { at, began: (first, before), .. }) = left
@@ -344,11 +355,11 @@ impl Model {
     fn show_slide(&mut self, index: usize, plays: bool) {
         self.close_menu();
         self.panes.active_mut().selection = Selection::Nothing;
-        let Some(present) = &mut self.present else { return };
+        let Some(present) = &mut self.present.running else { return };
         present.at = index;
         present.overview = false;
         present.playing_to = None;
-        self.playback.pace = None;
+        self.playback.set_pace(None);
         let (goal, branch_ids) = (present.slide().at, present.branch_ids);
         present.about = present.slide().nodes.map(|it| it.into_iter().collect());
         for (side, branch) in Side::BOTH.into_iter().zip(branch_ids) {
@@ -360,16 +371,16 @@ impl Model {
             }
         }
         let shown_state = self.shown_state();
-        self.present.iter_mut().for_each(|present| present.shown_state = shown_state);
+        self.present.running.iter_mut().for_each(|present| present.shown_state = shown_state);
         let now = self.panes.active().session.now();
         if !plays || self.browser.reduced_motion || goal <= now {
             return self.seek(goal);
         }
         let span = goal.since(now).0 as f64 / 1e6;
         let lasts = clamp(span / RATE, TRANSITION_S.0, TRANSITION_S.1);
-        self.playback.pace = Some(span / lasts);
+        self.playback.set_pace(Some(span / lasts));
         self.set_playing(true);
-        self.present.iter_mut().for_each(|present| present.playing_to = Some(goal));
+        self.present.running.iter_mut().for_each(|present| present.playing_to = Some(goal));
     }
 
     fn copy_deck(&mut self) {
@@ -399,7 +410,7 @@ impl Model {
             return false;
         }
         let late = self.deadline_after(FRAME_MS);
-        let Some(present) = &mut self.present else { return false };
+        let Some(present) = &mut self.present.running else { return false };
         let slides = &present.slides;
         present.pictures.as_mut().is_some_and(|pictures| pictures.work(slides, &late))
     }

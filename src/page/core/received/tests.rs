@@ -70,7 +70,7 @@ fn notes_of_all_branches_count_once_and_leave_with_their_document() {
 /// The link that Share copies.
 fn share(model: &mut Model) -> String {
     update(model, Command::Share);
-    let address = model.sharing.shared.as_ref().expect("a dialog").address();
+    let address = model.sharing.shared().expect("a dialog").address();
     scenario::link::fragment(&address).expect("a fragment").into()
 }
 

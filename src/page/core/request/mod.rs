@@ -19,7 +19,7 @@ use review::why::waterfall::Waterfall;
 #[derive(Default)]
 pub struct Following {
     /// What the panel shows.
-    pub shown: RequestPanel,
+    shown: RequestPanel,
     /// The pane and the edition of its run.
     run: Option<(u32, u32)>,
     /// The search that is under way.
@@ -30,6 +30,12 @@ pub struct Following {
     is_chosen: bool,
     /// The time of the cursor when the page last chose one by itself, and whether a promise was broken then.
     suggested: Option<(Time, bool)>,
+}
+
+impl Following {
+    pub(crate) fn shown(&self) -> &RequestPanel {
+        &self.shown
+    }
 }
 
 /// The content of the panel.

@@ -71,7 +71,7 @@ impl Model {
         let is_shown =
             self.shows(Panel::Request) && self.present.is_none() && pane.stage().is_design();
         let shows_harm = pane.stage().is_design()
-            && !self.playback.playing
+            && !self.playback.is_playing()
             && pane.session.assessments().iter().any(|assessment| assessment.result.is_broken());
         if is_shown || shows_harm {
             self.suggest_request();

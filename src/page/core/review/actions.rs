@@ -57,17 +57,14 @@ impl Model {
         let here = pane.session.goal().unwrap_or(pane.session.now());
         let preview = Preview::new(fix.clone(), &pane.session);
         match Session::open(fixed, pane.session.now()) {
-            Ok(session) => self.put_beside(session, true, None),
+            Ok(session) => self.open_preview(session, preview),
             Err(sentence) => return self.notify(Notice::alert(sentence)),
-        }
-        if let Some(pair) = &mut self.comparison.pair {
-            pair.preview = Some(preview);
         }
         self.changed();
         self.seek(here.max(broken.unwrap_or_default()));
 
         // The list stays, so that the next fix can be compared.
-        self.tab = Tab::Break;
+        self.panels.turn_to(Tab::Break);
     }
 
     /// Applies a fix by its index, or else the previewed one.

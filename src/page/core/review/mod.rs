@@ -26,7 +26,6 @@ pub mod update;
 pub mod why;
 pub mod work;
 
-use crate::decision_table::Decision;
 use crate::review::shown::ReviewPanel;
 use crate::review::study::Study;
 use crate::review::why::Explanations;
@@ -36,7 +35,7 @@ use crate::shared::ByAddress;
 #[derive(Default)]
 pub struct Review {
     /// What the panel shows; `None` unless the active pane has a design.
-    pub panel: Option<ByAddress<ReviewPanel>>,
+    panel: Option<ByAddress<ReviewPanel>>,
     /// The wall time at which that was computed.
     panel_ms: f64,
     /// The panes, the active one first, each with its edition; and whether the tab is open, its run is broken and the review is shared. While
@@ -48,8 +47,6 @@ pub struct Review {
     /// The same for the design before it, to which an undo or a press on the other pane returns.
     earlier: Option<Study>,
     recap: Option<Packed>,
-    /// The table “What if”, once the design has one or the user has asked for it.
-    pub decision: Option<Box<Decision>>,
 }
 
 /// A recap as it has arrived. Only the review's chunk can read it.
@@ -64,5 +61,9 @@ impl Review {
     pub fn new(stored: Option<&str>) -> Review {
         let recap = stored.map(|text| Packed { text: text.into(), document: None });
         Review { recap, ..Review::default() }
+    }
+
+    pub fn panel(&self) -> Option<&ByAddress<ReviewPanel>> {
+        self.panel.as_ref()
     }
 }

@@ -19,10 +19,11 @@ impl Model {
     pub(super) fn offer_review(&mut self) {
         let unix_time = self.browser.now_ms() / 1_000;
         let study = self.review.study.as_ref().filter(|_| self.sharing.wants_review());
-        if let Some((study, shared)) = study.zip(self.sharing.shared.as_mut()) {
-            let decision = self.review.decision.as_ref().filter(|decision| !decision.is_empty());
+        if let Some(study) = study {
+            let decision = self.decision.as_ref().filter(|decision| !decision.is_empty());
             let what_if = decision.map(|decision| &*decision.table);
-            shared.review = study.draft(self.panes.active().session.reviewed(), what_if, unix_time);
+            let reviewed = self.panes.active().session.reviewed();
+            self.sharing.offer_review(study.draft(reviewed, what_if, unix_time));
         }
     }
 }

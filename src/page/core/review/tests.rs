@@ -69,7 +69,7 @@ impl Page {
     /// The page of someone who gets this one's link.
     pub fn shared(&mut self) -> Page {
         self.press(Command::Share);
-        let address = &self.model.sharing.shared.as_ref().expect("a link").addresses[0];
+        let address = &self.model.sharing.shared().expect("a link").addresses[0];
         Page::at(scenario::link::fragment(address).map(String::from), vec![0])
     }
 
@@ -203,7 +203,7 @@ fn a_fix_is_compared_applied_to_all_branches_and_undone() {
     page.review(ReviewCommand::Compare(0));
     page.work(usize::MAX);
     assert!(page.model.panes.other().is_some_and(|it| it.chain.is_none()));
-    assert!(page.model.tab == Tab::Break && page.panel().fixes.is_some());
+    assert!(page.model.panels.tab == Tab::Break && page.panel().fixes.is_some());
     page.review(ReviewCommand::Apply(0));
     let fixed = &page.document().setup.statements;
     assert!(*fixed != broken && page.document().branches[0].scenario.setup.statements == *fixed);

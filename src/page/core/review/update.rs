@@ -88,7 +88,7 @@ impl Model {
     }
 
     fn shows_review(&self) -> bool {
-        matches!(self.tab, Tab::Break | Tab::Steps)
+        matches!(self.panels.tab, Tab::Break | Tab::Steps)
             && !self.panels.layout.hidden
             && self.present.is_none()
     }
@@ -175,7 +175,7 @@ impl Model {
         });
 
         // A standalone file has only the patterns of its own scenario.
-        let hosting = &self.sharing.hosting;
+        let hosting = self.sharing.hosting();
         let page =
             if hosting.standalone { hosting.site.as_deref() } else { Some(&*self.browser.address) };
 

@@ -133,7 +133,7 @@ impl Model {
         let steps = steps(script, session.scenario(), at, node);
 
         if at > session.now() {
-            let was_playing = self.playback.playing;
+            let was_playing = self.playback.is_playing();
             self.seek(at);
             self.set_playing(was_playing);
         }

@@ -236,7 +236,7 @@ fn each_pattern_opens_a_live_run_at_its_own_address() {
 
         if is_expected {
             assert_eq!(super::address(&pane.session), Some(format!("#{}/live", card.id)));
-            assert_eq!(pane.live_speed(), Some(model.playback.speed), "{}", card.id);
+            assert_eq!(pane.live_speed(), Some(model.playback.speed()), "{}", card.id);
         }
     }
 }

@@ -5,6 +5,7 @@ use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::effect::Effect;
 use crate::model::{Browser, Model};
 use crate::pane::Pane;
+use crate::playback::SPEEDS;
 use crate::sandbox::controls::{Button, Controls};
 use crate::sandbox::transcript;
 use crate::stage::Stage;
@@ -276,19 +277,20 @@ fn a_replica_that_is_cut_off_does_not_wait() {
 fn a_request_plays_visibly_and_the_next_one_follows_it() {
     let mut model = open_in(Browser { reduced_motion: false, ..Browser::still() }, "#raft/sandbox");
     let begun = now(&model);
-    assert!(!model.playback.playing);
+    assert!(!model.playback.is_playing());
     assert_eq!(enter(&mut model, "c0 put x=1"), "“Write x=1” at c0 waits for a response");
-    assert!(model.playback.playing && now(&model) == begun);
+    assert!(model.playback.is_playing() && now(&model) == begun);
 
     assert_eq!(enter(&mut model, "c0 get x"), "“Read x” at c0 waits for a response");
     assert_eq!(waiting(&model), 1);
     let frames = (0..200).take_while(|frame| {
         update(&mut model, Command::Frame(f64::from(*frame) * 16.0));
-        model.playback.playing
+        model.playback.is_playing()
     });
     assert!((20..160).contains(&frames.count()));
     assert!(
-        caption(&model).contains("returned 1") && model.playback.pace.is_none(),
+        caption(&model).contains("returned 1")
+            && model.playback.rate() == SPEEDS[model.playback.speed()].0,
         "{}",
         caption(&model)
     );
@@ -297,11 +299,11 @@ fn a_request_plays_visibly_and_the_next_one_follows_it() {
 #[test]
 fn a_sandbox_waits_for_the_first_request_unless_its_pattern_runs_by_itself() {
     let moving = || Browser { reduced_motion: false, ..Browser::still() };
-    assert!(open_in(moving(), "#lease/sandbox").playback.playing);
+    assert!(open_in(moving(), "#lease/sandbox").playback.is_playing());
 
     let mut model = open_in(moving(), "#raft");
     update(&mut model, Command::OpenStoryById("redis-lock", "sandbox"));
-    assert!(!model.playback.playing && now(&model) == Time::ZERO);
+    assert!(!model.playback.is_playing() && now(&model) == Time::ZERO);
     enter(&mut model, "w0 increment");
     assert!(model.panes.active().session.document().branches.is_empty());
 }
@@ -314,7 +316,7 @@ fn a_fault_on_the_way_blocks_a_request_that_plays() {
     for frame in 0..200 {
         update(&mut model, Command::Frame(f64::from(frame) * 16.0));
     }
-    assert!(!model.playback.playing && waiting(&model) == 1, "{}", caption(&model));
+    assert!(!model.playback.is_playing() && waiting(&model) == 1, "{}", caption(&model));
 }
 
 #[test]

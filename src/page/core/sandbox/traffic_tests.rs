@@ -18,7 +18,7 @@ fn scenario(model: &Model) -> Rc<Scenario> {
 
 fn edit(model: &mut Model, edit: Edit) {
     update(model, Command::Edit(edit));
-    assert!(model.notices.iter().all(|notice| !notice.alert), "{:?}", model.notices);
+    assert!(model.notices.iter().all(|notice| !notice.alert), "{:?}", &*model.notices);
 }
 
 fn act(model: &mut Model, text: &str) {

@@ -124,7 +124,7 @@ impl Model {
         };
 
         // However fast they are entered, requests follow each other.
-        if let Some(stop) = self.playback.stops_at.filter(|_| is_request) {
+        if let Some(stop) = self.playback.stops_at().filter(|_| is_request) {
             self.seek(stop);
         }
         if !make(self, edit) || !is_request {
@@ -134,7 +134,7 @@ impl Model {
         for pane in self.panes.iter_mut() {
             pane.sandbox.entered_in = Some(pane.session.document_id());
         }
-        if !self.playback.playing && self.present.is_none() {
+        if !self.playback.is_playing() && self.present.is_none() {
             self.play_request();
         }
     }
@@ -162,7 +162,7 @@ impl Model {
         // Otherwise the next frame would take a changed run for a fault on the way.
         self.panes.iter_mut().for_each(|pane| _ = pane.renew_sandbox());
         self.set_playing(true);
-        (self.playback.stops_at, self.playback.pace) = (Some(stop), Some(rate));
+        self.playback.head_for(stop, rate);
     }
 
     /// Pauses at the end of a request that plays; true if it does.
@@ -172,12 +172,12 @@ impl Model {
             has_changed |= pane.renew_sandbox();
         }
         // A fault on the way changes when the response comes.
-        if has_changed && self.playback.stops_at.is_some() {
+        if has_changed && self.playback.stops_at().is_some() {
             self.play_request();
         }
 
         let has_arrived =
-            self.playback.stops_at.is_some_and(|stop| self.panes.active().session.now() >= stop);
+            self.playback.stops_at().is_some_and(|stop| self.panes.active().session.now() >= stop);
         if has_arrived {
             self.set_playing(false);
         }

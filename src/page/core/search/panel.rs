@@ -1,7 +1,7 @@
 //! The state of the search panel: its form, the search for violations, and the results of reruns.
 
-use crate::charts::ChartRuns;
-use crate::reruns::Reruns;
+use crate::charts::LastChartRuns;
+use crate::reruns::LastReruns;
 use crate::search::state::SearchState;
 use crate::workers::messages::CounterExample;
 use crate::workers::pool::WorkerPool;
@@ -26,19 +26,17 @@ const LASTS: Time = Time(10_000_000);
 #[derive(Clone)]
 pub struct SearchPanel {
     /// The number of schedules, as typed.
-    pub schedules: String,
+    pub(super) schedules: String,
     /// The length of each schedule, as typed; `None` for the default.
-    pub lasts: Option<String>,
+    pub(super) lasts: Option<String>,
     /// The id of the property to violate. If the pattern has no such property, any will do.
-    pub property: String,
+    pub(super) property: String,
     /// Why the form is invalid.
-    pub mistake: Option<String>,
+    pub(super) mistake: Option<String>,
     /// The current or last search.
-    pub search: Option<Searching>,
-    /// What repeated runs have shown.
-    pub reruns: Option<Reruns>,
-    /// The charts of many runs.
-    pub charts: Option<ChartRuns>,
+    pub(super) search: Option<Searching>,
+    pub reruns: LastReruns,
+    pub charts: LastChartRuns,
 }
 
 /// A search, and what the panel shows of it.
@@ -90,11 +88,23 @@ impl Default for SearchPanel {
 }
 
 impl SearchPanel {
+    pub fn schedules(&self) -> &str {
+        &self.schedules
+    }
+
+    pub fn mistake(&self) -> Option<&str> {
+        self.mistake.as_deref()
+    }
+
+    pub fn search(&self) -> Option<&Searching> {
+        self.search.as_ref()
+    }
+
     /// Forgets what was found out about a scenario that is no longer open. What is still running goes on.
     pub fn drop_results(&mut self) {
         self.search.take_if(|it| it.pool.is_none());
-        self.reruns.take_if(|it| it.pool.is_none());
-        self.charts.take_if(|it| it.pool.is_none());
+        self.reruns.drop_finished();
+        self.charts.drop_finished();
     }
 
     /// The text for the field with the length of schedules.

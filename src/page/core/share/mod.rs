@@ -30,19 +30,21 @@ pub const SAVE_HTML: &str = "save-html";
 #[derive(Default)]
 pub struct Sharing {
     /// What creates files, once it is loaded with the dialog.
-    pub exporter: Option<&'static Exporter>,
+    exporter: Option<&'static Exporter>,
     /// Where the page runs.
-    pub hosting: Hosting,
+    hosting: Hosting,
     /// What is being shared, while the dialog is open.
-    pub shared: Option<ShareContent>,
+    shared: Option<ShareContent>,
     /// The tab that was open last.
-    pub page: ShareTab,
+    page: ShareTab,
     /// The index of the format that was chosen last.
-    pub format: Option<usize>,
+    format: Option<usize>,
     /// What was copied last, and whether the browser allowed it.
-    pub copied: Option<(CopyTarget, bool)>,
+    copied: Option<(CopyTarget, bool)>,
     /// The fragment that was copied for a dialog that is still being loaded.
-    pub copied_early: Option<String>,
+    copied_early: Option<String>,
+    /// Whether the address bar has the link that was opened or shared, and the scenario is still the same.
+    is_linked: bool,
 }
 
 /// What is shared.
@@ -87,10 +89,57 @@ const TABS: [(ShareTab, &str); 5] = [
 ];
 
 impl Sharing {
+    pub(crate) fn new(is_linked: bool) -> Sharing {
+        Sharing { is_linked, ..Sharing::default() }
+    }
+
+    pub fn shared(&self) -> Option<&ShareContent> {
+        self.shared.as_ref()
+    }
+
+    pub fn page(&self) -> ShareTab {
+        self.page
+    }
+
+    pub fn copied(&self) -> Option<(CopyTarget, bool)> {
+        self.copied
+    }
+
+    pub fn hosting(&self) -> &Hosting {
+        &self.hosting
+    }
+
+    pub fn is_linked(&self) -> bool {
+        self.is_linked
+    }
+
+    pub(crate) fn set_linked(&mut self, is_linked: bool) {
+        self.is_linked = is_linked;
+    }
+
+    pub fn set_hosting(&mut self, hosting: Hosting) {
+        self.hosting = hosting;
+    }
+
+    pub fn install(&mut self, exporter: Option<&'static Exporter>) {
+        self.exporter = exporter;
+    }
+
+    /// The dialog that a link was copied for is not going to open.
+    pub fn forget_early_copy(&mut self) {
+        self.copied_early = None;
+    }
+
+    pub(crate) fn offer_review(&mut self, review: ReviewDraft) {
+        if let Some(shared) = &mut self.shared {
+            shared.review = review;
+        }
+    }
+
     /// Closes the dialog, and forgets what was chosen in it.
     pub fn reset(&mut self) {
         let hosting = std::mem::take(&mut self.hosting);
-        *self = Sharing { exporter: self.exporter, hosting, ..Sharing::default() };
+        *self = Sharing { exporter: self.exporter, hosting, ..Sharing::new(self.is_linked) };
     }
 
     /// Whether the dialog is open.

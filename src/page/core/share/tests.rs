@@ -62,7 +62,7 @@ fn diverging(at: &str) -> [String; 2] {
 }
 
 fn message(model: &Model) -> &str {
-    assert_eq!(model.notices.len(), 1, "{:?}", model.notices);
+    assert_eq!(model.notices.len(), 1, "{:?}", &*model.notices);
     &model.notices[0].text
 }
 
@@ -121,7 +121,7 @@ fn the_newest_release_of_that_engine_is_offered_if_the_site_has_one() {
             let (mut model, _) = open(&fragment);
             update(&mut model, Command::Releases(list.map(str::to_string)));
             assert!(message(&model).contains(&format!("made with engine {PREVIOUS}")));
-            model.notices.remove(0).release
+            model.notices[0].release.clone()
         };
         let address = format!("https://here/site/engine/{PREVIOUS}/{fragment}");
         let available = ReleaseOffer::Available { version: "0.1.1".into(), address };
@@ -140,7 +140,7 @@ fn the_flags_stay_with_their_scenario_and_appear_on_slides() {
     assert_eq!(model.panes.active().outdated, [None, None]);
     update(&mut model, Command::Undo);
     update(&mut model, Command::Present(PresentCommand::Start));
-    let slides = model.present.expect("a presentation").slides;
+    let slides = &model.present.as_ref().expect("a presentation").slides;
     let texts: Vec<&str> = slides.iter().map(|slide| slide.words.as_str()).collect();
     assert_eq!(texts, ["Mine", "Early", "May no longer be true: Late"]);
 }

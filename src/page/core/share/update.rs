@@ -14,7 +14,7 @@ use crate::share::command::{
     Copied, CopyTarget, HtmlRequest, HtmlStatus, ReviewDraft, ShareCommand, ShareTab,
 };
 use crate::share::hosting::Audience;
-use crate::share::releases::{self, ReleaseOffer};
+use crate::share::releases::{self};
 use crate::share::{SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, stamp, time_range};
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
@@ -48,17 +48,8 @@ impl Model {
 
     /// Fetches the list of releases if a notice has begun to wait for it.
     pub fn request_releases(&mut self) {
-        let mut offers = self.notices.iter_mut().filter_map(|notice| notice.release.as_mut());
-        if offers.any(ReleaseOffer::request) {
+        if self.notices.request_releases() {
             self.emit(Effect::FetchReleases(releases::list_address(&self.browser.address)));
-        }
-    }
-
-    /// Offers the releases that notices wait for, as far as the list has them.
-    pub fn offer_releases(&mut self, list: Option<&str>) {
-        for notice in &mut self.notices {
-            notice.release =
-                notice.release.take().and_then(|it| it.resolve(list, &self.browser.address));
         }
     }
 
@@ -109,7 +100,7 @@ impl Model {
         };
         let is_copied = copied_early.as_ref() == Some(&here);
         self.emit(Effect::SetFragment(Some(here.clone())));
-        self.linked = true;
+        self.sharing.is_linked = true;
         let addresses = [here, start].map(|it| format!("{}{it}", self.link_base()));
         let audience = self.sharing.hosting.audience(self.link_base());
         let noted = self.panes.iter().any(|pane| !pane.session.scenario().notes.is_empty());

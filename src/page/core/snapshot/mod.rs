@@ -5,6 +5,7 @@ pub mod update;
 use crate::notes::outdated::Outdated;
 use crate::pane::{Pane, figure};
 use crate::panels::layout::Panel;
+use crate::shared::readable;
 use crate::stage::Stage;
 use pattern::declare::Info;
 
@@ -32,6 +33,19 @@ use view::charts::plot::RunCharts;
 use view::charts::waterfall::Waterfall;
 use view::diagram::Graph;
 use view::drawing::colours::Owners;
+
+/// The snapshot that was taken last.
+pub struct LatestSnapshot {
+    taken: ByAddress<Snapshot>,
+}
+
+readable!(LatestSnapshot.taken: ByAddress<Snapshot>);
+
+impl LatestSnapshot {
+    pub(crate) fn new(pane: &mut Pane) -> LatestSnapshot {
+        LatestSnapshot { taken: ByAddress::new(snapshot(pane)) }
+    }
+}
 
 /// The data that the panels show. While the run plays, it is updated a few times per second.
 pub struct Snapshot {

@@ -19,7 +19,7 @@ impl Model {
         let fault_error = self.panels.fault_error.clone();
         let editor = self.editor_shown();
         let edition = self.panes.active().session.edition();
-        let compared = self.compared.clone().filter(|it| it.edition == edition);
+        let compared = self.comparison.of_branches(edition);
         let blamed = self.panes.active_mut().blamed();
         let charts = self.panes.active().session.info().charts.len() as u8;
         let seen = (0..charts).any(|chart| self.shows(Panel::Chart(chart)));
@@ -34,7 +34,7 @@ impl Model {
         let seen = self.shows(Panel::Events);
         let late = self.deadline_after(FRAME_MS);
         let late_again = self.deadline_after(2.0 * FRAME_MS);
-        let (table, before) = (&mut self.panels.table, &self.snapshot.listing);
+        let (table, before) = (&mut self.events, &self.snapshot.listing);
         let listing = table.list(self.panes.active_mut(), seen, [&late, &late_again], before);
         let pane = self.panes.active_mut();
         let scenario = Rc::clone(pane.session.scenario());
@@ -54,14 +54,14 @@ impl Model {
         let results = pane.session.assessments().iter();
         let blockages = results.map(|result| blockage(result, pane.session.run())).collect();
         let snapshot = snapshot(pane);
-        self.snapshot = ByAddress::new(Snapshot {
+        self.snapshot.taken = ByAddress::new(Snapshot {
             fault_error,
             editor,
             compared,
             blamed,
             plots,
             waterfall,
-            request: self.request.shown.clone(),
+            request: self.request.shown().clone(),
             beside,
             services,
             listing,
@@ -89,8 +89,8 @@ impl Model {
         if self.present.is_some() {
             return String::new();
         }
-        if self.playback.playing {
-            return self.panels.announced.words.clone();
+        if self.playback.is_playing() {
+            return self.announced.words().into();
         }
         if let Some((from, to)) = self.panes.active().picture.aim() {
             let labels = &self.panes.active().session.frame().labels;

@@ -4,6 +4,7 @@ pub mod arrows;
 pub mod command;
 pub mod gestures;
 pub mod hold;
+pub mod menu;
 pub mod picture;
 pub mod pointer;
 pub mod target;

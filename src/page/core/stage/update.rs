@@ -167,4 +167,25 @@ impl Model {
         // An open menu moves with the stage.
         now != before && (self.menu.open.is_some() || (now == Zoom::FIT) != (before == Zoom::FIT))
     }
+
+    pub(crate) fn open_menu(&mut self, selection: Selection, at: view::geometry::Point) {
+        self.panes.active_mut().selection = selection;
+        self.menu.open = Some((selection, at));
+        self.menu.query.clear();
+        self.canvas.begin_popover();
+        // The menu shows the same text as the label.
+        self.panes.active_mut().hovered = None;
+        if matches!(selection, Selection::Message(_)) && self.playback.is_playing() {
+            self.set_playing(false);
+            self.menu.resume = true;
+        }
+    }
+
+    /// Closes the menu, and resumes the playback if opening the menu has paused it.
+    pub fn close_menu(&mut self) {
+        self.menu.open = None;
+        if self.menu.release_playback() {
+            self.set_playing(true);
+        }
+    }
 }

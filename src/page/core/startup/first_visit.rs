@@ -46,7 +46,7 @@ pub fn welcomes(model: &Model) -> bool {
 /// Whether something has to be drawn with each frame.
 pub fn moves(model: &Model) -> bool {
     let pane = model.panes.active();
-    model.playback.playing || pane.picture.is_gliding() || pane.gestures.is_waiting()
+    model.playback.is_playing() || pane.picture.is_gliding() || pane.gestures.is_waiting()
 }
 
 impl Model {

@@ -62,21 +62,19 @@ impl Startup {
 #[derive(Default)]
 pub struct PendingStartup {
     /// The second pane of a comparison.
-    pub beside: Option<SecondPane>,
+    beside: Option<SecondPane>,
     /// The saved value of the scenario.
-    pub entry: Option<Entry>,
+    entry: Option<Entry>,
     /// The fragment of the link with which the page was opened.
-    pub link: Option<String>,
+    link: Option<String>,
     /// The address of the gallery with which the page was opened.
-    pub gallery: Option<String>,
+    gallery: Option<String>,
     /// Whether the address bar has a link that cannot be opened. It stays, so that the user can correct it.
-    pub has_bad_link: bool,
+    has_bad_link: bool,
     /// The saved scenarios of earlier visits.
-    pub saved: Vec<Entry>,
-    /// What this tab showed before it was reloaded.
-    pub tab: Option<Entry>,
+    saved: Vec<Entry>,
     /// What the user has done to the run meanwhile.
-    pub early_actions: Vec<Action>,
+    early_actions: Vec<Action>,
 }
 
 /// Opens a link, a file or a saved value.

@@ -38,7 +38,7 @@ fn an_invalid_link_gives_one_message_and_stays_in_the_address_bar() {
         (link(&RAFT.replace("A test", "A \u{202e}test")), "U+202E"),
     ] {
         let model = open(&fragment);
-        let [notice] = &model.notices[..] else { panic!("{fragment}: {:?}", model.notices) };
+        let [notice] = &model.notices[..] else { panic!("{fragment}: {:?}", &*model.notices) };
         assert!(notice.alert && notice.text.contains(reason), "{}", notice.text);
         assert!(notice.text.ends_with('.') && notice.text.chars().count() <= 220, "{notice:?}");
         assert_eq!(model.panes.active().session.document().title, TITLE);
@@ -52,7 +52,7 @@ fn the_message_about_an_address_goes_when_it_is_corrected() {
     assert_eq!(model.notices.len(), 1);
     update(&mut model, Command::FragmentChanged("#fencing".into()));
     assert_eq!(model.panes.active().session.info().id, "fencing");
-    assert_eq!(model.notices, []);
+    assert_eq!(*model.notices, []);
 }
 
 #[test]
@@ -70,5 +70,5 @@ fn the_digest_of_a_late_time_is_compared_when_the_run_has_reached_it() {
 
     let differing = arrive(1);
     assert!(differing.notices[0].text.contains("differs from the one that was shared"));
-    assert_eq!(arrive(differing.panes.active().session.frame().digest).notices, []);
+    assert_eq!(*arrive(differing.panes.active().session.frame().digest).notices, []);
 }

@@ -115,7 +115,7 @@ impl Model {
         };
         let mut startup = linked
             .or(reloaded)
-            .or_else(|| from_tab(tab.clone()?, &saved))
+            .or_else(|| from_tab(tab?, &saved))
             .or_else(|| latest(&saved, &mut notices))
             .unwrap_or_else(|| Startup::first(!browser.reduced_motion));
         startup.notices.append(&mut notices);
@@ -127,7 +127,6 @@ impl Model {
             gallery: sources.fragment.clone().filter(|fragment| is_address(fragment)),
             has_bad_link: fragment.is_some() && !startup.linked,
             saved,
-            tab,
             early_actions: Vec::new(),
         };
         let mut model = Model::new(startup, &stored, browser);
@@ -136,8 +135,8 @@ impl Model {
         }
         if fragment.is_some() && !model.browser.embedded {
             // Whoever has left the side panel open wants the tools.
-            model.panels.is_reading = model.panels.layout.hidden.then_some(true);
-            if model.linked {
+            model.panels.offer_reading(model.panels.layout.hidden);
+            if model.sharing.is_linked() {
                 model.panes.active_mut().receive(sources.link());
             }
         }
@@ -167,7 +166,7 @@ impl Model {
             self.suit_speed();
         }
         opening.link.iter().for_each(|it| self.start_linked(it));
-        if self.linked || opening.has_bad_link || opening.gallery.is_some() {
+        if self.sharing.is_linked() || opening.has_bad_link || opening.gallery.is_some() {
             self.show_title()
         } else {
             self.show_address()

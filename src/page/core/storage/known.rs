@@ -9,14 +9,27 @@ pub struct SavedWork {
     /// For each document that has been open, its saved value as this tab last read or wrote it.
     entries: Vec<(Documents, Entry)>,
     /// Whether the user has been told that the browser stores nothing.
-    pub warned: bool,
+    pub(super) warned: bool,
     /// The list of recent scenarios, while it is open.
-    pub recent: Option<Recent>,
+    pub(super) recent: Option<Recent>,
     /// Whether a file is being dragged over the page.
-    pub dragged: bool,
+    pub(super) dragged: bool,
 }
 
 impl SavedWork {
+    pub fn recent(&self) -> Option<&Recent> {
+        self.recent.as_ref()
+    }
+
+    pub fn is_dragged_over(&self) -> bool {
+        self.dragged
+    }
+
+    /// Closes the list of recent scenarios; false if it was not open.
+    pub(crate) fn close_recent(&mut self) -> bool {
+        self.recent.take().is_some()
+    }
+
     /// The saved value of these documents.
     pub fn of(&self, documents: Documents) -> Option<&Entry> {
         self.entries.iter().find(|it| it.0 == documents).map(|it| &it.1)

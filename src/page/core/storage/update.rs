@@ -220,7 +220,7 @@ impl Model {
         let documents = self.documents();
         // A comparison replaces the saved value of its first scenario.
         let known = self.saved.of(documents).or_else(|| self.saved.of((documents.0, None)));
-        let user_created = self.comparison.pair.as_ref().is_some_and(|pair| pair.user_created);
+        let user_created = self.comparison.pair().is_some_and(|pair| pair.user_created);
         let touched = user_created || self.panes.iter().any(|pane| !pane.session.is_untouched());
         if known.is_none() && !touched {
             return self.remember_tab();
@@ -264,7 +264,7 @@ impl Model {
     /// The content of the panes, in the form in which it is saved.
     pub fn as_saved(&self, edited_ms: u64) -> SavedScenario {
         let left = self.panes.on(Side::A).unwrap_or(self.panes.active());
-        let both = self.comparison.pair.as_ref().is_some_and(|pair| pair.both);
+        let both = self.comparison.pair().is_some_and(|pair| pair.both);
         let right = self.panes.on(Side::B).map(|pane| (&pane.session, self.panes.side(), both));
         let mut saved = match self.preview().map(|_| left.session.work()) {
             Some((document, branch)) => convert::unrun(&document, branch, Time::ZERO),
@@ -280,7 +280,7 @@ impl Model {
         let open = Command::Storage(StorageCommand::OpenFile("Pasted text".into(), Ok(text)));
         let offer =
             Notice::info("The clipboard has a whole scenario, not blocks", Some(("Open it", open)));
-        self.notices.retain(|notice| notice.text != offer.text);
+        self.notices.withdraw(|notice| notice.text == offer.text);
         self.notify(offer);
     }
 

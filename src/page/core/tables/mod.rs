@@ -3,6 +3,7 @@
 pub mod command;
 pub mod update;
 
+use crate::gallery::consistency::Needs;
 use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, WorkerPool};
 use compare::measured::{Column, ComparisonTable, Summary, TABLES};
@@ -12,11 +13,11 @@ use run::entry::Entry;
 #[derive(Default)]
 pub struct Tables {
     /// The tables, in the order in which they were opened.
-    pub measured: Vec<MeasuredTable>,
+    measured: Vec<MeasuredTable>,
     /// The workers; `None` while nothing is measured.
-    pub pool: Option<WorkerPool>,
+    pool: Option<WorkerPool>,
     /// The answers to the consistency advisor, which stay while a story is watched.
-    pub needs: crate::gallery::consistency::Needs,
+    needs: Needs,
 }
 
 /// A table with the values that are known.
@@ -43,6 +44,10 @@ pub enum Cell {
 }
 
 impl Tables {
+    pub fn needs(&self) -> Needs {
+        self.needs
+    }
+
     /// The table with an index; it is added if it is new.
     pub fn get_or_add(&mut self, index: usize) -> &mut MeasuredTable {
         let known = self.measured.iter().position(|it| it.index == index);

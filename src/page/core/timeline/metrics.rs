@@ -59,12 +59,12 @@ impl Model {
 
     /// Whether there is time to compute more of the future of a pane's design.
     pub fn lacks_future(&self) -> bool {
-        self.panes.iter().any(|it| wants_future(it, self.playback.playing))
+        self.panes.iter().any(|it| wants_future(it, self.playback.is_playing()))
     }
 
     /// Computes some of it; true if the charts of a pane are complete now.
     pub fn compute_future(&mut self) -> bool {
-        let (late, playing) = (self.deadline_after(FRAME_MS), self.playback.playing);
+        let (late, playing) = (self.deadline_after(FRAME_MS), self.playback.is_playing());
         let Some(pane) = self.panes.iter_mut().find(|it| wants_future(it, playing)) else {
             return false;
         };

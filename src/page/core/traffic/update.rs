@@ -18,7 +18,7 @@ impl Model {
                 if pane.traffic.schedule.is_spiking(pane.session.now()) => {}
             TrafficCommand::Change(change) => {
                 pane.traffic.held = None;
-                if self.edit(Edit::Traffic(change)) && !self.playback.playing {
+                if self.edit(Edit::Traffic(change)) && !self.playback.is_playing() {
                     self.show_new_traffic();
                 }
             }

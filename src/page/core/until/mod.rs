@@ -36,13 +36,13 @@ pub const FRAME_MS: f64 = 7.0;
 #[derive(Default)]
 pub struct Until {
     /// Whether the form is open.
-    pub open: bool,
+    open: bool,
     /// The condition, typed or chosen from the list.
-    pub text: String,
+    text: String,
     /// The result of the last search, or why the condition is invalid.
-    pub result: String,
+    result: String,
     /// The search in progress.
-    pub search: Option<ConditionSearch>,
+    search: Option<ConditionSearch>,
 }
 
 /// A search in progress.
@@ -59,6 +59,18 @@ pub struct ConditionSearch {
 }
 
 impl Until {
+    pub fn is_open(&self) -> bool {
+        self.open
+    }
+
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    pub fn result(&self) -> &str {
+        &self.result
+    }
+
     /// Whether a search is in progress.
     pub fn is_searching(&self) -> bool {
         self.search.is_some()

@@ -24,7 +24,7 @@ pub const TOGGLE: &str = "open-what-if";
 
 #[derive(Default)]
 pub struct WhatIf {
-    pub is_open: bool,
+    is_open: bool,
     /// The pane and the edition that the question was last compared with.
     seen: Option<(u32, u32)>,
     pool: WorkerPool,
@@ -51,6 +51,10 @@ struct Question {
 }
 
 impl WhatIf {
+    pub fn is_open(&self) -> bool {
+        self.is_open
+    }
+
     pub fn answer(&self) -> Option<&Answer> {
         self.question.as_ref().map(|question| &question.answer)
     }

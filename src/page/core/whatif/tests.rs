@@ -64,7 +64,7 @@ fn follow(model: &mut Model) -> Option<String> {
 
     let row = &table.rows[table.offer.as_ref()?.row];
     let session = &model.panes.active().session;
-    assert_eq!(session.now(), Time(row.until), "{sentence} {:?}", model.notices);
+    assert_eq!(session.now(), Time(row.until), "{sentence} {:?}", &*model.notices);
     let readings = Harms::of(session.run()).readings;
     let is_said = |reading: &Reading| match reading.metric {
         Metric::Property(_) if reading.value == 0 => {

@@ -73,7 +73,7 @@ impl Model {
             last_fault.is_some_and(|fault| pane.session.now() >= fault.at + WATCHED);
         match &table.offer {
             // The result comes before its lesson.
-            _ if self.playback.stops_at.is_some() && is_followed => None,
+            _ if self.playback.stops_at().is_some() && is_followed => None,
             Some(offer) if !is_followed => {
                 let follow = WhatIfCommand::Follow(table.rows[offer.row].scenario.clone());
                 Some(NextStep::Offer(offer.sentence.clone(), offer.advice, Command::WhatIf(follow)))
@@ -107,7 +107,7 @@ impl Model {
         self.whatif.question = Some(Question {
             scenario: Rc::clone(self.panes.active().session.scenario()),
             // A saved HTML file has only its own pattern.
-            has_rivals: !self.sharing.hosting.standalone,
+            has_rivals: !self.sharing.hosting().standalone,
             is_asked: false,
             answer: Answer::Awaited(0, 0),
             opened: Vec::new(),
@@ -144,7 +144,7 @@ impl Model {
     }
 
     fn link_audience(&self) -> Audience {
-        self.sharing.hosting.audience(self.link_base())
+        self.sharing.hosting().audience(self.link_base())
     }
 
     fn report_copied_table(&mut self, is_taken: bool) {
@@ -160,7 +160,7 @@ impl Model {
     }
 
     pub(crate) fn show_whatif(&mut self, is_open: bool) {
-        self.comparison.chooser = None;
+        self.comparison.close_chooser();
         if is_open && self.panes.are_two() {
             self.execute_comparison(crate::comparison::command::ComparisonCommand::End);
         }

@@ -28,11 +28,11 @@ pub fn palette(page: &Page) -> Html {
     let (pane, arranges) = (page.pane(), page.model.arranges());
     memo(Palette {
         scenario: ByAddress(Rc::clone(pane.session.scenario())),
-        flows: page.model.canvas.requests.as_ref().map(|requests| requests.flows.clone()),
+        flows: page.model.canvas.flows().cloned(),
         chosen: page.model.chosen_request(),
         arranges,
         unpins: arranges && pane.diagram.iter().any(|diagram| !diagram.unpin_all().is_empty()),
-        shows_table: page.model.review.decision.as_ref().is_some_and(|table| !table.is_folded),
+        shows_table: page.model.decision.as_ref().is_some_and(|table| !table.is_folded),
         shows_text: page.model.shows_text(),
         run: page.send.run.clone(),
     })

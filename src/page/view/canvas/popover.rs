@@ -25,7 +25,7 @@ pub fn popover(page: &Page, part: Part, faults: Html) -> Html {
     let Some(diagram) = &pane.diagram else { return faults };
     let button = |(section, label): (Section, &'static str)| {
         html! {
-            <button type="button" aria-pressed={(section == canvas.section).to_string()}
+            <button type="button" aria-pressed={(section == canvas.section()).to_string()}
                 onclick={run.reform(move |_| Command::Canvas(CanvasCommand::Show(section)))}>{ label }</button>
         }
     };
@@ -35,23 +35,23 @@ pub fn popover(page: &Page, part: Part, faults: Html) -> Html {
         diagram.architecture.edges.iter().filter(|edge| Part::Block(name(edge.from)) == part);
     let form = PartForm {
         called: outgoing.map(|edge| name(edge.to)).collect(),
-        unpin: match page.model.menu.open {
+        unpin: match page.model.menu.target() {
             Some((Selection::NodeGroup(card), _)) => diagram.unpin(card),
             _ => None,
         },
         part,
-        is_advanced: canvas.section == Section::Advanced,
+        is_advanced: canvas.section() == Section::Advanced,
         scenario: ByAddress(Rc::clone(pane.session.scenario())),
-        flows: canvas.requests.as_ref().map(|requests| requests.flows.clone()),
-        refusal: canvas.refusal.clone(),
+        flows: canvas.flows().cloned(),
+        refusal: canvas.refusal().cloned(),
         run: run.clone(),
     };
 
     html! {
         <div class="popover" onkeydown={keep_deletion}>
             <div class="sections">{ for SECTIONS.map(button) }</div>
-            if canvas.section == Section::Faults { { faults } } else { { memo(form) } }
-            if let Some(sentence) = &canvas.refusal {
+            if canvas.section() == Section::Faults { { faults } } else { { memo(form) } }
+            if let Some(sentence) = canvas.refusal() {
                 <p class="error" role="alert">{ sentence.as_str() }</p>
             }
         </div>

@@ -20,7 +20,7 @@ impl Page<'_> {
     /// The stage, or two next to each other.
     pub fn stages(&self) -> Html {
         let notices = notices::notices(&self.model.notices, &self.send.run);
-        let pair = self.model.comparison.pair.as_ref();
+        let pair = self.model.comparison.pair();
         let describe = self.model.panes.both().map(names::settings);
         let half = |side: Side, notices: Html| {
             let head = pair.and(self.model.panes.both()).zip(describe.as_ref());
@@ -57,7 +57,7 @@ impl Page<'_> {
 
     /// The timelines of the panes.
     pub fn charts(&self) -> Html {
-        let pair = self.model.comparison.pair.as_ref();
+        let pair = self.model.comparison.pair();
         // A space-time diagram takes the whole width, and so does the timeline above it.
         let whole = self.pane().timeline_state.diagram;
         let chart = |side: Side| {

@@ -17,12 +17,12 @@ use catalogue::{CARDS, FAMILIES};
 use compare::measured::TABLES;
 use page_core::command::Command;
 use page_core::docs::Docs;
+use page_core::gallery::OpenGallery;
 use page_core::gallery::advice::{self, GUIDES};
 use page_core::gallery::find::{SearchHit, SearchResults, find};
 use page_core::gallery::thumbnails::Thumbnails;
 use page_core::gallery::{FIELD, GALLERY, LIST};
 use page_core::importing::command::ImportCommand;
-use page_core::model::Gallery;
 use page_core::tables::Tables;
 use view::icons;
 use web_sys::{Element, KeyboardEvent};
@@ -30,7 +30,7 @@ use yew::prelude::*;
 
 pub struct GalleryProps<'a> {
     /// The search text, while the gallery is open.
-    pub gallery: Option<&'a Gallery>,
+    pub gallery: Option<&'a OpenGallery>,
     /// The id of the running pattern.
     pub current: &'static str,
     pub thumbnails: &'a Thumbnails,
@@ -52,7 +52,7 @@ pub fn gallery(shown: &GalleryProps) -> Html {
             return tables::page(table, run);
         }
         if let Some(guide) = guide {
-            return guides::guide(guide, shown.tables.needs, run);
+            return guides::guide(guide, shown.tables.needs(), run);
         }
         let query = gallery.query.trim();
         html! {

@@ -10,11 +10,11 @@ use yew::prelude::*;
 /// The next hint. `partitioned` says whether the network is partitioned. Users who opened a link are not
 /// offered the tour.
 pub fn hint(guide: &Onboarding, partitioned: bool, linked: bool, run: &Callback<Command>) -> Html {
-    let Some(hint) = guide.done.hint(partitioned).filter(|_| guide.step.is_none()) else {
+    let Some(hint) = guide.done().hint(partitioned).filter(|_| guide.step().is_none()) else {
         return html! {};
     };
     let act = |act: TourCommand| run.reform(move |_: MouseEvent| Command::Tour(act.clone()));
-    let fresh = guide.done == OnboardingSteps::default() && !linked;
+    let fresh = guide.done() == OnboardingSteps::default() && !linked;
     html! {
         <>
             { hint.text }
@@ -32,6 +32,6 @@ pub fn hint(guide: &Onboarding, partitioned: bool, linked: bool, run: &Callback<
 
 /// The current step of the tour.
 pub fn guide(guide: &Onboarding, run: &Callback<Command>) -> Html {
-    let Some((at, all)) = guide.step else { return html! {} };
+    let Some((at, all)) = guide.step() else { return html! {} };
     html! { <Callout key="tour" {at} {all} run={run.clone()} /> }
 }

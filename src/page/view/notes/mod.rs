@@ -9,10 +9,10 @@ use yew::Html;
 impl Page<'_> {
     /// The form, if it is open.
     pub fn note_form(&self) -> Option<Html> {
-        let form = self.model.notes.form.as_ref()?;
+        let form = self.model.notes.form()?;
         let layout = self.pane().picture.shown();
         let beside = |id| self.pane().gestures.zoom().onto(self.pane().position(id));
         let at = form.node().map_or(point(layout.size.0 / 2.0 - 203.0, 40.0), beside);
-        Some(form::form(form, &self.model.notes.author, at, &self.pane().names, &self.send.run))
+        Some(form::form(form, self.model.notes.author(), at, &self.pane().names, &self.send.run))
     }
 }

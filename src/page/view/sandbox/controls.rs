@@ -38,11 +38,11 @@ pub fn controls(page: &Page, side: Side) -> Html {
         is_live: pane.is_live(),
         is_inviting: pane.invitation().is_some(),
         is_second: side == Side::B,
-        run: page.send.on(side, page.model.comparison.pair.is_some()).0.clone(),
+        run: page.send.on(side, page.model.comparison.pair().is_some()).0.clone(),
     };
 
     // The caption has the response too, but screen readers are not told when a caption about the state changes.
-    let is_told = !page.model.playback.playing && side == page.model.panes.side();
+    let is_told = !page.model.playback.is_playing() && side == page.model.panes.side();
     let response = is_told.then(|| pane.session.frame().labels.sentence(&pane.sandbox.response));
     html! { <>{ memo(row) }<p class="visually-hidden" aria-live="polite">{ for response }</p></> }
 }

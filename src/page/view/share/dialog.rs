@@ -30,7 +30,7 @@ pub fn dialog(sharing: &Sharing, title: &str, run: &Callback<Command>) -> Html {
             close.emit(event);
         }
     });
-    let body = sharing.shared.as_ref().map(|shared| body(sharing, shared, title, &act));
+    let body = sharing.shared().map(|shared| body(sharing, shared, title, &act));
     html! {
         <dialog id={SHARE_DIALOG} class="share" aria-labelledby="share-title" {oncancel} {onkeydown} {onclick}>
             { body.unwrap_or_default() }
@@ -44,7 +44,7 @@ fn body(
     title: &str,
     act: &Callback<ShareCommand>,
 ) -> Html {
-    let page = sharing.page;
+    let page = sharing.page();
     let offered = shared.tabs();
     let tabs = offered.iter().map(|(it, name)| {
         let (it, selected) = (*it, *it == page);
@@ -106,7 +106,7 @@ fn walk(
 
 /// The result of copying.
 fn result(sharing: &Sharing) -> &'static str {
-    match sharing.copied {
+    match sharing.copied() {
         Some((CopyTarget::Trace, false)) => {
             "Perfetto did not respond: save the file, and open it there"
         }

@@ -132,8 +132,7 @@ fn copied(
     text: &str,
     act: &Callback<ShareCommand>,
 ) -> Html {
-    let is_public =
-        sharing.shared.as_ref().is_some_and(|shared| shared.audience == Audience::Everyone);
+    let is_public = sharing.shared().is_some_and(|shared| shared.audience == Audience::Everyone);
     let (id, primary) = match what {
         CopyTarget::Link => (SHARE_LINK, is_public.then_some("primary")),
         CopyTarget::Markdown => ("link-markdown", None),
@@ -143,7 +142,7 @@ fn copied(
         | CopyTarget::Trace
         | CopyTarget::Review => ("link-frame", None),
     };
-    let done = sharing.copied == Some((what, true));
+    let done = sharing.copied() == Some((what, true));
     html! {
         <div class="copied">
             <label for={id}>{ name }</label>

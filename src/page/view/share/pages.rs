@@ -15,7 +15,7 @@ const PREVIEW_CHARS: usize = 6_000;
 
 pub fn picture(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
     let pixels = export_file(shared).and_then(|export_file| export_file.pixels.clone());
-    let done = sharing.copied == Some((CopyTarget::Picture, true));
+    let done = sharing.copied() == Some((CopyTarget::Picture, true));
     let save = pixels.clone().zip(export_file(shared)).map(|(url, export_file)| {
         let name = export_file.name.replace(".svg", ".png");
         html! { <a class="button" href={url.clone()} download={name}>{ "Save PNG" }</a> }
@@ -74,10 +74,10 @@ pub fn export(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareComm
                 { "Open in Perfetto" }</button>
         }
     });
-    let schema = format.filter(|it| it.id == "jsonl" && !sharing.hosting.standalone).map(|_| {
+    let schema = format.filter(|it| it.id == "jsonl" && !sharing.hosting().standalone).map(|_| {
         html! { <a href="trace.schema.json" target="_blank" rel="noopener">{ "JSON schema" }</a> }
     });
-    let done = sharing.copied == Some((CopyTarget::Text, true));
+    let done = sharing.copied() == Some((CopyTarget::Text, true));
     html! {
         <>
             <div class="formats" role="radiogroup" aria-label="Format">{ for formats }</div>

@@ -21,7 +21,7 @@ pub fn tab(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareCommand
         ReviewWork::Done => "The review is ready.",
     };
     let summary = report.iter().flat_map(|report| &report.summary);
-    let is_copied = sharing.copied == Some((CopyTarget::Review, true));
+    let is_copied = sharing.copied() == Some((CopyTarget::Review, true));
     html! {
         <>
             <p>{ "One document with the diagram, the promises, each finding with its repair and decision, and the capacity." }</p>

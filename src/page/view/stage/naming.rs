@@ -56,7 +56,7 @@ fn open(element: &Element, run: &Callback<Command>) {
 impl Page<'_> {
     /// The field, if it is open. Enter or leaving it saves the name, Escape cancels.
     pub fn name_field(&self) -> Option<Html> {
-        let id = self.model.menu.naming?;
+        let id = self.model.menu.naming()?;
         let pane = self.pane();
         let (layout, frame) = (pane.picture.shown(), pane.session.frame());
         let node = frame.nodes.get(id.index())?;

@@ -41,7 +41,7 @@ impl Page<'_> {
     /// The row above a pane's stage.
     pub fn strip(&self, side: Side, hint: Html) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let is_compared = self.model.comparison.pair.is_some();
+        let is_compared = self.model.comparison.pair().is_some();
         let run = self.send.on(side, is_compared).0;
         let finder = |diagram| memo(Finder::of(diagram, side == self.model.panes.side(), run));
 

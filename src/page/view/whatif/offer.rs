@@ -19,7 +19,7 @@ pub fn offer(page: &Page) -> Html {
     memo(Offer {
         lesson: if is_done { Lesson::of(page.pane()) } else { None },
         step,
-        is_open: model.whatif.is_open,
+        is_open: model.whatif.is_open(),
         stage: page.pane().stage(),
         run: page.send.run.clone(),
     })

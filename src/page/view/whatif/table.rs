@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 pub fn table(page: &Page) -> Html {
     let whatif = &page.model.whatif;
-    let Some(answer) = whatif.answer().filter(|_| whatif.is_open) else { return html! {} };
+    let Some(answer) = whatif.answer().filter(|_| whatif.is_open()) else { return html! {} };
     memo(Card {
         answer: answer.clone(),
         opened: whatif.opened(page.pane().session.scenario()).map(String::from),

@@ -54,9 +54,8 @@ fn go(pane: &mut Pane, seconds: u64) {
 
 #[test]
 fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
-    let (mut pane, mut table) = (pane(), EventTable::default());
-    (table.query, table.fit) = ("bank".into(), 20);
-    table.begin(Default::default());
+    let mut pane = pane();
+    let mut table = EventTable::searching("bank", 20);
     let mut plain = scenario().start().expect("a run");
     plain.forget();
     for seconds in [35, 12, 30] {
@@ -67,7 +66,7 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
         assert_eq!(sim.statistics(), plain.statistics());
         assert_eq!(pane.timeline.violations(), 1);
 
-        let search = table.search.take();
+        let search = table.search_mut().take();
         let mut listing = table.list(&mut pane, true, [&|| false, &|| false], &Listing::default());
         while table.is_busy() {
             listing = table.list(&mut pane, true, [&|| false, &|| false], &listing);
@@ -80,7 +79,7 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
         );
         assert!(listing.rows.iter().all(|it| it.line.is_some()) && listing.last.is_some());
         assert!(listing.rows.iter().any(|it| it.ahead) && !listing.rows[0].ahead);
-        table.search = search;
+        *table.search_mut() = search;
 
         let position = pane.session.sim().position();
         assert!(pane.line(RecordId(position - 1)).is_some());
@@ -90,7 +89,7 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
         assert!(plots.gathered.of(0)[0].value(10) > Some(200), "requests after a second");
         assert!(plots.gathered.of(0)[1].value(30) > Some(200), "failures in the outage");
     }
-    let mut search = table.search.take().expect("it was put back");
+    let mut search = table.search_mut().take().expect("it was put back");
     let sim = pane.session.sim();
     while search.found().is_empty() {
         let calls = std::cell::Cell::new(0);

@@ -22,7 +22,7 @@ const REST_FACTOR: f64 = 49.0;
 impl Model {
     /// Brings the lists up to date, just before the page is rendered.
     pub(crate) fn follow_arrows(&mut self) {
-        let is_moving = self.playback.playing || self.until.is_searching();
+        let is_moving = self.playback.is_playing() || self.until.is_searching();
         for pane in self.panes.iter_mut() {
             let is_own_run =
                 || captions::own_run_from(pane.session.scenario()) <= pane.session.now();

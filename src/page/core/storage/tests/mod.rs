@@ -177,7 +177,7 @@ fn changes_are_saved_at_once_but_unchanged_stories_are_not() {
     assert_eq!(storage.titles(), ["Mine"]);
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     assert_eq!(storage.titles(), ["Mine"]);
-    assert_eq!(tab.model.notices, []);
+    assert_eq!(*tab.model.notices, []);
     tab.reopen("Mine");
     assert_eq!(tab.title(), "Mine");
     tab.name("Still mine");
@@ -348,7 +348,7 @@ fn a_link_is_opened_beside_the_work_that_it_finds() {
     first.name("Mine");
     let linked = Tab::load(&storage, None, Some(RAFT));
     assert_eq!(linked.title(), "A link");
-    assert_eq!(linked.model.notices, []);
+    assert_eq!(*linked.model.notices, []);
     assert_eq!(storage.titles(), ["Mine"]);
 }
 

@@ -43,7 +43,7 @@ fn every_way_to_open_something_can_be_undone() {
             assert_ne!(tab.title(), "Mine", "{opening:?}");
             tab.run(Command::Undo);
             assert_eq!((tab.title(), &moment(&tab)), ("Mine", &before), "{opening:?}");
-            assert_eq!(tab.model.notices, [], "{opening:?}");
+            assert_eq!(*tab.model.notices, [], "{opening:?}");
         }
         assert_eq!(storage.titles(), ["Mine"], "{opening:?}");
     }
@@ -75,7 +75,7 @@ fn an_invalid_file_or_link_gives_one_message_and_replaces_nothing() {
         (Command::FragmentChanged("#lorem-ipsum".into()), "not a link"),
     ] {
         tab.run(command);
-        let [notice] = &tab.model.notices[..] else { panic!("{:?}", tab.model.notices) };
+        let [notice] = &tab.model.notices[..] else { panic!("{:?}", &*tab.model.notices) };
         assert!(notice.alert && notice.text.contains(reason), "{}", notice.text);
         assert!(notice.text.chars().count() <= 240, "{}", notice.text);
         assert_eq!((tab.title(), &moment(&tab)), ("Mine", &before));

@@ -9,7 +9,9 @@ use yew::prelude::*;
 /// The buttons, while blocks are selected or can be pasted. A popover would cover them, and has its own.
 pub fn buttons(model: &Model, run: &Callback<Command>) -> Html {
     let count = model.selected_blocks().len();
-    if !model.designs() || model.menu.open.is_some() || count == 0 && model.canvas.copied.is_none()
+    if !model.designs()
+        || model.menu.target().is_some()
+        || count == 0 && model.canvas.copied().is_none()
     {
         return html! {};
     }
@@ -30,7 +32,7 @@ pub fn buttons(model: &Model, run: &Callback<Command>) -> Html {
                     { button("Delete", "Del", CardsCommand::Delete) }
                 }
             </span>
-            <span>{ for model.canvas.copied.clone().map(|text| button("Paste", "Mod V", CardsCommand::Paste(text))) }</span>
+            <span>{ for model.canvas.copied().cloned().map(|text| button("Paste", "Mod V", CardsCommand::Paste(text))) }</span>
         </div>
     }
 }

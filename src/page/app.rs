@@ -138,7 +138,7 @@ impl App {
         start.load_interactive.emit(inbox.clone());
         crash_guard::working();
         let mut model = open(sources, browser);
-        model.panes.active_mut().width = start.timeline;
+        model.panes.active_mut().timeline.set_width(start.timeline);
         model.panes.active_mut().remember();
         // The empty page has the layout of the opening scenario with the default settings.
         let is_measured = sources.is_first_visit() && sources.stored.is_empty();
@@ -207,7 +207,7 @@ impl App {
     /// Finds the elements that were rendered, and draws what moves.
     pub fn rendered(&mut self, first: bool) {
         for (pane, canvas) in self.model.panes.iter().zip(&self.refs.stages) {
-            scene::arrange(canvas, &pane.scene.split);
+            scene::arrange(canvas, &pane.scene.split());
         }
         let stage = self.refs.stages[0].cast::<Element>();
         // The whole page has elements of its own. If a run takes long to draw, they are requested before
@@ -283,7 +283,7 @@ impl App {
         let is_complete = match self.interactive {
             None => first_visit::has_usual_layout(model),
             // The space-time diagram is one of the tools. If they cannot be loaded, a notice says so.
-            Some(_) if model.panes.active().timeline_state.diagram => {
+            Some(_) if model.panes.active().timeline.diagram => {
                 self.chunks.tools.is_some() || !model.notices.is_empty()
             }
             Some(_) => true,

@@ -75,13 +75,13 @@ impl Model {
 /// The story that a pane shows as it is written. Its end is ignored, because that moves while it is watched.
 fn unchanged_story(pane: &Pane) -> Option<&Scenario> {
     let shown = pane.session.document();
-    let story = pane.stories.iter().find(|it| it.title == shown.title)?;
+    let story = pane.stories().iter().find(|it| it.title == shown.title)?;
     let is_same = Scenario { until: story.until, ..Scenario::clone(shown) } == **story;
     (is_same && pane.session.branch() == BranchId::Trunk).then_some(story)
 }
 
 fn short_address(pane: &Pane, story: &Scenario) -> Option<String> {
-    let mut documented = pane.stories.iter().filter(|it| it.title != opening::TITLE);
+    let mut documented = pane.stories().iter().filter(|it| it.title != opening::TITLE);
     let index = documented.position(|it| it.title == story.title)?;
     let info = story.pattern.info;
     Some(format!("#{}/{}", info.id, address::ids(info.doc).get(index)?))

@@ -5,8 +5,7 @@
 //! document, and likewise the facts of its notes. The stories are part of the program, and so are
 //! available without this file.
 
-use crate::shared::ByAddress;
-use crate::shared::readable;
+use crate::shared::{ByAddress, readable};
 
 /// The beginning of the line before each document.
 const MARK: &str = "%% ";

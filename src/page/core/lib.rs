@@ -7,6 +7,9 @@
 //! handlers in `update.rs`. Imports never form a cycle: commands and state do not use the
 //! [`model::Model`], which only handlers change.
 //!
+//! A feature's fields are private to its folder, so the others change it only through its methods. Where views need a
+//! whole record, `shared::readable!` lends it to them. What is derived from a key is a [`cached::Cached`].
+//!
 //! # Design
 //!
 //! - **The page branches when an action would change what was already watched.** An action at the time of the previous
@@ -25,6 +28,7 @@ pub mod account;
 pub mod address;
 pub mod announcements;
 pub mod architecture;
+pub mod cached;
 pub mod charts;
 pub mod command;
 pub mod comparison;

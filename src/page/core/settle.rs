@@ -1,4 +1,7 @@
 //! Brings everything that depends on the model up to date, and decides whether to render and to ask for another frame.
+//!
+//! No step here knows what has changed: a derived value is [`Cached`](crate::cached::Cached) by its inputs. Where the
+//! order of two steps matters, a comment says why.
 
 use crate::effect::Effect;
 use crate::model::Model;
@@ -31,33 +34,34 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
 }
 
 impl Model {
-    /// Updates what is derived from the scenario and the cursor; true if any of it is visible.
+    /// Makes the transitions that a change has made due; true if any of them is visible.
     fn follow_change(&mut self, is_frame: bool) -> bool {
-        // These two can stop the playback, on which the rest depends.
-        let mut changed = self.sync_presentation();
-        changed |= self.pause_after_request();
-
+        // These two can stop the playback, on which the rest depends. A request also has to notice an edit before
+        // `follow_requests` takes it in.
+        let mut changed = self.sync_presentation() | self.pause_after_request();
         self.fit_timelines();
         if !self.playback.is_playing() {
             self.panes.active_mut().catch_up();
         }
+
+        // Results and jobs that are about something else by now are dropped, in any order.
         self.thumbnails.match_look(self.browser.dark);
         self.drop_outdated_before();
         if !is_frame {
-            self.panes.active_mut().show_selected();
-            self.panes.active_mut().draw_chart();
-            self.after_command();
             self.drop_outdated_reruns();
             self.drop_outdated_search();
+            self.after_command();
         }
 
+        // The review hands the panes their chains, which the charts and the captions show.
         changed |= self.reviewer.is_some_and(|reviewer| (reviewer.follow)(self));
         changed |= self.match_chart_scales();
+        // Captions quote the responses. Animation frames narrate in their own time, and must not read them again.
         self.panes.iter_mut().for_each(Pane::follow_requests);
-        // While the run plays, animation frames narrate in their own time.
         if !(is_frame && self.playback.is_playing()) {
             changed |= self.narrate();
         }
+        // Only the script of the captions tells the user's faults from those of the story.
         changed | self.follow_whatif()
     }
 
@@ -82,18 +86,11 @@ impl Model {
 
     /// Computes what only the views need, so that they can be pure functions of the model.
     fn prepare_render(&mut self) {
+        // All that follows reads the accounts. They have a budget of time, so they are renewed here and not on demand.
         self.ensure_accounts();
-        self.panes.iter_mut().for_each(Pane::allow_all_figures);
-        self.panes.iter_mut().for_each(Pane::allow_machine);
-        self.panes.iter_mut().for_each(Pane::follow_steps);
-        self.panes.iter_mut().for_each(Pane::remember);
+        self.panes.iter_mut().for_each(Pane::prepare_render);
+        // The cards of a diagram have the numbers of the list, which has a budget too.
         self.follow_arrows();
-        self.leave_hidden_canvas();
-        self.drop_outdated_selection();
-        self.follow_flows();
-
-        let is_paused = !self.playback.is_playing();
-        let is_on_canvas = self.designs();
-        self.panes.iter_mut().for_each(|pane| pane.draw_architecture(is_paused, is_on_canvas));
+        self.draw_diagrams();
     }
 }

@@ -23,7 +23,7 @@ macro_rules! readable {
 pub(crate) use readable;
 
 /// Shared data that Yew compares by address. This is cheap, and different only after a change.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct ByAddress<T: ?Sized>(pub Rc<T>);
 
 impl<T> ByAddress<T> {

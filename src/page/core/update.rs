@@ -11,8 +11,7 @@ use crate::embed;
 use crate::importing::ImportDialog;
 use crate::importing::command::ImportCommand;
 use crate::model::Model;
-use crate::notices::Notice;
-use crate::notices::Notices;
+use crate::notices::{Notice, Notices};
 use crate::panels::tab::Tab;
 use crate::session::{LONGEST, Session};
 pub use crate::settle::settle;
@@ -20,7 +19,6 @@ use crate::share::command::ShareCommand;
 use crate::stage::pointer::Pointer;
 use crate::startup::Startup;
 use crate::storage::settings;
-use crate::timeline::command::TimelineCommand;
 use crate::until::FIELD;
 
 use kernel::action::Action;
@@ -95,7 +93,7 @@ impl Model {
                     self.panes.active_mut().session.sim().records().get(record.index()).copied();
                 if let Some(record) = record {
                     self.seek(record.at);
-                    self.panes.active_mut().selection = Selection::Node(record.node);
+                    self.panes.active_mut().select(Selection::Node(record.node));
                 }
             }
             Command::Timeline(command) => return self.timeline_command(command),
@@ -166,13 +164,13 @@ impl Model {
                 if self.menu.target().is_some_and(|(of, _)| of != selection) {
                     self.close_menu();
                 }
-                self.panes.active_mut().selection = selection;
+                self.panes.active_mut().select(selection);
             }
             Command::Open(selection, at) => self.open_menu(selection, at),
             Command::CloseMenu => self.close_menu(),
             Command::Unselect => {
                 self.close_menu();
-                self.panes.active_mut().selection = Selection::Nothing;
+                self.panes.active_mut().select(Selection::Nothing);
             }
             Command::Mark(nodes) => return self.panels.mark(nodes),
             Command::Hover(id) => {
@@ -181,12 +179,13 @@ impl Model {
             }
             Command::Stage(command) => return self.execute_stage(command),
             Command::ToggleCutTool => {
-                self.panes.active_mut().picture.lose_aim();
-                self.panes.active_mut().picture.cut_tool = !self.panes.active().picture.cut_tool;
+                let picture = &mut self.panes.active_mut().picture;
+                picture.lose_aim();
+                picture.set_cutting(!picture.is_cutting());
             }
             Command::Tab(tab) => self.choose_tab(tab),
             Command::Panels(command) => return self.execute_panels(command),
-            Command::Trace(trace) => self.panes.active_mut().trace = trace,
+            Command::Trace(trace) => self.panes.active_mut().choose_trace(trace),
             Command::OpenManual => self.emit(Effect::OpenTab("manual/index.html".into())),
             Command::ToggleTheme => {
                 self.browser.set_dark(!self.browser.dark);
@@ -233,28 +232,6 @@ impl Model {
         } else if let Err(sentence) = result {
             self.stop_with(&sentence);
         }
-    }
-
-    /// Carries out a command for the timeline; true if the page has to be rendered.
-    fn timeline_command(&mut self, command: TimelineCommand) -> bool {
-        if let TimelineCommand::Hint(at) = command {
-            self.emit(Effect::TimelineHint { active: true, at });
-        }
-        let pane = self.panes.active_mut();
-        let (rendered, next) = pane.execute_timeline(command);
-        if std::mem::take(&mut pane.timeline_state.unsaved) {
-            let text = pane.timeline_state.write();
-            self.emit(Effect::Store(settings::TIMELINE, text));
-        }
-        next.map_or(rendered, |command| self.execute(command))
-    }
-
-    /// A pointer hovers over the timeline of the pane that is not active.
-    pub fn pass_over_timeline(&mut self, command: TimelineCommand) -> bool {
-        if let TimelineCommand::Hint(at) = command {
-            self.emit(Effect::TimelineHint { active: false, at });
-        }
-        self.panes.other_mut().is_some_and(|pane| pane.execute_timeline(command).0)
     }
 
     /// Starts or pauses the playback.
@@ -338,11 +315,11 @@ impl Model {
         let known = self
             .panes
             .active_mut()
-            .selection
+            .selection()
             .node()
-            .is_none_or(|id| id.index() < self.panes.active_mut().names.0.0.len());
+            .is_none_or(|id| id.index() < self.panes.active_mut().names().0.0.len());
         if !known {
-            self.panes.active_mut().selection = Selection::Nothing;
+            self.panes.active_mut().select(Selection::Nothing);
         }
     }
 
@@ -363,7 +340,7 @@ impl Model {
             Some(Mode::Quiet) => self.begin_sandbox(),
             Some(Mode::Live) => {
                 self.play_from_start();
-                self.panes.active_mut().timeline_state.part = None;
+                self.panes.active_mut().timeline.show_part(None);
             }
             None => {
                 self.play_from_start();
@@ -387,11 +364,11 @@ impl Model {
         self.leave();
         self.panels.forget_views();
         if let Some(closed) = self.close_other_pane() {
-            self.history.forget(closed.pane.id);
+            self.history.forget(closed.pane.id());
         }
         let pane = self.panes.active_mut();
         let before = pane.take(startup.session, startup.selection, startup.stamp);
-        let change = before.map(|it| (pane.id, it)).into_iter().collect();
+        let change = before.map(|it| (pane.id(), it)).into_iter().collect();
         self.history.record(change);
         startup.beside.into_iter().for_each(|it| self.add_second_pane(it));
         self.notices = Notices::new(startup.notices);
@@ -437,15 +414,15 @@ impl Model {
             self.show_whatif(false);
         } else if self.until.is_open() {
             self.open_until(false);
-        } else if self.panes.active_mut().picture.cut_tool {
-            self.panes.active_mut().picture.cut_tool = false;
+        } else if self.panes.active_mut().picture.is_cutting() {
+            self.panes.active_mut().picture.set_cutting(false);
         } else if self.panes.active_mut().drop_choice()
             || self.escape_diagram()
             || self.escape_presenting()
             || self.leave_tour()
         {
-        } else if self.panes.active_mut().selection != Selection::Nothing {
-            self.panes.active_mut().selection = Selection::Nothing;
+        } else if self.panes.active_mut().selection() != Selection::Nothing {
+            self.panes.active_mut().select(Selection::Nothing);
         } else if self.panes.are_two() && !self.browser.embedded {
             return self.execute_comparison(ComparisonCommand::End);
         } else {

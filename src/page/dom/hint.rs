@@ -16,12 +16,12 @@ pub fn show(timeline: &Element, pane: &Pane, at: Option<Point>) {
     let Some(hint) = timeline.query_selector(".hint").ok().flatten() else {
         return;
     };
-    let shown = at.and_then(|at| Some((at, pane.chart.describe_at(at)?)));
+    let shown = at.and_then(|at| Some((at, pane.timeline.chart().describe_at(at)?)));
     let Some((at, words)) = shown else {
         let _ = hint.set_attribute("display", "none");
         return;
     };
-    let scale = &pane.chart.scale;
+    let scale = &pane.timeline.chart().scale;
     let width = words.chars().count() as f64 * CHARACTER.0 + CHARACTER.1;
     let left = clamp(at.x - width / 2.0, scale.left - 8.0, scale.right + 20.0 - width);
     let pixels = |x: f64| decimal(x, 1).to_string();
@@ -32,9 +32,9 @@ pub fn show(timeline: &Element, pane: &Pane, at: Option<Point>) {
             });
         }
     };
-    let (from, to) = pane.chart.between();
+    let (from, to) = pane.timeline.chart().between();
     set("path", &[("d", format!("M{}V{}", point(at.x, from), px(to)))]);
-    let above = pane.chart.above(at.y);
+    let above = pane.timeline.chart().above(at.y);
     set("rect", &[("x", pixels(left)), ("y", pixels(above)), ("width", pixels(width))]);
     set("text", &[("x", pixels(left + CHARACTER.1 / 2.0)), ("y", pixels(above + 13.0))]);
     if let Ok(Some(text)) = hint.query_selector("text") {

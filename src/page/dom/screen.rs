@@ -40,13 +40,13 @@ impl Screen {
     /// pane.
     pub fn attach(&mut self, root: &Element, pane: &Pane, second: bool) {
         let held = Held {
-            pane: pane.id,
-            generation: pane.generation,
+            pane: pane.id(),
+            generation: pane.generation(),
             edition: pane.session.edition(),
             nodes: pane.picture.shown().drawn.clone(),
             size: pane.picture.size(),
-            diagram: pane.timeline_state.diagram,
-            is_folded: pane.timeline_state.is_line(),
+            diagram: pane.timeline.diagram,
+            is_folded: pane.timeline.is_line(),
             timing: ["#readout", "#playhead"]
                 .map(|it| matches!(root.query_selector(it), Ok(Some(_)))),
         };
@@ -78,11 +78,11 @@ impl Screen {
     /// time.
     pub fn draw(&mut self, pane: &Pane, playback: &Playback, show_time: bool) {
         let now = pane.session.now();
-        let scale = match pane.timeline_state.visible() {
+        let scale = match pane.timeline.visible() {
             VisiblePart::Steps => {
-                Track { steps: &pane.steps.shown, width: pane.width }.scale_at(now)
+                Track { steps: pane.steps.shown(), width: pane.timeline.width }.scale_at(now)
             }
-            _ => pane.chart.scale,
+            _ => pane.timeline.chart().scale,
         };
         self.motion.draw(&Moment {
             now,
@@ -91,18 +91,18 @@ impl Screen {
             has_nodes: !pane.stage().is_design(),
             zoom: pane.gestures.zoom(),
             info: pane.session.info(),
-            names: &pane.names,
-            lost_messages: &pane.lost_messages.list,
+            names: pane.names(),
+            lost_messages: &pane.lost_messages,
             arrows: &pane.arrows,
             cross_us: lost::cross_us(playback.rate()),
             scale: &scale,
             playing: playback.is_playing(),
             slow: !playback.is_playing() || playback.rate() <= SLOW,
-            owners: &pane.owners,
+            owners: pane.owners(),
             content: &|id| Some(pane.session.run().message(id)?.label),
             show_time,
-            label: pane.hovered.as_ref().map(|(id, words)| (*id, words.as_str())),
+            label: pane.hovered().map(|(id, words)| (*id, words.as_str())),
         });
-        self.slide.draw(&pane.timeline_state, now, &pane.chart.scale);
+        self.slide.draw(&pane.timeline, now, &pane.timeline.chart().scale);
     }
 }

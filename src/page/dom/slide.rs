@@ -34,7 +34,7 @@ impl Slide {
 
     /// Draws the position of the diagram and the cursor.
     pub fn draw(&mut self, timeline_state: &TimelineState, now: Time, run: &Scale) {
-        let Some(scene) = &timeline_state.scene else { return };
+        let Some(scene) = timeline_state.scene.as_ref() else { return };
         if self.elements.is_none() {
             self.elements = DiagramElements::find();
         }

@@ -55,8 +55,11 @@ impl Page<'_> {
             return html! { <div class="shown" inert=true>{ stage(Side::A) }</div> };
         }
         let halves = Side::BOTH.map(|side| {
-            let name =
-                self.model.panes.on(side).map(|pane| names::name(&pane.session, pane.edited));
+            let name = self
+                .model
+                .panes
+                .on(side)
+                .map(|pane| names::name(&pane.session, pane.overtaken.is_edited));
             html! {
                 <div class="half" key={divergence::word(side)}>
                     <p class="named">{ name.unwrap_or_default() }</p>

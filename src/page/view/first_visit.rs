@@ -49,8 +49,8 @@ impl Page<'_> {
         let has_controls = !embedded && (!pane.stage().is_design() || pane.is_live());
         let row = classes!("sandbox", pane.is_live().then_some("of-live-run"));
         let notices = html! { <><div class="banners" />if has_controls { <div class={row} /> }</> };
-        let size = (pane.width, pane.timeline_state.page_height);
-        let state = &pane.timeline_state;
+        let size = (pane.timeline.width, pane.timeline.page_height);
+        let state = &pane.timeline;
         let height =
             expected_height(&pane.session, &pane.picture.grouped_roles(), size, state.visible())
                 as u32;
@@ -121,7 +121,7 @@ impl Page<'_> {
                 &self.model.panels.marked
             }
             None => {
-                self.model.panes.on(side).map_or(&[], |it| it.narration.caption.node.as_slice())
+                self.model.panes.on(side).map_or(&[], |it| it.narration.caption().node.as_slice())
             }
         }
     }
@@ -139,14 +139,14 @@ impl Page<'_> {
             frame: &ByAddress(Rc::clone(pane.session.frame())),
             gestures: &pane.gestures,
             layout: &ByAddress(Rc::clone(pane.picture.shown())),
-            owners: &pane.owners,
-            selection: pane.selection,
+            owners: pane.owners(),
+            selection: pane.selection(),
             marked: self.marked(side),
             arrows: around.arrows,
             bystanders: pane.arrows.bystanders(),
             dragged: pane.picture.dragged(),
             stroke: pane.picture.stroke(),
-            cutting: pane.picture.cut_tool,
+            cutting: pane.picture.is_cutting(),
             verdicts: &around.verdicts,
             notes: around.notes,
             list: around.list,
@@ -160,14 +160,13 @@ impl Page<'_> {
             run,
             diagram: around.diagram,
             figure: pane
-                .figure
-                .as_ref()
-                .map(|it| stage::figure::figure(it, (pane.selection.node(), hovered), run)),
-            machine: pane.scene.split.machine.map(|_| {
-                let class = classes!("machine", pane.scene.split.is_machine_below.then_some("below"));
+                .figure()
+                .map(|it| stage::figure::figure(it, (pane.selection().node(), hovered), run)),
+            machine: pane.scene.split().machine.map(|_| {
+                let class = classes!("machine", pane.scene.split().is_machine_below.then_some("below"));
                 html! { <section {class} aria-label={if side == Side::B { "State machine on the right" } else { "State machine on the stage" }}>{ around.machine }</section> }
             }),
-            has_tabs: pane.scene.split.has_tabs,
+            has_tabs: pane.scene.split().has_tabs,
             changes: around.changes,
             notices: around.notices,
             menu: around.over,

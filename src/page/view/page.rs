@@ -38,7 +38,7 @@ impl Page<'_> {
                 true => self.pane().title().into(),
                 false => info.0.question.into(),
             }),
-            edited: self.pane().edited,
+            edited: self.pane().overtaken.is_edited,
             undo,
             redo,
             dark: self.model.browser.dark,
@@ -48,7 +48,7 @@ impl Page<'_> {
             replies: self.model.replies(),
             news: self.model.news().to_vec(),
             is_reading: self.model.panels.is_reading,
-            stories: self.pane().stories.clone(),
+            stories: self.pane().stories().clone(),
             run: self.send.run.clone(),
         };
         let side = SidePanel {
@@ -82,7 +82,7 @@ impl Page<'_> {
                             until: &self.model.until,
                             scenario: self.pane().session.scenario(),
                             frame: self.pane().session.frame(),
-                            selection: self.pane().selection,
+                            selection: self.pane().selection(),
                             side: here,
                             run: &self.send.run,
                         })) }
@@ -198,7 +198,7 @@ impl Page<'_> {
             network: scenario.setup.network,
             frame: &ByAddress(Rc::clone(pane.session.frame())),
             now: pane.session.now(),
-            names: &pane.names,
+            names: pane.names(),
             message: self.model.snapshot.message.as_ref(),
             adjacency: &pane.picture.shown().adjacency,
             node_groups: &pane.picture.shown().node_groups,
@@ -214,7 +214,7 @@ impl Page<'_> {
     /// The timeline with its buttons. `until` is the button “Run until”.
     pub fn timing(&self, until: Html) -> Html {
         let pane = self.pane();
-        let (steps, now) = (&pane.steps.shown, pane.session.now());
+        let (steps, now) = (pane.steps.shown(), pane.session.now());
         let next_note = steps.notes.iter().find(|at| **at > now).or(steps.notes.first());
         transport::timing(Timing {
             transport: Transport {
@@ -227,14 +227,14 @@ impl Page<'_> {
                 document: ByAddress(Rc::clone(pane.session.document())),
                 branch: pane.session.branch(),
                 scenario: ByAddress(Rc::clone(pane.session.scenario())),
-                diagram: pane.timeline_state.diagram,
+                diagram: pane.timeline.diagram,
                 here: self.model.panes.are_two().then(|| self.model.panes.side()),
                 run: self.send.run.clone(),
             },
             charts: self.charts(),
             until,
             diagram: self.tool(|it| it.spacetime),
-            timeline_state: &pane.timeline_state,
+            timeline_state: &pane.timeline,
             run: &self.send.run,
         })
     }

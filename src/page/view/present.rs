@@ -33,7 +33,7 @@ impl Page<'_> {
         };
         let before = present.slides[1..present.at.max(1)].last();
         let told = before.and_then(|it| self.model.panes.on(it.side?)).unwrap_or(self.pane());
-        let caption = &aside.map_or(told, |it| it.1).narration.caption;
+        let caption = &aside.map_or(told, |it| it.1).narration.caption();
         let is_story = caption.progress.is_some();
         let passing = before.filter(|_| !is_story && aside.is_none()).map(|it| &it.words);
         let shown = DeckProps {

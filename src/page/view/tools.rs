@@ -16,7 +16,7 @@ pub static TOOLS: Tools = Tools {
     decision: crate::view::decision_table::table,
     popover: popover::popover,
     tour: |page| guide::guide(&page.model.guide, &page.send.run),
-    spacetime: |page| spacetime::spacetime(&page.pane().timeline_state, &page.send.run),
+    spacetime: |page| spacetime::spacetime(&page.pane().timeline, &page.send.run),
     offer: whatif::offer::offer,
     changes: whatif::table::table,
     sandbox_controls: sandbox::controls::controls,

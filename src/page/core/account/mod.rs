@@ -7,7 +7,7 @@
 mod tests;
 mod update;
 
-use crate::shared::ByAddress;
+use crate::shared::{ByAddress, readable};
 use kernel::time::Time;
 use observer::{Report, Reruns, Story};
 use pattern::ledger::Series;
@@ -17,13 +17,18 @@ pub use observer::{Headline, Title, Tone};
 
 /// What the users of a run have got.
 #[derive(Default)]
-pub struct Account {
+pub struct Told {
     /// `None` while the cursor is on its way to a distant time.
     pub story: Option<Story>,
     pub headline: Option<Headline>,
     pub report: Option<Report>,
     /// What has become of the requests, over time. It is as old as the report.
     pub requests: Series,
+}
+
+#[derive(Default)]
+pub struct Account {
+    shown: Told,
     /// Where the story and the report were made.
     told: Option<Cursor>,
     observed: Option<Cursor>,
@@ -34,6 +39,8 @@ pub struct Account {
     /// The wall time before which a moving cursor gets no new report.
     next_report_ms: f64,
 }
+
+readable!(Account.shown: Told);
 
 /// A point in one edition of a run.
 #[derive(Clone, Copy, PartialEq)]

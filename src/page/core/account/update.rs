@@ -88,16 +88,16 @@ impl Pane {
 
         let sim = self.session.run();
         if is_due {
-            self.account.report = observer::story::report_of(sim);
-            self.account.requests = ledger::of(&sim.testimony()).series().clone();
+            self.account.shown.report = observer::story::report_of(sim);
+            self.account.shown.requests = ledger::of(&sim.testimony()).series().clone();
         }
         let mut story = Story::of(sim, self.reviewed_results(), self.account.report.as_ref());
 
         let account = &mut self.account;
         if account.told.is_none_or(|told| told.edition != cursor.edition) {
-            (account.story, account.reruns) = (None, Reruns::default());
+            (account.shown.story, account.reruns) = (None, Reruns::default());
         }
-        let known = account.story.take().filter(|known| known.is_like(&story));
+        let known = account.shown.story.take().filter(|known| known.is_like(&story));
         if is_due {
             account.is_tested =
                 account.reruns.test(&mut story, sim, if is_moving { PORTION } else { u32::MAX });
@@ -108,11 +108,9 @@ impl Pane {
         if let Some(known) = known.filter(|_| !is_due || !account.is_tested) {
             story.attribution = known.attribution;
         }
-        account.headline = Some(story.headline(sim, sim.labels()));
-        if self.session.follow_subject_of(&story) {
-            self.figure = None;
-        }
-        (account.story, account.told, account.frame) = (Some(story), Some(cursor), frame);
+        account.shown.headline = Some(story.headline(sim, sim.labels()));
+        self.session.follow_subject_of(&story);
+        (account.shown.story, account.told, account.frame) = (Some(story), Some(cursor), frame);
     }
 
     /// The results of the properties that the headline is about.

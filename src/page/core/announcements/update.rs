@@ -43,7 +43,7 @@ impl Model {
         let Some(last) = worth.last() else { return false };
         let sentence = |moment: &&timeline::Moment| {
             let actions = &session.scenario().setup.actions;
-            let (info, names) = (session.info(), &self.panes.active().names);
+            let (info, names) = (session.info(), self.panes.active().names());
             let acted = match moment.kind {
                 timeline::MomentKind::Acted(index) => actions.get(index as usize),
                 _ => None,

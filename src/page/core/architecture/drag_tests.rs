@@ -53,7 +53,7 @@ fn said(model: &Model) -> String {
 
 fn cut_off(model: &Model) -> Vec<NodeId> {
     let pane = model.panes.active();
-    pane.names.ids().filter(|node| is_cut_off(pane.session.frame(), *node)).collect()
+    pane.names().ids().filter(|node| is_cut_off(pane.session.frame(), *node)).collect()
 }
 
 /// The last item whose description begins with a name, which is the one on top.
@@ -139,7 +139,7 @@ fn check_and_undo(model: &mut Model, nodes: &[NodeId], names: &[String]) {
 
 /// What a sentence may call a grip. A card without a block of its own is named by its nodes or blocks, or by a place that it fills.
 fn names_of(model: &Model, grip: Grip) -> Vec<String> {
-    let (diagram, names) = (diagram(model), &model.panes.active().names);
+    let (diagram, names) = (diagram(model), model.panes.active().names());
     let design = &diagram.architecture;
     let card = match grip {
         Grip::Region(region) => {
@@ -176,7 +176,7 @@ fn drag_everything(mut scenario: Scenario) -> usize {
     scenario.notes.clear();
     scenario.branches.clear();
     let mut model = page(Rc::new(scenario), NOW);
-    let (all, away) = (model.panes.active().names.ids().count(), beyond(&model));
+    let (all, away) = (model.panes.active().names().ids().count(), beyond(&model));
     let mut drags = 0;
 
     for (index, (grip, area)) in diagram(&model).grips.clone().into_iter().enumerate() {
@@ -201,7 +201,7 @@ fn drag_everything(mut scenario: Scenario) -> usize {
             .filter(|_| diagram(&model).corner(card).is_some())
             .collect::<Vec<_>>()
         {
-            let name = model.panes.active().names.of(node).to_string();
+            let name = model.panes.active().names().of(node).to_string();
             if let Some((_, chip)) = shown.iter().find(|(own, _)| *own == node) {
                 pull(&mut model, Target::NodeGroup(card), chip.centre(), away);
             } else {

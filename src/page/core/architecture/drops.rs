@@ -122,7 +122,7 @@ pub(super) fn of_main_side(frame: &Frame) -> Option<NodeId> {
 impl Model {
     pub(super) fn drop_on_diagram(&mut self, drag: Drag) {
         let pane = self.panes.active();
-        let (Some(diagram), frame) = (&pane.diagram, pane.session.frame()) else { return };
+        let (Some(diagram), frame) = (pane.diagram.as_ref(), pane.session.frame()) else { return };
         let centre = diagram.dragged(drag).map(|item| item.area.centre() + (drag.at - drag.from));
         let place = centre.and_then(|centre| diagram.place(drag.grip, centre));
         match diagram.landing(drag, frame) {

@@ -5,6 +5,7 @@
 pub(crate) mod clipboard;
 #[cfg(test)]
 mod drag_tests;
+mod draw;
 pub mod drops;
 #[cfg(test)]
 mod gesture_tests;
@@ -16,6 +17,7 @@ pub mod update;
 
 use crate::command::Selection;
 use crate::session::Session;
+use crate::shared::readable;
 use crate::stage::hold::Hold;
 use kernel::action::Action;
 use kernel::ids::NodeId;
@@ -25,6 +27,7 @@ use std::rc::Rc;
 use view::architecture::details::Details;
 use view::architecture::gesture::{self, Grip};
 use view::architecture::plan::{Folding, LEGIBLE, Layout, Plan, Route, used_area};
+use view::architecture::request::StepLabels;
 use view::architecture::scene::{Item, Subject};
 use view::diagram::mechanisms::Mechanism;
 use view::geometry::{Point, Rect};
@@ -49,6 +52,15 @@ struct Planned {
     window: Option<Rect>,
 }
 
+/// The diagram of a pane, if that has a design.
+#[derive(Default)]
+pub struct PaneDiagram {
+    drawn: Option<Diagram>,
+    step_labels: StepLabels,
+}
+
+readable!(PaneDiagram.drawn: Option<Diagram>);
+
 /// The diagram of a design.
 pub struct Diagram {
     /// The title of the scenario that it shows.
@@ -70,7 +82,7 @@ pub struct Diagram {
     /// The first block in focus when it was last drawn.
     focused: Option<usize>,
     /// The room that it and its state machines need.
-    pub(crate) needs: Needs,
+    needs: Needs,
     /// Whether its run had a fault when the user last let go.
     pub(crate) has_fault: bool,
     /// What the plan was made for.

@@ -65,7 +65,8 @@ impl Pane {
 
     /// Completes an edit that the diagram does not show yet, by pinning the cards that it would move.
     pub(crate) fn keep_cards_in_place(&mut self) {
-        let (Some(diagram), Some(edited)) = (&self.diagram, self.session.architecture()) else {
+        let (Some(diagram), Some(edited)) = (self.diagram.as_ref(), self.session.architecture())
+        else {
             return;
         };
         // A new call between two cards may arrange them anew, so that calls run from left to right.
@@ -86,14 +87,14 @@ impl Pane {
 impl Model {
     /// Moves a card and those selected with it.
     pub(crate) fn move_cards(&mut self, card: usize, by: Point) {
-        let Some(diagram) = &self.panes.active().diagram else { return };
+        let Some(diagram) = self.panes.active().diagram.as_ref() else { return };
         let Some(first) = diagram.plan.cards.get(card).map(|card| card.nodes[0]) else { return };
         self.set_pins(diagram.layout.pins_together(&diagram.moving_with(card), by));
         self.emit(Effect::FocusNode(first));
     }
 
     pub(crate) fn unpin_all(&mut self) {
-        let Some(diagram) = &mut self.panes.active_mut().diagram else { return };
+        let Some(diagram) = &mut self.panes.active_mut().diagram.drawn else { return };
         diagram.refit();
         let pins = diagram.unpin_all();
         self.set_pins(pins);

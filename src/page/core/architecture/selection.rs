@@ -5,7 +5,7 @@
 
 use super::Diagram;
 use super::clipboard::Clipping;
-use crate::command::{Command, Selection};
+use crate::command::Command;
 use crate::effect::Effect;
 use crate::gallery::STAGE;
 use crate::model::Model;
@@ -50,7 +50,7 @@ impl Diagram {
 impl Model {
     /// The names of the selected blocks, be it one or several.
     pub fn selected_blocks(&self) -> Vec<String> {
-        match (self.selected_block(), &self.panes.active().diagram) {
+        match (self.selected_block(), self.panes.active().diagram.as_ref()) {
             (None, Some(diagram)) => diagram.selected.clone(),
             (single, _) => single.into_iter().collect(),
         }
@@ -107,14 +107,6 @@ impl Model {
         }
     }
 
-    /// Ends the selection of several cards once the pane has selected something else, or the canvas is gone.
-    pub(crate) fn drop_outdated_selection(&mut self) {
-        let is_outdated = !self.designs() || self.panes.active().selection != Selection::Nothing;
-        if is_outdated && let Some(diagram) = &mut self.panes.active_mut().diagram {
-            diagram.selected.clear();
-        }
-    }
-
     fn block_names(&self) -> Vec<String> {
         let architecture = self.panes.active().session.architecture();
         architecture
@@ -127,7 +119,7 @@ impl Model {
     fn select_blocks(&mut self, is_wanted: impl Fn(&String) -> bool) {
         self.execute(Command::Unselect);
         let names = self.block_names().into_iter().filter(is_wanted).collect();
-        if let Some(diagram) = &mut self.panes.active_mut().diagram {
+        if let Some(diagram) = &mut self.panes.active_mut().diagram.drawn {
             diagram.selected = names;
         }
     }
@@ -135,7 +127,7 @@ impl Model {
     /// Brings the first selected card into view, and gives it the keys that move the selection.
     fn focus_selected(&mut self) {
         let pane = self.panes.active_mut();
-        let Some(diagram) = &pane.diagram else { return };
+        let Some(diagram) = pane.diagram.as_ref() else { return };
         let Some(card) = diagram.selected_cards().first().copied() else { return };
 
         self.effects.push(Effect::FocusNode(diagram.plan.cards[card].nodes[0]));

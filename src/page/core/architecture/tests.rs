@@ -146,7 +146,7 @@ fn what_is_dragged_away_is_partitioned_until_it_is_dropped_on_the_other_side() {
         drag(&mut model, Target::NodeGroup(index), at, at + point(0.0, 20.0));
         assert!(actions(&model).is_empty(), "{name} was hardly moved");
         drag(&mut model, Target::NodeGroup(index), at, at + point(0.0, 900.0));
-        let (frame, names) = (model.panes.active().session.frame(), &model.panes.active().names);
+        let (frame, names) = (model.panes.active().session.frame(), model.panes.active().names());
         assert!(
             frame.partition[1].iter().all(|it| names.of(*it).starts_with(action)),
             "{:?}",
@@ -220,11 +220,11 @@ fn a_card_selects_its_block_and_unfolds_its_replicas() {
     let mut model = shop("at 1s pause api1\n");
     let (index, at) = grip(&model, "api");
     drag(&mut model, Target::NodeGroup(index), at, at);
-    let Selection::Node(first) = model.panes.active().selection else {
+    let Selection::Node(first) = model.panes.active().selection() else {
         panic!("a node is selected")
     };
     assert_eq!(
-        (model.panes.active().names.of(first), said(&model, "api1")),
+        (model.panes.active().names().of(first), said(&model, "api1")),
         ("api0", String::new())
     );
     update(&mut model, Command::Stage(StageCommand::Unfold(first)));

@@ -56,7 +56,7 @@ impl Model {
     /// Carries out a command that means something else on a diagram than on single nodes; `None` for all others.
     pub(crate) fn intercept_on_diagram(&mut self, command: &Command) -> Option<bool> {
         let pane = self.panes.active_mut();
-        let (diagram, frame) = (pane.diagram.as_mut()?, pane.session.frame());
+        let (diagram, frame) = (pane.diagram.drawn.as_mut()?, pane.session.frame());
         match *command {
             Command::Open(Selection::NodeGroup(index), _)
             | Command::Select(Selection::NodeGroup(index))
@@ -64,8 +64,8 @@ impl Model {
             {
                 let card = &diagram.plan.cards[index];
                 diagram.folding.opened.push(card.title.clone());
-                pane.selection = Selection::Node(card.nodes[0]);
                 let first = card.nodes[0];
+                pane.select(Selection::Node(first));
                 self.close_menu();
                 self.emit(Effect::FocusNode(first));
             }
@@ -77,7 +77,7 @@ impl Model {
                     .get(index)
                     .map_or(at, |card| card.area.centre() * diagram.scale());
                 self.open_menu(group, at);
-                self.panes.active_mut().selection = selected;
+                self.panes.active_mut().select(selected);
             }
             Command::Select(group @ Selection::NodeGroup(_)) => {
                 let selected = diagram.selection(group);
@@ -101,7 +101,7 @@ impl Model {
             }
             Command::Stage(StageCommand::Fold) => {
                 diagram.folding = Default::default();
-                pane.selection = Selection::Nothing;
+                pane.select(Selection::Nothing);
                 self.put_in_focus(String::new());
             }
             Command::Stage(StageCommand::FindBlock(ref query)) => {
@@ -118,7 +118,7 @@ impl Model {
             }
             // They may renumber the nodes and the cards.
             Command::Undo | Command::Redo => {
-                pane.selection = Selection::Nothing;
+                pane.select(Selection::Nothing);
                 self.close_menu();
                 return None;
             }
@@ -137,7 +137,7 @@ impl Model {
 
     /// Handles Escape: folds the replicas, or else ends the selection, arranging or the focus. False if there is none of these.
     pub(crate) fn escape_diagram(&mut self) -> bool {
-        let Some(diagram) = &mut self.panes.active_mut().diagram else { return false };
+        let Some(diagram) = &mut self.panes.active_mut().diagram.drawn else { return false };
         let has_focus = !diagram.query.is_empty();
         diagram.unfolded.take().is_some()
             || !std::mem::take(&mut diagram.selected).is_empty()
@@ -159,7 +159,7 @@ impl Model {
         let is_canvas = self.designs();
         let is_preview = self.preview().is_some();
         let pane = self.panes.active_mut();
-        let Some(diagram) = &mut pane.diagram else { return false };
+        let Some(diagram) = &mut pane.diagram.drawn else { return false };
         let scale = diagram.scale();
         let has_shift = matches!(diagram.hold, Hold::Pressed(_, _, true));
         let cards = |command| Command::Stage(StageCommand::Cards(command));
@@ -169,65 +169,66 @@ impl Model {
             diagram.picked_up = None;
         }
 
-        let command = match diagram.hold.point(pointer.scaled(1.0 / scale), pane.picture.cut_tool) {
-            None => {
-                if !was_busy && !diagram.moves_cards() {
-                    diagram.pick_replica(&pane.session);
+        let command =
+            match diagram.hold.point(pointer.scaled(1.0 / scale), pane.picture.is_cutting()) {
+                None => {
+                    if !was_busy && !diagram.moves_cards() {
+                        diagram.pick_replica(&pane.session);
+                    }
+                    // The popover would hide the cards that a drag is aimed at.
+                    if diagram.hold.is_busy() {
+                        self.close_menu();
+                    }
+                    return false;
                 }
-                // The popover would hide the cards that a drag is aimed at.
-                if diagram.hold.is_busy() {
-                    self.close_menu();
+                Some(Gesture::Click(Target::Fault, _)) => Some(Command::Heal),
+                Some(Gesture::Click(Target::NodeGroup(card), _)) if is_canvas && has_shift => {
+                    Some(cards(CardsCommand::Toggle(card)))
                 }
-                return false;
-            }
-            Some(Gesture::Click(Target::Fault, _)) => Some(Command::Heal),
-            Some(Gesture::Click(Target::NodeGroup(card), _)) if is_canvas && has_shift => {
-                Some(cards(CardsCommand::Toggle(card)))
-            }
-            Some(Gesture::Click(Target::NodeGroup(card), at))
-                if matches!(pointer, Pointer::Up(_) | Pointer::Tap(..))
-                    && diagram.corner(card).is_some_and(|corner| corner.contains(at)) =>
-            {
-                Some(Command::Stage(StageCommand::Unfold(diagram.plan.cards[card].nodes[0])))
-            }
-            // The card keeps the focus, so that keys can move it.
-            Some(Gesture::Click(Target::NodeGroup(card), _)) if diagram.is_arranging => {
-                Some(Command::Select(Selection::NodeGroup(card)))
-            }
-            Some(Gesture::Click(target, at)) => Some(
-                selection(target)
-                    .or_else(|| diagram.labelled(at))
-                    .map_or(Command::Unselect, |it| Command::Open(it, at * scale)),
-            ),
-            Some(Gesture::Wire(card, at)) => {
-                self.drop_wire(card, at);
-                None
-            }
-            Some(Gesture::Drop(Drag { grip: DragTarget::NodeGroup(card), from, at }))
-                if diagram.moves_cards() =>
-            {
-                Some(Command::Canvas(CanvasCommand::Move(card, at - from)))
-            }
-            Some(Gesture::Stroke(points, adds)) if is_canvas && !pane.picture.cut_tool => {
-                marquee(&points).map(|area| cards(CardsCommand::Marquee { area, adds }))
-            }
-            // Neither arranging nor a slip during a preview injects a fault.
-            Some(_) if diagram.moves_cards() || is_preview => None,
-            Some(Gesture::Stroke(points, one_way)) => {
-                diagram.cut(&points, !one_way).map(|it| Command::Edit(Edit::Act(it)))
-            }
-            Some(Gesture::Drop(drag)) => {
-                self.drop_on_diagram(drag);
-                None
-            }
-        };
+                Some(Gesture::Click(Target::NodeGroup(card), at))
+                    if matches!(pointer, Pointer::Up(_) | Pointer::Tap(..))
+                        && diagram.corner(card).is_some_and(|corner| corner.contains(at)) =>
+                {
+                    Some(Command::Stage(StageCommand::Unfold(diagram.plan.cards[card].nodes[0])))
+                }
+                // The card keeps the focus, so that keys can move it.
+                Some(Gesture::Click(Target::NodeGroup(card), _)) if diagram.is_arranging => {
+                    Some(Command::Select(Selection::NodeGroup(card)))
+                }
+                Some(Gesture::Click(target, at)) => Some(
+                    selection(target)
+                        .or_else(|| diagram.labelled(at))
+                        .map_or(Command::Unselect, |it| Command::Open(it, at * scale)),
+                ),
+                Some(Gesture::Wire(card, at)) => {
+                    self.drop_wire(card, at);
+                    None
+                }
+                Some(Gesture::Drop(Drag { grip: DragTarget::NodeGroup(card), from, at }))
+                    if diagram.moves_cards() =>
+                {
+                    Some(Command::Canvas(CanvasCommand::Move(card, at - from)))
+                }
+                Some(Gesture::Stroke(points, adds)) if is_canvas && !pane.picture.is_cutting() => {
+                    marquee(&points).map(|area| cards(CardsCommand::Marquee { area, adds }))
+                }
+                // Neither arranging nor a slip during a preview injects a fault.
+                Some(_) if diagram.moves_cards() || is_preview => None,
+                Some(Gesture::Stroke(points, one_way)) => {
+                    diagram.cut(&points, !one_way).map(|it| Command::Edit(Edit::Act(it)))
+                }
+                Some(Gesture::Drop(drag)) => {
+                    self.drop_on_diagram(drag);
+                    None
+                }
+            };
         command.into_iter().for_each(|it| _ = self.execute(it));
         true
     }
 
     /// Adds a call from a card to the one at a point.
     fn drop_wire(&mut self, from: usize, at: Point) {
-        let Some(diagram) = &self.panes.active().diagram else { return };
+        let Some(diagram) = self.panes.active().diagram.as_ref() else { return };
         let Some(to) = diagram.wired(from, at) else { return };
         let exists = diagram.plan.routes.iter().any(|route| (route.from, route.to) == (from, to));
 
@@ -247,5 +248,15 @@ impl Model {
             // A group opens, so that the next wire can reach one of its blocks.
             _ => _ = self.execute(Command::Select(Selection::NodeGroup(to))),
         }
+    }
+
+    /// Begins or ends arranging.
+    pub(crate) fn set_arranging(&mut self, is_on: bool) {
+        self.close_menu();
+        let pane = self.panes.active_mut();
+        if is_on {
+            pane.picture.set_cutting(false);
+        }
+        pane.diagram.drawn.iter_mut().for_each(|diagram| diagram.is_arranging = is_on);
     }
 }

@@ -93,8 +93,7 @@ impl Model {
             result = other.session.resume();
         }
         let glided = other.picture.tick(stamp_ms);
-        let turned = other.timeline_state.part != active.timeline_state.part;
-        other.timeline_state.part = active.timeline_state.part;
+        let turned = other.timeline.show_part(active.timeline.part);
         if turned || !Rc::ptr_eq(&before, other.session.frame()) {
             other.follow();
         }

@@ -24,8 +24,8 @@ impl Model {
     /// The active pane was edited. If it is alone, its run will be compared with the one to which undo returns.
     pub fn begin_comparing_with_before(&mut self) {
         let pane = self.panes.active();
-        let [undo, _] = self.history.next(&[pane.id]);
-        let version = undo.and_then(|it| it.iter().find(|(id, _)| *id == pane.id));
+        let [undo, _] = self.history.next(&[pane.id()]);
+        let version = undo.and_then(|it| it.iter().find(|(id, _)| *id == pane.id()));
         self.comparison.before = version.map(|(_, version)| {
             let now_ms = (self.browser.clock)();
             Box::new(Before::new(version.shown().clone(), &pane.session, now_ms))

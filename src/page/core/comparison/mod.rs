@@ -15,6 +15,7 @@ mod preview_tests;
 pub mod table;
 pub mod update;
 
+use crate::cached::Cached;
 use crate::comparison::before::Before;
 use crate::comparison::divergence::Divergence;
 use crate::pane::Pane;
@@ -77,8 +78,8 @@ pub struct Pair {
     pub preview: Option<Preview>,
     /// The first difference between the runs.
     pub divergence: Option<Divergence>,
-    /// The statistics of each run, with the edition that they were computed for.
-    pub statistics: [(u32, RunStatistics); 2],
+    /// The statistics of each run, by its edition.
+    statistics: [Cached<u32, RunStatistics>; 2],
 }
 
 /// A previewed fix, and what it was made for.

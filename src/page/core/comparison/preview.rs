@@ -62,7 +62,7 @@ impl Model {
         if self.preview().is_some()
             && let Some(closed) = self.close_other_pane()
         {
-            self.history.forget(closed.pane.id);
+            self.history.forget(closed.pane.id());
         }
     }
 
@@ -82,7 +82,7 @@ impl Model {
 
             let pane = self.panes.active_mut();
             match pane.session.edit(Edit::CloseExample) {
-                Ok(_) => self.history.forget_examples(pane.id, &pane.session),
+                Ok(_) => self.history.forget_examples(pane.id(), &pane.session),
                 Err(sentence) => return self.notify(Notice::alert(sentence)),
             }
         }

@@ -1,5 +1,6 @@
 //! The content of the tab Compare.
 
+use crate::cached::Cached;
 use crate::comparison::divergence::Divergence;
 use crate::pane::Pane;
 use compare::Side;
@@ -27,10 +28,10 @@ pub struct ComparisonTable {
 
 /// Updates the statistics of a run up to the cursor. They start again if the run has changed or
 /// went back.
-pub fn count((edition, statistics): &mut (u32, RunStatistics), pane: &mut Pane) {
-    let frame = Rc::clone(pane.session.frame());
-    if *edition != pane.session.edition() || !statistics.is_behind(frame.records) {
-        (*edition, *statistics) = (pane.session.edition(), RunStatistics::default());
+pub fn count(cached: &mut Cached<u32, RunStatistics>, pane: &mut Pane) {
+    let statistics = cached.get(pane.session.edition(), RunStatistics::default);
+    if !statistics.is_behind(pane.session.frame().records) {
+        *statistics = RunStatistics::default();
     }
     if !pane.session.has_discarded() {
         statistics.extend(pane.session.sim());

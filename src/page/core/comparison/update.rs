@@ -87,11 +87,7 @@ impl Model {
         }
         self.panes.turn();
         let Some((active, other)) = self.panes.active_and_other() else { return };
-        if other.timeline_state.diagram {
-            // Only the active pane has a diagram.
-            active.timeline_state.diagram = true;
-            active.width = other.width;
-            other.timeline_state.diagram = false;
+        if active.timeline.take_diagram(&mut other.timeline) {
             active.follow();
         }
         self.close_menu();
@@ -142,12 +138,12 @@ impl Model {
     fn run_remedy(&mut self) {
         let pane = self.panes.active_mut();
         let shown = pane.session.scenario();
-        let remedy = match pane.narration.script.as_ref().and_then(|it| it.remedy.as_ref()) {
+        let remedy = match pane.narration.script().and_then(|it| it.remedy.as_ref()) {
             Some(Remedy::Safeguards) => choose::with_safeguards(shown),
             Some(Remedy::Story(story)) => choose::with_names_of(story, shown),
             None => return,
         };
-        pane.narration.read = Some(pane.session.document_id());
+        pane.narration.mark_read(pane.session.document_id());
         self.play_beside(remedy);
         // The button is gone. On a phone, anything below the pictures would scroll them out of sight.
         self.emit(Effect::Focus("scene".into()));
@@ -185,11 +181,11 @@ impl Model {
         self.close_menu();
         self.discard_closed();
         if let Some(other) = self.panes.close_other() {
-            self.history.forget(other.id);
+            self.history.forget(other.id());
         }
         let pane = self.panes.active();
-        let timeline_state = pane.timeline_state.again();
-        let cut_tool = pane.picture.cut_tool;
+        let timeline_state = pane.timeline.again();
+        let cut_tool = pane.picture.is_cutting();
         let reduced_motion = self.browser.reduced_motion;
         let mut other = Pane::new(
             session,
@@ -199,8 +195,7 @@ impl Model {
             self.browser.scene(),
             timeline_state,
         );
-        other.timeline_state.diagram = false;
-        other.picture.cut_tool = cut_tool;
+        other.picture.set_cutting(cut_tool);
         self.panes.open_beside(other, Side::A);
         self.comparison.pair = Some(Pair {
             both,
@@ -246,7 +241,7 @@ impl Model {
     /// Discards the closed pane.
     fn discard_closed(&mut self) {
         if let Some(closed) = self.comparison.closed.take() {
-            self.history.forget(closed.pane.id);
+            self.history.forget(closed.pane.id());
         }
     }
 
@@ -285,8 +280,9 @@ impl Model {
         let [one, two] = &mut pair.statistics;
         table::count(one, left);
         table::count(two, right);
-        let names = [&left, &right].map(|pane| names::name(&pane.session, pane.edited));
-        let metrics = table::counted([(left, &one.1), (right, &two.1)]);
+        let names =
+            [&left, &right].map(|pane| names::name(&pane.session, pane.overtaken.is_edited));
+        let metrics = table::counted([(left, one), (right, two)]);
         let divergence = pair.divergence.clone();
         Some(Rc::new(table::ComparisonTable { names, settings, metrics, divergence, now, here }))
     }

@@ -141,7 +141,7 @@ impl Model {
         self.close_menu();
         let pane = self.panes.active_mut();
         match pane.session.edit_table(change) {
-            Ok(before) => self.history.record(vec![(pane.id, before)]),
+            Ok(before) => self.history.record(vec![(pane.id(), before)]),
             Err(sentence) => {
                 self.notify(Notice::alert(sentence));
                 return false;

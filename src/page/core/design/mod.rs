@@ -13,18 +13,22 @@ pub use language::editor::derived;
 pub use language::keys::key_name;
 pub use language::{Toolkit, flow};
 
+use crate::cached::Cached;
 use crate::design::command::Section;
-use crate::design::requests::{ChipId, Requests};
-use crate::shared::ByAddress;
+use crate::design::requests::ChipId;
+use crate::shared::{ByAddress, readable};
 use kernel::action::Timed;
 use kernel::ids::{Names, NodeId};
 use pattern::declare::Info;
 use pattern::editor::Part;
 use run::frame::Frame;
 use scenario::{Grammar, Scenario};
+use std::rc::Rc;
 
 /// The id of the pattern for users' own designs. Combinations and incidents have their own ids.
 pub const DESIGN: &str = "design";
+
+type Flows = ByAddress<Vec<flow::Flow>>;
 
 /// What the user has opened on the canvas. All that they draw is in the text of the design.
 #[derive(Default)]
@@ -35,8 +39,8 @@ pub struct Canvas {
     section: Section,
     /// The blocks that were copied last. A button cannot read the clipboard without asking.
     copied: Option<String>,
-    /// The requests of the design, while it is on the canvas.
-    requests: Option<Requests>,
+    /// The requests of the design, while it is on the canvas, by its document and its text.
+    flows: Cached<(u32, ByAddress<Scenario>), Option<Flows>>,
     /// The name that the block of the open popover had before the last change.
     former_name: Option<String>,
     /// The open chip in the list of steps.
@@ -44,6 +48,14 @@ pub struct Canvas {
     /// Why the last change in the open popover or chip was impossible.
     refusal: Option<ByAddress<String>>,
 }
+
+/// The request that is chosen on the canvas, in the pane that has it.
+#[derive(Default)]
+pub struct ChosenFlow {
+    chosen: Option<Rc<flow::Flow>>,
+}
+
+readable!(ChosenFlow.chosen: Option<Rc<flow::Flow>>);
 
 impl Canvas {
     pub fn section(&self) -> Section {
@@ -54,8 +66,8 @@ impl Canvas {
         self.copied.as_ref()
     }
 
-    pub fn flows(&self) -> Option<&ByAddress<Vec<flow::Flow>>> {
-        self.requests.as_ref().map(|requests| &requests.flows)
+    pub fn flows(&self) -> Option<&Flows> {
+        self.flows.as_ref()
     }
 
     pub fn refusal(&self) -> Option<&ByAddress<String>> {

@@ -3,7 +3,6 @@
 use crate::shared::ByAddress;
 use language::flow::{Flow, Hop, StepId};
 use scenario::Scenario;
-use std::rc::Rc;
 
 /// The id of the field with the name of the chosen request.
 pub const NAME_FIELD: &str = "set-request";
@@ -37,13 +36,6 @@ impl ChipId {
         }
         id + &self.name.replace(' ', "-")
     }
-}
-
-/// All requests of a design, as its text was last read.
-pub struct Requests {
-    pub(super) document: u32,
-    pub(super) scenario: Rc<Scenario>,
-    pub flows: ByAddress<Vec<Flow>>,
 }
 
 /// What the list of steps shows.

@@ -1,7 +1,7 @@
 //! Chooses a request, follows it through edits, and keeps the focus in the list of its steps.
 
 use crate::command::Command;
-use crate::design::requests::{ADD, CHIP_INPUT, ChipId, MORE, NAME_FIELD, Requests, StepList};
+use crate::design::requests::{ADD, CHIP_INPUT, ChipId, MORE, NAME_FIELD, StepList};
 use crate::design::statements;
 use crate::effect::Effect;
 use crate::model::Model;
@@ -16,7 +16,7 @@ impl Model {
     pub fn step_list(&self) -> Option<StepList> {
         let pane = self.panes.active();
         let flow = ByAddress(pane.flow.clone()?);
-        let mut ids = self.canvas.requests.as_ref()?.flows.iter().map(|other| &other.id);
+        let mut ids = self.canvas.flows()?.iter().map(|other| &other.id);
         Some(StepList {
             has_siblings: ids.any(|id| id.load == flow.id.load && *id != flow.id),
             flow,
@@ -45,7 +45,7 @@ impl Model {
 
     /// Makes an edit for the chosen request. If none of several is chosen, the one that gains a step is shown.
     pub(super) fn extend_request(&mut self, edit: impl FnOnce(&mut Model, Option<RequestId>)) {
-        let flows = |model: &Model| Some(model.canvas.requests.as_ref()?.flows.clone());
+        let flows = |model: &Model| model.canvas.flows().cloned();
         let chosen = self.chosen_request();
         let before = flows(self).filter(|flows| chosen.is_none() && flows.len() > 1);
         edit(self, chosen);
@@ -62,14 +62,14 @@ impl Model {
 
     /// Adds a request to a load, and lets the user name it.
     pub(super) fn add_request(&mut self, load: String) {
-        let Some(Requests { flows, .. }) = &self.canvas.requests else { return };
+        let Some(flows) = self.canvas.flows() else { return };
         let index = flows.iter().filter(|flow| flow.id.load == load).count();
         let mut names = (index + 1..).map(|number| format!("request{number}"));
         let name = names.find(|name| flows.iter().all(|flow| flow.name != *name));
 
         let edit = FlowEdit::AddRequest { load: load.clone(), name: name.unwrap_or_default() };
         if self.edit_flow(edit) {
-            let flows = self.canvas.requests.iter().flat_map(|requests| requests.flows.iter());
+            let flows = self.canvas.flows.iter().flat_map(|flows| flows.iter());
             let added = flows.map(|flow| &flow.id).rfind(|id| id.load == load);
             self.choose_flow(added.cloned());
             self.emit(Effect::Focus(NAME_FIELD.into()));
@@ -112,21 +112,23 @@ impl Model {
         let pane = self.panes.active();
         let (document, scenario) = (pane.session.document_id(), Rc::clone(pane.session.scenario()));
         let Some(toolkit) = Toolkit::of(scenario.pattern).filter(|_| self.designs()) else {
-            self.canvas.requests = None;
+            self.canvas.flows = Default::default();
             return self.read_flow(None);
         };
-        let before = self.canvas.requests.as_ref().filter(|before| before.document == document);
-        if before.is_some_and(|before| Rc::ptr_eq(&before.scenario, &scenario)) {
+        let key = (document, ByAddress(Rc::clone(&scenario)));
+        if self.canvas.flows.is_for(&key) {
             return;
         }
 
         let flows = ByAddress::new((toolkit.flows)(&statements(&scenario)));
-        let chosen = before.zip(pane.flow.as_deref());
-        let chosen = chosen.and_then(|(before, chosen)| successor(chosen, &before.flows, &flows));
+        let is_same_document = self.canvas.flows.key().is_some_and(|(read, _)| *read == document);
+        let chosen =
+            if is_same_document { self.canvas.flows().zip(pane.flow.as_deref()) } else { None };
+        let chosen = chosen.and_then(|(before, chosen)| successor(chosen, before, &flows));
         self.read_flow(chosen);
         // After an undo, for example, the chip's address may be that of another step.
         self.canvas.chip = None;
-        self.canvas.requests = Some(Requests { document, scenario, flows });
+        self.canvas.flows.set(key, Some(flows));
     }
 
     fn read_flow(&mut self, request: Option<&RequestId>) {
@@ -140,8 +142,8 @@ impl Model {
                 self.panels.turn_to(Tab::Break);
             }
         }
-        self.panes.iter_mut().for_each(|pane| pane.flow = None);
-        self.panes.active_mut().flow = flow.map(Rc::new);
+        self.panes.iter_mut().for_each(|pane| pane.flow.chosen = None);
+        self.panes.active_mut().flow.chosen = flow.map(Rc::new);
     }
 }
 

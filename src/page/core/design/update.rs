@@ -39,7 +39,7 @@ impl Model {
         let pane = self.panes.active();
         let title = &pane.session.document().title;
         sandbox::Mode::with_title(title).is_some()
-            || pane.stories.iter().any(|story| story.title == *title)
+            || pane.stories().iter().any(|story| story.title == *title)
     }
 
     /// Whether the stage is the canvas. A story keeps its room until the user asks.
@@ -94,7 +94,7 @@ impl Model {
 
     /// The name of the selected block, to which new ones are connected.
     pub fn selected_block(&self) -> Option<String> {
-        match self.part_of(self.panes.active().selection)? {
+        match self.part_of(self.panes.active().selection())? {
             Part::Block(name) => Some(name),
             Part::Edge(..) => None,
         }
@@ -156,7 +156,7 @@ impl Model {
             *part = renamed;
         }
 
-        let selected = match (self.part_of(self.panes.active().selection), &change) {
+        let selected = match (self.part_of(self.panes.active().selection()), &change) {
             (Some(Part::Block(name)), Change::Rename(old, _)) if name == *old => {
                 self.canvas.former_name = Some(name);
                 None
@@ -184,7 +184,7 @@ impl Model {
 
         let lines = (toolkit.edit)(&statements(&edited), &edit);
         let outcome = lines.and_then(|lines| edited.set_statements(&lines.join("\n")));
-        let selected = self.part_of(pane.selection);
+        let selected = self.part_of(pane.selection());
         self.rewrite_design(outcome.map(|_| Edit::Typed(Rc::new(edited))), selected)
     }
 
@@ -246,26 +246,10 @@ impl Model {
         self.canvas.section = Section::Settings;
     }
 
-    /// Ends arranging when the canvas has given way to slides, a comparison or a story.
-    pub(crate) fn leave_hidden_canvas(&mut self) {
-        if !self.designs() {
-            let diagrams = self.panes.iter_mut().filter_map(|pane| pane.diagram.as_mut());
-            diagrams.for_each(|diagram| diagram.is_arranging = false);
-        }
-    }
-
-    /// Begins or ends arranging.
-    fn set_arranging(&mut self, is_on: bool) {
-        self.close_menu();
-        let pane = self.panes.active_mut();
-        pane.picture.cut_tool &= !is_on;
-        pane.diagram.iter_mut().for_each(|diagram| diagram.is_arranging = is_on);
-    }
-
     /// Scrolls to the block that was added last, on a stage that is too small for all.
     fn show_last_block(&mut self) {
         let pane = self.panes.active_mut();
-        let Some(diagram) = &pane.diagram else { return };
+        let Some(diagram) = pane.diagram.as_ref() else { return };
         let last = diagram.architecture.blocks.len().saturating_sub(1);
         if let Some(card) = diagram.plan.cards.iter().position(|card| card.blocks.contains(&last)) {
             pane.scroll_to_card(card);
@@ -273,7 +257,7 @@ impl Model {
     }
 
     fn delete(&mut self, target: Option<Selection>) {
-        let change = match self.part_of(target.unwrap_or(self.panes.active().selection)) {
+        let change = match self.part_of(target.unwrap_or(self.panes.active().selection())) {
             Some(Part::Block(name)) => Change::Remove(name),
             Some(Part::Edge(from, to)) => Change::Disconnect(from, to),
             None => return,
@@ -281,7 +265,7 @@ impl Model {
         self.close_menu();
         self.change_design(change);
         // Another card takes the place of this one, and a key that is held would delete that too.
-        self.panes.active_mut().selection = Selection::Nothing;
+        self.panes.active_mut().select(Selection::Nothing);
         self.emit(Effect::Focus(STAGE.into()));
     }
 
@@ -294,8 +278,8 @@ impl Model {
         let pane = self.panes.active_mut();
         pane.draw_architecture(false, true);
 
-        let Some(diagram) = &pane.diagram else { return };
-        let target = menu.and_then(|(of, at)| match (of, pane.selection) {
+        let Some(diagram) = pane.diagram.as_ref() else { return };
+        let target = menu.and_then(|(of, at)| match (of, pane.selection()) {
             (Selection::NodeGroup(_), Selection::Node(node)) => {
                 Some((Selection::NodeGroup(diagram.card_of(node)?), at))
             }

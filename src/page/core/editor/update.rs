@@ -68,7 +68,7 @@ impl Model {
         }
         let pane = self.panes.active();
         let name = |node| block(pane.session.info(), pane.session.frame(), node).map(String::from);
-        let selected = match pane.selection {
+        let selected = match pane.selection() {
             Selection::Node(node) => name(node).map(Part::Block),
             Selection::Link(from, to) => name(from).zip(name(to)).map(|it| Part::Edge(it.0, it.1)),
             _ => None,
@@ -112,7 +112,8 @@ impl Model {
             None => None,
         };
         let selection = selection.unwrap_or_default();
-        let is_new = std::mem::replace(&mut pane.selection, selection) != selection;
+        let is_new = pane.selection() != selection;
+        pane.select(selection);
         if is_new {
             self.close_menu();
         }

@@ -159,13 +159,13 @@ impl EventTable {
             self.words = EventText::default();
             self.begin(self.rows.filter());
         }
-        if self.of_selected && self.rows.filter().node != pane.selection.node() {
-            self.begin(Filter { node: pane.selection.node(), ..self.rows.filter() });
+        if self.of_selected && self.rows.filter().node != pane.selection().node() {
+            self.begin(Filter { node: pane.selection().node(), ..self.rows.filter() });
         }
         let kept = pane.session.kept_events();
         // Texts cost a replay, for which there is no time while a dense run plays.
         let tells_last = visible || !(self.playing && pane.session.is_dense());
-        let (selection, sim) = (pane.selection, pane.session.sim());
+        let (selection, sim) = (pane.selection(), pane.session.sim());
         let position = sim.position();
         let mut done = true;
         if visible {

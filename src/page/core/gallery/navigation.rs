@@ -5,8 +5,7 @@
 //! entries before it are unknown, and leaving rewrites the current one.
 
 use crate::effect::Effect;
-use crate::gallery::OpenGallery;
-use crate::gallery::{FIELD, LIST, address};
+use crate::gallery::{FIELD, LIST, OpenGallery, address};
 use crate::model::Model;
 use crate::notices::Notice;
 use crate::startup::update::entry_of_tab;
@@ -111,10 +110,11 @@ impl Model {
 
     /// The gallery, which is opened if it is closed.
     fn cover_run(&mut self) -> &mut OpenGallery {
-        let mut resume = self.playback.is_playing();
+        let mut resume = false;
         if self.gallery.is_none() {
-            resume |= self.menu.release_playback();
+            // This resumes a playback that the menu has paused.
             self.close_menu();
+            resume = self.playback.is_playing();
             self.set_playing(false);
             if catalogue::CARDS.iter().any(|card| card.entry().is_none()) {
                 self.emit(Effect::LoadPatterns);

@@ -191,9 +191,9 @@ fn the_first_steps_lead_from_one_to_the_next_also_after_a_fix() {
     tab.run(advice::open(&FIRST_STEPS[0]));
     for (index, step) in FIRST_STEPS.iter().enumerate() {
         assert_eq!(tab.address(), format!("#{}/{}", step.pattern, step.story));
-        assert_eq!(tab.model.panes.active().narration.caption.finished_step, None);
+        assert_eq!(tab.model.panes.active().narration.caption().finished_step, None);
         tab.seek_end();
-        let caption = &tab.model.panes.active().narration.caption;
+        let caption = tab.model.panes.active().narration.caption();
         assert_eq!(caption.finished_step, Some(index));
 
         if caption.has_remedy {

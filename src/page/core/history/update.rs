@@ -15,10 +15,10 @@ impl Model {
     /// What undo and redo would do to the open panes: return to another scenario, or take back an
     /// edit. `None` if there is nothing to do.
     pub fn undo_redo(&self) -> [Option<String>; 2] {
-        let panes: Vec<u32> = self.panes.iter().map(|pane| pane.id).collect();
+        let panes: Vec<u32> = self.panes.iter().map(|pane| pane.id()).collect();
         self.history.next(&panes).map(|change| {
             let opened = change?.iter().find_map(|(id, version)| {
-                self.panes.iter().find(|pane| pane.id == *id)?.session.opens(version)
+                self.panes.iter().find(|pane| pane.id() == *id)?.session.opens(version)
             });
             Some(opened.map_or("the last edit".into(), |title| format!("open “{title}” again")))
         })
@@ -27,7 +27,7 @@ impl Model {
     /// Undoes or redoes the last change, in all panes that it affected.
     pub fn step_history(&mut self, redo: bool) {
         let mut sessions: Vec<(u32, &mut Session)> =
-            self.panes.iter_mut().map(|pane| (pane.id, &mut pane.session)).collect();
+            self.panes.iter_mut().map(|pane| (pane.id(), &mut pane.session)).collect();
         let result = self.history.step(redo, &mut sessions);
         self.panes.iter_mut().for_each(Pane::follow);
         match result {
@@ -48,14 +48,14 @@ impl Model {
         let pane = self.panes.active_mut();
         let mirrored = both.then(|| Mirrored::of(pane.session.scenario(), &edit)).flatten();
         let before = pane.session.edit(edit)?;
-        let mut change: Vec<_> = before.map(|it| (pane.id, it)).into_iter().collect();
+        let mut change: Vec<_> = before.map(|it| (pane.id(), it)).into_iter().collect();
         if let Some(mirrored) = mirrored {
             self.follow_clock();
             let from = Rc::clone(self.panes.active().session.scenario());
             if let Some(other) = self.panes.other_mut() {
                 let (before, outcome) = mirrored.do_to(&from, other);
                 other.follow();
-                change.extend(before.map(|it| (other.id, it)));
+                change.extend(before.map(|it| (other.id(), it)));
                 outcome.into_iter().for_each(|sentence| self.notify(Notice::info(&sentence, None)));
             }
         }
@@ -71,7 +71,7 @@ impl Model {
     pub fn change_here(&mut self, edit: Edit) -> Result<(), String> {
         let pane = self.panes.active_mut();
         let before = pane.session.edit(edit)?;
-        self.history.record(before.map(|it| (pane.id, it)).into_iter().collect());
+        self.history.record(before.map(|it| (pane.id(), it)).into_iter().collect());
         Ok(())
     }
 }

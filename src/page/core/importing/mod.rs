@@ -9,8 +9,7 @@ pub mod draft;
 mod tests;
 pub mod update;
 
-use crate::shared::Declared;
-use crate::shared::readable;
+use crate::shared::{Declared, readable};
 use draft::{Draft, Importer};
 
 /// The id of the dialog.

@@ -25,11 +25,11 @@ impl Pane {
 
     /// The text of a record. Each is computed once. In a long run of a design, only those near the cursor are.
     pub fn line(&mut self, record: RecordId) -> Option<Line> {
-        let edition = self.session.edition();
-        if self.inspector.lines.0 != edition || self.inspector.lines.1.len() > 400 {
-            self.inspector.lines = (edition, Vec::new());
+        let texts = self.inspector.lines.get(self.session.edition(), Vec::new);
+        if texts.len() > 400 {
+            texts.clear();
         }
-        let known = self.inspector.lines.1.iter().find(|line| line.record == record).cloned();
+        let known = texts.iter().find(|line| line.record == record).cloned();
         known.or_else(|| {
             let most = if self.session.has_discarded() { REPLAYED_MAX } else { u32::MAX };
             let sim = self.session.sim();
@@ -38,7 +38,7 @@ impl Pane {
                 .filter(|it| record.0.saturating_sub(it.at()) <= most)?;
             let lines = walk.read(record.0 + 1, u32::MAX).into_iter();
             let line = lines.into_iter().find(|line| line.record == record)?;
-            self.inspector.lines.1.push(line.clone());
+            texts.push(line.clone());
             Some(line)
         })
     }

@@ -3,6 +3,7 @@
 pub mod causes;
 pub mod update;
 
+use crate::cached::Cached;
 use kernel::ids::{NodeId, RecordId};
 use kernel::narrate::Line;
 use run::frame::NodeFrame;
@@ -11,9 +12,10 @@ use std::rc::Rc;
 /// What has been replayed of a pane's run to explain its events.
 #[derive(Default)]
 pub struct Inspector {
-    /// The edition of the run, and the texts of its records.
-    lines: (u32, Vec<Line>),
-    past: Option<(PastKey, Rc<Past>)>,
+    /// The texts of records, by the edition of the run.
+    lines: Cached<u32, Vec<Line>>,
+    /// By that edition, the node and its last event.
+    past: Cached<(u32, NodeId, RecordId), Option<Rc<Past>>>,
 }
 
 /// A node before its last event, and that event.
@@ -24,6 +26,3 @@ pub struct Past {
     /// The event and its causes, each the cause of the one before.
     pub chain: Vec<Line>,
 }
-
-/// The cache key of a [`Past`]: the run's edition, the node, and its last event.
-pub type PastKey = (u32, NodeId, RecordId);

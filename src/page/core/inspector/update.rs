@@ -22,24 +22,23 @@ impl Model {
         if !seen || self.playback.is_playing() {
             return None;
         }
-        let node = self.panes.active_mut().subject();
-        let event = last_event(self.panes.active_mut().session.sim(), node)?;
-        let asked = (self.panes.active().session.edition(), node, event);
-        if let Some((known, past)) = &self.panes.active().inspector.past
-            && *known == asked
-        {
-            return Some(Rc::clone(past));
+        let pane = self.panes.active_mut();
+        let node = pane.subject();
+        let event = last_event(pane.session.sim(), node)?;
+        let asked = (pane.session.edition(), node, event);
+        if !pane.inspector.past.is_for(&asked) {
+            let past = Past {
+                node: pane.session.sim().node_before(node, event),
+                chain: pane.chain(event),
+            };
+            pane.inspector.past.set(asked, Some(Rc::new(past)));
         }
-        let before = self.panes.active_mut().session.sim().node_before(node, event);
-        let chain = self.panes.active_mut().chain(event);
-        let past = Rc::new(Past { node: before, chain });
-        self.panes.active_mut().inspector.past = Some((asked, Rc::clone(&past)));
-        Some(past)
+        pane.inspector.past.clone()
     }
 
     /// The causes of the selected message, the latest first, without its sending.
     pub fn message_causes(&mut self) -> Vec<Line> {
-        let Selection::Message(id) = self.panes.active_mut().selection else { return Vec::new() };
+        let Selection::Message(id) = self.panes.active_mut().selection() else { return Vec::new() };
         let frame = Rc::clone(self.panes.active().session.frame());
         let flight = frame.flights.iter().find(|it| it.id == id);
         let cause = flight.and_then(|it| cause(self.panes.active_mut().session.sim(), it.record));

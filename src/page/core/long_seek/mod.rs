@@ -10,10 +10,10 @@ use kernel::time::Time;
 #[derive(Clone, Debug, Default)]
 pub struct LongSeek {
     /// The timestamp of its first animation frame.
-    pub began_ms: Option<f64>,
+    began_ms: Option<f64>,
     /// The digest that was recorded for the target time, and the edition of the run that it
     /// applies to.
-    pub promised: Option<(u32, Time, Expected)>,
+    promised: Option<(u32, Time, Expected)>,
 }
 
 impl LongSeek {

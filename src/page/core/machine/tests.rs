@@ -76,7 +76,7 @@ fn a_press_says_so_if_there_is_nowhere_to_go() {
 #[test]
 fn the_role_follows_the_selection_and_the_list_and_moves_nothing() {
     let mut model = open("pattern two-phase-commit\nuntil 2s");
-    let (main, split) = (drawn(&model).role, model.panes.active().scene.split);
+    let (main, split) = (drawn(&model).role, model.panes.active().scene.split());
     let roles = model.panes.active().session.run().roles();
     let other = roles.iter().position(|role| *role != main).unwrap();
     let other_role = roles[other];
@@ -87,7 +87,7 @@ fn the_role_follows_the_selection_and_the_list_and_moves_nothing() {
     assert_eq!(drawn(&model).role, main);
     update(&mut model, Command::Stage(StageCommand::ShowMachine(other_role)));
     update(&mut model, Command::Unselect);
-    assert_eq!((drawn(&model).role, model.panes.active().scene.split), (main, split));
+    assert_eq!((drawn(&model).role, model.panes.active().scene.split()), (main, split));
 }
 
 #[test]

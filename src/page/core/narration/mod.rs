@@ -14,6 +14,7 @@ mod tests;
 mod truth;
 pub mod update;
 
+use crate::cached::Cached;
 use crate::narration::live::Live;
 use crate::narration::reading::Reading;
 use crate::narration::script::Script;
@@ -27,11 +28,11 @@ use scenario::Scenario;
 #[derive(Default)]
 pub struct Narration {
     /// The story; `None` until the page is interactive.
-    pub script: Option<Script>,
+    script: Cached<script::Inputs, Option<Script>>,
     /// What the line shows.
-    pub caption: Caption,
+    caption: Caption,
     /// The document whose captions the user has read, so that a replay does not wait for them.
-    pub read: Option<u32>,
+    read: Option<u32>,
     /// How long the current beat holds.
     truth: Option<Truth>,
     /// The time that the user still needs for it.
@@ -87,6 +88,18 @@ pub struct Progress {
 }
 
 impl Narration {
+    pub(crate) fn script(&self) -> Option<&Script> {
+        self.script.as_ref()
+    }
+
+    pub fn caption(&self) -> &Caption {
+        &self.caption
+    }
+
+    pub(crate) fn mark_read(&mut self, document: u32) {
+        self.read = Some(document);
+    }
+
     /// The beats of the story in order of time.
     pub fn beats(&self) -> &[script::Beat] {
         self.script.as_ref().map_or(&[], |it| &it.beats)

@@ -21,11 +21,13 @@ impl Model {
 
 impl Pane {
     fn follow_race(&mut self, has_room: bool) -> bool {
-        let script = self.narration.script.as_ref();
-        let current = script.filter(|script| script.inputs.edition == self.session.edition());
-        if self.edited || current.is_some_and(|script| script.changed_at < Time::NEVER) {
-            // The diagram follows the cursor again.
-            self.timeline_state.race = None;
+        let script = &self.narration.script;
+        let is_current =
+            script.key().is_some_and(|inputs| inputs.edition == self.session.edition());
+        if self.overtaken.is_edited
+            || is_current && script.as_ref().is_some_and(|script| script.changed_at < Time::NEVER)
+        {
+            self.timeline.leave_race();
         }
         let raced = Some((self.session.document_id(), has_room));
         if std::mem::replace(&mut self.narration.raced, raced) == raced {
@@ -33,7 +35,7 @@ impl Pane {
         }
         self.load_stories();
         let race = has_room.then(|| self.race()).flatten();
-        self.timeline_state.show_race(race)
+        self.timeline.show_race(race)
     }
 
     /// The time range of the race, if the scenario is a story about one.

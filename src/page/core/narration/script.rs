@@ -20,9 +20,8 @@ pub enum Remedy {
 }
 
 /// A story as the page tells it. A scenario that is no story has no beats.
+#[derive(Default)]
 pub struct Script {
-    /// The edition of the run, the time of its first violation, and the documentation that it was made from.
-    pub inputs: Inputs,
     /// The beats in order of time, no two at once.
     pub beats: Vec<Beat>,
     /// From this time on, the run is not that of the story.
@@ -85,18 +84,6 @@ impl<'a> Story<'a> {
 }
 
 impl Script {
-    /// The script of a scenario that is no story.
-    pub fn none(inputs: Inputs) -> Script {
-        Script {
-            inputs,
-            beats: Vec::new(),
-            changed_at: Time::ZERO,
-            remedy: None,
-            next: None,
-            step: None,
-        }
-    }
-
     /// The script of a story, of which `shown` is a version.
     ///
     /// A caption is no beat if another engine computed the run differently, or if another has its time. It stays a note
@@ -105,7 +92,7 @@ impl Script {
         story: Story,
         shown: &Scenario,
         outdated: &[Option<Outdated>],
-        inputs: Inputs,
+        inputs: &Inputs,
     ) -> Script {
         let original = story.scenario();
         let (id, title) = (original.pattern.info.id, &original.title);
@@ -125,7 +112,6 @@ impl Script {
             beats.push(lesson(original, inputs.docs.of(id), inputs.violated_at));
         }
         Script {
-            inputs,
             beats,
             changed_at: captions::departure(original, shown),
             remedy: attributes.and_then(|it| story.remedy(it)),

@@ -41,9 +41,9 @@ fn read(text: &str) -> Rc<Scenario> {
 fn telling(text: &str) -> Model {
     let mut model = page();
     let pane = model.panes.active_mut();
-    let mut stories = opening::stories(pane.pattern);
+    let mut stories = opening::stories(pane.session.scenario().pattern);
     stories[0] = read(STORY);
-    pane.stories.0 = Rc::new(stories);
+    pane.replace_stories(stories);
     update(&mut model, Command::Docs(docs::of_file(FACTS.into())));
     update(&mut model, Command::OpenStory(read(text)));
     model
@@ -185,16 +185,16 @@ fn a_broken_story_ends_with_its_lesson_and_its_remedy_plays_beside_it() {
 fn a_race_has_a_fitted_diagram_that_is_not_stored_and_closes_with_it() {
     for story in stories(|_, attributes| attributes.is_race) {
         let mut model = page();
-        model.panes.active_mut().width = 1_200.0;
+        model.panes.active_mut().timeline.set_width(1_200.0);
         update(&mut model, Command::OpenStory(Rc::clone(&story)));
         at(&mut model, 0);
-        assert!(!model.panes.active().timeline_state.diagram, "the stage keeps its room");
+        assert!(!model.panes.active().timeline.diagram, "the stage keeps its room");
         update(&mut model, Command::Timeline(TimelineCommand::Fold(false)));
-        let state = &model.panes.active().timeline_state;
+        let state = &model.panes.active().timeline;
         assert!(state.is_fitted() && state.write().starts_with("lanes"), "{}", story.title);
         assert!(state.scene.as_ref().is_some_and(|it| it.labels.len() > 1), "{}", story.title);
         update(&mut model, Command::OpenStory(read(STORY)));
-        assert!(!model.panes.active().timeline_state.diagram);
+        assert!(!model.panes.active().timeline.diagram);
     }
 }
 

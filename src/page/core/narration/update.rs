@@ -60,14 +60,13 @@ impl Narration {
 impl Pane {
     /// The story that the shown branch tells, at least at its beginning.
     pub fn story(&self) -> Option<Story<'_>> {
-        Story::told_by(&self.stories, self.session.scenario())
+        Story::told_by(self.stories(), self.session.scenario())
     }
 
     /// Makes the script again if what it depends on has changed; true if it did.
     pub fn read_script(&mut self, docs: &Docs) -> bool {
         let edition = self.session.edition();
-        let known = self.narration.script.as_ref().map(|it| &it.inputs);
-        let known = known.filter(|it| it.edition == edition);
+        let known = self.narration.script.key().filter(|it| it.edition == edition);
         let violated_at = known.and_then(|it| it.violated_at).or_else(|| self.first_violation());
         let inputs = Inputs { edition, violated_at, docs: docs.clone() };
         if known == Some(&inputs) {
@@ -75,10 +74,11 @@ impl Pane {
         }
         // Lessons and facts arrive while a caption is being read.
         let is_same_run = known.is_some();
-        self.narration.script = Some(match self.story() {
-            Some(story) => Script::of(story, self.session.scenario(), &self.outdated, inputs),
-            None => Script::none(inputs),
-        });
+        self.find_outdated();
+        let of_story =
+            |story| Script::of(story, self.session.scenario(), &self.overtaken.notes, &inputs);
+        let script = self.story().map(of_story).unwrap_or_default();
+        self.narration.script.set(inputs, Some(script));
         let truth = self.narration.truth.take().filter(|_| is_same_run);
         self.narration.truth = truth.map(|it| self.examine(it.beat));
         true
@@ -86,7 +86,8 @@ impl Pane {
 
     fn first_violation(&self) -> Option<Time> {
         // The timeline is only searched once it is known to have one.
-        let moments = (self.timeline.violations() > 0).then(|| self.timeline.moments())?;
+        let moments =
+            (self.timeline.history().violations() > 0).then(|| self.timeline.moments())?;
         moments.iter().find(|it| matches!(it.kind, MomentKind::Violated(_))).map(|it| it.at)
     }
 
@@ -117,8 +118,8 @@ impl Pane {
             self.narration.live = Live::default();
         }
         caption.text = self.session.frame().labels.sentence(caption.text.trim_end_matches('.'));
-        if caption.source == Source::Live && !self.sandbox.response.is_empty() {
-            let response = self.session.frame().labels.sentence(&self.sandbox.response);
+        if caption.source == Source::Live && !self.sandbox.response().is_empty() {
+            let response = self.session.frame().labels.sentence(self.sandbox.response());
             // A design has no figure, and its sentence would only name the request again.
             caption.text = if self.stage().is_design() {
                 response
@@ -132,7 +133,7 @@ impl Pane {
     /// What a review's experiments have shown to break a promise, once that is broken at the cursor. It says more than the
     /// metrics of this run alone.
     fn tested_reason(&mut self) -> Option<String> {
-        let chain = self.chain.as_ref().filter(|chain| !chain.cause.is_empty())?;
+        let chain = self.review.chain().filter(|chain| !chain.cause.is_empty())?;
         let result = self.session.assessments().get(chain.property)?.result;
         let steps: Vec<Time> = chain.steps.iter().map(|step| step.at).collect();
         let story = self.account.story.as_ref()?;

@@ -4,7 +4,7 @@
 //! action, a parameter, the network or the seed. Whether the note is still true nevertheless is for its
 //! reader to decide. The same holds for a note of a link whose run another engine computed differently.
 
-use crate::notes::outdated::Outdated;
+use crate::notes::outdated::{Outdated, Overtaken};
 use crate::pane::Pane;
 use scenario::{BranchId, Scenario, captions, same_run_until, titles};
 
@@ -13,19 +13,24 @@ impl Pane {
     pub fn title(&self) -> String {
         // The faults of a live run are those of the branch that is shown.
         let named = if self.is_live() { self.session.scenario() } else { self.session.document() };
-        view::narration::title(named, self.edited)
+        view::narration::title(named, self.overtaken.is_edited)
     }
 
     /// Compares the shown scenario with those from which it has its notes and its title: the story with
     /// this title, the document as it was opened, and the trunk.
     pub fn find_outdated(&mut self) {
+        let edition = self.session.edition();
+        if self.overtaken.found.is_for(&edition) {
+            return;
+        }
+        self.load_stories();
         let (shown, document) = (self.session.scenario(), self.session.document());
         let titled = |it: &&Scenario| !it.title.is_empty() && it.title == document.title;
-        let story = self.stories.iter().map(|it| &**it).find(titled);
+        let story = self.stories().iter().map(|it| &**it).find(titled);
         let originals = [self.session.opened(), document];
         let changed = outdated(shown, originals.into_iter());
         let told = self.story().map(|story| story.scenario().notes.clone()).unwrap_or_default();
-        self.edited = story.is_some_and(|story| titles::is_overtaken(story, shown));
+        let is_edited = story.is_some_and(|story| titles::is_overtaken(story, shown));
         let opened = self.session.opened();
         let branches =
             (0..opened.branches.len()).filter_map(|it| opened.branch(BranchId::Branch(it)));
@@ -36,7 +41,8 @@ impl Pane {
             let changed = changed && !told.contains(note);
             changed.then_some(Outdated::Edited).or(unverified.then_some(Outdated::Unverified))
         });
-        self.outdated = reasons.collect();
+        let notes = reasons.collect();
+        self.overtaken.found.set(edition, Overtaken { notes, is_edited });
     }
 }
 

@@ -59,7 +59,7 @@ impl Pane {
         let current =
             self.own_notes().take(self.notes_reached().max(1)).last().map(|(_, note)| note.at);
         let shown = |(index, note): (usize, &Note)| {
-            let outdated = self.outdated.get(index).copied().flatten();
+            let outdated = self.overtaken.notes.get(index).copied().flatten();
             NoteShown {
                 index,
                 at: note.at,
@@ -80,7 +80,7 @@ impl Pane {
 
     pub(crate) fn own_notes(&self) -> impl Iterator<Item = (usize, &Note)> {
         // The row must have its height before the stories are parsed. Until then, a caption is known by its words.
-        let is_own = |(index, note): &(usize, &Note)| match self.narration.script {
+        let is_own = |(index, note): &(usize, &Note)| match self.narration.script() {
             Some(_) => self.narration.is_own_note(*index),
             None => {
                 !self.session.info().doc.contains(&note.text)

@@ -1,5 +1,8 @@
 //! Why a note may no longer be true, and how it says so.
 
+use crate::cached::Cached;
+use crate::shared::readable;
+
 /// Why a note may no longer be true.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outdated {
@@ -31,3 +34,20 @@ pub fn words(text: &str, outdated: Option<Outdated>) -> String {
         Some(Outdated::Unverified) => format!("May no longer be true: {text}"),
     }
 }
+
+/// What the changes of a run have done to its notes and its title.
+#[derive(Default)]
+pub struct Overtaken {
+    /// For each note, why it may no longer be true.
+    pub notes: Vec<Option<Outdated>>,
+    /// Whether the title is that of a story whose run was changed.
+    pub is_edited: bool,
+}
+
+#[derive(Default)]
+pub struct NoteCheck {
+    /// By the edition of the run.
+    pub(super) found: Cached<u32, Overtaken>,
+}
+
+readable!(NoteCheck.found: Overtaken);

@@ -14,7 +14,7 @@ impl Model {
     pub fn execute_notes(&mut self, command: NoteCommand) {
         match command {
             NoteCommand::Write(node) => {
-                let node = node.or(match self.panes.active_mut().selection {
+                let node = node.or(match self.panes.active_mut().selection() {
                     Selection::Node(id) => Some(id),
                     // A note can refer to a single node only.
                     _ => None,
@@ -67,7 +67,7 @@ impl Model {
         if is_new && !author.is_empty() && !words[2].trim().is_empty() {
             signed[2] = format!("{} — {author}", words[2].trim());
         }
-        let edit = match form.read(&signed, &self.panes.active().names) {
+        let edit = match form.read(&signed, self.panes.active().names()) {
             Ok(edit) => edit,
             Err(sentence) => return form.refuse(words, sentence),
         };

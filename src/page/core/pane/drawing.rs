@@ -1,19 +1,19 @@
 //! Prepares what a pane draws of its run, and decides whether anything has to be rendered again.
 
 use crate::command::Measure;
-use crate::pane::{Charted, Pane, Rendered, figure, log, looks};
+use crate::pane::{Pane, Rendered, log, looks};
 use crate::shared::ByAddress;
-use crate::stage::Stage;
-use crate::timeline::chart::{self, TimelineView, VisiblePart};
 use kernel::ids::NodeId;
-use kernel::limits::WINDOW;
 use kernel::narrate::Line;
+use kernel::time::Time;
 use std::rc::Rc;
 use view::charts::bands::Bands;
 use view::charts::history::HistoryChart;
 use view::charts::plot::RunCharts;
 use view::charts::waterfall::Waterfall;
-use view::timeline::{Timeline, metrics};
+
+/// What the pattern's charts show: the run's edition, the time up to which it is known, its end, and the bands.
+pub(super) type Plotted = (u32, Time, Time, Option<ByAddress<Bands>>);
 
 impl Pane {
     /// Whether rendering the stage and the timeline again would change nothing, apart from the figure.
@@ -26,9 +26,18 @@ impl Pane {
             // It need not be compared again.
             self.shown.frame = Rc::clone(frame);
         }
-        same && self.steps.reached == self.steps.shown.reached(self.session.now())
-            && self.shown.charted == self.charted
+        same && self.steps.reached() == self.steps.shown().reached(self.session.now())
+            && self.shown.chart == *self.timeline.chart()
             && self.shown.notes_reached == self.notes_reached()
+    }
+
+    /// Draws what the first picture has gone without, and remembers what is being rendered.
+    pub(crate) fn prepare_render(&mut self) {
+        self.allow_all_figures();
+        // Only this line names the painter, which keeps it out of the page's main file.
+        self.machine_painter = Some(Pane::paint_machine);
+        self.follow_steps();
+        self.remember();
     }
 
     /// Remembers what is being rendered.
@@ -37,18 +46,17 @@ impl Pane {
         self.shown = Rendered {
             frame: Rc::clone(self.session.frame()),
             notes_reached: self.notes_reached(),
-            charted: self.charted,
+            chart: self.timeline.chart().clone(),
         };
     }
 
     /// Adapts the stage and the timeline to their sizes; true if a size has changed.
     pub fn measured(&mut self, measure: Measure) -> bool {
         let Some(size) = measure.stage else { return false };
-        let charted = self.charted;
-        self.width = measure.timeline;
-        self.draw_chart();
+        self.timeline.set_width(measure.timeline);
+        let charted = self.draw_chart();
         let drawn = self.draw_diagram();
-        self.fit_stage(size) || drawn || charted != self.charted
+        self.fit_stage(size) || drawn || charted
     }
 
     /// Adapts the layout to the size of the scene; true if it has changed.
@@ -59,91 +67,12 @@ impl Pane {
     }
 
     /// Gives the cluster the share of the scene that it has in this run.
-    pub(super) fn fit_cluster(&mut self) {
+    pub(crate) fn fit_cluster(&mut self) {
         self.scene.follow(&self.session);
-        let size = self.scene.split.cluster;
+        let size = self.scene.split().cluster;
         if size != self.picture.size() {
             self.picture.resize(&self.session, size);
             self.gestures.resize(size);
-        }
-    }
-
-    /// Computes the timeline again if it would look different.
-    pub fn draw_chart(&mut self) {
-        self.read_timeline();
-        // Taken from the last measurement, because asking the browser can cause it to lay out the
-        // page.
-        let size = (self.width, self.timeline_state.page_height);
-        let (visible, subject) = (self.timeline_state.visible(), self.metrics_subject());
-        let known = match self.stage() {
-            Stage::Design => {
-                let scale = chart::scale(&self.session, self.width, visible);
-                let sim = self.session.sim();
-                (
-                    metrics::progress(sim.samples(), &scale),
-                    self.timeline.violations() + sim.misses().len(),
-                )
-            }
-            Stage::Cluster => (self.session.sim().records().len(), 0),
-        };
-        let shown = Some(Charted {
-            edition: self.session.edition(),
-            until: self.session.scenario().until,
-            unrecorded: self.session.unrecorded_verdicts().map(|(_, at, _)| at).max(),
-            chain: self.chain.as_ref().map(|it| Rc::as_ptr(it).addr()),
-            known,
-            size,
-            visible,
-            subject,
-        });
-        if self.charted == shown {
-            return;
-        }
-        let owners = figure::owners(&self.session);
-        let mut chart =
-            TimelineView::of(&mut self.session, (&self.timeline, &owners), size, visible, subject);
-        chart.divergence = self.divergence;
-        self.annotate(&mut chart);
-        self.chart = ByAddress::new(chart);
-        self.charted = shown;
-    }
-
-    /// Reads the new records into the history of the nodes' states. It begins again when the run's window of records has
-    /// moved back, or so far on that the history would grow with the run.
-    fn read_timeline(&mut self) {
-        let (edition, start) = (self.session.edition(), self.session.sim().records().start());
-        let grouped_roles = self.grouped_lanes();
-        let same = grouped_roles.iter().eq(self.timeline.state_counts().iter().map(|it| &it.role));
-        let is_valid = |(begun, first): (u32, usize)| {
-            begun == edition && (first..first + WINDOW as usize).contains(&start)
-        };
-        if !same || !self.timeline_begun.is_some_and(is_valid) {
-            // A node without a transition in the window is in the state that it has at the cursor.
-            let now = self.session.frame().nodes.iter().map(|it| it.state).collect();
-            let sim = self.session.sim();
-            self.timeline = Timeline::of(sim.info(), sim.roles(), &grouped_roles);
-            self.timeline.begin(if start == 0 { sim.first_states() } else { now });
-            self.timeline_begun = Some((edition, start));
-            self.charted = self.charted.filter(|_| same);
-        }
-        self.timeline.extend(self.session.sim().records());
-    }
-
-    /// The roles whose nodes share a lane: those that the stage groups.
-    ///
-    /// Grouping open lanes leaves the stage more room, in which it may draw the nodes individually again. The lanes do not
-    /// follow it back during a run, or the two would alternate forever.
-    fn grouped_lanes(&self) -> Vec<u8> {
-        let on_stage = self.picture.grouped_roles();
-        let current = self.timeline.state_counts();
-        let is_same_run =
-            self.timeline_begun.is_some_and(|(begun, _)| begun == self.session.edition());
-        let is_open = self.timeline_state.visible() != VisiblePart::Steps;
-
-        if is_same_run && is_open && on_stage.len() < current.len() {
-            current.iter().map(|group| group.role).collect()
-        } else {
-            on_stage
         }
     }
 
@@ -152,14 +81,16 @@ impl Pane {
     pub fn plots(&mut self, visible: bool, bands: Option<Rc<Bands>>) -> Rc<RunCharts> {
         let (info, known) = (self.session.info(), self.session.known_until());
         let until = self.session.scenario().until;
-        let plotted = Some((self.session.edition(), known, until));
-        let address = |bands: &Option<Rc<Bands>>| bands.as_ref().map(Rc::as_ptr);
-        let banded = address(&self.plots.bands) != address(&bands);
-        if visible && (self.plotted != plotted || banded) {
-            if self.plotted.is_none_or(|(edition, ..)| edition != self.session.edition()) {
-                self.plots = Rc::new(RunCharts::new(info));
+        let edition = self.session.edition();
+        let is_same_run = self.plots.key().is_some_and(|(plotted, ..)| *plotted == edition);
+        if visible
+            && let Some(plots) =
+                self.plots.renew((edition, known, until, bands.clone().map(ByAddress)))
+        {
+            if !is_same_run {
+                *plots = Rc::new(RunCharts::new(info));
             }
-            let plots = Rc::make_mut(&mut self.plots);
+            let plots = Rc::make_mut(plots);
             (plots.bands, plots.known, plots.until) = (bands, known, until);
             let is_sampled = plots.gathered.is_sampled()
                 || self.session.has_discarded()
@@ -170,7 +101,6 @@ impl Pane {
                 }
                 None => plots.gathered.extend(self.session.sim().records()),
             }
-            self.plotted = plotted;
         }
         Rc::clone(&self.plots)
     }

@@ -2,6 +2,7 @@
 
 use crate::pane::Pane;
 use crate::session::Session;
+use crate::shared::ByAddress;
 use kernel::time::Time;
 use pattern::figure::Figure;
 use pattern::figure::cause::without_cause;
@@ -24,53 +25,75 @@ pub struct DrawnFigure {
     pub items: Vec<Rc<Item>>,
     /// The size for which they are drawn. On a very small or large stage, the browser scales them.
     pub size: (f64, f64),
-    /// The frame and the time that it shows.
-    moment: (Rc<Frame>, Time),
 }
 
+/// The figure, the frame and the time at a cursor. A frame stays the same while only time passes.
+pub(super) type Moment = (Option<ByAddress<Figure>>, ByAddress<Frame>, Time);
+
+/// All on which a drawn figure depends: its moment, its size, and whether all kinds can be drawn.
+pub(super) type Painted = (Moment, (f64, f64), bool);
+
 impl Pane {
+    pub fn figure(&self) -> Option<&DrawnFigure> {
+        self.figure.as_ref()
+    }
+
+    pub fn owners(&self) -> &Owners {
+        &self.owners
+    }
+
     /// Lets it draw every kind of figure. Until then it draws only that of the opening scenario, which keeps the
     /// others out of the page's main file.
     pub fn allow_all_figures(&mut self) {
-        if self.painter.replace(figure::draw).is_none() {
-            self.figure = None;
-        }
+        self.painter = Some(figure::draw);
+    }
+
+    /// Draws the machine at the cursor, in the colours that the figure gives to owners. Returns whether it looks different.
+    fn draw_machine(&mut self) -> bool {
+        // That of a design is drawn with its diagram, since its counts change in every frame.
+        !self.stage().is_design() && self.machine_painter.is_some_and(|paint| paint(self))
     }
 
     /// Draws the figure and the state machine at the cursor, as far as the pattern has them. Returns whether either looks
     /// different.
     pub fn draw_figure(&mut self) -> bool {
-        let data = self.session.figure();
-        self.owners = Owners::of(data.as_deref(), self.session.info(), self.session.frame())
-            .with_past_faults(self.session.run());
-        self.draw_machine() | self.paint_figure(data.as_deref())
+        self.follow_owners();
+        self.draw_machine() | self.paint_figure()
     }
 
-    fn paint_figure(&mut self, data: Option<&Figure>) -> bool {
-        let split = self.scene.split;
-        let Some((data, card)) = data.zip(split.figure) else {
-            return self.figure.take().is_some();
+    fn moment(&self) -> Moment {
+        let frame = ByAddress(Rc::clone(self.session.frame()));
+        (self.session.figure().map(ByAddress), frame, self.session.now())
+    }
+
+    /// Finds the owners at the cursor.
+    pub(crate) fn follow_owners(&mut self) {
+        self.owners
+            .get(self.moment(), || owners(&self.session).with_past_faults(self.session.run()));
+    }
+
+    fn paint_figure(&mut self) -> bool {
+        let split = self.scene.split();
+        let Some((data, card)) = self.session.figure().zip(split.figure) else {
+            return std::mem::take(&mut self.figure).is_some();
         };
-        let (frame, now) = (Rc::clone(self.session.frame()), self.session.now());
         let size = at_least_smallest(split.drawing_size(card));
-        let is_current = |it: &DrawnFigure| {
-            Rc::ptr_eq(&it.moment.0, &frame) && (it.moment.1, it.size) == (now, size)
-        };
-        if self.figure.as_ref().is_some_and(is_current) {
+        let Some(shown) = self.figure.renew((self.moment(), size, self.painter.is_some())) else {
             return false;
-        }
-        let before = self.figure.take();
+        };
+        let (frame, now) = (self.session.frame(), self.session.now());
+        let before = shown.take();
         let known = before.as_ref().map_or(&[][..], |it| &it.items);
         let draw = self.painter.unwrap_or(figure::draw_grids);
         // The cause is the line below the headline, and a frame stays the same while only time passes.
-        let drawn = draw(&without_cause(data), &Frame { now, ..Frame::clone(&frame) }, size);
+        let drawn = draw(&without_cause(&data), &Frame { now, ..Frame::clone(frame) }, size);
         let shared = |item: Item| match known.iter().find(|it| it.key == item.key) {
             Some(same) if **same == item => Rc::clone(same),
             _ => Rc::new(item),
         };
         let items: Vec<Rc<Item>> = drawn.into_iter().map(shared).collect();
         let is_same = items.iter().map(Rc::as_ptr).eq(known.iter().map(Rc::as_ptr));
-        self.figure = Some(DrawnFigure { items, size, moment: (frame, now) });
+        *shown = Some(DrawnFigure { items, size });
         !is_same
     }
 }
@@ -100,8 +123,8 @@ mod tests {
         let mut drawn_at = BTreeSet::new();
         for frame in 0..600 {
             update(&mut model, Command::Frame(f64::from(frame) * 16.7));
-            let (_, at) = model.panes.active().figure.as_ref().expect("Raft has one").moment;
-            drawn_at.insert(at);
+            let ((.., at), ..) = model.panes.active().figure.key().expect("Raft has one");
+            drawn_at.insert(*at);
         }
         assert!((90..130).contains(&drawn_at.len()), "{} times", drawn_at.len());
     }

@@ -1,6 +1,7 @@
 //! The messages that were lost so recently that the stage shows their crosses.
 
 use crate::session::Session;
+use crate::shared::readable;
 use kernel::ids::NodeId;
 use kernel::record::{EventKind, Loss};
 use kernel::time::{Duration, Time};
@@ -16,10 +17,12 @@ const LONGEST_CROSS: Duration = Duration::millis(400);
 #[derive(Debug, Default)]
 pub struct LostMessages {
     /// The messages, the latest one first.
-    pub list: Vec<LostMessage>,
+    list: Vec<LostMessage>,
     /// The edition of the run, the number of records and the time for which they were found.
     found: (u32, u32, Time),
 }
+
+readable!(LostMessages.list: [LostMessage]);
 
 /// A recently lost message.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -18,12 +18,12 @@ pub struct SceneRoom {
 
 /// How a room is shared.
 pub struct Scene {
-    pub(super) room: SceneRoom,
+    room: SceneRoom,
     /// A scenario whose start has these needs. No action changes them, so nothing moves under the pointer.
     scenario: Rc<Scenario>,
     needs: Needs,
     /// Where the parts are.
-    pub split: Split,
+    split: Split,
 }
 
 impl Scene {
@@ -37,6 +37,10 @@ impl Scene {
         Scene { room, scenario: Rc::clone(session.scenario()), needs, split }
     }
 
+    pub fn split(&self) -> Split {
+        self.split
+    }
+
     /// Shares a room of another size; false if that is the same, or hidden.
     pub fn resize(&mut self, size: (f64, f64)) -> bool {
         if size == self.room.size || size.0 < 1.0 || size.1 < 1.0 {
@@ -48,7 +52,7 @@ impl Scene {
     }
 
     /// Shares the room for the needs of a design; false if it had those.
-    pub(super) fn provide(&mut self, needs: &Needs) -> bool {
+    pub(crate) fn provide(&mut self, needs: &Needs) -> bool {
         if self.needs == *needs {
             return false;
         }

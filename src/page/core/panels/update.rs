@@ -1,8 +1,7 @@
 //! Changes the layout of the side panel: collapses, collects and moves panels, and changes the
 //! width.
 
-use crate::command::Command;
-use crate::command::Edit;
+use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::panels::command::PanelCommand;

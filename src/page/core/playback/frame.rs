@@ -109,7 +109,7 @@ impl Model {
         self.events.measure_again();
         let mut changed = false;
         for (pane, measure) in self.panes.iter_mut().zip(measures.sides) {
-            pane.timeline_state.page_height = measures.page_height;
+            pane.timeline.set_page_height(measures.page_height);
             changed |= pane.measured(measure);
         }
         changed
@@ -117,11 +117,11 @@ impl Model {
 
     /// Updates both panes after a command.
     pub fn after_command(&mut self) {
+        self.panes.active_mut().show_selected();
+        self.panes.active_mut().draw_chart();
         self.follow_clock();
         if let Some((active, other)) = self.panes.active_and_other() {
-            other.timeline_state.part = active.timeline_state.part;
-            other.timeline_state.is_folded = active.timeline_state.is_folded;
-            other.timeline_state.diagram &= !active.timeline_state.is_folded;
+            other.timeline.imitate(&active.timeline);
             other.show_selected();
             other.follow();
         }

@@ -103,7 +103,7 @@ pub struct Playback {
     /// Virtual time in microseconds by which the cursor lags. It is less than one microsecond,
     /// unless the cursor moves from event to event.
     owed_us: f64,
-    /// The timestamps of the animation frames that last made a frame of the run, took a snapshot, looked at the figures, and rendered.
+    /// When an animation frame last made a frame of the run, took a snapshot, looked at the figures, and rendered.
     framed_ms: f64,
     snapshot_ms: f64,
     figures_polled_ms: f64,

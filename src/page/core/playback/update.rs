@@ -22,9 +22,8 @@ impl Model {
         if self.playback.auto && self.playback.playing {
             let pane = self.panes.active();
             let now = pane.session.now();
-            let steps = &pane.steps.shown;
-            let last_beat =
-                pane.narration.script.as_ref().and_then(|script| script.trusted().last());
+            let steps = pane.steps.shown();
+            let last_beat = pane.narration.script().and_then(|script| script.trusted().last());
             let lesson = last_beat.filter(|beat| beat.note.is_none() && now < beat.at);
             match (lesson, steps.around(now)) {
                 // The traffic of a live run keeps one pace, so that a stall stands out.
@@ -57,7 +56,7 @@ impl Model {
         let pairs =
             pane.narration.beats().windows(2).filter(|it| now < it[1].at && it[1].at <= way.1);
         let captions: Vec<_> = pairs.map(|it| (it[1].at, reading_ms(&it[0].text))).collect();
-        self.playback.suit(way, slowest, &captions, |now| pane.steps.shown.around(now));
+        self.playback.suit(way, slowest, &captions, |now| pane.steps.shown().around(now));
     }
 
     /// Plays a story from its start, at a speed that suits it. With reduced motion it waits there.
@@ -92,7 +91,7 @@ impl Model {
     /// Moves to the next or previous step.
     pub fn go_to_moment(&mut self, forward: bool) {
         let times = self.panes.iter().filter_map(|pane| {
-            Some(pane.steps.shown.nearby(pane.session.now())[usize::from(forward)]?.at)
+            Some(pane.steps.shown().nearby(pane.session.now())[usize::from(forward)]?.at)
         });
         if let Some(at) = if forward { times.min() } else { times.max() } {
             self.seek(at);

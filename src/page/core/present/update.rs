@@ -32,9 +32,6 @@ const TRANSITION_S: (f64, f64) = (1.2, 6.0);
 /// A pointer that moves further than this between press and release, in pixels, has swiped.
 const SWIPE: f64 = 40.0;
 
-/// The height of the window from which the slides of a design have its charts, in pixels.
-const CHARTS_PAGE_HEIGHT: f64 = 700.0;
-
 impl Model {
     /// Carries out a command for presentations.
     pub fn execute_present(&mut self, command: PresentCommand) {
@@ -126,8 +123,8 @@ impl Model {
     /// the command as usual.
     pub fn intercept_while_presenting(&mut self, command: &Command) -> Option<bool> {
         let present = self.present.running.as_mut()?;
-        let idle =
-            self.menu.target().is_none() && self.panes.active_mut().selection == Selection::Nothing;
+        let idle = self.menu.target().is_none()
+            && self.panes.active_mut().selection() == Selection::Nothing;
         match command {
             // A click on the background.
             Command::Unselect if idle && !present.is_aside() => {
@@ -143,7 +140,7 @@ impl Model {
     /// works if the stage is not zoomed. True if it was a swipe.
     pub fn swiped(&mut self, raw: &PointerInput) -> bool {
         let fits = self.panes.active().gestures.zoom() == Zoom::FIT
-            && !self.panes.active().picture.cut_tool;
+            && !self.panes.active().picture.is_cutting();
         let Some(present) = &mut self.present.running else { return false };
         match *raw {
             PointerInput::Down(press) => {
@@ -241,20 +238,6 @@ impl Model {
         }
     }
 
-    /// Gives slides a timeline without lanes. The charts of a design stay if there is room for them.
-    pub fn fit_timelines(&mut self) {
-        let is_presenting = self.present.is_some();
-        for pane in self.panes.iter_mut() {
-            let has_room = pane.timeline_state.page_height >= CHARTS_PAGE_HEIGHT;
-            let is_slim = is_presenting && !(pane.stage().is_design() && has_room);
-            let state = &mut pane.timeline_state;
-            if (state.is_slim, state.is_in_slides) != (is_slim, is_presenting) {
-                (state.is_slim, state.is_in_slides) = (is_slim, is_presenting);
-                pane.draw_chart();
-            }
-        }
-    }
-
     /// Limits the playback to the time of the next slide.
     pub fn held_at_slide(&self, to: Time) -> Time {
         let goal = self.present.as_ref().and_then(|present| present.playing_to);
@@ -279,11 +262,11 @@ impl Model {
                 &pane.title(),
                 scenario,
                 story,
-                &pane.outdated,
+                &pane.overtaken.notes,
                 session.run(),
-                pane.chain.as_deref(),
+                pane.review.chain().map(Rc::as_ref),
             );
-            let beats = pane.narration.script.as_ref().map_or(&[][..], |it| it.trusted());
+            let beats = pane.narration.script().map_or(&[][..], |it| it.trusted());
             if let Some(lesson) = beats.last().filter(|it| it.note.is_none() && !it.text.is_empty())
             {
                 let slide =
@@ -302,7 +285,7 @@ impl Model {
         self.close_note();
         self.close_menu();
         self.set_playing(false);
-        self.panes.active_mut().selection = Selection::Nothing;
+        self.panes.active_mut().select(Selection::Nothing);
         for side in Side::BOTH {
             let Some(pane) = self.panes.on_mut(side) else { continue };
             pane.gestures.reset();
@@ -354,7 +337,7 @@ impl Model {
     /// Goes to a slide. If `plays` and its time lies ahead, the run plays up to it.
     fn show_slide(&mut self, index: usize, plays: bool) {
         self.close_menu();
-        self.panes.active_mut().selection = Selection::Nothing;
+        self.panes.active_mut().select(Selection::Nothing);
         let Some(present) = &mut self.present.running else { return };
         present.at = index;
         present.overview = false;

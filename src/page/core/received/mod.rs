@@ -9,6 +9,7 @@
 mod tests;
 mod update;
 
+use crate::cached::Cached;
 use crate::panels::tab::Tab;
 use crate::shared::ByAddress;
 use kernel::time::Time;
@@ -20,7 +21,7 @@ pub struct Received {
     /// The id of the document that came with changes or notes.
     document: Option<u32>,
     /// `None` while another document is open, or there is nothing to say.
-    pub summary: Option<ByAddress<Summary>>,
+    summary: Cached<u32, Option<ByAddress<Summary>>>,
     /// The id of the document that somebody has sent. Its session remembers how it was opened.
     sent: Option<u32>,
     /// What that has added to the one that it replies to.

@@ -71,8 +71,8 @@ impl Pane {
 
     /// Treats the open document as one that somebody has sent: as a link with this fragment, or as a file.
     pub(crate) fn receive(&mut self, fragment: Option<&str>) {
-        self.load_stories();
-        self.received.summary = self.summarize();
+        let summary = self.summarize();
+        self.received.summary.set(self.session.edition(), summary);
         // A plain story gets no summary later either, or the first drag would move the stage.
         self.received.document = self.received.summary.as_ref().map(|_| self.session.document_id());
 
@@ -104,10 +104,14 @@ impl Pane {
     /// Updates the summary after an edit.
     pub(crate) fn follow_received(&mut self) {
         let is_open = self.received.document == Some(self.session.document_id());
-        self.received.summary = if is_open { self.summarize() } else { None };
+        if !self.received.summary.is_for(&self.session.edition()) {
+            let summary = if is_open { self.summarize() } else { None };
+            self.received.summary.set(self.session.edition(), summary);
+        }
     }
 
-    fn summarize(&self) -> Option<ByAddress<Summary>> {
+    fn summarize(&mut self) -> Option<ByAddress<Summary>> {
+        self.load_stories();
         let (changes, notes) = (self.changes_to_origin(), self.written_notes());
         let is_empty = changes.is_empty() && notes.is_empty();
         (!is_empty).then(|| ByAddress::new(Summary { changes, notes }))
@@ -142,9 +146,9 @@ impl Pane {
     /// A story that has got another title is known by its captions.
     fn original_story(&self) -> Option<&Scenario> {
         let opened = self.session.opened();
-        let titled = self.stories.iter().position(|story| story.title == opened.title);
-        let index = titled.or_else(|| captions::told_story(opened, &self.stories))?;
-        Some(&self.stories[index])
+        let titled = self.stories().iter().position(|story| story.title == opened.title);
+        let index = titled.or_else(|| captions::told_story(opened, self.stories()))?;
+        Some(&self.stories()[index])
     }
 
     fn written_notes(&self) -> Vec<Contribution> {
@@ -159,7 +163,7 @@ impl Pane {
         // Branches share their early notes, which are best read in the shown one.
         for id in [shown].into_iter().chain(document.branch_ids()) {
             for note in document.branch(id).map_or(&[][..], |branch| &branch.notes) {
-                let is_caption = self.stories.iter().any(|story| captions::has_line(story, note));
+                let is_caption = self.stories().iter().any(|story| captions::has_line(story, note));
                 if is_caption || seen.contains(&note) {
                     continue;
                 }

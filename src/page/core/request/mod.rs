@@ -50,3 +50,22 @@ pub struct RequestPanel {
     /// Whether a search is under way.
     pub is_busy: bool,
 }
+
+/// What a pane's diagram shows of a request.
+#[derive(Default)]
+pub struct RequestOverlay {
+    /// The path of the request that the panel shows, while that is visible.
+    followed: Option<Rc<review::why::Path>>,
+    /// The request whose calls are numbered: the followed one, or else the one that broke a promise.
+    numbered: Option<Rc<Waterfall>>,
+}
+
+impl RequestOverlay {
+    pub(crate) fn followed(&self) -> Option<&review::why::Path> {
+        self.followed.as_deref()
+    }
+
+    pub(crate) fn numbered(&self) -> Option<&Waterfall> {
+        self.numbered.as_deref()
+    }
+}

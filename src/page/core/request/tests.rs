@@ -46,7 +46,7 @@ fn request(model: &mut Model, command: RequestCommand) -> usize {
 
 fn number(model: &Model) -> Option<u32> {
     let shown = model.snapshot.request.waterfall.as_ref().map(|it| it.request.number);
-    assert_eq!(shown, model.panes.active().followed.as_ref().map(|it| it.request));
+    assert_eq!(shown, model.panes.active().request.followed.as_ref().map(|it| it.request));
     shown
 }
 
@@ -71,7 +71,7 @@ fn the_panel_suggests_a_request_until_the_user_chooses_one() {
     assert_eq!(number(model), Some(culprit + 1));
 
     press(model, Command::Tab(Tab::Events));
-    assert!(model.panes.active().followed.is_none());
+    assert!(model.panes.active().request.followed.is_none());
     press(model, Command::Tab(Tab::Request));
     assert_eq!(number(model), Some(culprit + 1));
 

@@ -32,8 +32,9 @@ impl Model {
             (RequestCommand::Show(index), Some(it)) => {
                 let Some(row) = it.rows.get(index) else { return };
                 self.seek(row.start);
-                self.panes.active_mut().selection =
-                    row.node.map_or(Selection::Nothing, Selection::Node);
+                self.panes
+                    .active_mut()
+                    .select(row.node.map_or(Selection::Nothing, Selection::Node));
             }
             (_, None) => return,
         }
@@ -64,7 +65,7 @@ impl Model {
     /// rendered.
     pub(crate) fn follow_request(&mut self) -> bool {
         let (pane, before) = (self.panes.active(), self.request.shown.clone());
-        let run = Some((pane.id, pane.session.edition()));
+        let run = Some((pane.id(), pane.session.edition()));
         if self.request.run != run {
             self.request = Following { run, ..Following::default() };
         }
@@ -79,18 +80,20 @@ impl Model {
         }
         self.request.shown.is_busy = self.request.follower.is_some();
         let path = self.request.shown.waterfall.as_ref().filter(|_| is_shown).map(|it| &it.path);
-        let (active, mut changed) = (self.panes.active().id, self.request.shown != before);
+        let (active, mut changed) = (self.panes.active().id(), self.request.shown != before);
         let shown = &self.request.shown;
         let has_culprit = shows_harm && shown.kind == Some(Kind::Culprit) && !shown.is_busy;
         for pane in self.panes.iter_mut() {
-            let numbered =
-                shown.waterfall.clone().filter(|_| pane.id == active && (is_shown || has_culprit));
-            changed |= pane.numbered != numbered;
-            pane.numbered = numbered;
+            let numbered = shown
+                .waterfall
+                .clone()
+                .filter(|_| pane.id() == active && (is_shown || has_culprit));
+            changed |= pane.request.numbered != numbered;
+            pane.request.numbered = numbered;
 
-            let path = path.filter(|_| pane.id == active);
-            if pane.followed.as_deref() != path {
-                (pane.followed, changed) = (path.cloned().map(Rc::new), true);
+            let path = path.filter(|_| pane.id() == active);
+            if pane.request.followed.as_deref() != path {
+                (pane.request.followed, changed) = (path.cloned().map(Rc::new), true);
             }
         }
         changed

@@ -20,12 +20,14 @@ use scenario::{BranchId, Scenario};
 impl Model {
     pub(super) fn show_step(&mut self, index: usize) {
         let pane = self.panes.active();
-        let Some(step) = pane.chain.as_ref().and_then(|it| it.steps.get(index)) else { return };
+        let Some(step) = pane.review.chain.as_ref().and_then(|it| it.steps.get(index)) else {
+            return;
+        };
         let node =
             pane.session.architecture().and_then(|it| it.blocks.get(step.block)?.ids().next());
         self.seek(step.at);
         self.close_menu();
-        self.panes.active_mut().selection = node.map_or(Selection::Nothing, Selection::Node);
+        self.panes.active_mut().select(node.map_or(Selection::Nothing, Selection::Node));
     }
 
     /// A fix for the shown run, by its index.
@@ -53,7 +55,7 @@ impl Model {
         }
 
         // Before the violation, the two runs would look alike.
-        let broken = pane.chain.as_ref().and_then(|chain| Some(chain.steps.last()?.at));
+        let broken = pane.review.chain.as_ref().and_then(|chain| Some(chain.steps.last()?.at));
         let here = pane.session.goal().unwrap_or(pane.session.now());
         let preview = Preview::new(fix.clone(), &pane.session);
         match Session::open(fixed, pane.session.now()) {

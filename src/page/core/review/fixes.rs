@@ -27,7 +27,7 @@ pub struct Fixes {
 /// The promise that a pane is about: that of its finding, or else the one that its chain explains.
 pub fn shown_property(pane: &Pane) -> Option<usize> {
     let opened = pane.session.example().and_then(|example| example.property);
-    opened.or(pane.chain.as_ref().map(|chain| chain.property))
+    opened.or(pane.review.chain.as_ref().map(|chain| chain.property))
 }
 
 impl Fixes {

@@ -87,7 +87,7 @@ impl Model {
 
         // The run of a link may yet turn out to be that of a finding.
         let is_reviewing = study.faults.as_ref().is_none_or(|faults| faults.crew.is_running());
-        if pane.chain.is_none() || pane.session.example().is_some() && is_reviewing {
+        if pane.review.chain.is_none() || pane.session.example().is_some() && is_reviewing {
             return None;
         }
 

@@ -16,6 +16,7 @@ pub mod findings;
 pub mod fixes;
 mod jobs;
 pub mod link;
+pub mod overlay;
 mod recap;
 mod report;
 pub mod shown;

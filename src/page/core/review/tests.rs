@@ -153,17 +153,17 @@ impl Page {
 fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
     let mut page = Page::open(vec![0, 1]);
     page.work(usize::MAX);
-    let chain = page.model.panes.active().chain.clone().expect("a chain");
+    let chain = page.model.panes.active().review.chain.clone().expect("a chain");
     assert!(page.panel().fixes.is_none() && page.panel().faults.is_none());
     page.press(Command::SeekEnd);
-    let caption = &page.model.panes.active().narration.caption;
+    let caption = page.model.panes.active().narration.caption();
     assert_eq!(caption.text, format!("pay is running with injected latency; {}", chain.cause));
     page.review(ReviewCommand::ShowStep(0));
     let pane = page.model.panes.active();
     assert_eq!(pane.session.now(), chain.steps[0].at);
-    assert_eq!(pane.selection, Selection::Node(pane.names.find("pay").expect("a node")));
+    assert_eq!(pane.selection(), Selection::Node(pane.names().find("pay").expect("a node")));
     page.press(Command::Edit(Edit::Remove(0)));
-    assert!(page.model.panes.active().chain.is_none());
+    assert!(page.model.panes.active().review.chain.is_none());
     page.work(usize::MAX);
     assert!(page.panel().why.is_none());
 }
@@ -179,7 +179,7 @@ fn recovery_has_a_chain_only_once_the_run_is_long_enough_to_be_stuck() {
     assert!(page.panel().why.is_none());
     page.press(Command::Seek(kernel::time::Time(15_000_000)));
     page.work(usize::MAX);
-    assert_eq!(page.model.panes.active().chain.as_ref().map(|it| it.property), Some(0));
+    assert_eq!(page.model.panes.active().review.chain.as_ref().map(|it| it.property), Some(0));
 }
 
 #[test]
@@ -189,7 +189,7 @@ fn a_chain_that_arrives_after_an_edit_is_not_shown() {
     page.press(Command::Edit(Edit::Remove(0)));
     while !page.events.is_empty() {
         page.work(1);
-        assert!(page.model.panes.active().chain.is_none());
+        assert!(page.model.panes.active().review.chain.is_none());
     }
 }
 
@@ -202,7 +202,7 @@ fn a_fix_is_compared_applied_to_all_branches_and_undone() {
     page.work(usize::MAX);
     page.review(ReviewCommand::Compare(0));
     page.work(usize::MAX);
-    assert!(page.model.panes.other().is_some_and(|it| it.chain.is_none()));
+    assert!(page.model.panes.other().is_some_and(|it| it.review.chain.is_none()));
     assert!(page.model.panels.tab == Tab::Break && page.panel().fixes.is_some());
     page.review(ReviewCommand::Apply(0));
     let fixed = &page.document().setup.statements;
@@ -286,10 +286,10 @@ fn the_chain_is_about_the_promise_of_the_opened_cell() {
     for cell in broken.find(|cells| cells.len() == 2).expect("a fault that breaks both") {
         page.review(ReviewCommand::Open(cell));
         // The chain comes first, and the search for fixes is not needed.
-        while page.model.panes.active().chain.is_none() && !page.events.is_empty() {
+        while page.model.panes.active().review.chain.is_none() && !page.events.is_empty() {
             page.work(1);
         }
-        let chain = page.model.panes.active().chain.as_ref();
+        let chain = page.model.panes.active().review.chain.as_ref();
         assert_eq!(chain.map(|chain| chain.property), cell.property);
     }
 }
@@ -339,7 +339,7 @@ fn without_fault() -> String {
 #[test]
 fn an_edit_starts_the_review_again_and_a_pin_or_an_undo_does_not() {
     let mut page = Page::reviewed(&without_fault());
-    let badges = |page: &Page| page.model.panes.active().marks.findings.len();
+    let badges = |page: &Page| page.model.panes.active().review.marks.findings.len();
     page.set("api", "pin", "300,200");
     assert!(page.document().to_text().contains("pin=300,200"));
     assert!(page.table().status == Status::Done && badges(&page) > 0);
@@ -364,7 +364,7 @@ fn a_finding_gets_a_fix_unasked_and_one_press_compares_it() {
     page.review(ReviewCommand::CompareFinding(card.cell.unwrap()));
     page.work(usize::MAX);
     let fixed = page.model.panes.other().expect("a second pane");
-    assert!(page.model.panes.active().chain.is_some() && fixed.chain.is_none());
+    assert!(page.model.panes.active().review.chain.is_some() && fixed.review.chain.is_none());
     assert!(page.model.panes.iter().all(|pane| pane.session.scenario().to_text().contains("pin=")));
 
     page.review(ReviewCommand::Close);
@@ -473,8 +473,9 @@ fn an_answer_makes_a_possible_finding_certain_or_removes_it() {
         let mut findings = page.experiments().findings().expect("findings").unfolded().into_iter();
         findings.find(|finding| finding.blocks.contains(&2)).map(|finding| finding.basis)
     };
-    let has_badge =
-        |page: &Page| page.model.panes.active().marks.findings.iter().any(|badge| badge.block == 2);
+    let has_badge = |page: &Page| {
+        page.model.panes.active().review.marks.findings.iter().any(|badge| badge.block == 2)
+    };
 
     let mut page = Page::reviewed(guessed);
     for (choice, stays) in [(0, true), (1, false)] {

@@ -75,7 +75,7 @@ impl Model {
     /// Keeps the review up to date with the panes; true if the page has to be rendered.
     fn follow_review(&mut self) -> bool {
         let (active, other) = (self.panes.active(), self.panes.other());
-        let panes = [active].into_iter().chain(other).map(|it| (it.id, it.session.edition()));
+        let panes = [active].into_iter().chain(other).map(|it| (it.id(), it.session.edition()));
         let seen =
             (panes.collect(), [self.shows_review(), self.is_broken(), self.sharing.wants_review()]);
         if self.review.seen == seen && !self.review.why.questions.is_overtaken(&self.panes) {
@@ -166,7 +166,7 @@ impl Model {
         let is_answered = why.questions.of(pane)?.answer.is_some();
         let status = if is_answered { Status::Done } else { why.crew.status.clone() };
 
-        let is_broken = pane.chain.is_some() || self.is_broken() && !is_answered;
+        let is_broken = pane.review.chain.is_some() || self.is_broken() && !is_answered;
         let has_why = is_broken && !self.leaves_run_to_findings();
         let fixes = study.fixes_in(pane).filter(|_| has_why || opened.is_some());
         let example = pane.session.example().map(|example| {
@@ -181,9 +181,9 @@ impl Model {
 
         Some(ReviewPanel {
             example,
-            has_other_traffic: pane.traffic.schedule.multiplies(),
+            has_other_traffic: pane.traffic.schedule().multiplies(),
             questions: study.questions().to_vec(),
-            why: has_why.then(|| (status, pane.chain.clone())),
+            why: has_why.then(|| (status, pane.review.chain.clone())),
             fixes: fixes.map(|index| FixList::of(&study.fixes[index], page)),
             faults: study.faults.as_ref().map(|faults| FaultTable::of(faults, study, opened)),
             recalled: None,
@@ -193,12 +193,12 @@ impl Model {
 
     /// Gives each pane the results that its diagram and its traffic bar show.
     fn mark_panes(&mut self) {
-        let listed = self.shows_review().then_some(self.panes.active().id);
+        let listed = self.shows_review().then_some(self.panes.active().id());
         for pane in self.panes.iter_mut() {
             let mut studies = self.review.study.iter().chain(&self.review.earlier);
             let study = studies.find(|study| study.is_about(pane.session.reviewed()));
-            let is_listed = listed == Some(pane.id);
-            pane.traffic.ceiling = study.map_or(Ceiling::Unknown, Study::ceiling);
+            let is_listed = listed == Some(pane.id());
+            pane.traffic.show_ceiling(study.map_or(Ceiling::Unknown, Study::ceiling));
 
             // The numbers mean nothing without their list, and the steps of a chain have numbers too.
             let has_chain = self.review.panel.as_ref().is_some_and(|panel| panel.why.is_some());
@@ -209,7 +209,7 @@ impl Model {
             // In the run of a finding, the bottleneck would look like its cause.
             let study = study.filter(|_| pane.session.example().is_none());
             let bottleneck = study.and_then(|study| study.capacity.as_ref()?.bottleneck());
-            pane.marks = Marks { bottleneck, ..numbered.unwrap_or_default() };
+            pane.review.marks = Marks { bottleneck, ..numbered.unwrap_or_default() };
         }
     }
 }

@@ -84,7 +84,7 @@ impl Question {
 impl Questions {
     /// The question about a pane.
     pub fn of(&self, pane: &Pane) -> Option<&Question> {
-        self.list.iter().find(|it| it.pane == pane.id)
+        self.list.iter().find(|it| it.pane == pane.id())
     }
 
     /// Whether a run is still that of a pane.
@@ -112,7 +112,7 @@ impl Questions {
     pub fn follow(&mut self, panes: &mut Panes) -> bool {
         let wanted = |pane: &Pane| pane.session.example().and_then(|example| example.property);
         self.list.retain(|question| {
-            let pane = panes.iter().find(|pane| pane.id == question.pane);
+            let pane = panes.iter().find(|pane| pane.id() == question.pane);
             pane.is_some_and(|pane| question.fits(pane) && question.property == wanted(pane))
         });
 
@@ -123,7 +123,7 @@ impl Questions {
                 self.count += 1;
                 self.list.push(Question {
                     ticket: self.count,
-                    pane: pane.id,
+                    pane: pane.id(),
                     scenario: Rc::clone(scenario),
                     until: HORIZON.max(Time(2 * known.0)).min(scenario.until).max(known),
                     property: wanted(pane),
@@ -131,9 +131,8 @@ impl Questions {
                 });
             }
             let chain = self.of(pane).and_then(|it| it.answer.clone()?);
-            if pane.chain != chain {
-                pane.chain = chain;
-                pane.charted = None;
+            if pane.review.chain != chain {
+                pane.review.chain = chain;
                 pane.follow();
             }
         }

@@ -76,13 +76,13 @@ fn served(model: &Model) -> u64 {
 fn move_nodes(model: &mut Model, expected: &Expectation, is_away: bool) {
     if model.panes.active().stage().is_design() {
         let (index, at) = grip(model, expected.dragged[0]);
-        let load = model.panes.active().names.of(NodeId(0)).to_string();
+        let load = model.panes.active().names().of(NodeId(0)).to_string();
         let to = if is_away { at + point(0.0, 900.0) } else { grip(model, &load).1 };
         return drag(model, Target::NodeGroup(index), at, to);
     }
 
     for name in &expected.dragged {
-        let node = &model.panes.active().names.find(name).expect(name);
+        let node = &model.panes.active().names().find(name).expect(name);
         let layout = model.panes.active().picture.shown().clone();
         let from = layout.at(*node);
         // A second node joins the first one, and each returns to the side that it is not on.
@@ -146,7 +146,7 @@ fn repair(model: &mut Model, expected: &Expectation) {
 
 /// Does what the card invites after `seconds` of playback, and repairs it when its consequence has been seen.
 fn try_act(expected: &Expectation, seconds: f64) -> Result<(), String> {
-    let caption = |model: &Model| model.panes.active().narration.caption.text.clone();
+    let caption = |model: &Model| model.panes.active().narration.caption().text.clone();
     let check = |is_right: bool, what: &str, model: &Model| {
         let place = format!("{} after {seconds} s", expected.id);
         let said = format!("{} / {}", headline(model).1, caption(model));
@@ -253,9 +253,10 @@ fn the_acts_say_what_the_golden_file_has() {
             let verdict = if verdict.is_empty() { String::new() } else { format!(" ({verdict})") };
             said += &format!(
                 "{}: {sentence}.{verdict}\n    {}.\n",
-                expected.id, pane.narration.caption.text
+                expected.id,
+                pane.narration.caption().text
             );
-            for (number, event) in (1..).zip(&pane.arrows.explanation.events) {
+            for (number, event) in (1..).zip(&pane.arrows.explanation().events) {
                 said += &format!("    {number} {}\n", event.sentence);
             }
         };

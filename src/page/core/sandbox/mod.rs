@@ -33,6 +33,7 @@ pub mod transcript;
 pub mod update;
 mod words;
 
+use crate::cached::Cached;
 use crate::sandbox::tracker::Tracker;
 use crate::session::Session;
 use crate::shared::ByAddress;
@@ -44,16 +45,25 @@ use scenario::{BranchId, Scenario};
 #[derive(Default)]
 pub struct Sandbox {
     /// What the pattern declares; `None` for a design, which has its own controls unless it is a live run or a sandbox.
-    pub declaration: Option<ByAddress<Declaration>>,
+    /// The next field and the tracker are renewed with it, for each edition of the run.
+    declaration: Cached<u32, Option<ByAddress<Declaration>>>,
     /// Whether only the user makes requests: the scenario is not a story, and has no traffic in the end.
     is_quiet: bool,
     /// The sentence about the latest request; empty if there is nothing to say.
-    pub response: String,
+    response: String,
     tracker: Tracker,
-    /// The edition of the run that the declaration and the tracker belong to.
-    edition: Option<u32>,
     /// The document in which the user has entered a request. Those of a story are left to its captions.
     entered_in: Option<u32>,
+}
+
+impl Sandbox {
+    pub fn declaration(&self) -> Option<&ByAddress<Declaration>> {
+        self.declaration.as_ref()
+    }
+
+    pub fn response(&self) -> &str {
+        &self.response
+    }
 }
 
 /// The scenario of a loaded pattern's live run or sandbox.

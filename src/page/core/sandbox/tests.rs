@@ -93,14 +93,14 @@ fn labels(controls: &Controls) -> Vec<String> {
 fn steps(model: &Model) -> Vec<String> {
     let pane = model.panes.active();
     let line = |step: transcript::Step| {
-        format!("{} {}: {}", pane.names.of(step.node), step.statement, step.result)
+        format!("{} {}: {}", pane.names().of(step.node), step.statement, step.result)
     };
     transcript::steps(pane).into_iter().map(line).collect()
 }
 
 /// The caption, which has the figure's sentence after the response.
 fn caption(model: &Model) -> &str {
-    &model.panes.active().narration.caption.text
+    &model.panes.active().narration.caption().text
 }
 
 #[test]
@@ -167,7 +167,7 @@ fn a_client_that_is_cut_off_gets_no_response() {
         let Some(button) = controls(&model).buttons.into_iter().next() else { continue };
         let pane = model.panes.active();
         let is_client = observer::story::is_client(pane.session.run(), button.node);
-        let others = pane.names.ids().filter(|node| *node != button.node).collect();
+        let others = pane.names().ids().filter(|node| *node != button.node).collect();
         act(
             &mut model,
             Command::Edit(Edit::Act(Action::Partition(vec![vec![button.node], others]))),
@@ -343,7 +343,7 @@ fn a_button_counts_and_repeats_the_latest_node_and_key() {
     assert_eq!(labels(&controls(&model)), ["Write x=1", "Read x"]);
     enter(&mut model, "c1 put y=7");
     assert_eq!(labels(&controls(&model)), ["Write y=8", "Read x"]);
-    assert_eq!(model.panes.active().names.of(controls(&model).buttons[0].node), "c1");
+    assert_eq!(model.panes.active().names().of(controls(&model).buttons[0].node), "c1");
 
     let effects = update(&mut model, Command::Undo);
     assert_eq!(labels(&controls(&model)), ["Write x=1", "Read x"]);

@@ -131,7 +131,7 @@ fn a_lasting_fault_starts_traffic_in_each_story_that_has_none() {
         update(&mut model, Command::Seek(story.until));
         let before = requests(&model);
 
-        let first = model.panes.active().names.of(kernel::ids::NodeId(0)).to_string();
+        let first = model.panes.active().names().of(kernel::ids::NodeId(0)).to_string();
         act(&mut model, &format!("crash {first}"));
         pass(&mut model, 5);
         assert!(requests(&model) >= before + 2, "{}", entry.info.id);

@@ -27,14 +27,14 @@ pub(super) const RECORDS_AHEAD: u32 = 32_768;
 impl Pane {
     /// Starts over if the run has changed; true if it has.
     fn renew_sandbox(&mut self) -> bool {
-        let edition = Some(self.session.edition());
-        if std::mem::replace(&mut self.sandbox.edition, edition) == edition {
+        let edition = self.session.edition();
+        if self.sandbox.declaration.is_for(&edition) {
             return false;
         }
         self.load_stories();
 
         let (opened, shown) = (self.session.opened(), self.session.scenario());
-        let is_story = self.stories.iter().any(|story| story.title == opened.title);
+        let is_story = self.stories().iter().any(|story| story.title == opened.title);
         let mode = Mode::with_title(&opened.title);
         let has_demand = !traffic::in_force(shown, Time::NEVER).is_empty();
         let is_idle =
@@ -46,7 +46,7 @@ impl Pane {
         let has_consoles = declaration.lines("consoles").next().is_some();
         self.sandbox.tracker = Tracker::new(has_consoles && !has_demand);
         let has_controls = mode.is_some() || !self.stage().is_design();
-        self.sandbox.declaration = has_controls.then(|| ByAddress::new(declaration));
+        self.sandbox.declaration.set(edition, has_controls.then(|| ByAddress::new(declaration)));
         true
     }
 
@@ -199,11 +199,11 @@ impl Model {
             None => self.play_from_start(),
         }
 
-        self.panes.active_mut().timeline_state.part = None;
+        self.panes.active_mut().timeline.show_part(None);
 
         // It has no captions to choose a speed by, but things take as long as in the first story.
         let pane = self.panes.active();
-        if let Some(story) = pane.stories.first().filter(|_| !pane.stage().is_design()) {
+        if let Some(story) = pane.stories().first().filter(|_| !pane.stage().is_design()) {
             self.playback.suit((Time::ZERO, story.until), OPENING_SPEED, &[], |_| [None, None]);
         }
     }

@@ -8,8 +8,8 @@ use std::rc::Rc;
 use view::figure::scales;
 
 /// All on which a figure depends.
-#[derive(Clone, Copy, PartialEq)]
-struct Moment {
+#[derive(PartialEq)]
+pub(super) struct Moment {
     edition: u32,
     records: u32,
     now: Time,
@@ -17,16 +17,10 @@ struct Moment {
     subject: Option<Time>,
 }
 
-pub(super) struct CachedFigure {
-    moment: Moment,
-    figure: Option<Rc<Figure>>,
-}
-
 impl Session {
-    /// Makes the figure show the request that a story follows. Returns whether that is another one.
-    pub(crate) fn follow_subject_of(&mut self, story: &Story) -> bool {
-        let subject = story.figure_subject(&*self.sim);
-        std::mem::replace(&mut self.figure_subject, subject) != subject
+    /// Makes the figure show the request that a story follows.
+    pub(crate) fn follow_subject_of(&mut self, story: &Story) {
+        self.figure_subject = story.figure_subject(&*self.sim);
     }
 
     /// The figure at the cursor, if the pattern has one. The `Rc` stays the same until the cursor moves or the run changes.
@@ -43,9 +37,7 @@ impl Session {
             scales::end_at(&mut figure, end);
             Some(Rc::new(figure))
         };
-        let mut cached = self.figure.borrow_mut();
-        cached.take_if(|cached| cached.moment != moment);
-        cached.get_or_insert_with(|| CachedFigure { moment, figure: derive() }).figure.clone()
+        self.figure.borrow_mut().get(moment, derive).clone()
     }
 }
 

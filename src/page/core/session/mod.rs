@@ -31,12 +31,14 @@ mod written;
 
 pub use version::{Example, Version};
 
+use crate::cached::Cached;
 use crate::session::runs::{Run, Runs};
 use crate::stage::Stage;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use pattern::declare::Info;
+use pattern::figure::Figure;
 use run::Sim;
 use run::assessment::{Assessment, loss};
 use run::frame::{Frame, is_unanswered};
@@ -70,7 +72,7 @@ pub struct Session {
     frame: Rc<Frame>,
     /// The results of the properties in that frame.
     assessments: Rc<[Assessment]>,
-    figure: RefCell<Option<figure::CachedFigure>>,
+    figure: RefCell<Cached<figure::Moment, Option<Rc<Figure>>>>,
     figure_subject: Option<Time>,
     /// The nodes in node groups for which frames contain details.
     detailed: Vec<NodeId>,

@@ -75,7 +75,7 @@ fn a_link_says_from_when_it_differs_whatever_time_it_opens() {
     for fragment in diverging("1s").into_iter().chain(diverging("3s")) {
         let (model, fetched) = open(&fragment);
         assert_eq!(message(&model), expected);
-        assert_eq!(model.panes.active().outdated, [None, FLAGGED]);
+        assert_eq!(model.panes.active().overtaken.notes, [None, FLAGGED]);
         assert_eq!(fetched, ["https://here/site/releases.json"]);
     }
 }
@@ -84,7 +84,7 @@ fn a_link_says_from_when_it_differs_whatever_time_it_opens() {
 fn a_link_to_a_distant_time_is_compared_on_arrival() {
     let (model, fetched) = open(&diverging("100s")[0]);
     assert!(message(&model).contains("in the first 10s, so its notes"), "{}", message(&model));
-    assert_eq!((&model.panes.active().outdated[..], fetched.len()), (&[FLAGGED; 2][..], 1));
+    assert_eq!((&model.panes.active().overtaken.notes[..], fetched.len()), (&[FLAGGED; 2][..], 1));
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn another_engine_with_the_same_run_goes_unmentioned() {
     for fragment in shared(STORY, "2s") {
         let (model, fetched) = open(&fragment);
         assert_eq!((model.notices.len(), fetched.len()), (0, 0));
-        assert_eq!(model.panes.active().outdated, [None, None]);
+        assert_eq!(model.panes.active().overtaken.notes, [None, None]);
     }
 }
 
@@ -103,10 +103,10 @@ fn an_older_link_says_only_what_its_one_digest_shows() {
     };
     let (model, _) = open(&without_checkpoints(diverging("3s")));
     assert!(message(&model).contains("diverges at some point in the first 3s"));
-    assert!(model.notices[0].alert && model.panes.active().outdated == [FLAGGED; 2]);
+    assert!(model.notices[0].alert && model.panes.active().overtaken.notes == [FLAGGED; 2]);
     let (model, _) = open(&without_checkpoints(diverging("2s")));
     assert!(message(&model).contains("the same until 2s and cannot be checked after that"));
-    assert!(!model.notices[0].alert && model.panes.active().outdated == [None, FLAGGED]);
+    assert!(!model.notices[0].alert && model.panes.active().overtaken.notes == [None, FLAGGED]);
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn the_flags_stay_with_their_scenario_and_appear_on_slides() {
     let (mut model, _) = open(&diverging("3s")[0]);
     update(&mut model, Command::Edit(Edit::Title("Mine".into())));
     update(&mut model, Command::FragmentChanged(link(&STORY.replace("seed 1", "seed 2"))));
-    assert_eq!(model.panes.active().outdated, [None, None]);
+    assert_eq!(model.panes.active().overtaken.notes, [None, None]);
     update(&mut model, Command::Undo);
     update(&mut model, Command::Present(PresentCommand::Start));
     let slides = &model.present.as_ref().expect("a presentation").slides;

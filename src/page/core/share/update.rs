@@ -65,7 +65,8 @@ impl Model {
         self.set_playing(false);
         self.activate_left_pane();
         let pane = self.panes.active_mut();
-        let fragment = link::fragment(&mut pane.session, pane.selection)?;
+        let selection = pane.selection();
+        let fragment = link::fragment(&mut pane.session, selection)?;
         self.complete_link(fragment, true)
     }
 
@@ -267,13 +268,13 @@ impl Model {
         let Some(format) = format.and_then(|index| exporter.formats.get(index)) else { return };
         let export_file = match self.panes.both_mut() {
             Some(both) if page == ShareTab::Picture => {
-                let sessions = both.map(|pane| (&mut pane.session, pane.edited));
+                let sessions = both.map(|pane| (&mut pane.session, pane.overtaken.is_edited));
                 (exporter.create_pair)(sessions, format, shared.dark)
             }
             _ => {
                 let pane = self.panes.active_mut();
                 (exporter.create)(
-                    (&mut pane.session, pane.edited),
+                    (&mut pane.session, pane.overtaken.is_edited),
                     format,
                     &shared.time_range,
                     shared.dark,
@@ -315,7 +316,8 @@ impl Model {
     /// Opens the full page at the current moment, in another tab.
     fn open_whole(&mut self) -> bool {
         let pane = self.panes.active_mut();
-        let fragment = link::fragment(&mut pane.session, pane.selection);
+        let selection = pane.selection();
+        let fragment = link::fragment(&mut pane.session, selection);
         if let Ok(fragment) = fragment.and_then(|it| self.complete_link(it, true)) {
             self.emit(Effect::OpenTab(format!("{}{fragment}", self.browser.address)));
         }

@@ -5,7 +5,7 @@ pub mod update;
 use crate::notes::outdated::Outdated;
 use crate::pane::{Pane, figure};
 use crate::panels::layout::Panel;
-use crate::shared::readable;
+use crate::shared::{ByAddress, readable};
 use crate::stage::Stage;
 use pattern::declare::Info;
 
@@ -16,7 +16,6 @@ use crate::events::Listing;
 use crate::inspector::Past;
 use crate::request::RequestPanel;
 use crate::session::compared::Compared;
-use crate::shared::ByAddress;
 use compare::services::Service;
 use kernel::flights::Flight;
 use kernel::ids::{Names, NodeId};
@@ -157,7 +156,9 @@ impl Snapshot {
 /// The data that is quick to compute.
 pub fn snapshot(pane: &mut Pane) -> Snapshot {
     let node = pane.subject();
-    let (session, selection) = (&mut pane.session, pane.selection);
+    let selection = pane.selection();
+    let names = Names::clone(pane.names());
+    let session = &mut pane.session;
     let frame = Rc::clone(session.frame());
     let message = match selection {
         Selection::Message(id) => session.sim().message(id),
@@ -171,9 +172,9 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         node,
         message,
         listing: Listing::default(),
-        names: Names::clone(&pane.names),
+        names,
         scenario: ByAddress(Rc::clone(session.scenario())),
-        outdated: pane.outdated.clone(),
+        outdated: pane.overtaken.notes.clone(),
         document: ByAddress(Rc::clone(session.document())),
         branch: session.branch(),
         fault_error: None,

@@ -44,7 +44,7 @@ impl Model {
         let misplaced = faults.into_iter().map(|fault| fault.property).collect();
         let (info, now) = (pane.session.info(), pane.session.now());
         let situation =
-            summary::describe(info, &pane.names, (&frame, pane.session.assessments()), now);
+            summary::describe(info, pane.names(), (&frame, pane.session.assessments()), now);
         let mut situation: Vec<String> =
             situation.iter().map(|it| frame.labels.substitute(it)).collect();
         if let Some(headline) = &pane.account.headline {

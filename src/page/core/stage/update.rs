@@ -38,7 +38,7 @@ impl Model {
         let was_held = pane.is_held();
         let was_scrolling = pane.gestures.is_pushing();
         let zoom_before = pane.gestures.zoom();
-        let cut_tool = pane.picture.cut_tool;
+        let cut_tool = pane.picture.is_cutting();
 
         let has_swiped = self.swiped(&raw);
         if let Some(pointer) = self.panes.active_mut().gestures.handle(raw, cut_tool)
@@ -72,7 +72,8 @@ impl Model {
         let Some(command) = pane.picture.point(pointer) else { return false };
 
         // A click on a numbered arrow arrives as `Unselect`. It goes to that event, unless it closes something.
-        let is_free = self.menu.open.is_none() && self.present.is_none() && !pane.picture.cut_tool;
+        let is_free =
+            self.menu.open.is_none() && self.present.is_none() && !pane.picture.is_cutting();
         let arrow = pane
             .arrows
             .event_under(pointer)
@@ -169,12 +170,12 @@ impl Model {
     }
 
     pub(crate) fn open_menu(&mut self, selection: Selection, at: view::geometry::Point) {
-        self.panes.active_mut().selection = selection;
+        self.panes.active_mut().select(selection);
         self.menu.open = Some((selection, at));
         self.menu.query.clear();
         self.canvas.begin_popover();
         // The menu shows the same text as the label.
-        self.panes.active_mut().hovered = None;
+        self.panes.active_mut().hover(None);
         if matches!(selection, Selection::Message(_)) && self.playback.is_playing() {
             self.set_playing(false);
             self.menu.resume = true;

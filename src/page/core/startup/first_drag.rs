@@ -48,7 +48,7 @@ pub fn update(model: &mut Model, command: Command) -> Handled {
 
     pane.follow_stage();
     pane.remember();
-    model.history.record(before.map(|version| (pane.id, version)).into_iter().collect());
+    model.history.record(before.map(|version| (pane.id(), version)).into_iter().collect());
     model.opening.early_actions.extend(action);
     Handled::Done(true)
 }

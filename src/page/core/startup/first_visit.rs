@@ -33,7 +33,7 @@ pub fn has_usual_layout(model: &Model) -> bool {
     let presents = link.as_deref().is_some_and(scenario::link::is_presented);
     // A notice takes its room from the stage.
     let may_notify = !model.notices.is_empty();
-    beside.is_none() && !presents && !may_notify && !model.panes.active().timeline_state.diagram
+    beside.is_none() && !presents && !may_notify && !model.panes.active().timeline.diagram
 }
 
 /// Whether the page says what Faultline is. It does until another scenario is opened, so that the stage keeps its
@@ -66,7 +66,7 @@ impl Model {
     fn fit_stages(&mut self, measures: &Measures) -> bool {
         let mut changed = false;
         for (pane, measure) in self.panes.iter_mut().zip(measures.sides) {
-            changed |= std::mem::replace(&mut pane.width, measure.timeline) != measure.timeline;
+            changed |= pane.timeline.set_width(measure.timeline);
             changed |= measure.stage.is_some_and(|size| pane.fit_stage(size));
         }
         changed

@@ -35,19 +35,18 @@ const RACE_LANE: f64 = 38.0;
 impl Pane {
     /// Computes the diagram again if that is necessary; true if it has changed.
     pub fn draw_diagram(&mut self) -> bool {
-        if !self.timeline_state.diagram {
-            let had = self.timeline_state.scene.take().is_some();
-            (self.timeline_state.scene_key, self.timeline_state.highlight) = (None, None);
-            return had;
+        if !self.timeline.diagram {
+            self.timeline.state.highlight = Default::default();
+            return std::mem::take(&mut self.timeline.state.scene).is_some();
         }
-        let close = self.timeline_state.close;
-        let left = names_width(self.session.frame(), self.width);
-        let right = if self.width < 700.0 { 16.0 } else { 26.0 };
-        let width = self.width - left - right;
+        let close = self.timeline.close;
+        let left = names_width(self.session.frame(), self.timeline.width);
+        let right = if self.timeline.width < 700.0 { 16.0 } else { 26.0 };
+        let width = self.timeline.width - left - right;
         if width < 40.0 {
             return false;
         }
-        let time_range = match &self.timeline_state.scene {
+        let time_range = match &*self.timeline.scene {
             Some(scene) if scene.time_range.covers(&close) => scene.time_range,
             _ => close.widened(BESIDE),
         };
@@ -70,37 +69,34 @@ impl Pane {
             records,
             width,
         };
-        let stands =
-            self.timeline_state.scene.as_ref().is_some_and(|it| it.time_range == time_range);
-        let fresh = !stands || self.timeline_state.scene_key != Some(scene_key);
+        let stands = self.timeline.scene.as_ref().is_some_and(|it| it.time_range == time_range);
+        let fresh = !stands || !self.timeline.scene.is_for(&scene_key);
         if fresh {
             // A change of the length needs a new layout anyway, so the computed range is centred
             // again.
             let time_range = close.widened(BESIDE);
             let cone = self.cone(&time_range);
             let scene = scene(self, (time_range, scene_key), left, cone.as_ref());
-            self.timeline_state.scene = Some(ByAddress::new(scene));
-            self.timeline_state.scene_key = Some(scene_key);
+            self.timeline.state.scene.set(scene_key, Some(ByAddress::new(scene)));
         }
         self.light(scene_key) || fresh
     }
 
     /// A diagram that a story has opened takes no more of the stage than its lanes need.
     fn diagram_height(&self) -> f64 {
-        let usual = self.timeline_state.height(self.width);
-        let needed = (self.names.0.0.len() + 1) as f64 * RACE_LANE + TOP + BOTTOM;
-        if self.timeline_state.is_borrowed { usual.min(needed) } else { usual }
+        let usual = self.timeline.height(self.timeline.width);
+        let needed = (self.names().0.0.len() + 1) as f64 * RACE_LANE + TOP + BOTTOM;
+        if self.timeline.is_borrowed { usual.min(needed) } else { usual }
     }
 
     /// The selected node, which must have a lane if there are more nodes than lanes.
     fn wanted_lane(&self) -> Option<NodeId> {
-        let hidden =
-            self.timeline_state.scene.as_ref().is_none_or(|scene| scene.diagram.hidden > 0);
-        self.selection.node().filter(|_| hidden)
+        let hidden = self.timeline.scene.as_ref().is_none_or(|scene| scene.diagram.hidden > 0);
+        self.selection().node().filter(|_| hidden)
     }
 
     fn cone(&mut self, time_range: &Window) -> Option<Cone> {
-        let record = highlighted(&self.timeline_state, self.session.edition())?;
+        let record = highlighted(&self.timeline.state, self.session.edition())?;
         let sim = self.session.sim();
         let records = sim.records();
         let first = records.partition_point(|record| record.at < time_range.from) as u32;
@@ -113,21 +109,22 @@ impl Pane {
     /// Highlights the causes and effects of an event; true if the highlight has changed.
     fn light(&mut self, scene_key: SceneKey) -> bool {
         let edition = self.session.edition();
-        let Some(scene) = self.timeline_state.scene.clone() else { return false };
-        let Some(record) = highlighted(&self.timeline_state, edition) else {
-            return self.timeline_state.highlight.take().is_some();
+        let Some(scene) = self.timeline.scene.clone() else { return false };
+        let Some(record) = highlighted(&self.timeline.state, edition) else {
+            return std::mem::take(&mut self.timeline.state.highlight).is_some();
         };
         let key = (record, scene_key, scene.time_range);
-        if self.timeline_state.highlight.as_ref().is_some_and(|highlight| highlight.key == key) {
+        if self.timeline.highlight.is_for(&key) {
             return false;
         }
         let Some(cone) = self.cone(&scene.time_range) else {
-            return self.timeline_state.highlight.take().is_some();
+            return std::mem::take(&mut self.timeline.state.highlight).is_some();
         };
         let layers =
             picture::cone(&scene.diagram, source(self.session.sim(), None), &cone, &scene.labels);
-        let (place, text) = describe(&mut self.session, &self.names, &cone);
-        let before = before(&mut self.session, &self.names, &cone);
+        let names = self.names().clone();
+        let (place, text) = describe(&mut self.session, &names, &cone);
+        let before = before(&mut self.session, &names, &cone);
         let [place, text, before] =
             [place, text, before].map(|it| self.session.frame().labels.substitute(&it));
         let after = match cone.after {
@@ -135,8 +132,8 @@ impl Pane {
             1 => "1 event follows".to_string(),
             n => format!("{} events follow", text::count(n as u64)),
         };
-        self.timeline_state.highlight =
-            Some(ByAddress::new(Highlight { key, layers, place, text, before, after }));
+        let highlight = Highlight { layers, place, text, before, after };
+        self.timeline.state.highlight.set(key, Some(ByAddress::new(highlight)));
         true
     }
 }
@@ -167,7 +164,7 @@ fn scene(
         ground: picture::ground(&diagram, &pane.session.scenario().setup.actions),
         run: picture::run(
             &diagram,
-            (&Periods::of(&pane.timeline, sim.info(), sim.roles(), &owners), known),
+            (&Periods::of(&pane.timeline.history, sim.info(), sim.roles(), &owners), known),
             &labels,
         ),
         text: text.unwrap_or_else(|| {
@@ -189,11 +186,11 @@ fn source(sim: &dyn Sim, wanted: Option<NodeId>) -> Source<'_> {
 /// The labels of the arrows: the kinds of their messages, and in a race their contents where there is room.
 fn labels(pane: &mut Pane, diagram: &Diagram) -> Vec<Label> {
     let (kinds, frame) = (pane.session.info().messages, Rc::clone(pane.session.frame()));
-    let range = if pane.timeline_state.race.is_some() { diagram.range.clone() } else { 0..0 };
+    let range = if pane.timeline.race.is_some() { diagram.range.clone() } else { 0..0 };
     let mut lines = None;
     // A race does not scroll, so its labels must not reach beyond what is visible.
     let computed = Window { from: diagram.scale.from, to: diagram.scale.to };
-    let state = &pane.timeline_state;
+    let state = &pane.timeline.state;
     let within = if state.is_fitted() { state.close } else { computed };
     diagram.labels(within, |arrow| {
         let lines = lines.get_or_insert_with(|| pane.session.sim().lines(range.clone()));

@@ -16,14 +16,14 @@ const SLACK: f64 = 4.0;
 impl Pane {
     /// Begins to press a marker at an x coordinate.
     pub fn grab_mark(&mut self, mark: usize, from: f64) {
-        self.timeline_state.dragged = Some(Dragged { mark, from, by: 0.0, moved: false });
+        self.timeline.state.dragged = Some(Dragged { mark, from, by: 0.0, moved: false });
     }
 
     /// Drags the pressed marker, if it stands for a single action or note; false if nothing is
     /// dragged.
     pub fn pull_mark(&mut self, to: f64) -> bool {
-        let chart = self.chart.clone();
-        let Some(dragged) = &mut self.timeline_state.dragged else { return false };
+        let chart = self.timeline.chart.clone();
+        let Some(dragged) = &mut self.timeline.state.dragged else { return false };
         let Some((mark, _)) = chart.marks.get(dragged.mark) else { return false };
         let movable =
             mark.spots.len() == 1 && !matches!(mark.spots[0].what, MarkedKind::Verdict(..));
@@ -36,22 +36,22 @@ impl Pane {
     /// Releases the marker. Returns the command of a click or of a finished drag.
     pub fn put_mark(&mut self, to: f64) -> Option<Command> {
         self.pull_mark(to);
-        let Dragged { mark, by, moved, .. } = self.timeline_state.dragged.take()?;
+        let Dragged { mark, by, moved, .. } = self.timeline.state.dragged.take()?;
         match moved {
-            true => self.shift_mark(mark, self.chart.marks.get(mark)?.0.x + by),
+            true => self.shift_mark(mark, self.timeline.chart.marks.get(mark)?.0.x + by),
             false => self.visit_mark(mark),
         }
     }
 
     /// The command that moves the cursor to a marker's time.
     pub fn visit_mark(&self, mark: usize) -> Option<Command> {
-        let (mark, _) = self.chart.marks.get(mark)?;
+        let (mark, _) = self.timeline.chart.marks.get(mark)?;
         Some(Command::Seek(mark.goal(self.session.now())))
     }
 
     /// The edit that moves a marker's action or note to an x coordinate.
     pub fn shift_mark(&self, mark: usize, x: f64) -> Option<Command> {
-        let (mark, _) = self.chart.marks.get(mark)?;
+        let (mark, _) = self.timeline.chart.marks.get(mark)?;
         let [spot] = mark.spots.as_slice() else { return None };
         let at = self.round(x).min(LONGEST);
         match spot.what {
@@ -66,7 +66,7 @@ impl Pane {
 
     /// The time at an x coordinate, rounded to what a pixel can show.
     fn round(&self, x: f64) -> Time {
-        let scale = &self.chart.scale;
+        let scale = &self.timeline.chart.scale;
         let pixel = scale.to.since(scale.from).0 as f64 / (scale.right - scale.left).max(1.0);
         let steps = [100, 1_000, 5_000, 10_000, 50_000, 100_000];
         let step =

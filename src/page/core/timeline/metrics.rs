@@ -14,7 +14,7 @@ const FRAME_MS: f64 = 5.0;
 impl Pane {
     /// The selected block or edge of a design, or else the whole system.
     pub fn metrics_subject(&self) -> Subject {
-        let subject = self.session.architecture().and_then(|design| match self.selection {
+        let subject = self.session.architecture().and_then(|design| match self.selection() {
             Selection::Node(node) => design.block_of(node).map(Subject::Block),
             Selection::Link(a, b) => {
                 let (a, b) = (design.block_of(a)?, design.block_of(b)?);
@@ -29,8 +29,8 @@ impl Pane {
     /// Adds the steps of the chain to the charts, and gives them the scales of the other pane.
     pub fn annotate(&self, chart: &mut TimelineView) {
         let Some(metrics) = &mut chart.metrics else { return };
-        metrics.match_scales(&self.timeline_state.scales_beside);
-        let steps = self.chain.as_ref().map_or(&[][..], |it| &it.steps);
+        metrics.match_scales(&self.timeline.scales_beside);
+        let steps = self.review.chain().map_or(&[][..], |it| &it.steps);
         let step = |mark: StepMark| {
             let (step, number) = (&steps[mark.index], mark.index + 1);
             let words = format!("Step {number} at {}: {}", text::clock(step.at), step.text);
@@ -44,13 +44,13 @@ impl Pane {
 impl Model {
     /// Gives the charts of both panes the same scales; true if one has changed.
     pub fn match_chart_scales(&mut self) -> bool {
-        let scales = |pane: &Pane| pane.chart.metrics.as_ref().map(|it| it.scales());
+        let scales = |pane: &Pane| pane.timeline.chart.metrics.as_ref().map(|it| it.scales());
         let mut all: Vec<_> = self.panes.iter().map(|it| scales(it).unwrap_or_default()).collect();
         all.resize(2, Vec::new());
         let mut changed = false;
         for (pane, beside) in self.panes.iter_mut().zip(all.into_iter().rev()) {
-            if pane.timeline_state.scales_beside != beside {
-                (pane.timeline_state.scales_beside, pane.charted, changed) = (beside, None, true);
+            if pane.timeline.scales_beside != beside {
+                (pane.timeline.state.scales_beside, changed) = (beside, true);
                 pane.draw_chart();
             }
         }

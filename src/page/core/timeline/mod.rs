@@ -8,6 +8,7 @@ pub mod build_scene;
 pub mod chart;
 pub mod command;
 pub mod drag_marks;
+mod draw;
 pub mod lanes;
 pub mod marks;
 pub mod metrics;
@@ -16,14 +17,17 @@ pub mod scene;
 pub mod steps;
 pub mod update;
 
-use crate::shared::ByAddress;
-use crate::timeline::chart::VisiblePart;
+use crate::cached::Cached;
+use crate::shared::{ByAddress, readable};
+use crate::timeline::chart::{TimelineView, VisiblePart};
 use crate::timeline::marks::Dragged;
 use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::time::{Duration, Time};
+use review::why::Chain;
 use view::geometry::{Point, clamp};
-use view::timeline::metrics::Quantity;
+use view::timeline::metrics::{Quantity, Subject};
 use view::timeline::window::Window;
+use view::timeline::{Moment, Timeline};
 
 /// The id of the diagram.
 pub const SPACETIME: &str = "spacetime";
@@ -37,6 +41,101 @@ pub const AROUND: f64 = 156.0;
 
 /// The initial time range of the diagram: long enough for some messages and timeouts.
 pub const USUAL: Duration = Duration::millis(400);
+
+/// The timeline of a pane.
+pub struct PaneTimeline {
+    state: TimelineState,
+    /// The states of all nodes over time, up to the cursor.
+    history: Timeline,
+    /// The edition for which that was begun, and the first record that the run had kept then.
+    begun: Option<(u32, usize)>,
+    chart: Cached<Charted, ByAddress<TimelineView>>,
+}
+
+readable!(PaneTimeline.state: TimelineState);
+
+/// All on which the lanes or the charts depend.
+#[derive(PartialEq)]
+struct Charted {
+    edition: u32,
+    /// How far the run is known: the number of records, or for a design that of its charts' columns and violations.
+    known: (usize, usize),
+    until: Time,
+    /// The width of the timeline, and the height of the window.
+    size: (f64, f64),
+    visible: VisiblePart,
+    /// The time of the latest verdict that has no record.
+    unrecorded: Option<Time>,
+    subject: Subject,
+    grouped_roles: Vec<u8>,
+    chain: Option<ByAddress<Chain>>,
+    divergence: Option<Time>,
+    scales_beside: Vec<(Quantity, f64)>,
+}
+
+impl PaneTimeline {
+    pub(crate) fn new(state: TimelineState) -> PaneTimeline {
+        let chart = Cached::new(ByAddress::new(TimelineView::empty()));
+        PaneTimeline { state, history: Timeline::new(0), begun: None, chart }
+    }
+
+    pub fn history(&self) -> &Timeline {
+        &self.history
+    }
+
+    pub(crate) fn moments(&self) -> &[Moment] {
+        self.history.moments()
+    }
+
+    pub fn chart(&self) -> &ByAddress<TimelineView> {
+        &self.chart
+    }
+
+    /// Sets the width in pixels; true if it is another one.
+    pub fn set_width(&mut self, width: f64) -> bool {
+        std::mem::replace(&mut self.state.width, width) != width
+    }
+
+    pub(crate) fn set_page_height(&mut self, height: f64) {
+        self.state.page_height = height;
+    }
+
+    /// Lets the lanes show a range, or the whole run; true if that is a change.
+    pub(crate) fn show_part(&mut self, part: Option<Window>) -> bool {
+        std::mem::replace(&mut self.state.part, part) != part
+    }
+
+    /// Takes the range and the folding of the active pane's timeline.
+    pub(crate) fn imitate(&mut self, active: &TimelineState) {
+        (self.state.part, self.state.is_folded) = (active.part, active.is_folded);
+        self.state.diagram &= !active.is_folded;
+    }
+
+    /// Takes over the space-time diagram, which only the active pane has; false if there is none.
+    pub(crate) fn take_diagram(&mut self, other: &mut PaneTimeline) -> bool {
+        let has_diagram = std::mem::take(&mut other.state.diagram);
+        if has_diagram {
+            (self.state.diagram, self.state.width) = (true, other.width);
+        }
+        has_diagram
+    }
+
+    /// Lets the diagram follow the cursor again.
+    pub(crate) fn leave_race(&mut self) {
+        self.state.race = None;
+    }
+
+    /// Shows the diagram fitted to a race, or closes the one that a story has opened; true if anything changes.
+    /// A folded timeline stays so, and has the race ready.
+    pub fn show_race(&mut self, race: Option<Window>) -> bool {
+        let (changes, is_own) =
+            (race.is_some() || self.is_borrowed, self.diagram && !self.is_borrowed);
+        let borrows = !is_own && race.is_some() && !self.is_folded;
+        (self.state.diagram, self.state.is_borrowed) = (is_own || borrows, borrows);
+        (self.state.race, self.state.close) = (race, race.unwrap_or(self.close));
+        changes
+    }
+}
 
 /// The view state of a timeline.
 pub struct TimelineState {
@@ -59,11 +158,9 @@ pub struct TimelineState {
     /// The visible range of the diagram.
     pub close: Window,
     /// The diagram, if it is shown.
-    pub scene: Option<ByAddress<Scene>>,
-    /// The inputs from which `scene` was computed.
-    pub scene_key: Option<SceneKey>,
-    /// The highlighted causes and effects of an event, with descriptions.
-    pub highlight: Option<ByAddress<Highlight>>,
+    pub scene: Cached<SceneKey, Option<ByAddress<Scene>>>,
+    /// The highlighted causes and effects of an event, by its record and the inputs and the range of the scene.
+    pub highlight: Cached<(u32, SceneKey, Window), Option<ByAddress<Highlight>>>,
     /// The edition of the run, and a record of the selected event.
     pub chosen: Option<(u32, u32)>,
     /// A record of the event under the pointer.
@@ -80,6 +177,10 @@ pub struct TimelineState {
     pub loose: bool,
     /// Whether the run was playing in the last frame.
     pub played: bool,
+    /// The width of the timeline in pixels.
+    pub width: f64,
+    /// The time at which the run diverges from the one in the other pane.
+    pub divergence: Option<Time>,
     /// The height of the browser's window in pixels.
     pub page_height: f64,
     /// The scales that the charts in the other pane need.
@@ -105,9 +206,8 @@ impl TimelineState {
             is_in_slides: false,
             part: None,
             close: Window::about(Time::ZERO, USUAL),
-            scene: None,
-            scene_key: None,
-            highlight: None,
+            scene: Cached::default(),
+            highlight: Cached::default(),
             chosen: None,
             hovered: None,
             dragged: None,
@@ -115,6 +215,8 @@ impl TimelineState {
             fingers: Vec::new(),
             loose: false,
             played: false,
+            width: 0.0,
+            divergence: None,
             page_height: 800.0,
             scales_beside: Vec::new(),
             unsaved: false,
@@ -136,10 +238,10 @@ impl TimelineState {
         self.is_folded && !self.is_in_slides
     }
 
-    /// A copy for another timeline, without what belongs to the run.
+    /// A copy for the timeline of a second pane, without the diagram and what belongs to the run.
     pub fn again(&self) -> TimelineState {
-        let TimelineState { is_folded, diagram, share, page_height, .. } = *self;
-        TimelineState { is_folded, diagram, share, page_height, ..TimelineState::read("") }
+        let TimelineState { is_folded, share, page_height, .. } = *self;
+        TimelineState { is_folded, share, page_height, ..TimelineState::read("") }
     }
 
     /// The text to be stored.
@@ -151,17 +253,6 @@ impl TimelineState {
         };
         let share = (self.share * 100.0).round();
         format!("{mode} {share}")
-    }
-
-    /// Shows the diagram fitted to a race, or closes the one that a story has opened; true if anything changes.
-    /// A folded timeline stays so, and has the race ready.
-    pub fn show_race(&mut self, race: Option<Window>) -> bool {
-        let (changes, is_own) =
-            (race.is_some() || self.is_borrowed, self.diagram && !self.is_borrowed);
-        let borrows = !is_own && race.is_some() && !self.is_folded;
-        (self.diagram, self.is_borrowed) = (is_own || borrows, borrows);
-        (self.race, self.close) = (race, race.unwrap_or(self.close));
-        changes
     }
 
     /// Whether the diagram shows the race. Then it does not follow the cursor.

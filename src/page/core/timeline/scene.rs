@@ -51,8 +51,6 @@ pub struct Scene {
 
 /// How events and messages relate to a highlighted event.
 pub struct Highlight {
-    /// The highlighted record, the inputs of the scene, and its time range.
-    pub key: (u32, SceneKey, Window),
     /// The event with its causes and effects.
     pub layers: Vec<Layer>,
     /// The node and time of the event.

@@ -10,6 +10,7 @@ pub mod schedule;
 mod tests;
 pub mod update;
 
+use crate::cached::Cached;
 use crate::review::capacity::Ceiling;
 use language::quantity::Multiplier;
 use schedule::Schedule;
@@ -17,12 +18,20 @@ use schedule::Schedule;
 /// The state of a pane's traffic bar.
 #[derive(Default)]
 pub struct Traffic {
-    /// The edition of the session that `schedule` is of.
-    edition: Option<u32>,
-    /// The loads of the pane's scenario.
-    pub schedule: Schedule,
+    /// The loads of the pane's scenario, by the edition of its run.
+    schedule: Cached<u32, Schedule>,
     /// Where the slider is held.
     held: Option<Multiplier>,
     /// What is known of the capacity of this pane's design.
-    pub ceiling: Ceiling,
+    ceiling: Ceiling,
+}
+
+impl Traffic {
+    pub(crate) fn schedule(&self) -> &Schedule {
+        &self.schedule
+    }
+
+    pub(crate) fn show_ceiling(&mut self, ceiling: Ceiling) {
+        self.ceiling = ceiling;
+    }
 }

@@ -37,10 +37,9 @@ impl Model {
     /// Keeps the schedules up to date with the panes.
     pub(crate) fn follow_traffic(&mut self) {
         for pane in self.panes.iter_mut() {
-            let edition = pane.session.edition();
-            if pane.traffic.edition.replace(edition) != Some(edition) {
-                pane.traffic.schedule = Schedule::of(pane.session.scenario());
-            }
+            pane.traffic
+                .schedule
+                .get(pane.session.edition(), || Schedule::of(pane.session.scenario()));
         }
     }
 }

@@ -36,7 +36,7 @@ impl Model {
             }
             self.open_until(false);
             self.execute(Command::Seek(at));
-            self.panes.active_mut().selection = Selection::Node(node);
+            self.panes.active_mut().select(Selection::Node(node));
         }
         !self.until.is_searching()
     }

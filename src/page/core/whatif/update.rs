@@ -36,7 +36,7 @@ pub enum NextStep {
 impl Pane {
     /// The faults before the cursor that are the user's own, and not those of a story.
     fn own_faults(&self) -> impl Iterator<Item = &Timed> {
-        let changed_at = self.narration.script.as_ref().map_or(Time::NEVER, |told| told.changed_at);
+        let changed_at = self.narration.script().map_or(Time::NEVER, |told| told.changed_at);
         let model = self.session.run().fault_model();
         self.past_actions().filter(move |timed| timed.at >= changed_at && is_fault(timed, &model))
     }
@@ -86,7 +86,7 @@ impl Model {
     /// Drops a table that is about another run, and begins one that is wanted; true if the page has to be rendered.
     pub(crate) fn follow_whatif(&mut self) -> bool {
         let pane = self.panes.active();
-        let (shown, edition) = (pane.session.scenario(), Some((pane.id, pane.session.edition())));
+        let (shown, edition) = (pane.session.scenario(), Some((pane.id(), pane.session.edition())));
         let is_outdated = std::mem::replace(&mut self.whatif.seen, edition) != edition
             && self.whatif.question.as_ref().is_some_and(|question| {
                 !is_same_run(&question.scenario, shown) && self.whatif.opened(shown).is_none()

@@ -22,7 +22,7 @@ const SECTIONS: [(Section, &str); 3] =
 /// What the popover contains. `faults` is the menu that the part has outside the canvas.
 pub fn popover(page: &Page, part: Part, faults: Html) -> Html {
     let (canvas, pane, run) = (&page.model.canvas, page.pane(), &page.send.run);
-    let Some(diagram) = &pane.diagram else { return faults };
+    let Some(diagram) = pane.diagram.as_ref() else { return faults };
     let button = |(section, label): (Section, &'static str)| {
         html! {
             <button type="button" aria-pressed={(section == canvas.section()).to_string()}

@@ -80,7 +80,8 @@ pub fn head(
     run: &Callback<Command>,
 ) -> Html {
     let pane = panes[side.index()];
-    let names_pattern = panes[0].pattern.info.id != panes[1].pattern.info.id;
+    let names_pattern =
+        panes[0].session.scenario().pattern.info.id != panes[1].session.scenario().pattern.info.id;
     let keep = run.reform(move |_: MouseEvent| Command::Comparison(ComparisonCommand::Keep(side)));
     let turn = run.reform(move |_: MouseEvent| Command::On(side, Box::new(Command::CloseMenu)));
     let chips = describe.iter().take(NAMED).map(|it| {
@@ -88,7 +89,7 @@ pub fn head(
         html! { <li key={it.what.clone()} title={words.clone()}>{ words }</li> }
     });
     let more = describe.len().saturating_sub(NAMED);
-    let name = name(&pane.session, pane.edited);
+    let name = name(&pane.session, pane.overtaken.is_edited);
     html! {
         <header class={classes!("side-head", here.then_some("here"))}>
             <button type="button" class="side-name" aria-pressed={here.to_string()} title={format!("{name}: make this side active")} onclick={turn}>

@@ -59,22 +59,22 @@ impl Page<'_> {
     pub fn charts(&self) -> Html {
         let pair = self.model.comparison.pair();
         // A space-time diagram takes the whole width, and so does the timeline above it.
-        let whole = self.pane().timeline_state.diagram;
+        let whole = self.pane().timeline.diagram;
         let chart = |side: Side| {
             let pane =
                 self.model.panes.on(side).filter(|_| !whole || side == self.model.panes.side())?;
             let run = self.send.on(side, pair.is_some()).0.clone();
             Some(html! {
                 <div class="lanes" ref={self.refs.timelines[side.index()].clone()} key={page_core::comparison::divergence::word(side)}>
-                    if pane.timeline_state.visible() == VisiblePart::Steps {
-                        { memo(StepTrack { steps: pane.steps.shown.clone(), reached: pane.steps.reached, width: pane.width,
-                            requests: pane.account.requests.clone(), divergence: pane.divergence, second: side == Side::B, run }) }
+                    if pane.timeline.visible() == VisiblePart::Steps {
+                        { memo(StepTrack { steps: pane.steps.shown().clone(), reached: pane.steps.reached(), width: pane.timeline.width,
+                            requests: pane.account.requests.clone(), divergence: pane.timeline.divergence, second: side == Side::B, run }) }
                     } else {
-                        { memo(MarksView { chart: pane.chart.clone(), dragged: pane.timeline_state.dragged, run: run.clone() }) }
-                        { memo(Lanes { chart: ByAddress::clone(&pane.chart), second: side == Side::B, run }) }
+                        { memo(MarksView { chart: pane.timeline.chart().clone(), dragged: pane.timeline.dragged, run: run.clone() }) }
+                        { memo(Lanes { chart: ByAddress::clone(pane.timeline.chart()), second: side == Side::B, run }) }
                     }
-                    if let Some(metrics) = &pane.chart.metrics {
-                        { memo(Readings { chart: pane.chart.clone(), values: view::timeline::metrics::values_now(metrics, pane.session.run()) }) }
+                    if let Some(metrics) = &pane.timeline.chart().metrics {
+                        { memo(Readings { chart: pane.timeline.chart().clone(), values: view::timeline::metrics::values_now(metrics, pane.session.run()) }) }
                     }
                 </div>
             })

@@ -23,11 +23,14 @@ pub fn consoles(page: &Page, side: Side) -> Html {
     let nodes =
         frame.nodes.iter().filter(|node| roles[usize::from(node.role)].outline == Outline::Square);
 
-    let inputs = pane.pattern.inputs.iter();
+    let inputs = pane.session.scenario().pattern.inputs.iter();
     let examples =
         inputs.filter(|input| nodes.clone().any(|node| input.roles.contains(&node.role)));
-    let declared =
-        pane.sandbox.declaration.iter().flat_map(|declaration| declaration.lines("consoles"));
+    let declared = pane
+        .sandbox
+        .declaration()
+        .into_iter()
+        .flat_map(|declaration| declaration.lines("consoles"));
     memo(Consoles {
         examples: examples.map(|input| input.example).collect(),
         shortcuts: declared.flat_map(str::split_whitespace).map(Into::into).collect(),

@@ -26,7 +26,7 @@ use yew::prelude::*;
 
 pub fn controls(page: &Page, side: Side) -> Html {
     let Some(pane) = page.model.panes.on(side) else { return html! {} };
-    let Some(declaration) = pane.sandbox.declaration.clone() else { return html! {} };
+    let Some(declaration) = pane.sandbox.declaration().cloned() else { return html! {} };
     let (scenario, now) = (pane.session.scenario(), pane.session.now());
     let row = Row {
         scenario: ByAddress(Rc::clone(scenario)),
@@ -43,7 +43,7 @@ pub fn controls(page: &Page, side: Side) -> Html {
 
     // The caption has the response too, but screen readers are not told when a caption about the state changes.
     let is_told = !page.model.playback.is_playing() && side == page.model.panes.side();
-    let response = is_told.then(|| pane.session.frame().labels.sentence(&pane.sandbox.response));
+    let response = is_told.then(|| pane.session.frame().labels.sentence(pane.sandbox.response()));
     html! { <>{ memo(row) }<p class="visually-hidden" aria-live="polite">{ for response }</p></> }
 }
 

@@ -13,7 +13,7 @@ impl Page<'_> {
     /// The requests, faults, traffic and settings of a pane.
     pub fn sandbox_controls(&self, side: Side) -> Html {
         let pane = self.model.panes.on(side).filter(|_| !self.model.is_watched());
-        let Some(pane) = pane.filter(|pane| pane.sandbox.declaration.is_some()) else {
+        let Some(pane) = pane.filter(|pane| pane.sandbox.declaration().is_some()) else {
             return html! {};
         };
         let controls = self.chunks.tools.map(|tools| (tools.sandbox_controls)(self, side));

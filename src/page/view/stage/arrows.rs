@@ -15,11 +15,11 @@ use yew::prelude::*;
 
 /// The numbers and arrows of a pane. The list does the same for keys and screen readers.
 pub fn arrows(pane: &Pane) -> Html {
-    if pane.arrows.placed.is_empty() {
+    if pane.arrows.placed().is_empty() {
         return html! {};
     }
     memo(Marks {
-        placed: ByAddress(Rc::clone(&pane.arrows.placed)),
+        placed: ByAddress(Rc::clone(pane.arrows.placed())),
         reached: pane.arrows.reached(pane.session.now()),
     })
 }
@@ -27,7 +27,7 @@ pub fn arrows(pane: &Pane) -> Html {
 /// The list of a pane. It has no numbers while a diagram has others, such as those of a request's steps.
 pub fn list(pane: &Pane, run: &Callback<Command>) -> Html {
     memo(List {
-        explanation: ByAddress(Rc::clone(&pane.arrows.explanation)),
+        explanation: ByAddress(Rc::clone(pane.arrows.explanation())),
         reached: pane.arrows.reached(pane.session.now()),
         is_numbered: !pane.stage().is_design() || pane.shows_own_numbers(),
         run: run.clone(),

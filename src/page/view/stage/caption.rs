@@ -20,7 +20,7 @@ impl Page<'_> {
     /// The caption line of a pane.
     pub fn caption(&self, side: Side) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let (caption, labels) = (pane.narration.caption.clone(), &pane.session.frame().labels);
+        let (caption, labels) = (pane.narration.caption().clone(), &pane.session.frame().labels);
         let has_path = side == Side::A && !self.model.browser.embedded && !standalone::is_on();
         memo(Line {
             finished_step: caption.finished_step.filter(|_| has_path),

@@ -24,7 +24,7 @@ use yew::prelude::*;
 /// What the card of a pane contains. The tokens of the selected node and of the marked ones stand out.
 pub fn machine(pane: &Pane, marked: &[NodeId], run: &Callback<Command>) -> Html {
     let view = |drawn: DrawnMachine| {
-        let (info, selected) = (Declared(pane.session.info()), pane.selection.node());
+        let (info, selected) = (Declared(pane.session.info()), pane.selection().node());
         memo(MachineView {
             info,
             drawn,
@@ -34,7 +34,7 @@ pub fn machine(pane: &Pane, marked: &[NodeId], run: &Callback<Command>) -> Html 
             run: run.clone(),
         })
     };
-    pane.machine.drawn.clone().map(view).unwrap_or_default()
+    pane.machine.drawn().cloned().map(view).unwrap_or_default()
 }
 
 #[derive(PartialEq)]

@@ -27,7 +27,7 @@ use yew::prelude::*;
 impl Page<'_> {
     /// The buttons that float over a diagram: for its selection, and for zooming if it is too large or zoomed.
     pub fn diagram_tools(&self, pane: &Pane, run: &Callback<Command>) -> Html {
-        let Some(diagram) = &pane.diagram else { return html! {} };
+        let Some(diagram) = pane.diagram.as_ref() else { return html! {} };
         let fits = pane.gestures.zoom() == Zoom::FIT;
         let zooms = (!fits || diagram.legible_zoom() > 1.0) && !self.model.panels.has_legend;
         html! {
@@ -53,8 +53,8 @@ impl Page<'_> {
                 { for pane.diagram.as_ref().map(finder) }
                 { memo(Tools {
                     heals: pane.session.frame().can_heal(),
-                    cutting: pane.picture.cut_tool,
-                    scripted: match pane.sandbox.declaration.as_ref().filter(|_| pane.is_live()) {
+                    cutting: pane.picture.is_cutting(),
+                    scripted: match pane.sandbox.declaration().filter(|_| pane.is_live()) {
                         Some(declaration) => faults::labels(declaration),
                         None => Vec::new(),
                     },
@@ -79,7 +79,7 @@ pub fn foot(pane: &Pane, run: &Callback<Command>) -> Html {
                 if pane.stage().is_design() {
                     { tools::legend() }
                 } else {
-                    { memo(Legend { info, kinds: pane.timeline.kinds() }) }
+                    { memo(Legend { info, kinds: pane.timeline.history().kinds() }) }
                 }
             </div>
             { memo(ZoomButtons { fits: pane.gestures.zoom() == Zoom::FIT, run: run.clone() }) }

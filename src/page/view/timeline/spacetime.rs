@@ -20,7 +20,7 @@ const HINT: &str =
 
 /// The diagram with its caption, if it is shown.
 pub fn spacetime(timeline_state: &TimelineState, run: &Callback<Command>) -> Html {
-    let Some(scene) = &timeline_state.scene else { return html! {} };
+    let Some(scene) = timeline_state.scene.as_ref() else { return html! {} };
     let highlight = timeline_state.highlight.clone();
     html! {
         <>

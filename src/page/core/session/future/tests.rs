@@ -35,7 +35,7 @@ fn pane() -> Pane {
     let state = TimelineState::read("space-time 45");
     let room = crate::pane::scene::SceneRoom { size: (900.0, 500.0), can_scroll: true };
     let mut pane = Pane::new(session, Selection::Nothing, None, true, room, state);
-    pane.width = 1_200.0;
+    pane.timeline.set_width(1_200.0);
     pane
 }
 
@@ -64,7 +64,7 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
         let sim = pane.session.sim();
         assert_eq!((sim.digest(), sim.assess()), (plain.digest(), plain.assess()));
         assert_eq!(sim.statistics(), plain.statistics());
-        assert_eq!(pane.timeline.violations(), 1);
+        assert_eq!(pane.timeline.history().violations(), 1);
 
         let search = table.search_mut().take();
         let mut listing = table.list(&mut pane, true, [&|| false, &|| false], &Listing::default());
@@ -84,7 +84,7 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
         let position = pane.session.sim().position();
         assert!(pane.line(RecordId(position - 1)).is_some());
         assert!(pane.waterfall().is_some_and(|it| it.from > Time::ZERO && !it.rows.is_empty()));
-        assert!(!pane.timeline_state.scene.as_ref().expect("a diagram").diagram.arrows.is_empty());
+        assert!(!pane.timeline.scene.as_ref().expect("a diagram").diagram.arrows.is_empty());
         let plots = pane.plots(true, None);
         assert!(plots.gathered.of(0)[0].value(10) > Some(200), "requests after a second");
         assert!(plots.gathered.of(0)[1].value(30) > Some(200), "failures in the outage");
@@ -97,9 +97,10 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
     }
     assert!(search.found()[0] as usize >= sim.records().start());
 
-    pane.timeline_state.close = Window::about(Time(1_000_000), Duration::millis(100));
+    pane.timeline.show_race(Some(Window::about(Time(1_000_000), Duration::millis(100))));
+    pane.timeline.leave_race();
     pane.draw_diagram();
-    let text = &pane.timeline_state.scene.as_ref().expect("a diagram").text;
+    let text = &pane.timeline.scene.as_ref().expect("a diagram").text;
     assert!(text.starts_with("Only the events from "), "{text}");
 }
 
@@ -136,7 +137,7 @@ fn the_metrics_of_a_comparison_count_the_whole_run() {
         go(pane, *seconds);
         count(statistics, pane);
     }
-    let metrics = counted(panes.each_mut().map(|(_, pane, statistics)| (pane, &statistics.1)));
+    let metrics = counted(panes.each_mut().map(|(_, pane, statistics)| (pane, &**statistics)));
     let sides =
         |what| metrics.iter().find(|it| it.name.key == what).expect(what).sides.map(Option::unwrap);
     let ended = sides("Answered")[1] + sides("Failed")[1];

@@ -3,6 +3,7 @@
 
 mod update;
 
+use crate::cached::Cached;
 use crate::shared::ByAddress;
 use crate::stage::pointer::Pointer;
 use kernel::ids::NodeId;
@@ -15,9 +16,9 @@ use view::layout::Layout;
 
 #[derive(Default)]
 pub struct Arrows {
-    pub explanation: Rc<Explanation>,
+    explanation: Rc<Explanation>,
     /// What the stage shows. It is empty while nodes move.
-    pub placed: Rc<Vec<Mark>>,
+    placed: Cached<Placed, Rc<Vec<Mark>>>,
     cache: Cache,
     /// The generation of the pane and the edition of the run that is explained.
     run: (u32, u32),
@@ -31,11 +32,20 @@ pub struct Arrows {
     is_whole: bool,
     /// The wall time before which a playing run gets no new list.
     renew_ms: f64,
-    /// What the numbers had to avoid.
-    placed_among: Option<(ByAddress<Layout>, Vec<Rect>)>,
 }
 
+/// What the numbers are of, where the nodes are, and what the numbers have to avoid.
+type Placed = (ByAddress<Explanation>, ByAddress<Layout>, Vec<Rect>);
+
 impl Arrows {
+    pub fn explanation(&self) -> &Rc<Explanation> {
+        &self.explanation
+    }
+
+    pub fn placed(&self) -> &Rc<Vec<Mark>> {
+        &self.placed
+    }
+
     /// The nodes that recede.
     pub fn bystanders(&self) -> &[NodeId] {
         if self.placed.is_empty() { &[] } else { &self.explanation.bystanders }

@@ -1,5 +1,6 @@
 //! Renews the list and places its numbers: only when the page is rendered, and only if the run or the layout has changed.
 
+use crate::cached::Cached;
 use crate::command::Selection;
 use crate::model::Model;
 use crate::pane::Pane;
@@ -26,7 +27,7 @@ impl Model {
         for pane in self.panes.iter_mut() {
             let is_own_run =
                 || captions::own_run_from(pane.session.scenario()) <= pane.session.now();
-            if let Some(chain) = &pane.chain {
+            if let Some(chain) = pane.review.chain() {
                 // The list of a broken promise is its chain. Forgetting the cursor brings the other list back later.
                 let is_over = pane.account.story.as_ref().is_some_and(Story::is_over);
                 pane.arrows.show(export::list::of_chain(chain, is_over));
@@ -57,14 +58,14 @@ impl Model {
         self.set_playing(false);
         self.seek(at);
         let pane = self.panes.active_mut();
-        pane.selection = selection;
+        pane.select(selection);
         pane.arrows.visited = Some(at);
     }
 }
 
 impl Pane {
     fn explain(&mut self, is_moving: bool, clock: fn() -> f64) {
-        let (sim, run) = (self.session.run(), (self.generation, self.session.edition()));
+        let (sim, run) = (self.session.run(), (self.generation(), self.session.edition()));
         let is_visiting = self.arrows.visited == Some(self.session.goal().unwrap_or(sim.now()));
         let is_on_its_way = self.session.goal().is_some() && !is_moving && !is_visiting;
         if is_on_its_way || self.arrows.run != run || self.arrows.is_whole {
@@ -93,7 +94,7 @@ impl Pane {
 
     /// Slides go through one list, so its numbers must not change with the cursor.
     fn explain_whole_run(&mut self) {
-        let run = (self.generation, self.session.edition());
+        let run = (self.generation(), self.session.edition());
         if self.arrows.run != run || !self.arrows.is_whole {
             self.arrows = Arrows { run, is_whole: true, ..Arrows::default() };
             self.arrows.show(own_run::ending(self.session.scenario(), self.session.run(), None).0);
@@ -104,19 +105,17 @@ impl Pane {
         let has_no_place = self.stage().is_design()
             || self.picture.dragged().is_some()
             || self.picture.is_gliding();
-        let (arrows, layout) = (&mut self.arrows, self.picture.shown());
-        if has_no_place || arrows.explanation.events.is_empty() {
-            arrows.placed = Rc::default();
-            arrows.placed_among = None;
+        if has_no_place || self.arrows.explanation.events.is_empty() {
+            self.arrows.placed = Cached::default();
             return;
         }
-
-        let among =
-            (ByAddress(Rc::clone(layout)), reserved(layout, self.session.frame(), &self.owners));
-        if arrows.placed_among.as_ref() != Some(&among) {
-            arrows.placed = Rc::new(place(layout, &arrows.explanation.events, &among.1));
-            arrows.placed_among = Some(among);
-        }
+        self.follow_owners();
+        let layout = self.picture.shown();
+        let avoided = reserved(layout, self.session.frame(), self.owners());
+        let Arrows { explanation, placed, .. } = &mut self.arrows;
+        let key =
+            (ByAddress(Rc::clone(explanation)), ByAddress(Rc::clone(layout)), avoided.clone());
+        placed.get(key, || Rc::new(place(layout, &explanation.events, &avoided)));
     }
 }
 
@@ -124,7 +123,6 @@ impl Arrows {
     fn show(&mut self, explanation: Explanation) {
         if explanation != *self.explanation {
             self.explanation = Rc::new(explanation);
-            self.placed_among = None;
         }
     }
 }

@@ -56,11 +56,11 @@ pub struct Picture {
     preferred: Vec<NodeId>,
     hold: Hold,
     /// Whether a press always begins to draw a cut.
-    pub cut_tool: bool,
+    cut_tool: bool,
     /// The link that was selected by keyboard, beginning with the focused node.
     aim: Option<(NodeId, NodeId)>,
     /// Whether nodes move to new positions without an animation.
-    pub instant: bool,
+    instant: bool,
 }
 
 struct Glide {
@@ -92,6 +92,27 @@ impl Picture {
             aim: None,
             instant: false,
         }
+    }
+
+    /// Begins again with other nodes, in the same size and with the same tool.
+    pub(crate) fn reset(&mut self, session: &Session) {
+        *self = Picture {
+            cut_tool: self.cut_tool,
+            instant: self.instant,
+            ..Picture::new(session, self.size)
+        };
+    }
+
+    pub(crate) fn with_instant(self, instant: bool) -> Picture {
+        Picture { instant, ..self }
+    }
+
+    pub fn is_cutting(&self) -> bool {
+        self.cut_tool
+    }
+
+    pub(crate) fn set_cutting(&mut self, is_on: bool) {
+        self.cut_tool = is_on;
     }
 
     /// The layout as it is drawn.

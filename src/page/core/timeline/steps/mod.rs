@@ -7,34 +7,35 @@ mod tests;
 pub mod track;
 mod update;
 
+use crate::cached::Cached;
 use crate::shared::ByAddress;
 use kernel::time::Time;
 pub use view::steps::{RunStep, StepKind, Steps};
 
 /// The steps of a pane, and what is kept to renew them.
+#[derive(Default)]
 pub struct StepState {
-    pub shown: ByAddress<Steps>,
+    shown: Cached<Inputs, ByAddress<Steps>>,
     /// How many of them the cursor had reached when the page was rendered.
-    pub reached: usize,
-    outcomes: outcomes::Lookahead,
+    reached: usize,
+    /// By the run's edition.
+    outcomes: Cached<u32, outcomes::Lookahead>,
     /// The id of a live run's document, and how much of it the timeline shows.
     horizon: Option<(u32, Time)>,
-    /// The run's edition, and the time and the words of its story's result.
-    result: Option<(u32, Time, String)>,
-    /// The run's edition and end, and the numbers of moments, samples, beats and actions without effect.
-    inputs: Option<(u32, Time, [usize; 4])>,
+    /// The words of the story's result, by the run's edition and the time of that result.
+    result: Cached<(u32, Time), String>,
 }
 
-impl Default for StepState {
-    fn default() -> StepState {
-        let shown = ByAddress::new(Steps::default());
-        StepState {
-            shown,
-            reached: 0,
-            outcomes: Default::default(),
-            horizon: None,
-            result: None,
-            inputs: None,
-        }
+/// The run's edition and end, the numbers of moments, samples, beats and actions without effect, the time of the
+/// result, and the horizon.
+type Inputs = (u32, Time, [usize; 4], Option<Time>, Option<Time>);
+
+impl StepState {
+    pub fn shown(&self) -> &ByAddress<Steps> {
+        &self.shown
+    }
+
+    pub fn reached(&self) -> usize {
+        self.reached
     }
 }

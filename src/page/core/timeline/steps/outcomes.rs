@@ -15,7 +15,6 @@ const NODES_MAX: usize = 64;
 /// do not come and go with the cursor.
 #[derive(Default)]
 pub struct Lookahead {
-    edition: u32,
     /// The end of the run when it was last copied, and how far the copy came.
     foreseen: Option<(Time, Time)>,
     pub known: Outcomes,
@@ -24,9 +23,6 @@ pub struct Lookahead {
 impl Lookahead {
     /// True if there may be news.
     pub fn follow(&mut self, session: &Session) -> bool {
-        if self.edition != session.edition() {
-            *self = Lookahead { edition: session.edition(), ..Lookahead::default() };
-        }
         let (sim, until) = (session.run(), session.scenario().until);
         let known = self.known.harms.len();
         self.known.add_harms(session.assessments(), sim);

@@ -77,7 +77,7 @@ impl Role {
                 }
             }
             Subject::Replica(node) => {
-                Role::Replica { node, name: pane.names.of(node).to_string().into() }
+                Role::Replica { node, name: pane.names().of(node).to_string().into() }
             }
             Subject::Message(id) => Role::Message(id),
             Subject::Partition => Role::Partition,

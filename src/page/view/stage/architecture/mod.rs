@@ -36,16 +36,16 @@ struct Lifted<'a> {
 
 /// The diagram of a pane. `marked` are the nodes of the row under the pointer, and `edits` says whether it is on the canvas.
 pub fn diagram(pane: &Pane, marked: &[NodeId], edits: bool, run: &Callback<Command>) -> Html {
-    let Some(diagram) = &pane.diagram else { return html! {} };
+    let Some(diagram) = pane.diagram.as_ref() else { return html! {} };
     let lifted = lifted(diagram, pane);
-    let selected = match pane.selection {
+    let selected = match pane.selection() {
         Selection::Node(node) => diagram.card_of(node).map(|it| Subject::Grip(Grip::Card(it))),
         Selection::Link(a, b) => diagram.route_of(a, b).map(Subject::Route),
         Selection::Message(id) => Some(Subject::Message(id)),
         Selection::NodeGroup(_) | Selection::Nothing => None,
     };
     let stroke = diagram.hold.stroke();
-    let marquee = stroke.filter(|_| edits && !pane.picture.cut_tool).and_then(marquee);
+    let marquee = stroke.filter(|_| edits && !pane.picture.is_cutting()).and_then(marquee);
     let mut together = diagram.selected_cards();
     together.extend(marquee.into_iter().flat_map(|area| diagram.cards_in(area)));
 

@@ -2,6 +2,7 @@
 
 use crate::architecture::Diagram;
 use crate::command::Selection;
+use crate::model::Model;
 use crate::pane::Pane;
 use crate::stage::gestures::Gestures;
 use kernel::ids::NodeId;
@@ -27,7 +28,7 @@ fn card_area(diagram: &Diagram, card: usize, gestures: &Gestures) -> Rect {
 impl Pane {
     /// Pans the stage until a card of the diagram is in view.
     pub(crate) fn scroll_to_card(&mut self, card: usize) {
-        let Some(diagram) = &self.diagram else { return };
+        let Some(diagram) = self.diagram.as_ref() else { return };
         self.gestures.show(card_area(diagram, card, &self.gestures));
     }
 
@@ -43,15 +44,16 @@ impl Pane {
 
     /// Whether the diagram has the numbers of the run's list, and not those of findings or a request.
     pub fn shows_own_numbers(&self) -> bool {
-        let has_request = self.flow.is_some() || self.followed.is_some();
-        self.marks.findings.is_empty() && (self.chain.is_some() || !has_request)
+        let has_request = self.flow.is_some() || self.request.followed().is_some();
+        self.review.marks().findings.is_empty() && (self.review.chain().is_some() || !has_request)
     }
 
     /// Draws the diagram of a design. Messages are too fast to be seen while the run plays.
     pub fn draw_architecture(&mut self, has_messages: bool, is_on_canvas: bool) {
+        let selection = self.selection();
         let shows_own_numbers = self.shows_own_numbers();
-        self.diagram = Diagram::of(&self.session, self.diagram.take());
-        let Some(diagram) = &mut self.diagram else { return };
+        self.diagram.drawn = Diagram::of(&self.session, self.diagram.drawn.take());
+        let Some(diagram) = &mut self.diagram.drawn else { return };
         // The list takes room from the diagram, which must not move under the pointer.
         if !diagram.hold.is_busy() {
             let sim = self.session.run();
@@ -70,16 +72,16 @@ impl Pane {
         }
         self.paint_mechanism();
 
-        let Some(diagram) = &mut self.diagram else { return };
+        let Some(diagram) = &mut self.diagram.drawn else { return };
         let verdicts = self.session.verdicts();
-        let (found, followed) = (diagram.found(), self.followed.as_deref());
+        let (found, followed) = (diagram.found(), self.request.followed());
         let focus = if found.is_empty() {
             followed.map_or(Vec::new(), |it| it.blocks.clone())
         } else {
             found
         };
         // What is in focus or selected does not stay hidden in a group.
-        let selected = self.selection.node().and_then(|it| diagram.architecture.block_of(it));
+        let selected = selection.node().and_then(|it| diagram.architecture.block_of(it));
         let wanted: Vec<usize> = focus.iter().copied().chain(selected).collect();
         // Cards are arranged at their homes.
         let places = match diagram.is_arranging {
@@ -94,9 +96,9 @@ impl Pane {
         }
         let frame = Rc::clone(self.session.frame());
         // The numbers on the cards are those of the list beside or below them.
-        let steps = match self.chain.as_deref().filter(|_| self.marks.findings.is_empty()) {
+        let steps = match self.review.chain().filter(|_| self.review.marks().findings.is_empty()) {
             Some(chain) => export::design::steps(chain),
-            None if has_list && shows_own_numbers => design::steps(&self.arrows.explanation),
+            None if has_list && shows_own_numbers => design::steps(self.arrows.explanation()),
             None => Vec::new(),
         };
         let overlay = Overlay {
@@ -118,21 +120,22 @@ impl Pane {
             &diagram.details,
             &overlay,
             &Marks {
-                steps: design::step_marks(&self.arrows.explanation),
-                selected_card: self.selection.node().and_then(|node| diagram.card_of(node)),
-                selected_route: match self.selection {
+                steps: design::step_marks(self.arrows.explanation()),
+                selected_card: selection.node().and_then(|node| diagram.card_of(node)),
+                selected_route: match selection {
                     Selection::Link(a, b) => diagram.route_of(a, b),
                     _ => None,
                 },
                 places,
-                ..self.marks.clone()
+                ..self.review.marks().clone()
             },
             path.as_ref(),
         );
         if let Some(path) = &path {
-            items.push(self.step_labels.draw(path, &diagram.plan, &items));
-        } else if let Some(request) = self.numbered.as_ref().filter(|_| {
-            has_messages && (self.chain.is_some() || steps.is_empty() || followed.is_some())
+            items.push(self.diagram.step_labels.draw(path, &diagram.plan, &items));
+        } else if let Some(request) = self.request.numbered().filter(|_| {
+            has_messages
+                && (self.review.chain().is_some() || steps.is_empty() || followed.is_some())
         }) {
             let made = export::design::calls_of(request, frame.now);
             items.push(calls::draw(
@@ -144,5 +147,23 @@ impl Pane {
             ));
         }
         diagram.items = items.into_iter().map(Rc::new).collect();
+    }
+}
+
+impl Model {
+    /// Draws the diagrams, without the selection and the arranging that the canvas has left behind.
+    pub(crate) fn draw_diagrams(&mut self) {
+        self.follow_flows();
+        let is_on_canvas = self.designs();
+        let pane = self.panes.active_mut();
+        if (!is_on_canvas || pane.selection() != Selection::Nothing)
+            && let Some(diagram) = &mut pane.diagram.drawn
+        {
+            diagram.selected.clear();
+        }
+        for pane in self.panes.iter_mut() {
+            pane.diagram.drawn.iter_mut().for_each(|diagram| diagram.is_arranging &= is_on_canvas);
+            pane.draw_architecture(!self.playback.is_playing(), is_on_canvas);
+        }
     }
 }

@@ -12,36 +12,22 @@ use view::diagram::{Graph, Heading, Machine, focus};
 /// The room for the list of roles at the end of the heading.
 const LIST_WIDTH: f64 = 116.0;
 
-/// A function that draws the machine. Only [`Pane::allow_machine`] names it, which keeps it out of the page's main file.
-pub(super) type Painter = fn(&mut Pane) -> bool;
-
 impl Pane {
-    /// Lets it draw its state machine. Until then, the card is empty.
-    pub fn allow_machine(&mut self) {
-        self.machine_painter = Some(Pane::paint_machine);
-    }
-
-    /// Draws the machine at the cursor, in the colours that the figure gives to owners. Returns whether it looks different.
-    pub(crate) fn draw_machine(&mut self) -> bool {
-        // That of a design is drawn with its diagram, since its counts change in every frame.
-        !self.stage().is_design() && self.machine_painter.is_some_and(|paint| paint(self))
-    }
-
     /// Draws the machine of a design that the user has chosen or selected, or else the one that its story is about.
-    pub(super) fn paint_mechanism(&mut self) {
-        let (sim, split) = (self.session.run(), self.scene.split);
+    pub(crate) fn paint_mechanism(&mut self) {
+        let (sim, split) = (self.session.run(), self.scene.split());
         let Some((design, card)) = self.session.architecture().zip(split.machine) else {
             self.machine.drawn = None;
             return;
         };
         let all = Mechanism::all(design, &sim.statistics());
-        let now = (Declared(sim.info()), self.selection.node());
+        let now = (Declared(sim.info()), self.selection().node());
         self.machine.choice.take_if(|choice| {
             (choice.pattern, choice.selected) != now || usize::from(choice.role) >= all.len()
         });
 
         let block = |node| design.block_of(node);
-        let is_selected = |mechanism: &Mechanism| match self.selection {
+        let is_selected = |mechanism: &Mechanism| match self.selection() {
             Selection::Link(a, b) => {
                 let edge = block(a)
                     .zip(block(b))
@@ -61,12 +47,9 @@ impl Pane {
         let (shown, room) = (&all[usize::from(role)], split.drawing_size(card));
         let heading = if all.len() > 1 { Heading::BeforeList(LIST_WIDTH) } else { Heading::Titled };
         let subject =
-            Subject { generation: self.generation, role, graph: shown.graph(), heading, room };
-        self.machine.layout.take_if(|(known, _)| *known != subject);
-        let (_, sheet) = self
-            .machine
-            .layout
-            .get_or_insert_with(|| (subject, shown.lay_out(sim.info(), role, room, heading)));
+            Subject { generation: self.generation(), role, graph: shown.graph(), heading, room };
+        let lay_out = || Some(shown.lay_out(sim.info(), role, room, heading));
+        let Some(sheet) = self.machine.layout.get(subject, lay_out) else { return };
 
         let named = |(index, listed): (u8, &Mechanism)| {
             (index, format!("{}: {}", listed.place, listed.noun().to_lowercase()))
@@ -78,12 +61,12 @@ impl Pane {
 
     /// Shows the machine of a role.
     pub fn choose_machine(&mut self, role: u8) {
-        let (pattern, selected) = (Declared(self.session.info()), self.selection.node());
+        let (pattern, selected) = (Declared(self.session.info()), self.selection().node());
         self.machine.choice = Some(Choice { pattern, selected, role });
     }
 
-    fn paint_machine(&mut self) -> bool {
-        let (info, split) = (self.session.info(), self.scene.split);
+    pub(crate) fn paint_machine(&mut self) -> bool {
+        let (info, split) = (self.session.info(), self.scene.split());
         let roles = split.machine.map_or(Vec::new(), |_| machines(self.session.run()));
         let Some((card, role)) =
             split.machine.and_then(|card| Some((card, self.machine_role(&roles)?)))
@@ -96,23 +79,23 @@ impl Pane {
         let heading =
             if roles.len() > 1 { Heading::BeforeList(LIST_WIDTH) } else { Heading::Titled };
         let graph = Graph::of(sim, role);
-        let subject = Subject { generation: self.generation, role, graph, heading, room };
-        self.machine.layout.take_if(|(known, _)| *known != subject);
-        let (_, machine) = self.machine.layout.get_or_insert_with(|| {
-            let graph = subject.graph.clone();
-            (subject, Machine::new(info, sim.roles(), role, graph, room, heading))
-        });
+        let subject =
+            Subject { generation: self.generation(), role, graph: graph.clone(), heading, room };
+        self.machine
+            .layout
+            .get(subject, || Some(Machine::new(info, sim.roles(), role, graph, room, heading)));
+        let Some(machine) = self.machine.layout.as_ref() else { return false };
 
         let named = |role: u8| (role, names(info, self.session.run().roles(), role).join(", "));
         let roles: Vec<(u8, String)> = roles.into_iter().map(named).collect();
         let frame = self.session.frame();
-        let picture = machine.draw(frame, &self.owners, last);
+        let picture = machine.draw(frame, self.owners(), last);
         self.machine.show(picture, role, roles)
     }
 
     /// Among some roles, the one that the user has chosen, or else that of the selected node, or else the one that the step is about.
     fn machine_role(&mut self, roles: &[u8]) -> Option<u8> {
-        let (sim, selected) = (self.session.run(), self.selection.node());
+        let (sim, selected) = (self.session.run(), self.selection().node());
         let now = (Declared(sim.info()), selected);
         self.machine.choice.take_if(|choice| (choice.pattern, choice.selected) != now);
 
@@ -130,13 +113,12 @@ impl Pane {
     fn lit_move(&mut self, role: u8) -> Option<Move> {
         let (sim, edition) = (self.session.run(), self.session.edition());
         let records = sim.position();
-        let is_valid = |known: &Latest| {
-            (known.edition, known.role) == (edition, role) && known.records <= records
-        };
-        let known = self.machine.latest.filter(is_valid);
-        let newer = last_move(sim, role, known.map_or(0, |known| known.records as usize));
-        let found = newer.or(known.and_then(|known| known.found));
-        self.machine.latest = Some(Latest { edition, role, records, found });
+        let latest = self.machine.latest.get((edition, role), Latest::default);
+        if latest.records > records {
+            *latest = Latest::default();
+        }
+        let found = last_move(sim, role, latest.records as usize).or(latest.found);
+        *latest = Latest { records, found };
 
         let is_passed = sim.next_at() != Some(sim.now());
         let visited = self.machine.visited.filter(|(visited, of)| {

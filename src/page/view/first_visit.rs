@@ -4,7 +4,7 @@
 use crate::view::bar::welcome;
 use crate::view::props::Page;
 use crate::view::stage;
-use crate::view::stage::props::Stage;
+use crate::view::stage::props::StageProps;
 use compare::Side;
 use kernel::ids::NodeId;
 use page_core::shared::{ByAddress, Declared};
@@ -46,17 +46,17 @@ impl Page<'_> {
         let embedded = self.model.browser.embedded;
         let pane = self.pane();
         // The row of controls has its height already, so that the stage keeps its size.
-        let has_controls = !embedded && (!pane.is_design() || pane.is_live());
+        let has_controls = !embedded && (!pane.stage().is_design() || pane.is_live());
         let row = classes!("sandbox", pane.is_live().then_some("of-live-run"));
         let notices = html! { <><div class="banners" />if has_controls { <div class={row} /> }</> };
-        let size = (pane.width, pane.timeline_state.page_height);
-        let state = &pane.timeline_state;
+        let size = (pane.timeline.width, pane.timeline.page_height);
+        let state = &pane.timeline;
         let height =
             expected_height(&pane.session, &pane.picture.grouped_roles(), size, state.visible())
                 as u32;
         // An embedded page whose link cannot be opened shows no other run.
         let verdicts = pane.session.verdicts();
-        let stage = (!embedded || self.model.linked).then(|| {
+        let stage = (!embedded || self.model.sharing.is_linked()).then(|| {
             let caption = if embedded {
                 html! {}
             } else {
@@ -96,11 +96,11 @@ impl Page<'_> {
     pub fn layout_classes(&self) -> Classes {
         let panels = &self.model.panels;
         // The tour points at the tools.
-        let is_reading = panels.is_reading == Some(true) && self.model.guide.step.is_none();
+        let is_reading = panels.is_reading == Some(true) && self.model.guide.step().is_none();
         classes!(
             "app",
             is_reading.then_some("reading-only"),
-            self.pane().is_design().then_some("of-design"),
+            self.pane().stage().is_design().then_some("of-design"),
             self.model.replies().then_some("replying"),
             panels.layout.hidden.then_some("wide"),
             panels.has_legend.then_some("with-legend")
@@ -115,13 +115,13 @@ impl Page<'_> {
 
     /// The nodes that a slide is about, that the row under the pointer mentions, or that the caption is about.
     pub fn marked(&self, side: Side) -> &[NodeId] {
-        match &self.model.present {
+        match self.model.present.as_ref() {
             Some(presentation) => presentation.about(side),
-            None if side == self.model.panes.side() && !self.model.marked.is_empty() => {
-                &self.model.marked
+            None if side == self.model.panes.side() && !self.model.panels.marked.is_empty() => {
+                &self.model.panels.marked
             }
             None => {
-                self.model.panes.on(side).map_or(&[], |it| it.narration.caption.node.as_slice())
+                self.model.panes.on(side).map_or(&[], |it| it.narration.caption().node.as_slice())
             }
         }
     }
@@ -129,22 +129,24 @@ impl Page<'_> {
     /// The stage of a pane.
     pub fn stage_view(&self, side: Side, around: StageSlots) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let (run, point) = self.send.on(side, self.model.comparison.pair.is_some());
-        let hovered = if side == self.model.panes.side() { &self.model.marked[..] } else { &[] };
-        stage::stage(&Stage {
+        let (run, point) = self.send.on(side, self.model.comparison.pair().is_some());
+        let hovered =
+            if side == self.model.panes.side() { &self.model.panels.marked[..] } else { &[] };
+        stage::stage(&StageProps {
             info: Declared(pane.session.info()),
+            stage: pane.stage(),
             second: side == Side::B,
             frame: &ByAddress(Rc::clone(pane.session.frame())),
             gestures: &pane.gestures,
             layout: &ByAddress(Rc::clone(pane.picture.shown())),
-            owners: &pane.owners,
-            selection: pane.selection,
+            owners: pane.owners(),
+            selection: pane.selection(),
             marked: self.marked(side),
             arrows: around.arrows,
             bystanders: pane.arrows.bystanders(),
             dragged: pane.picture.dragged(),
             stroke: pane.picture.stroke(),
-            cutting: pane.picture.cut_tool,
+            cutting: pane.picture.is_cutting(),
             verdicts: &around.verdicts,
             notes: around.notes,
             list: around.list,
@@ -156,16 +158,15 @@ impl Page<'_> {
             canvas: &self.refs.stages[side.index()],
             point,
             run,
-            diagram: pane.is_design().then_some(around.diagram),
+            diagram: around.diagram,
             figure: pane
-                .figure
-                .as_ref()
-                .map(|it| stage::figure::figure(it, (pane.selection.node(), hovered), run)),
-            machine: pane.scene.split.machine.map(|_| {
-                let class = classes!("machine", pane.scene.split.is_machine_below.then_some("below"));
+                .figure()
+                .map(|it| stage::figure::figure(it, (pane.selection().node(), hovered), run)),
+            machine: pane.scene.split().machine.map(|_| {
+                let class = classes!("machine", pane.scene.split().is_machine_below.then_some("below"));
                 html! { <section {class} aria-label={if side == Side::B { "State machine on the right" } else { "State machine on the stage" }}>{ around.machine }</section> }
             }),
-            has_tabs: pane.scene.split.has_tabs,
+            has_tabs: pane.scene.split().has_tabs,
             changes: around.changes,
             notices: around.notices,
             menu: around.over,

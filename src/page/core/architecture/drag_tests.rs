@@ -5,6 +5,7 @@ use std::rc::Rc;
 use super::tests::{diagram, drag, page};
 use crate::command::{Command, Edit};
 use crate::model::Model;
+use crate::stage::Stage;
 use crate::stage::pointer::Target;
 use crate::update::update;
 use kernel::ids::NodeId;
@@ -52,7 +53,7 @@ fn said(model: &Model) -> String {
 
 fn cut_off(model: &Model) -> Vec<NodeId> {
     let pane = model.panes.active();
-    pane.names.ids().filter(|node| is_cut_off(pane.session.frame(), *node)).collect()
+    pane.names().ids().filter(|node| is_cut_off(pane.session.frame(), *node)).collect()
 }
 
 /// The last item whose description begins with a name, which is the one on top.
@@ -138,7 +139,7 @@ fn check_and_undo(model: &mut Model, nodes: &[NodeId], names: &[String]) {
 
 /// What a sentence may call a grip. A card without a block of its own is named by its nodes or blocks, or by a place that it fills.
 fn names_of(model: &Model, grip: Grip) -> Vec<String> {
-    let (diagram, names) = (diagram(model), &model.panes.active().names);
+    let (diagram, names) = (diagram(model), model.panes.active().names());
     let design = &diagram.architecture;
     let card = match grip {
         Grip::Region(region) => {
@@ -175,7 +176,7 @@ fn drag_everything(mut scenario: Scenario) -> usize {
     scenario.notes.clear();
     scenario.branches.clear();
     let mut model = page(Rc::new(scenario), NOW);
-    let (all, away) = (model.panes.active().names.ids().count(), beyond(&model));
+    let (all, away) = (model.panes.active().names().ids().count(), beyond(&model));
     let mut drags = 0;
 
     for (index, (grip, area)) in diagram(&model).grips.clone().into_iter().enumerate() {
@@ -200,7 +201,7 @@ fn drag_everything(mut scenario: Scenario) -> usize {
             .filter(|_| diagram(&model).corner(card).is_some())
             .collect::<Vec<_>>()
         {
-            let name = model.panes.active().names.of(node).to_string();
+            let name = model.panes.active().names().of(node).to_string();
             if let Some((_, chip)) = shown.iter().find(|(own, _)| *own == node) {
                 pull(&mut model, Target::NodeGroup(card), chip.centre(), away);
             } else {
@@ -229,7 +230,7 @@ fn drag_everything(mut scenario: Scenario) -> usize {
 
 #[test]
 fn every_part_of_the_gallerys_designs_is_cut_off_alone() {
-    let designs = catalogue::ALL.iter().filter(|entry| entry.editor.is_some());
+    let designs = catalogue::ALL.iter().filter(|entry| Stage::of(entry).is_design());
     let stories = designs.flat_map(|entry| scenario::stories::selected(entry, &|_| true));
     let mut scenarios: Vec<Scenario> = stories.collect();
     scenarios.dedup_by(|a, b| a.architecture() == b.architecture());
@@ -344,7 +345,7 @@ fn a_dragged_card_stays_cut_off_through_edits_of_the_design() {
 #[test]
 fn in_a_pattern_the_larger_side_is_cut_off_if_it_was_moved() {
     let mut drags = 0;
-    for entry in catalogue::ALL.iter().filter(|entry| entry.editor.is_none()) {
+    for entry in catalogue::ALL.iter().filter(|entry| !Stage::of(entry).is_design()) {
         let Some(live) = Mode::Live.text(entry) else { continue };
         let mut model = open(&live);
         let layout = Rc::clone(model.panes.active().picture.shown());

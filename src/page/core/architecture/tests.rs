@@ -4,6 +4,7 @@ use crate::architecture::Diagram;
 use crate::command::{Command, Selection};
 use crate::design::command::CanvasCommand;
 use crate::model::{Browser, Model};
+use crate::stage::Stage;
 use crate::stage::command::StageCommand;
 use crate::stage::pointer::{PointerInput, Press, Target};
 use crate::startup::opening;
@@ -145,7 +146,7 @@ fn what_is_dragged_away_is_partitioned_until_it_is_dropped_on_the_other_side() {
         drag(&mut model, Target::NodeGroup(index), at, at + point(0.0, 20.0));
         assert!(actions(&model).is_empty(), "{name} was hardly moved");
         drag(&mut model, Target::NodeGroup(index), at, at + point(0.0, 900.0));
-        let (frame, names) = (model.panes.active().session.frame(), &model.panes.active().names);
+        let (frame, names) = (model.panes.active().session.frame(), model.panes.active().names());
         assert!(
             frame.partition[1].iter().all(|it| names.of(*it).starts_with(action)),
             "{:?}",
@@ -219,11 +220,11 @@ fn a_card_selects_its_block_and_unfolds_its_replicas() {
     let mut model = shop("at 1s pause api1\n");
     let (index, at) = grip(&model, "api");
     drag(&mut model, Target::NodeGroup(index), at, at);
-    let Selection::Node(first) = model.panes.active().selection else {
+    let Selection::Node(first) = model.panes.active().selection() else {
         panic!("a node is selected")
     };
     assert_eq!(
-        (model.panes.active().names.of(first), said(&model, "api1")),
+        (model.panes.active().names().of(first), said(&model, "api1")),
         ("api0", String::new())
     );
     update(&mut model, Command::Stage(StageCommand::Unfold(first)));
@@ -265,7 +266,7 @@ fn a_block_that_is_looked_for_comes_out_of_its_group() {
 
 #[test]
 fn no_story_has_a_small_text() {
-    let designs = catalogue::ALL.iter().filter(|it| it.editor.is_some());
+    let designs = catalogue::ALL.iter().filter(|it| Stage::of(it).is_design());
     for story in designs.filter_map(|it| opening::stories(it).into_iter().next()) {
         let model = page(Rc::clone(&story), story.notes[1].at);
         let diagram = diagram(&model);

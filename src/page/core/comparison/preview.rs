@@ -10,6 +10,7 @@ use crate::model::Model;
 use crate::notices::Notice;
 use crate::pane::Pane;
 use crate::review::shown::HEADING;
+use crate::session::Session;
 use crate::stage::command::StageCommand;
 use compare::Side;
 use kernel::time::Time;
@@ -49,12 +50,19 @@ impl Model {
         }
     }
 
+    pub(crate) fn open_preview(&mut self, fixed: Session, preview: Preview) {
+        self.put_beside(fixed, true, None);
+        if let Some(pair) = &mut self.comparison.pair {
+            pair.preview = Some(preview);
+        }
+    }
+
     /// Closes the previewed pane, if there is one.
     pub(crate) fn close_preview(&mut self) {
         if self.preview().is_some()
             && let Some(closed) = self.close_other_pane()
         {
-            self.history.forget(closed.pane.id);
+            self.history.forget(closed.pane.id());
         }
     }
 
@@ -74,7 +82,7 @@ impl Model {
 
             let pane = self.panes.active_mut();
             match pane.session.edit(Edit::CloseExample) {
-                Ok(_) => self.history.forget_examples(pane.id, &pane.session),
+                Ok(_) => self.history.forget_examples(pane.id(), &pane.session),
                 Err(sentence) => return self.notify(Notice::alert(sentence)),
             }
         }

@@ -1,5 +1,6 @@
 //! Opens and closes the second pane of a comparison, and switches between the panes.
 
+use crate::panels::COMPARED;
 use crate::share::stamp::Expected;
 use std::rc::Rc;
 
@@ -16,7 +17,7 @@ use crate::session::Session;
 use crate::stage::pointer::PointerInput;
 use compare::Side;
 use kernel::time::Time;
-use scenario::Scenario;
+use scenario::{BranchId, Scenario};
 
 impl Model {
     /// Carries out a command for comparisons; true if the page has to be rendered.
@@ -86,17 +87,22 @@ impl Model {
         }
         self.panes.turn();
         let Some((active, other)) = self.panes.active_and_other() else { return };
-        if other.timeline_state.diagram {
-            // Only the active pane has a diagram.
-            active.timeline_state.diagram = true;
-            active.width = other.width;
-            other.timeline_state.diagram = false;
+        if active.timeline.take_diagram(&mut other.timeline) {
             active.follow();
         }
         self.close_menu();
-        self.marked.clear();
-        self.panels.fault_error = None;
-        self.compared = None;
+        self.panels.forget_pane();
+        self.comparison.of_branches = None;
+    }
+
+    pub(crate) fn compare_branch(&mut self, other: BranchId) {
+        match self.panes.active_mut().session.compare(other) {
+            Ok(compared) => {
+                self.comparison.of_branches = Some(Rc::new(compared));
+                self.emit(Effect::Focus(COMPARED.into()));
+            }
+            Err(sentence) => self.notify(Notice::alert(sentence)),
+        }
     }
 
     /// Opens a second pane on the right.
@@ -132,12 +138,12 @@ impl Model {
     fn run_remedy(&mut self) {
         let pane = self.panes.active_mut();
         let shown = pane.session.scenario();
-        let remedy = match pane.narration.script.as_ref().and_then(|it| it.remedy.as_ref()) {
+        let remedy = match pane.narration.script().and_then(|it| it.remedy.as_ref()) {
             Some(Remedy::Safeguards) => choose::with_safeguards(shown),
             Some(Remedy::Story(story)) => choose::with_names_of(story, shown),
             None => return,
         };
-        pane.narration.read = Some(pane.session.document_id());
+        pane.narration.mark_read(pane.session.document_id());
         self.play_beside(remedy);
         // The button is gone. On a phone, anything below the pictures would scroll them out of sight.
         self.emit(Effect::Focus("scene".into()));
@@ -175,11 +181,11 @@ impl Model {
         self.close_menu();
         self.discard_closed();
         if let Some(other) = self.panes.close_other() {
-            self.history.forget(other.id);
+            self.history.forget(other.id());
         }
         let pane = self.panes.active();
-        let timeline_state = pane.timeline_state.again();
-        let cut_tool = pane.picture.cut_tool;
+        let timeline_state = pane.timeline.again();
+        let cut_tool = pane.picture.is_cutting();
         let reduced_motion = self.browser.reduced_motion;
         let mut other = Pane::new(
             session,
@@ -189,8 +195,7 @@ impl Model {
             self.browser.scene(),
             timeline_state,
         );
-        other.timeline_state.diagram = false;
-        other.picture.cut_tool = cut_tool;
+        other.picture.set_cutting(cut_tool);
         self.panes.open_beside(other, Side::A);
         self.comparison.pair = Some(Pair {
             both,
@@ -199,7 +204,7 @@ impl Model {
             divergence: None,
             statistics: Default::default(),
         });
-        self.tab = Tab::Compare;
+        self.panels.turn_to(Tab::Compare);
         self.align_ends();
         self.emit(Effect::Frame);
     }
@@ -215,7 +220,7 @@ impl Model {
             return;
         }
         self.changed();
-        self.notices.retain(|it| it.action.as_ref().is_none_or(|(_, it)| *it != back()));
+        self.notices.withdraw(|notice| notice.offers(&back()));
         self.notify(Notice::info("The other scenario was closed", Some(("Back to both", back()))));
     }
 
@@ -227,8 +232,8 @@ impl Model {
         let pane = self.panes.close_other()?;
         pair.divergence = None;
         self.panes.active_mut().mark_divergence(None);
-        if self.tab == Tab::Compare {
-            self.tab = Tab::Watch;
+        if self.panels.tab == Tab::Compare {
+            self.panels.turn_to(Tab::Watch);
         }
         Some(ClosedPane { pane, side, pair })
     }
@@ -236,17 +241,17 @@ impl Model {
     /// Discards the closed pane.
     fn discard_closed(&mut self) {
         if let Some(closed) = self.comparison.closed.take() {
-            self.history.forget(closed.pane.id);
+            self.history.forget(closed.pane.id());
         }
     }
 
     /// Reopens the closed pane on its side.
     fn return_to_both(&mut self) {
-        self.notices.retain(|it| it.action.as_ref().is_none_or(|(_, it)| *it != back()));
+        self.notices.withdraw(|notice| notice.offers(&back()));
         let Some(closed) = self.comparison.closed.take() else { return };
         self.panes.open_beside(closed.pane, closed.side);
         self.comparison.pair = Some(closed.pair);
-        self.tab = Tab::Compare;
+        self.panels.turn_to(Tab::Compare);
         self.follow_clock();
         self.align_ends();
         self.save_work();
@@ -275,8 +280,9 @@ impl Model {
         let [one, two] = &mut pair.statistics;
         table::count(one, left);
         table::count(two, right);
-        let names = [&left, &right].map(|pane| names::name(&pane.session, pane.edited));
-        let metrics = table::counted([(left, &one.1), (right, &two.1)]);
+        let names =
+            [&left, &right].map(|pane| names::name(&pane.session, pane.overtaken.is_edited));
+        let metrics = table::counted([(left, one), (right, two)]);
         let divergence = pair.divergence.clone();
         Some(Rc::new(table::ComparisonTable { names, settings, metrics, divergence, now, here }))
     }

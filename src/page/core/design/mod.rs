@@ -13,18 +13,22 @@ pub use language::editor::derived;
 pub use language::keys::key_name;
 pub use language::{Toolkit, flow};
 
+use crate::cached::Cached;
 use crate::design::command::Section;
-use crate::design::requests::{ChipId, Requests};
-use crate::shared::ByAddress;
+use crate::design::requests::ChipId;
+use crate::shared::{ByAddress, readable};
 use kernel::action::Timed;
 use kernel::ids::{Names, NodeId};
 use pattern::declare::Info;
 use pattern::editor::Part;
 use run::frame::Frame;
 use scenario::{Grammar, Scenario};
+use std::rc::Rc;
 
 /// The id of the pattern for users' own designs. Combinations and incidents have their own ids.
 pub const DESIGN: &str = "design";
+
+type Flows = ByAddress<Vec<flow::Flow>>;
 
 /// What the user has opened on the canvas. All that they draw is in the text of the design.
 #[derive(Default)]
@@ -32,17 +36,53 @@ pub struct Canvas {
     /// The id of the document, if a story was put on the canvas.
     story: Option<u32>,
     /// The section that popovers show.
-    pub section: Section,
+    section: Section,
     /// The blocks that were copied last. A button cannot read the clipboard without asking.
-    pub copied: Option<String>,
-    /// The requests of the design, while it is on the canvas.
-    pub requests: Option<Requests>,
+    copied: Option<String>,
+    /// The requests of the design, while it is on the canvas, by its document and its text.
+    flows: Cached<(u32, ByAddress<Scenario>), Option<Flows>>,
     /// The name that the block of the open popover had before the last change.
-    pub(crate) former_name: Option<String>,
+    former_name: Option<String>,
     /// The open chip in the list of steps.
     chip: Option<ChipId>,
     /// Why the last change in the open popover or chip was impossible.
-    pub refusal: Option<ByAddress<String>>,
+    refusal: Option<ByAddress<String>>,
+}
+
+/// The request that is chosen on the canvas, in the pane that has it.
+#[derive(Default)]
+pub struct ChosenFlow {
+    chosen: Option<Rc<flow::Flow>>,
+}
+
+readable!(ChosenFlow.chosen: Option<Rc<flow::Flow>>);
+
+impl Canvas {
+    pub fn section(&self) -> Section {
+        self.section
+    }
+
+    pub fn copied(&self) -> Option<&String> {
+        self.copied.as_ref()
+    }
+
+    pub fn flows(&self) -> Option<&Flows> {
+        self.flows.as_ref()
+    }
+
+    pub fn refusal(&self) -> Option<&ByAddress<String>> {
+        self.refusal.as_ref()
+    }
+
+    pub(crate) fn keep_copy(&mut self, text: String) {
+        self.copied = Some(text);
+    }
+
+    /// Forgets what has happened in the last popover.
+    pub(crate) fn begin_popover(&mut self) {
+        self.refusal = None;
+        self.former_name = None;
+    }
 }
 
 /// The statements of a scenario, as its editor takes them.

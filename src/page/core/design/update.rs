@@ -31,7 +31,7 @@ impl Model {
     /// Whether the open design can be put on the canvas. Slides and embedded pages are only watched.
     pub fn can_design(&self) -> bool {
         let is_watched = self.present.is_some() || self.browser.embedded;
-        self.panes.active().is_design() && !is_watched && !self.panes.are_two()
+        self.panes.active().stage().is_design() && !is_watched && !self.panes.are_two()
     }
 
     /// Whether the open scenario is a story, a live run or a sandbox, and not the user's own.
@@ -39,7 +39,7 @@ impl Model {
         let pane = self.panes.active();
         let title = &pane.session.document().title;
         sandbox::Mode::with_title(title).is_some()
-            || pane.stories.iter().any(|story| story.title == *title)
+            || pane.stories().iter().any(|story| story.title == *title)
     }
 
     /// Whether the stage is the canvas. A story keeps its room until the user asks.
@@ -61,7 +61,7 @@ impl Model {
 
     /// Whether the side panel has the text of the design.
     pub fn shows_text(&self) -> bool {
-        self.tab == Tab::Design && !self.panels.layout.hidden
+        self.panels.tab == Tab::Design && !self.panels.layout.hidden
     }
 
     /// The name of the block that a node belongs to, if a design states that block.
@@ -94,7 +94,7 @@ impl Model {
 
     /// The name of the selected block, to which new ones are connected.
     pub fn selected_block(&self) -> Option<String> {
-        match self.part_of(self.panes.active().selection)? {
+        match self.part_of(self.panes.active().selection())? {
             Part::Block(name) => Some(name),
             Part::Edge(..) => None,
         }
@@ -156,7 +156,7 @@ impl Model {
             *part = renamed;
         }
 
-        let selected = match (self.part_of(self.panes.active().selection), &change) {
+        let selected = match (self.part_of(self.panes.active().selection()), &change) {
             (Some(Part::Block(name)), Change::Rename(old, _)) if name == *old => {
                 self.canvas.former_name = Some(name);
                 None
@@ -184,14 +184,14 @@ impl Model {
 
         let lines = (toolkit.edit)(&statements(&edited), &edit);
         let outcome = lines.and_then(|lines| edited.set_statements(&lines.join("\n")));
-        let selected = self.part_of(pane.selection);
+        let selected = self.part_of(pane.selection());
         self.rewrite_design(outcome.map(|_| Edit::Typed(Rc::new(edited))), selected)
     }
 
     /// Makes an edit, or shows its error where the user asked for it.
     fn rewrite_design(&mut self, edit: Result<Edit, String>, selected: Option<Part>) -> bool {
         let session = &self.panes.active().session;
-        let is_calm = self.playback.playing && session.scenario().setup.actions.is_empty();
+        let is_calm = self.playback.is_playing() && session.scenario().setup.actions.is_empty();
         if edit.is_ok() && is_calm && session.now() > LONGEST_REPLAY {
             self.seek(Time::ZERO);
             self.set_playing(true);
@@ -222,7 +222,7 @@ impl Model {
 
     /// The part whose popover is open.
     pub fn popover(&self) -> Option<Part> {
-        let (of, _) = self.menu.open.filter(|_| self.designs())?;
+        let (of, _) = self.menu.target().filter(|_| self.designs())?;
         self.part_of(of).filter(|_| !matches!(of, Selection::Node(_)))
     }
 
@@ -238,34 +238,18 @@ impl Model {
         self.leave_gallery();
         self.execute(Command::Unselect);
         self.open_story(Rc::new(scenario));
-        if !self.playback.playing {
+        if !self.playback.is_playing() {
             self.seek(FIRST_METRICS);
         }
-        self.panels.is_reading = None;
+        self.panels.offer_reading(false);
         self.open_panel(Tab::Break);
         self.canvas.section = Section::Settings;
-    }
-
-    /// Ends arranging when the canvas has given way to slides, a comparison or a story.
-    pub(crate) fn leave_hidden_canvas(&mut self) {
-        if !self.designs() {
-            let diagrams = self.panes.iter_mut().filter_map(|pane| pane.diagram.as_mut());
-            diagrams.for_each(|diagram| diagram.is_arranging = false);
-        }
-    }
-
-    /// Begins or ends arranging.
-    fn set_arranging(&mut self, is_on: bool) {
-        self.close_menu();
-        let pane = self.panes.active_mut();
-        pane.picture.cut_tool &= !is_on;
-        pane.diagram.iter_mut().for_each(|diagram| diagram.is_arranging = is_on);
     }
 
     /// Scrolls to the block that was added last, on a stage that is too small for all.
     fn show_last_block(&mut self) {
         let pane = self.panes.active_mut();
-        let Some(diagram) = &pane.diagram else { return };
+        let Some(diagram) = pane.diagram.as_ref() else { return };
         let last = diagram.architecture.blocks.len().saturating_sub(1);
         if let Some(card) = diagram.plan.cards.iter().position(|card| card.blocks.contains(&last)) {
             pane.scroll_to_card(card);
@@ -273,7 +257,7 @@ impl Model {
     }
 
     fn delete(&mut self, target: Option<Selection>) {
-        let change = match self.part_of(target.unwrap_or(self.panes.active().selection)) {
+        let change = match self.part_of(target.unwrap_or(self.panes.active().selection())) {
             Some(Part::Block(name)) => Change::Remove(name),
             Some(Part::Edge(from, to)) => Change::Disconnect(from, to),
             None => return,
@@ -281,21 +265,21 @@ impl Model {
         self.close_menu();
         self.change_design(change);
         // Another card takes the place of this one, and a key that is held would delete that too.
-        self.panes.active_mut().selection = Selection::Nothing;
+        self.panes.active_mut().select(Selection::Nothing);
         self.emit(Effect::Focus(STAGE.into()));
     }
 
     /// Finds the selected part again after a change, which renumbers nodes and cards. Without a part, the nodes are the same.
     fn follow_part(&mut self, part: Option<Part>) {
-        let menu = self.menu.open;
+        let menu = self.menu.target();
         if part.is_some() {
             self.point_at_part(part);
         }
         let pane = self.panes.active_mut();
         pane.draw_architecture(false, true);
 
-        let Some(diagram) = &pane.diagram else { return };
-        self.menu.open = menu.and_then(|(of, at)| match (of, pane.selection) {
+        let Some(diagram) = pane.diagram.as_ref() else { return };
+        let target = menu.and_then(|(of, at)| match (of, pane.selection()) {
             (Selection::NodeGroup(_), Selection::Node(node)) => {
                 Some((Selection::NodeGroup(diagram.card_of(node)?), at))
             }
@@ -304,5 +288,6 @@ impl Model {
             }
             _ => None,
         });
+        self.menu.retarget(target);
     }
 }

@@ -33,9 +33,23 @@ pub struct NoteShown {
 #[derive(Default)]
 pub struct Notes {
     /// The form, while it is open.
-    pub form: Option<Form>,
+    form: Option<Form>,
     /// The name with which the user signs notes; it may be empty.
-    pub author: String,
+    author: String,
+}
+
+impl Notes {
+    pub(crate) fn new(author: &str) -> Notes {
+        Notes { form: None, author: author.into() }
+    }
+
+    pub fn form(&self) -> Option<&Form> {
+        self.form.as_ref()
+    }
+
+    pub fn author(&self) -> &str {
+        &self.author
+    }
 }
 
 impl Pane {
@@ -45,7 +59,7 @@ impl Pane {
         let current =
             self.own_notes().take(self.notes_reached().max(1)).last().map(|(_, note)| note.at);
         let shown = |(index, note): (usize, &Note)| {
-            let outdated = self.outdated.get(index).copied().flatten();
+            let outdated = self.overtaken.notes.get(index).copied().flatten();
             NoteShown {
                 index,
                 at: note.at,
@@ -66,7 +80,7 @@ impl Pane {
 
     pub(crate) fn own_notes(&self) -> impl Iterator<Item = (usize, &Note)> {
         // The row must have its height before the stories are parsed. Until then, a caption is known by its words.
-        let is_own = |(index, note): &(usize, &Note)| match self.narration.script {
+        let is_own = |(index, note): &(usize, &Note)| match self.narration.script() {
             Some(_) => self.narration.is_own_note(*index),
             None => {
                 !self.session.info().doc.contains(&note.text)

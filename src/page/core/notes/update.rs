@@ -14,7 +14,7 @@ impl Model {
     pub fn execute_notes(&mut self, command: NoteCommand) {
         match command {
             NoteCommand::Write(node) => {
-                let node = node.or(match self.panes.active_mut().selection {
+                let node = node.or(match self.panes.active_mut().selection() {
                     Selection::Node(id) => Some(id),
                     // A note can refer to a single node only.
                     _ => None,
@@ -48,7 +48,7 @@ impl Model {
     fn open_form(&mut self, mut form: Form) {
         self.close_menu();
         // The playback pauses while a note is written.
-        let playing = self.playback.playing;
+        let playing = self.playback.is_playing();
         self.set_playing(false);
         form.resume = self.notes.form.take().map_or(playing, |before| before.resume);
         self.notes.form = Some(form);
@@ -67,7 +67,7 @@ impl Model {
         if is_new && !author.is_empty() && !words[2].trim().is_empty() {
             signed[2] = format!("{} — {author}", words[2].trim());
         }
-        let edit = match form.read(&signed, &self.panes.active().names) {
+        let edit = match form.read(&signed, self.panes.active().names()) {
             Ok(edit) => edit,
             Err(sentence) => return form.refuse(words, sentence),
         };

@@ -2,6 +2,7 @@
 
 use crate::session::Session;
 use crate::session::runs::same_start;
+use crate::stage::Stage;
 use scenario::Scenario;
 use std::rc::Rc;
 use view::stage::split::{Needs, Split};
@@ -17,21 +18,27 @@ pub struct SceneRoom {
 
 /// How a room is shared.
 pub struct Scene {
-    pub(super) room: SceneRoom,
+    room: SceneRoom,
     /// A scenario whose start has these needs. No action changes them, so nothing moves under the pointer.
     scenario: Rc<Scenario>,
     needs: Needs,
     /// Where the parts are.
-    pub split: Split,
+    split: Split,
 }
 
 impl Scene {
     /// The scene of a session. The diagram of a design has all of it, until `provide` is called.
     pub fn new(session: &Session, room: SceneRoom) -> Scene {
-        let is_design = session.architecture().is_some();
-        let needs = if is_design { Needs::default() } else { Needs::of(session.run()) };
+        let needs = match session.stage() {
+            Stage::Cluster => Needs::of(session.run()),
+            Stage::Design => Needs::default(),
+        };
         let split = Split::of(room.size, &needs, room.can_scroll);
         Scene { room, scenario: Rc::clone(session.scenario()), needs, split }
+    }
+
+    pub fn split(&self) -> Split {
+        self.split
     }
 
     /// Shares a room of another size; false if that is the same, or hidden.
@@ -45,7 +52,7 @@ impl Scene {
     }
 
     /// Shares the room for the needs of a design; false if it had those.
-    pub(super) fn provide(&mut self, needs: &Needs) -> bool {
+    pub(crate) fn provide(&mut self, needs: &Needs) -> bool {
         if self.needs == *needs {
             return false;
         }
@@ -57,7 +64,7 @@ impl Scene {
     /// Shares the room again if the run has another pattern or other settings.
     pub fn follow(&mut self, session: &Session) {
         let stays_design =
-            session.architecture().is_some() && self.scenario.pattern.editor.is_some();
+            session.stage().is_design() && Stage::of(self.scenario.pattern).is_design();
         if !stays_design && !same_start(&self.scenario, session.scenario()) {
             *self = Scene::new(session, self.room);
         }

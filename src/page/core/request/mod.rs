@@ -19,7 +19,7 @@ use review::why::waterfall::Waterfall;
 #[derive(Default)]
 pub struct Following {
     /// What the panel shows.
-    pub shown: RequestPanel,
+    shown: RequestPanel,
     /// The pane and the edition of its run.
     run: Option<(u32, u32)>,
     /// The search that is under way.
@@ -30,6 +30,12 @@ pub struct Following {
     is_chosen: bool,
     /// The time of the cursor when the page last chose one by itself, and whether a promise was broken then.
     suggested: Option<(Time, bool)>,
+}
+
+impl Following {
+    pub(crate) fn shown(&self) -> &RequestPanel {
+        &self.shown
+    }
 }
 
 /// The content of the panel.
@@ -43,4 +49,23 @@ pub struct RequestPanel {
     pub message: Option<String>,
     /// Whether a search is under way.
     pub is_busy: bool,
+}
+
+/// What a pane's diagram shows of a request.
+#[derive(Default)]
+pub struct RequestOverlay {
+    /// The path of the request that the panel shows, while that is visible.
+    followed: Option<Rc<review::why::Path>>,
+    /// The request whose calls are numbered: the followed one, or else the one that broke a promise.
+    numbered: Option<Rc<Waterfall>>,
+}
+
+impl RequestOverlay {
+    pub(crate) fn followed(&self) -> Option<&review::why::Path> {
+        self.followed.as_deref()
+    }
+
+    pub(crate) fn numbered(&self) -> Option<&Waterfall> {
+        self.numbered.as_deref()
+    }
 }

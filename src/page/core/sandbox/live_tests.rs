@@ -74,15 +74,15 @@ fn served(model: &Model) -> u64 {
 
 /// Drags the nodes to the edge of the stage, or back to the others.
 fn move_nodes(model: &mut Model, expected: &Expectation, is_away: bool) {
-    if model.panes.active().is_design() {
+    if model.panes.active().stage().is_design() {
         let (index, at) = grip(model, expected.dragged[0]);
-        let load = model.panes.active().names.of(NodeId(0)).to_string();
+        let load = model.panes.active().names().of(NodeId(0)).to_string();
         let to = if is_away { at + point(0.0, 900.0) } else { grip(model, &load).1 };
         return drag(model, Target::NodeGroup(index), at, to);
     }
 
     for name in &expected.dragged {
-        let node = &model.panes.active().names.find(name).expect(name);
+        let node = &model.panes.active().names().find(name).expect(name);
         let layout = model.panes.active().picture.shown().clone();
         let from = layout.at(*node);
         // A second node joins the first one, and each returns to the side that it is not on.
@@ -146,7 +146,7 @@ fn repair(model: &mut Model, expected: &Expectation) {
 
 /// Does what the card invites after `seconds` of playback, and repairs it when its consequence has been seen.
 fn try_act(expected: &Expectation, seconds: f64) -> Result<(), String> {
-    let caption = |model: &Model| model.panes.active().narration.caption.text.clone();
+    let caption = |model: &Model| model.panes.active().narration.caption().text.clone();
     let check = |is_right: bool, what: &str, model: &Model| {
         let place = format!("{} after {seconds} s", expected.id);
         let said = format!("{} / {}", headline(model).1, caption(model));
@@ -232,11 +232,11 @@ fn each_pattern_opens_a_live_run_at_its_own_address() {
         let pane = model.panes.active();
         let is_expected = expectations().any(|expected| expected.id == card.id);
         assert_eq!(pane.is_live(), is_expected, "{}", card.id);
-        assert!(is_expected || pane.is_design(), "{}", card.id);
+        assert!(is_expected || pane.stage().is_design(), "{}", card.id);
 
         if is_expected {
             assert_eq!(super::address(&pane.session), Some(format!("#{}/live", card.id)));
-            assert_eq!(pane.live_speed(), Some(model.playback.speed), "{}", card.id);
+            assert_eq!(pane.live_speed(), Some(model.playback.speed()), "{}", card.id);
         }
     }
 }
@@ -253,9 +253,10 @@ fn the_acts_say_what_the_golden_file_has() {
             let verdict = if verdict.is_empty() { String::new() } else { format!(" ({verdict})") };
             said += &format!(
                 "{}: {sentence}.{verdict}\n    {}.\n",
-                expected.id, pane.narration.caption.text
+                expected.id,
+                pane.narration.caption().text
             );
-            for (number, event) in (1..).zip(&pane.arrows.explanation.events) {
+            for (number, event) in (1..).zip(&pane.arrows.explanation().events) {
                 said += &format!("    {number} {}\n", event.sentence);
             }
         };

@@ -5,8 +5,10 @@ use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::effect::Effect;
 use crate::model::{Browser, Model};
 use crate::pane::Pane;
+use crate::playback::SPEEDS;
 use crate::sandbox::controls::{Button, Controls};
 use crate::sandbox::transcript;
+use crate::stage::Stage;
 use crate::startup::update::StartupSources;
 use crate::update::{settle, update};
 use kernel::action::Action;
@@ -91,14 +93,14 @@ fn labels(controls: &Controls) -> Vec<String> {
 fn steps(model: &Model) -> Vec<String> {
     let pane = model.panes.active();
     let line = |step: transcript::Step| {
-        format!("{} {}: {}", pane.names.of(step.node), step.statement, step.result)
+        format!("{} {}: {}", pane.names().of(step.node), step.statement, step.result)
     };
     transcript::steps(pane).into_iter().map(line).collect()
 }
 
 /// The caption, which has the figure's sentence after the response.
 fn caption(model: &Model) -> &str {
-    &model.panes.active().narration.caption.text
+    &model.panes.active().narration.caption().text
 }
 
 #[test]
@@ -108,7 +110,10 @@ fn every_sandbox_is_quiet_and_each_of_its_controls_works() {
         let mut model = open(id);
         let Controls { buttons, settings } = controls(&model);
         let declaration = Declaration::of(entry);
-        assert!(entry.editor.is_some() || !declaration.is_empty(), "{id} declares no sandbox");
+        assert!(
+            Stage::of(entry).is_design() || !declaration.is_empty(),
+            "{id} declares no sandbox"
+        );
         assert!(
             declaration.is_empty() || declaration.lines("setting").count() == settings.len(),
             "{id}"
@@ -133,7 +138,7 @@ fn every_sandbox_is_quiet_and_each_of_its_controls_works() {
                 response = press(&mut open(id), button);
             }
             // The report of one incident holds its transaction open for longer than a request is played.
-            if entry.editor.is_some() && waiting(&model) > 0 {
+            if Stage::of(entry).is_design() && waiting(&model) > 0 {
                 let later = now(&model) + Duration::secs(60);
                 act(&mut model, Command::Seek(later));
             }
@@ -162,7 +167,7 @@ fn a_client_that_is_cut_off_gets_no_response() {
         let Some(button) = controls(&model).buttons.into_iter().next() else { continue };
         let pane = model.panes.active();
         let is_client = observer::story::is_client(pane.session.run(), button.node);
-        let others = pane.names.ids().filter(|node| *node != button.node).collect();
+        let others = pane.names().ids().filter(|node| *node != button.node).collect();
         act(
             &mut model,
             Command::Edit(Edit::Act(Action::Partition(vec![vec![button.node], others]))),
@@ -272,19 +277,20 @@ fn a_replica_that_is_cut_off_does_not_wait() {
 fn a_request_plays_visibly_and_the_next_one_follows_it() {
     let mut model = open_in(Browser { reduced_motion: false, ..Browser::still() }, "#raft/sandbox");
     let begun = now(&model);
-    assert!(!model.playback.playing);
+    assert!(!model.playback.is_playing());
     assert_eq!(enter(&mut model, "c0 put x=1"), "“Write x=1” at c0 waits for a response");
-    assert!(model.playback.playing && now(&model) == begun);
+    assert!(model.playback.is_playing() && now(&model) == begun);
 
     assert_eq!(enter(&mut model, "c0 get x"), "“Read x” at c0 waits for a response");
     assert_eq!(waiting(&model), 1);
     let frames = (0..200).take_while(|frame| {
         update(&mut model, Command::Frame(f64::from(*frame) * 16.0));
-        model.playback.playing
+        model.playback.is_playing()
     });
     assert!((20..160).contains(&frames.count()));
     assert!(
-        caption(&model).contains("returned 1") && model.playback.pace.is_none(),
+        caption(&model).contains("returned 1")
+            && model.playback.rate() == SPEEDS[model.playback.speed()].0,
         "{}",
         caption(&model)
     );
@@ -293,11 +299,11 @@ fn a_request_plays_visibly_and_the_next_one_follows_it() {
 #[test]
 fn a_sandbox_waits_for_the_first_request_unless_its_pattern_runs_by_itself() {
     let moving = || Browser { reduced_motion: false, ..Browser::still() };
-    assert!(open_in(moving(), "#lease/sandbox").playback.playing);
+    assert!(open_in(moving(), "#lease/sandbox").playback.is_playing());
 
     let mut model = open_in(moving(), "#raft");
     update(&mut model, Command::OpenStoryById("redis-lock", "sandbox"));
-    assert!(!model.playback.playing && now(&model) == Time::ZERO);
+    assert!(!model.playback.is_playing() && now(&model) == Time::ZERO);
     enter(&mut model, "w0 increment");
     assert!(model.panes.active().session.document().branches.is_empty());
 }
@@ -310,7 +316,7 @@ fn a_fault_on_the_way_blocks_a_request_that_plays() {
     for frame in 0..200 {
         update(&mut model, Command::Frame(f64::from(frame) * 16.0));
     }
-    assert!(!model.playback.playing && waiting(&model) == 1, "{}", caption(&model));
+    assert!(!model.playback.is_playing() && waiting(&model) == 1, "{}", caption(&model));
 }
 
 #[test]
@@ -337,7 +343,7 @@ fn a_button_counts_and_repeats_the_latest_node_and_key() {
     assert_eq!(labels(&controls(&model)), ["Write x=1", "Read x"]);
     enter(&mut model, "c1 put y=7");
     assert_eq!(labels(&controls(&model)), ["Write y=8", "Read x"]);
-    assert_eq!(model.panes.active().names.of(controls(&model).buttons[0].node), "c1");
+    assert_eq!(model.panes.active().names().of(controls(&model).buttons[0].node), "c1");
 
     let effects = update(&mut model, Command::Undo);
     assert_eq!(labels(&controls(&model)), ["Write x=1", "Read x"]);

@@ -5,6 +5,7 @@ use super::live_tests::{card, expectations, headline, press, watch};
 use crate::account::Tone;
 use crate::command::{Command, Edit};
 use crate::model::Model;
+use crate::stage::Stage;
 use crate::update::update;
 use kernel::time::Duration;
 use scenario::Scenario;
@@ -17,7 +18,7 @@ fn scenario(model: &Model) -> Rc<Scenario> {
 
 fn edit(model: &mut Model, edit: Edit) {
     update(model, Command::Edit(edit));
-    assert!(model.notices.iter().all(|notice| !notice.alert), "{:?}", model.notices);
+    assert!(model.notices.iter().all(|notice| !notice.alert), "{:?}", &*model.notices);
 }
 
 fn act(model: &mut Model, text: &str) {
@@ -120,7 +121,7 @@ fn each_fault_button_injects_its_fault_and_then_repairs_it() {
 #[test]
 fn a_lasting_fault_starts_traffic_in_each_story_that_has_none() {
     let mut started = 0;
-    for entry in catalogue::loaded().iter().filter(|entry| entry.editor.is_none()) {
+    for entry in catalogue::loaded().iter().filter(|entry| !Stage::of(entry).is_design()) {
         let story = Rc::new(scenario::stories::selected(entry, &|_| true).remove(0));
         if traffic::has_workload(&story) != Some(false) || traffic::declared(&story).is_empty() {
             continue;
@@ -130,7 +131,7 @@ fn a_lasting_fault_starts_traffic_in_each_story_that_has_none() {
         update(&mut model, Command::Seek(story.until));
         let before = requests(&model);
 
-        let first = model.panes.active().names.of(kernel::ids::NodeId(0)).to_string();
+        let first = model.panes.active().names().of(kernel::ids::NodeId(0)).to_string();
         act(&mut model, &format!("crash {first}"));
         pass(&mut model, 5);
         assert!(requests(&model) >= before + 2, "{}", entry.info.id);

@@ -27,14 +27,14 @@ pub(super) const RECORDS_AHEAD: u32 = 32_768;
 impl Pane {
     /// Starts over if the run has changed; true if it has.
     fn renew_sandbox(&mut self) -> bool {
-        let edition = Some(self.session.edition());
-        if std::mem::replace(&mut self.sandbox.edition, edition) == edition {
+        let edition = self.session.edition();
+        if self.sandbox.declaration.is_for(&edition) {
             return false;
         }
         self.load_stories();
 
         let (opened, shown) = (self.session.opened(), self.session.scenario());
-        let is_story = self.stories.iter().any(|story| story.title == opened.title);
+        let is_story = self.stories().iter().any(|story| story.title == opened.title);
         let mode = Mode::with_title(&opened.title);
         let has_demand = !traffic::in_force(shown, Time::NEVER).is_empty();
         let is_idle =
@@ -45,8 +45,8 @@ impl Pane {
         let declaration = Declaration::of(shown.pattern);
         let has_consoles = declaration.lines("consoles").next().is_some();
         self.sandbox.tracker = Tracker::new(has_consoles && !has_demand);
-        let has_controls = mode.is_some() || !self.is_design();
-        self.sandbox.declaration = has_controls.then(|| ByAddress::new(declaration));
+        let has_controls = mode.is_some() || !self.stage().is_design();
+        self.sandbox.declaration.set(edition, has_controls.then(|| ByAddress::new(declaration)));
         true
     }
 
@@ -124,7 +124,7 @@ impl Model {
         };
 
         // However fast they are entered, requests follow each other.
-        if let Some(stop) = self.playback.stops_at.filter(|_| is_request) {
+        if let Some(stop) = self.playback.stops_at().filter(|_| is_request) {
             self.seek(stop);
         }
         if !make(self, edit) || !is_request {
@@ -134,7 +134,7 @@ impl Model {
         for pane in self.panes.iter_mut() {
             pane.sandbox.entered_in = Some(pane.session.document_id());
         }
-        if !self.playback.playing && self.present.is_none() {
+        if !self.playback.is_playing() && self.present.is_none() {
             self.play_request();
         }
     }
@@ -162,7 +162,7 @@ impl Model {
         // Otherwise the next frame would take a changed run for a fault on the way.
         self.panes.iter_mut().for_each(|pane| _ = pane.renew_sandbox());
         self.set_playing(true);
-        (self.playback.stops_at, self.playback.pace) = (Some(stop), Some(rate));
+        self.playback.head_for(stop, rate);
     }
 
     /// Pauses at the end of a request that plays; true if it does.
@@ -172,12 +172,12 @@ impl Model {
             has_changed |= pane.renew_sandbox();
         }
         // A fault on the way changes when the response comes.
-        if has_changed && self.playback.stops_at.is_some() {
+        if has_changed && self.playback.stops_at().is_some() {
             self.play_request();
         }
 
         let has_arrived =
-            self.playback.stops_at.is_some_and(|stop| self.panes.active().session.now() >= stop);
+            self.playback.stops_at().is_some_and(|stop| self.panes.active().session.now() >= stop);
         if has_arrived {
             self.set_playing(false);
         }
@@ -199,11 +199,11 @@ impl Model {
             None => self.play_from_start(),
         }
 
-        self.panes.active_mut().timeline_state.part = None;
+        self.panes.active_mut().timeline.show_part(None);
 
         // It has no captions to choose a speed by, but things take as long as in the first story.
         let pane = self.panes.active();
-        if let Some(story) = pane.stories.first().filter(|_| !pane.is_design()) {
+        if let Some(story) = pane.stories().first().filter(|_| !pane.stage().is_design()) {
             self.playback.suit((Time::ZERO, story.until), OPENING_SPEED, &[], |_| [None, None]);
         }
     }

@@ -31,11 +31,14 @@ mod written;
 
 pub use version::{Example, Version};
 
+use crate::cached::Cached;
 use crate::session::runs::{Run, Runs};
+use crate::stage::Stage;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use pattern::declare::Info;
+use pattern::figure::Figure;
 use run::Sim;
 use run::assessment::{Assessment, loss};
 use run::frame::{Frame, is_unanswered};
@@ -69,7 +72,7 @@ pub struct Session {
     frame: Rc<Frame>,
     /// The results of the properties in that frame.
     assessments: Rc<[Assessment]>,
-    figure: RefCell<Option<figure::CachedFigure>>,
+    figure: RefCell<Cached<figure::Moment, Option<Rc<Figure>>>>,
     figure_subject: Option<Time>,
     /// The nodes in node groups for which frames contain details.
     detailed: Vec<NodeId>,
@@ -151,6 +154,10 @@ impl Session {
     /// The scenario of the shown branch.
     pub fn scenario(&self) -> &Rc<Scenario> {
         &self.shown
+    }
+
+    pub fn stage(&self) -> Stage {
+        Stage::of(self.shown.pattern)
     }
 
     /// Its blocks and edges, if it is a design.

@@ -14,7 +14,7 @@ use crate::share::command::{
     Copied, CopyTarget, HtmlRequest, HtmlStatus, ReviewDraft, ShareCommand, ShareTab,
 };
 use crate::share::hosting::Audience;
-use crate::share::releases::{self, ReleaseOffer};
+use crate::share::releases::{self};
 use crate::share::{SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, stamp, time_range};
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
@@ -48,17 +48,8 @@ impl Model {
 
     /// Fetches the list of releases if a notice has begun to wait for it.
     pub fn request_releases(&mut self) {
-        let mut offers = self.notices.iter_mut().filter_map(|notice| notice.release.as_mut());
-        if offers.any(ReleaseOffer::request) {
+        if self.notices.request_releases() {
             self.emit(Effect::FetchReleases(releases::list_address(&self.browser.address)));
-        }
-    }
-
-    /// Offers the releases that notices wait for, as far as the list has them.
-    pub fn offer_releases(&mut self, list: Option<&str>) {
-        for notice in &mut self.notices {
-            notice.release =
-                notice.release.take().and_then(|it| it.resolve(list, &self.browser.address));
         }
     }
 
@@ -74,7 +65,8 @@ impl Model {
         self.set_playing(false);
         self.activate_left_pane();
         let pane = self.panes.active_mut();
-        let fragment = link::fragment(&mut pane.session, pane.selection)?;
+        let selection = pane.selection();
+        let fragment = link::fragment(&mut pane.session, selection)?;
         self.complete_link(fragment, true)
     }
 
@@ -109,7 +101,7 @@ impl Model {
         };
         let is_copied = copied_early.as_ref() == Some(&here);
         self.emit(Effect::SetFragment(Some(here.clone())));
-        self.linked = true;
+        self.sharing.is_linked = true;
         let addresses = [here, start].map(|it| format!("{}{it}", self.link_base()));
         let audience = self.sharing.hosting.audience(self.link_base());
         let noted = self.panes.iter().any(|pane| !pane.session.scenario().notes.is_empty());
@@ -128,7 +120,7 @@ impl Model {
             addresses,
             audience,
             html: None,
-            is_design: pane.is_design(),
+            stage: pane.stage(),
             review: ReviewDraft::default(),
             from_start: before.is_some_and(|before| before.from_start),
             slides: before.is_some_and(|before| before.slides),
@@ -276,13 +268,13 @@ impl Model {
         let Some(format) = format.and_then(|index| exporter.formats.get(index)) else { return };
         let export_file = match self.panes.both_mut() {
             Some(both) if page == ShareTab::Picture => {
-                let sessions = both.map(|pane| (&mut pane.session, pane.edited));
+                let sessions = both.map(|pane| (&mut pane.session, pane.overtaken.is_edited));
                 (exporter.create_pair)(sessions, format, shared.dark)
             }
             _ => {
                 let pane = self.panes.active_mut();
                 (exporter.create)(
-                    (&mut pane.session, pane.edited),
+                    (&mut pane.session, pane.overtaken.is_edited),
                     format,
                     &shared.time_range,
                     shared.dark,
@@ -324,7 +316,8 @@ impl Model {
     /// Opens the full page at the current moment, in another tab.
     fn open_whole(&mut self) -> bool {
         let pane = self.panes.active_mut();
-        let fragment = link::fragment(&mut pane.session, pane.selection);
+        let selection = pane.selection();
+        let fragment = link::fragment(&mut pane.session, selection);
         if let Ok(fragment) = fragment.and_then(|it| self.complete_link(it, true)) {
             self.emit(Effect::OpenTab(format!("{}{fragment}", self.browser.address)));
         }

@@ -5,6 +5,8 @@ pub mod update;
 use crate::notes::outdated::Outdated;
 use crate::pane::{Pane, figure};
 use crate::panels::layout::Panel;
+use crate::shared::{ByAddress, readable};
+use crate::stage::Stage;
 use pattern::declare::Info;
 
 use crate::command::Selection;
@@ -14,7 +16,6 @@ use crate::events::Listing;
 use crate::inspector::Past;
 use crate::request::RequestPanel;
 use crate::session::compared::Compared;
-use crate::shared::ByAddress;
 use compare::services::Service;
 use kernel::flights::Flight;
 use kernel::ids::{Names, NodeId};
@@ -31,6 +32,19 @@ use view::charts::plot::RunCharts;
 use view::charts::waterfall::Waterfall;
 use view::diagram::Graph;
 use view::drawing::colours::Owners;
+
+/// The snapshot that was taken last.
+pub struct LatestSnapshot {
+    taken: ByAddress<Snapshot>,
+}
+
+readable!(LatestSnapshot.taken: ByAddress<Snapshot>);
+
+impl LatestSnapshot {
+    pub(crate) fn new(pane: &mut Pane) -> LatestSnapshot {
+        LatestSnapshot { taken: ByAddress::new(snapshot(pane)) }
+    }
+}
 
 /// The data that the panels show. While the run plays, it is updated a few times per second.
 pub struct Snapshot {
@@ -125,7 +139,7 @@ impl Snapshot {
             Panel::History => self.asked,
             Panel::Services => !self.services.is_empty(),
             Panel::Blocks | Panel::Promises | Panel::Statements | Panel::Request => {
-                self.scenario.pattern.editor.is_some()
+                Stage::of(self.scenario.pattern).is_design()
             }
             _ => true,
         }
@@ -142,7 +156,9 @@ impl Snapshot {
 /// The data that is quick to compute.
 pub fn snapshot(pane: &mut Pane) -> Snapshot {
     let node = pane.subject();
-    let (session, selection) = (&mut pane.session, pane.selection);
+    let selection = pane.selection();
+    let names = Names::clone(pane.names());
+    let session = &mut pane.session;
     let frame = Rc::clone(session.frame());
     let message = match selection {
         Selection::Message(id) => session.sim().message(id),
@@ -156,9 +172,9 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         node,
         message,
         listing: Listing::default(),
-        names: Names::clone(&pane.names),
+        names,
         scenario: ByAddress(Rc::clone(session.scenario())),
-        outdated: pane.outdated.clone(),
+        outdated: pane.overtaken.notes.clone(),
         document: ByAddress(Rc::clone(session.document())),
         branch: session.branch(),
         fault_error: None,
@@ -179,10 +195,12 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         past: None,
         because: Vec::new(),
         idle: session.idle(),
-        graph: match session.architecture() {
+        graph: match session.stage() {
             // The machines of a design belong to its mechanisms, and are on the stage.
-            Some(_) => None,
-            None => frame.nodes.get(node.index()).map(|node| Graph::of(session.run(), node.role)),
+            Stage::Design => None,
+            Stage::Cluster => {
+                frame.nodes.get(node.index()).map(|node| Graph::of(session.run(), node.role))
+            }
         },
         owners: figure::owners(session),
         frame: ByAddress(frame),

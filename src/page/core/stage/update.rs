@@ -38,7 +38,7 @@ impl Model {
         let was_held = pane.is_held();
         let was_scrolling = pane.gestures.is_pushing();
         let zoom_before = pane.gestures.zoom();
-        let cut_tool = pane.picture.cut_tool;
+        let cut_tool = pane.picture.is_cutting();
 
         let has_swiped = self.swiped(&raw);
         if let Some(pointer) = self.panes.active_mut().gestures.handle(raw, cut_tool)
@@ -65,14 +65,15 @@ impl Model {
 
     /// Passes a pointer event to what the stage shows; true if it has completed a gesture.
     fn act_on_stage(&mut self, pointer: Pointer) -> bool {
-        if self.panes.active().is_design() {
+        if self.panes.active().stage().is_design() {
             return self.point_at_diagram(pointer);
         }
         let pane = self.panes.active_mut();
         let Some(command) = pane.picture.point(pointer) else { return false };
 
         // A click on a numbered arrow arrives as `Unselect`. It goes to that event, unless it closes something.
-        let is_free = self.menu.open.is_none() && self.present.is_none() && !pane.picture.cut_tool;
+        let is_free =
+            self.menu.open.is_none() && self.present.is_none() && !pane.picture.is_cutting();
         let arrow = pane
             .arrows
             .event_under(pointer)
@@ -166,5 +167,26 @@ impl Model {
         let now = self.panes.active().gestures.zoom();
         // An open menu moves with the stage.
         now != before && (self.menu.open.is_some() || (now == Zoom::FIT) != (before == Zoom::FIT))
+    }
+
+    pub(crate) fn open_menu(&mut self, selection: Selection, at: view::geometry::Point) {
+        self.panes.active_mut().select(selection);
+        self.menu.open = Some((selection, at));
+        self.menu.query.clear();
+        self.canvas.begin_popover();
+        // The menu shows the same text as the label.
+        self.panes.active_mut().hover(None);
+        if matches!(selection, Selection::Message(_)) && self.playback.is_playing() {
+            self.set_playing(false);
+            self.menu.resume = true;
+        }
+    }
+
+    /// Closes the menu, and resumes the playback if opening the menu has paused it.
+    pub fn close_menu(&mut self) {
+        self.menu.open = None;
+        if self.menu.release_playback() {
+            self.set_playing(true);
+        }
     }
 }

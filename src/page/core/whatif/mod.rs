@@ -8,6 +8,7 @@ mod tests;
 mod update;
 
 use crate::review::crew::NO_WORKERS;
+use crate::stage::Stage;
 use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, PAGE, WorkerPool};
 use scenario::Scenario;
@@ -23,7 +24,7 @@ pub const TOGGLE: &str = "open-what-if";
 
 #[derive(Default)]
 pub struct WhatIf {
-    pub is_open: bool,
+    is_open: bool,
     /// The pane and the edition that the question was last compared with.
     seen: Option<(u32, u32)>,
     pool: WorkerPool,
@@ -50,6 +51,10 @@ struct Question {
 }
 
 impl WhatIf {
+    pub fn is_open(&self) -> bool {
+        self.is_open
+    }
+
     pub fn answer(&self) -> Option<&Answer> {
         self.question.as_ref().map(|question| &question.answer)
     }
@@ -75,7 +80,7 @@ fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
 impl JobState for Question {
     fn ask(&mut self, worker: u32) -> Option<Request> {
         // The diagnosis of a design cannot be interrupted, so it would freeze the page.
-        if worker == PAGE && self.scenario.pattern.language().is_some() {
+        if worker == PAGE && Stage::of(self.scenario.pattern).is_design() {
             self.answer = Answer::Refused(NO_WORKERS.into());
             return None;
         }

@@ -36,7 +36,7 @@ pub enum NextStep {
 impl Pane {
     /// The faults before the cursor that are the user's own, and not those of a story.
     fn own_faults(&self) -> impl Iterator<Item = &Timed> {
-        let changed_at = self.narration.script.as_ref().map_or(Time::NEVER, |told| told.changed_at);
+        let changed_at = self.narration.script().map_or(Time::NEVER, |told| told.changed_at);
         let model = self.session.run().fault_model();
         self.past_actions().filter(move |timed| timed.at >= changed_at && is_fault(timed, &model))
     }
@@ -73,7 +73,7 @@ impl Model {
             last_fault.is_some_and(|fault| pane.session.now() >= fault.at + WATCHED);
         match &table.offer {
             // The result comes before its lesson.
-            _ if self.playback.stops_at.is_some() && is_followed => None,
+            _ if self.playback.stops_at().is_some() && is_followed => None,
             Some(offer) if !is_followed => {
                 let follow = WhatIfCommand::Follow(table.rows[offer.row].scenario.clone());
                 Some(NextStep::Offer(offer.sentence.clone(), offer.advice, Command::WhatIf(follow)))
@@ -86,7 +86,7 @@ impl Model {
     /// Drops a table that is about another run, and begins one that is wanted; true if the page has to be rendered.
     pub(crate) fn follow_whatif(&mut self) -> bool {
         let pane = self.panes.active();
-        let (shown, edition) = (pane.session.scenario(), Some((pane.id, pane.session.edition())));
+        let (shown, edition) = (pane.session.scenario(), Some((pane.id(), pane.session.edition())));
         let is_outdated = std::mem::replace(&mut self.whatif.seen, edition) != edition
             && self.whatif.question.as_ref().is_some_and(|question| {
                 !is_same_run(&question.scenario, shown) && self.whatif.opened(shown).is_none()
@@ -107,7 +107,7 @@ impl Model {
         self.whatif.question = Some(Question {
             scenario: Rc::clone(self.panes.active().session.scenario()),
             // A saved HTML file has only its own pattern.
-            has_rivals: !self.sharing.hosting.standalone,
+            has_rivals: !self.sharing.hosting().standalone,
             is_asked: false,
             answer: Answer::Awaited(0, 0),
             opened: Vec::new(),
@@ -144,7 +144,7 @@ impl Model {
     }
 
     fn link_audience(&self) -> Audience {
-        self.sharing.hosting.audience(self.link_base())
+        self.sharing.hosting().audience(self.link_base())
     }
 
     fn report_copied_table(&mut self, is_taken: bool) {
@@ -160,7 +160,7 @@ impl Model {
     }
 
     pub(crate) fn show_whatif(&mut self, is_open: bool) {
-        self.comparison.chooser = None;
+        self.comparison.close_chooser();
         if is_open && self.panes.are_two() {
             self.execute_comparison(crate::comparison::command::ComparisonCommand::End);
         }
@@ -227,7 +227,7 @@ impl Model {
         // What was watched beyond the row's end was another run, so the next fault must not branch off it.
         let now = row.until.min(pane.session.now());
         // Trying a change must not alter a user's own design.
-        let edit = match pane.is_design() && !pane.is_live() {
+        let edit = match pane.stage().is_design() && !pane.is_live() {
             true => Edit::ShowExample(label, Rc::new(row), None),
             false => Edit::Typed(Rc::new(Scenario { notes: shown.notes.clone(), ..row })),
         };

@@ -14,6 +14,7 @@ use page_core::command::{Command, Edit};
 use page_core::sandbox::controls::{Button, Controls, Setting};
 use page_core::sandbox::faults::{self, FaultButton};
 use page_core::shared::{ByAddress, Declared};
+use page_core::stage::Stage;
 use pattern::declare::Info;
 use run::frame::{Frame, NodeFrame};
 use scenario::Scenario;
@@ -25,7 +26,7 @@ use yew::prelude::*;
 
 pub fn controls(page: &Page, side: Side) -> Html {
     let Some(pane) = page.model.panes.on(side) else { return html! {} };
-    let Some(declaration) = pane.sandbox.declaration.clone() else { return html! {} };
+    let Some(declaration) = pane.sandbox.declaration().cloned() else { return html! {} };
     let (scenario, now) = (pane.session.scenario(), pane.session.now());
     let row = Row {
         scenario: ByAddress(Rc::clone(scenario)),
@@ -37,12 +38,12 @@ pub fn controls(page: &Page, side: Side) -> Html {
         is_live: pane.is_live(),
         is_inviting: pane.invitation().is_some(),
         is_second: side == Side::B,
-        run: page.send.on(side, page.model.comparison.pair.is_some()).0.clone(),
+        run: page.send.on(side, page.model.comparison.pair().is_some()).0.clone(),
     };
 
     // The caption has the response too, but screen readers are not told when a caption about the state changes.
-    let is_told = !page.model.playback.playing && side == page.model.panes.side();
-    let response = is_told.then(|| pane.session.frame().labels.sentence(&pane.sandbox.response));
+    let is_told = !page.model.playback.is_playing() && side == page.model.panes.side();
+    let response = is_told.then(|| pane.session.frame().labels.sentence(pane.sandbox.response()));
     html! { <>{ memo(row) }<p class="visually-hidden" aria-live="polite">{ for response }</p></> }
 }
 
@@ -113,7 +114,7 @@ impl Row {
         let has_peers =
             self.frame.nodes.iter().any(|other| other.role == node.role && other.id != node.id);
         // The loads of a design all have the same request.
-        let names_node = has_peers || self.scenario.pattern.editor.is_some();
+        let names_node = has_peers || Stage::of(self.scenario.pattern).is_design();
         let title = format!("Give “{}” to {}", button.input, self.frame.labels.of(node.id));
         let command = enter(&node.name, &button.input);
         html! {

@@ -56,12 +56,12 @@ fn open(element: &Element, run: &Callback<Command>) {
 impl Page<'_> {
     /// The field, if it is open. Enter or leaving it saves the name, Escape cancels.
     pub fn name_field(&self) -> Option<Html> {
-        let id = self.model.menu.naming?;
+        let id = self.model.menu.naming()?;
         let pane = self.pane();
         let (layout, frame) = (pane.picture.shown(), pane.session.frame());
         let node = frame.nodes.get(id.index())?;
         let name_line = layout.measures.label(point(0.0, 0.0), layout.build(id));
-        let offset = name_line.filter(|_| !pane.is_design()).unwrap_or_default().centre();
+        let offset = name_line.filter(|_| !pane.stage().is_design()).unwrap_or_default().centre();
         let middle = pane.gestures.zoom().onto(pane.position(id) + offset);
         let area = Rect::around(middle, SIZE.0, SIZE.1);
         let area = area.moved(point(

@@ -16,6 +16,7 @@ use page_core::panels::command::PanelCommand;
 use page_core::panels::tab::Tab;
 use page_core::sandbox::faults;
 use page_core::shared::{Declared, tone_class};
+use page_core::stage::Stage;
 use page_core::stage::command::StageCommand;
 use pattern::declare::Info;
 use view::stage::zoom::Zoom;
@@ -26,7 +27,7 @@ use yew::prelude::*;
 impl Page<'_> {
     /// The buttons that float over a diagram: for its selection, and for zooming if it is too large or zoomed.
     pub fn diagram_tools(&self, pane: &Pane, run: &Callback<Command>) -> Html {
-        let Some(diagram) = &pane.diagram else { return html! {} };
+        let Some(diagram) = pane.diagram.as_ref() else { return html! {} };
         let fits = pane.gestures.zoom() == Zoom::FIT;
         let zooms = (!fits || diagram.legible_zoom() > 1.0) && !self.model.panels.has_legend;
         html! {
@@ -40,7 +41,7 @@ impl Page<'_> {
     /// The row above a pane's stage.
     pub fn strip(&self, side: Side, hint: Html) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let is_compared = self.model.comparison.pair.is_some();
+        let is_compared = self.model.comparison.pair().is_some();
         let run = self.send.on(side, is_compared).0;
         let finder = |diagram| memo(Finder::of(diagram, side == self.model.panes.side(), run));
 
@@ -52,14 +53,14 @@ impl Page<'_> {
                 { for pane.diagram.as_ref().map(finder) }
                 { memo(Tools {
                     heals: pane.session.frame().can_heal(),
-                    cutting: pane.picture.cut_tool,
-                    scripted: match pane.sandbox.declaration.as_ref().filter(|_| pane.is_live()) {
+                    cutting: pane.picture.is_cutting(),
+                    scripted: match pane.sandbox.declaration().filter(|_| pane.is_live()) {
                         Some(declaration) => faults::labels(declaration),
                         None => Vec::new(),
                     },
-                    is_design: pane.is_design(),
+                    stage: pane.stage(),
                     is_second: side == Side::B,
-                    offers_fit: pane.gestures.zoom() != Zoom::FIT && !self.model.panels.has_legend && !pane.is_design(),
+                    offers_fit: pane.gestures.zoom() != Zoom::FIT && !self.model.panels.has_legend && !pane.stage().is_design(),
                     run: run.clone(),
                 }) }
                 { self.story_switch() }
@@ -75,10 +76,10 @@ pub fn foot(pane: &Pane, run: &Callback<Command>) -> Html {
     html! {
         <>
             <div class="legend-place">
-                if pane.is_design() {
+                if pane.stage().is_design() {
                     { tools::legend() }
                 } else {
-                    { memo(Legend { info, kinds: pane.timeline.kinds() }) }
+                    { memo(Legend { info, kinds: pane.timeline.history().kinds() }) }
                 }
             </div>
             { memo(ZoomButtons { fits: pane.gestures.zoom() == Zoom::FIT, run: run.clone() }) }
@@ -159,7 +160,7 @@ struct Tools {
     cutting: bool,
     /// The label and the script of each fault that the pattern declares.
     scripted: Vec<(String, String)>,
-    is_design: bool,
+    stage: Stage,
     is_second: bool,
     /// Whether the stage is zoomed in, and no other button ends that.
     offers_fit: bool,
@@ -202,7 +203,7 @@ impl Tools {
             .scripted
             .iter()
             .map(|(label, script)| row(icons::FLAG, label, Command::Inject(script.clone())));
-        let search = if self.is_design {
+        let search = if self.stage.is_design() {
             "Review: try every fault…"
         } else {
             "Search with random faults…"
@@ -211,8 +212,11 @@ impl Tools {
             row(icons::CUT, "Draw across links to cut them", Command::ToggleCutTool),
             row(icons::DIE, search, Command::Panels(PanelCommand::TurnMain(Tab::Break))),
         ];
-        let subject =
-            if self.is_design { "a block or an edge" } else { "a node, a link or a message" };
+        let subject = if self.stage.is_design() {
+            "a block or an edge"
+        } else {
+            "a node, a link or a message"
+        };
         let faults = Menu {
             id: if self.is_second { "faults-2" } else { "faults" },
             name: "Faults".into(),

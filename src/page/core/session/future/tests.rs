@@ -35,7 +35,7 @@ fn pane() -> Pane {
     let state = TimelineState::read("space-time 45");
     let room = crate::pane::scene::SceneRoom { size: (900.0, 500.0), can_scroll: true };
     let mut pane = Pane::new(session, Selection::Nothing, None, true, room, state);
-    pane.width = 1_200.0;
+    pane.timeline.set_width(1_200.0);
     pane
 }
 
@@ -54,9 +54,8 @@ fn go(pane: &mut Pane, seconds: u64) {
 
 #[test]
 fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
-    let (mut pane, mut table) = (pane(), EventTable::default());
-    (table.query, table.fit) = ("bank".into(), 20);
-    table.begin(Default::default());
+    let mut pane = pane();
+    let mut table = EventTable::searching("bank", 20);
     let mut plain = scenario().start().expect("a run");
     plain.forget();
     for seconds in [35, 12, 30] {
@@ -65,9 +64,9 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
         let sim = pane.session.sim();
         assert_eq!((sim.digest(), sim.assess()), (plain.digest(), plain.assess()));
         assert_eq!(sim.statistics(), plain.statistics());
-        assert_eq!(pane.timeline.violations(), 1);
+        assert_eq!(pane.timeline.history().violations(), 1);
 
-        let search = table.search.take();
+        let search = table.search_mut().take();
         let mut listing = table.list(&mut pane, true, [&|| false, &|| false], &Listing::default());
         while table.is_busy() {
             listing = table.list(&mut pane, true, [&|| false, &|| false], &listing);
@@ -80,17 +79,17 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
         );
         assert!(listing.rows.iter().all(|it| it.line.is_some()) && listing.last.is_some());
         assert!(listing.rows.iter().any(|it| it.ahead) && !listing.rows[0].ahead);
-        table.search = search;
+        *table.search_mut() = search;
 
         let position = pane.session.sim().position();
         assert!(pane.line(RecordId(position - 1)).is_some());
         assert!(pane.waterfall().is_some_and(|it| it.from > Time::ZERO && !it.rows.is_empty()));
-        assert!(!pane.timeline_state.scene.as_ref().expect("a diagram").diagram.arrows.is_empty());
+        assert!(!pane.timeline.scene.as_ref().expect("a diagram").diagram.arrows.is_empty());
         let plots = pane.plots(true, None);
         assert!(plots.gathered.of(0)[0].value(10) > Some(200), "requests after a second");
         assert!(plots.gathered.of(0)[1].value(30) > Some(200), "failures in the outage");
     }
-    let mut search = table.search.take().expect("it was put back");
+    let mut search = table.search_mut().take().expect("it was put back");
     let sim = pane.session.sim();
     while search.found().is_empty() {
         let calls = std::cell::Cell::new(0);
@@ -98,9 +97,10 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
     }
     assert!(search.found()[0] as usize >= sim.records().start());
 
-    pane.timeline_state.close = Window::about(Time(1_000_000), Duration::millis(100));
+    pane.timeline.show_race(Some(Window::about(Time(1_000_000), Duration::millis(100))));
+    pane.timeline.leave_race();
     pane.draw_diagram();
-    let text = &pane.timeline_state.scene.as_ref().expect("a diagram").text;
+    let text = &pane.timeline.scene.as_ref().expect("a diagram").text;
     assert!(text.starts_with("Only the events from "), "{text}");
 }
 
@@ -137,7 +137,7 @@ fn the_metrics_of_a_comparison_count_the_whole_run() {
         go(pane, *seconds);
         count(statistics, pane);
     }
-    let metrics = counted(panes.each_mut().map(|(_, pane, statistics)| (pane, &statistics.1)));
+    let metrics = counted(panes.each_mut().map(|(_, pane, statistics)| (pane, &**statistics)));
     let sides =
         |what| metrics.iter().find(|it| it.name.key == what).expect(what).sides.map(Option::unwrap);
     let ended = sides("Answered")[1] + sides("Failed")[1];

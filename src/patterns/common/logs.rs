@@ -1,5 +1,8 @@
 //! The figure of a replicated log: a row for each replica, aligned by index and coloured by term. It remembers
 //! what was committed and what was overwritten, which the logs themselves do not show.
+//!
+//! A protocol implements `Replicated` and passes each event to `Logs::observe`. `Logs::grid` draws the picture, and
+//! `Logs::violation` or `leadership` gives the caption. In a label, `|` separates ever shorter forms.
 
 use std::collections::VecDeque;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -13,7 +16,11 @@ use pattern::prelude::*;
 
 /// How many of the latest indexes are remembered and shown.
 const WINDOW: u64 = 12;
-/// The keys of the columns for terms and votes.
+/// A replica gets a note if it lacks more committed entries than this.
+const USUAL_LAG: u64 = 3;
+/// An overwritten entry is outlined until the commit index is this far beyond it.
+const OUTLINED_FOR: u64 = 4;
+/// The keys of the columns for terms and votes. The key of any other column is its index in the log.
 const TERM: u64 = u64::MAX - 1;
 const VOTE: u64 = u64::MAX - 2;
 
@@ -21,7 +28,7 @@ const VOTE: u64 = u64::MAX - 2;
 pub trait Replicated: Pattern {
     /// What an entry holds. Entries conflict if this differs.
     type Content: Clone + PartialEq + UnwindSafe + RefUnwindSafe;
-    /// Its terms, for the labels.
+    /// The protocol's vocabulary, for the labels.
     const WORDS: Words;
     /// How many nodes have a log.
     fn replicas(&self) -> u16;
@@ -43,11 +50,11 @@ pub struct Words {
     pub term: &'static str,
     /// A position in the log.
     pub index: &'static str,
-    /// Its number for the first index.
+    /// The number that the protocol gives to the first position.
     pub first: u64,
     /// The verb for making an entry final.
     pub commit: &'static str,
-    /// Its participle.
+    /// The participle of that verb.
     pub committed: &'static str,
     /// The mark of the last committed entry.
     pub cursor: &'static str,
@@ -95,6 +102,7 @@ pub struct Replica {
 /// What is remembered of the logs.
 #[derive(Clone)]
 pub struct Logs<C> {
+    /// One for each replica.
     seen: Vec<Seen<C>>,
     /// The latest entries that were committed, each as the first node to do so had it.
     committed: VecDeque<Committed<C>>,
@@ -102,14 +110,22 @@ pub struct Logs<C> {
     conflict: Option<Committed<C>>,
 }
 
+/// A replica as it was last observed.
 #[derive(Clone)]
 struct Seen<C> {
-    /// Its state, and the terms of its first uncommitted and its last entry.
-    state: (Replica, [Option<u64>; 2]),
-    /// Its latest entries, by index.
+    replica: Replica,
+    /// The terms of the first uncommitted and the last entry. They reveal an overwrite that keeps the log's length.
+    end_terms: [Option<u64>; 2],
+    /// The latest entries, each after its index.
     tail: Vec<(u64, C)>,
-    /// Those that it has lost.
+    /// The entries that were overwritten or truncated, each after its index.
     lost: Vec<(u64, C)>,
+}
+
+/// A node that has a log, and its present state.
+struct Server {
+    id: NodeId,
+    state: Replica,
 }
 
 #[derive(Clone)]
@@ -131,24 +147,24 @@ fn window(last: u64) -> u64 {
     last.saturating_sub(WINDOW) + 1
 }
 
-/// The longest form of an entry's text, if that is one word.
+/// The longest form of an entry's text, if that is one word, or else "entry".
 fn word(text: String) -> String {
-    text.split('|').next().filter(|it| !it.contains(' ')).unwrap_or("entry").into()
+    text.split('|').next().filter(|form| !form.contains(' ')).unwrap_or("entry").into()
 }
 
 fn hue(term: u64) -> Hue {
-    term.checked_sub(1).map_or(Hue::Quiet, |it| Hue::Series(it as u32))
+    term.checked_sub(1).map_or(Hue::Quiet, |series| Hue::Series(series as u32))
 }
 
 impl<C: Clone + PartialEq> Logs<C> {
     /// The highest index that any node has committed.
     pub fn commit(&self) -> u64 {
-        self.committed.back().map_or(0, |it| it.index)
+        self.committed.back().map_or(0, |entry| entry.index)
     }
 
     /// The latest entries that were committed, with their indexes.
     pub fn committed(&self) -> impl DoubleEndedIterator<Item = (u64, &C)> {
-        self.committed.iter().map(|it| (it.index, &it.content))
+        self.committed.iter().map(|entry| (entry.index, &entry.content))
     }
 
     /// The first committed entry that another has contradicted, after its index.
@@ -159,98 +175,85 @@ impl<C: Clone + PartialEq> Logs<C> {
     /// Forgets the entries of a node after an index, so that they do not count as overwritten.
     pub fn forget_after(&mut self, id: NodeId, last: u64) {
         if let Some(seen) = self.seen.get_mut(id.index()) {
-            seen.tail.retain(|it| it.0 <= last);
+            seen.tail.retain(|(index, _)| *index <= last);
         }
     }
 
     /// Takes in the state of a node that an event has changed.
-    pub fn observe<P>(&mut self, it: &P, cluster: &Cluster<P>, id: NodeId)
+    pub fn observe<P>(&mut self, pattern: &P, cluster: &Cluster<P>, id: NodeId)
     where
         P: Replicated<Content = C>,
     {
-        if id.0 >= it.replicas() {
+        if id.0 >= pattern.replicas() {
             return;
         }
-        let new = || Seen { state: Default::default(), tail: Vec::new(), lost: Vec::new() };
-        self.seen.resize_with(it.replicas().into(), new);
-        let (replica, seen) = (it.replica(cluster, id), &mut self.seen[id.index()]);
-        let entry = |index| P::entry(cluster.disk(id), index);
-        let state = (replica, [replica.commit + 1, replica.last].map(|it| Some(entry(it)?.0)));
-        if std::mem::replace(&mut seen.state, state) == state {
+        let unseen = || Seen {
+            replica: Replica::default(),
+            end_terms: [None; 2],
+            tail: Vec::new(),
+            lost: Vec::new(),
+        };
+        self.seen.resize_with(pattern.replicas().into(), unseen);
+
+        let replica = pattern.replica(cluster, id);
+        let term_at = |index| P::entry(cluster.disk(id), index).map(|(term, _)| term);
+        let end_terms = [replica.commit + 1, replica.last].map(term_at);
+        let seen = &mut self.seen[id.index()];
+        if seen.replica == replica && seen.end_terms == end_terms {
             return;
         }
-        let content = |index| Some(entry(index)?.1);
+        seen.replica = replica;
+        seen.end_terms = end_terms;
+
+        // An entry that has changed or vanished is lost, unless the snapshot has absorbed it.
+        let content = |index| content_at(cluster, id, index);
         for (index, old) in std::mem::take(&mut seen.tail) {
             if index > replica.base && content(index).as_ref() != Some(&old) {
-                seen.lost.retain(|it| it.0 != index && it.0 + 2 * WINDOW > replica.last);
+                seen.lost.retain(|(at, _)| *at != index && at + 2 * WINDOW > replica.last);
                 seen.lost.push((index, old));
             }
         }
         let latest = window(replica.last)..=replica.last;
         seen.tail.extend(latest.filter_map(|index| Some((index, content(index)?))));
+
+        // The first replica to commit an index fixes the entry that all others must have there.
         for index in window(replica.commit).max(self.commit() + 1)..=replica.commit {
             let committed = |content| Committed { index, content, term: replica.term };
             self.committed.extend(content(index).map(committed));
         }
         self.committed.drain(..self.committed.len().saturating_sub(2 * WINDOW as usize));
+
         if self.conflict.is_none() {
-            let is_contradicted = |first: &&Committed<C>| {
-                cluster
-                    .ids()
-                    .zip(&self.seen)
-                    .any(|(id, seen)| contradicts(cluster, id, &seen.state.0, first))
+            let is_contradicted = |entry: &&Committed<C>| {
+                let mut replicas = cluster.ids().zip(&self.seen);
+                replicas.any(|(id, seen)| contradicts(cluster, id, &seen.replica, entry))
             };
             self.conflict = self.committed.iter().find(is_contradicted).cloned();
         }
     }
 
     /// The logs, with the evidence of what went wrong. The row of a node has the node's index.
-    pub fn grid<P: Replicated<Content = C>>(&self, it: &P, cluster: &Cluster<P>) -> Grid {
-        let (words, all, commit) = (P::WORDS, replicas(it, cluster), self.commit());
-        let last =
-            all.iter().map(|it| it.1.last).max().unwrap_or(0).min(commit + WINDOW / 2).max(commit);
-        let pinned = self.conflict.iter().map(|it| it.index).filter(|it| *it < window(last));
+    pub fn grid<P: Replicated<Content = C>>(&self, pattern: &P, cluster: &Cluster<P>) -> Grid {
+        let words = P::WORDS;
+        let servers = servers(pattern, cluster);
+        let commit = self.commit();
+
+        // Uncommitted entries fill at most half of the window, and a contradicted entry never scrolls out of it.
+        let longest = servers.iter().map(|server| server.state.last).max().unwrap_or(0);
+        let last = longest.clamp(commit, commit + WINDOW / 2);
+        let pinned = self.conflict.iter().map(|entry| entry.index).filter(|at| *at < window(last));
         let indexes = collect(pinned.chain(window(last)..=last + WINDOW));
         let mut columns = vec![Column::new(TERM, words.term), Column::new(VOTE, words.vote)];
         columns.extend(indexes.iter().map(|index| Column::new(*index, index - 1 + words.first)));
-        let row = |(id, replica): &(NodeId, Replica)| {
-            let (status, fill) = match replica.part {
-                Part::None => (None, Fill::Outline),
-                Part::Follower => (Some(("follower", Hue::Quiet)), Fill::Light),
-                Part::Candidate => (Some(("candidate", Hue::Trying)), Fill::Dashed),
-                Part::Leader => (Some(("leader", Hue::Leading)), Fill::Solid),
-            };
-            let vote = |vote| Cell::new(cluster.name(vote), hue(replica.term), Fill::Outline);
-            let mut cells = vec![
-                Some(Cell::new(replica.term, hue(replica.term), fill)),
-                replica.vote.map(vote),
-            ];
-            cells.extend(indexes.iter().map(|index| {
-                match *index {
-                    index if index <= last => self.cell(it, cluster, (*id, replica), index),
-                    index if index == last + 1 && index <= replica.last => Some(
-                        Cell::new(format!("+{}", replica.last - last), Hue::Quiet, Fill::Dashed)
-                            .with("more"),
-                    ),
-                    _ => None,
-                }
-            }));
-            let lag = commit.saturating_sub(replica.last);
-            let behind =
-                (lag > 3).then(|| (format!("{lag} entries behind|{lag} behind"), Hue::Quiet));
-            Row {
-                status: status.map(|(text, hue)| (text.into(), hue)),
-                note: without_quorum(it, cluster, *id, replica).or(behind),
-                ..Row::of(*id, cluster.name(*id), cells)
-            }
-        };
+
+        let row = |server| self.row(pattern, cluster, server, &indexes, last);
         let mut grid = Grid {
             heading: words.index.into(),
             columns,
             fixed: 2,
             is_sequence: true,
             letters: words.letters,
-            rows: collect(all.iter().map(row)),
+            rows: collect(servers.iter().map(row)),
             groups: Vec::new(),
             cursor: (commit > 0).then(|| (commit, words.cursor.into())),
             legend: vec![
@@ -258,137 +261,169 @@ impl<C: Clone + PartialEq> Logs<C> {
                 Chip::new(format!("not {}", words.committed), Hue::Quiet, Fill::Dashed),
             ],
         };
-        self.mark_election(&mut grid, &all, &words);
-        self.mark_losses(&mut grid, it, cluster, &all);
+        self.mark_election(&mut grid, &servers, &words);
+        self.mark_losses(&mut grid, pattern, cluster, &servers);
         grid
     }
 
-    fn cell<P: Replicated<Content = C>>(
+    /// A server's term, its vote, its entries up to `last`, and the number of those beyond.
+    fn row<P: Replicated<Content = C>>(
         &self,
-        it: &P,
+        pattern: &P,
         cluster: &Cluster<P>,
-        (id, replica): (NodeId, &Replica),
-        index: u64,
-    ) -> Option<Cell> {
-        if index <= replica.base {
-            return Some(Cell {
-                spans: true,
-                ..Cell::new("snapshot|snap", Hue::Quiet, Fill::Light)
+        server: &Server,
+        indexes: &[u64],
+        last: u64,
+    ) -> Row {
+        let Server { id, state } = *server;
+        let (status, fill) = match state.part {
+            Part::None => (None, Fill::Outline),
+            Part::Follower => (Some(("follower".into(), Hue::Quiet)), Fill::Light),
+            Part::Candidate => (Some(("candidate".into(), Hue::Trying)), Fill::Dashed),
+            Part::Leader => (Some(("leader".into(), Hue::Leading)), Fill::Solid),
+        };
+        let term = Cell::new(state.term, hue(state.term), fill);
+        let vote = |candidate| Cell::new(cluster.name(candidate), hue(state.term), Fill::Outline);
+        let mut cells = vec![Some(term), state.vote.map(vote)];
+        for &index in indexes {
+            cells.push(if index <= last {
+                self.cell(pattern, cluster, server, index)
+            } else if index == last + 1 && index <= state.last {
+                let hidden = state.last - last;
+                Some(Cell::new(format!("+{hidden}"), Hue::Quiet, Fill::Dashed).with("more"))
+            } else {
+                None
             });
         }
-        let (term, content) = P::entry(cluster.disk(id), index)?;
+
+        let lag = self.commit().saturating_sub(state.last);
+        let behind =
+            (lag > USUAL_LAG).then(|| (format!("{lag} entries behind|{lag} behind"), Hue::Quiet));
+        let note = without_quorum(pattern, cluster, server).or(behind);
+        Row { status, note, ..Row::of(id, cluster.name(id), cells) }
+    }
+
+    /// An entry, with the one that it has overwritten or else its term.
+    fn cell<P: Replicated<Content = C>>(
+        &self,
+        pattern: &P,
+        cluster: &Cluster<P>,
+        server: &Server,
+        index: u64,
+    ) -> Option<Cell> {
+        if index <= server.state.base {
+            let snapshot = Cell::new("snapshot|snap", Hue::Quiet, Fill::Light);
+            return Some(Cell { spans: true, ..snapshot });
+        }
+        let (term, content) = P::entry(cluster.disk(server.id), index)?;
+        // An entry is drawn as committed even if this server has not learned that yet.
         let mut known = self.committed.iter().chain(&self.conflict);
-        let is_committed =
-            index <= replica.commit || known.any(|it| it.index == index && it.content == content);
-        let cell = Cell::new(
-            it.text(&content),
-            hue(term),
-            if is_committed { Fill::Light } else { Fill::Dashed },
-        );
-        Some(match self.lost(id, index).filter(|it| **it != content) {
-            Some(old) => Cell { is_replacement: true, ..cell.with(it.text(old)) },
-            None => cell.with(format!("{}{term}", &P::WORDS.term[..1])),
+        let is_committed = index <= server.state.commit
+            || known.any(|entry| entry.index == index && entry.content == content);
+        let fill = if is_committed { Fill::Light } else { Fill::Dashed };
+        let cell = Cell::new(pattern.text(&content), hue(term), fill);
+        Some(match self.lost(server.id, index) {
+            Some(old) if *old != content => {
+                Cell { is_replacement: true, ..cell.with(pattern.text(old)) }
+            }
+            _ => cell.with(format!("{}{term}", &P::WORDS.term[..1])),
         })
     }
 
     fn lost(&self, id: NodeId, index: u64) -> Option<&C> {
-        self.seen.get(id.index())?.lost.iter().find(|it| it.0 == index).map(|it| &it.1)
+        self.seen.get(id.index())?.lost.iter().find(|(at, _)| *at == index).map(|(_, old)| old)
     }
 
     /// Marks two leaders of one term, and the votes of an election until its winner has committed something.
-    fn mark_election(&self, grid: &mut Grid, all: &[(NodeId, Replica)], words: &Words) {
-        if let Some([a, b]) = rivals(all) {
+    fn mark_election(&self, grid: &mut Grid, servers: &[Server], words: &Words) {
+        if let Some([a, b]) = two_leaders(servers) {
             let text = format!("two leaders in one {}|two leaders", words.term);
-            return grid.outline(TERM, vec![a.0.index(), b.0.index()], text, Hue::Violation);
+            return grid.outline(TERM, vec![a.id.index(), b.id.index()], text, Hue::Violation);
         }
-        let Some(contender) = latest(all, Part::Leader).or(latest(all, Part::Candidate)) else {
-            return;
-        };
-        let (voters, replica) = (supporters(all, contender), contender.1);
-        if replica.part == Part::Candidate {
-            let text =
-                format!("{} of {}, needs {}", voters.len(), replica.voters.len(), replica.needed);
-            grid.outline(VOTE, voters, text, Hue::Trying);
-        } else if self.conflict.is_none()
-            && self.committed.back().is_none_or(|it| it.term < replica.term)
-        {
-            let text = format!("elected by {} of {}|elected", voters.len(), replica.voters.len());
-            grid.outline(VOTE, voters, text, hue(replica.term));
+        let contender = latest(servers, Part::Leader).or(latest(servers, Part::Candidate));
+        let Some(&Server { id, state }) = contender else { return };
+        let votes =
+            rows(servers, &|voter| voter.state.term == state.term && voter.state.vote == Some(id));
+        let share = format!("{} of {}", votes.len(), state.voters.len());
+        let has_committed = self.committed.back().is_some_and(|entry| entry.term >= state.term);
+        if state.part == Part::Candidate {
+            grid.outline(VOTE, votes, format!("{share}, needs {}", state.needed), Hue::Trying);
+        } else if self.conflict.is_none() && !has_committed {
+            grid.outline(VOTE, votes, format!("elected by {share}|elected"), hue(state.term));
         }
     }
 
-    /// Marks a committed entry that was contradicted, or else the first uncommitted one that was overwritten last.
+    /// Marks a committed entry that was contradicted, or else the first of the recently overwritten entries.
     fn mark_losses<P: Replicated<Content = C>>(
         &self,
         grid: &mut Grid,
-        it: &P,
+        pattern: &P,
         cluster: &Cluster<P>,
-        all: &[(NodeId, Replica)],
+        servers: &[Server],
     ) {
-        let rows = |is: &dyn Fn(NodeId, &Replica) -> bool| {
-            collect(all.iter().filter(|it| is(it.0, &it.1)).map(|it| it.0.index()))
+        let committed = P::WORDS.committed;
+        let Some(entry) = &self.conflict else {
+            let lost = self.seen.iter().flat_map(|seen| &seen.lost).map(|(index, _)| *index);
+            if let Some(index) = lost.filter(|index| index + OUTLINED_FOR > self.commit()).min() {
+                let losers = rows(servers, &|server| self.lost(server.id, index).is_some());
+                let label = format!("un{committed}, overwritten|overwritten");
+                grid.outline(index, losers, label, Hue::Bad);
+            }
+            return;
         };
-        let Some(first) = &self.conflict else {
-            let lost = self.seen.iter().flat_map(|it| &it.lost).map(|it| it.0);
-            let Some(index) = lost.filter(|it| it + 4 > self.commit()).min() else { return };
-            return grid.outline(
-                index,
-                rows(&|id, _| self.lost(id, index).is_some()),
-                format!("un{}, overwritten|overwritten", P::WORDS.committed),
-                Hue::Bad,
-            );
-        };
-        let (text, committed) = (word(it.text(&first.content)), P::WORDS.committed);
-        let held = |id| P::entry(cluster.disk(id), first.index).map(|it| it.1 == first.content);
-        let others = rows(&|id, replica| {
-            held(id) == Some(false) || contradicts(cluster, id, replica, first)
+
+        let held = |server: &Server| content_at(cluster, server.id, entry.index);
+        let keepers = rows(servers, &|server| held(server).as_ref() == Some(&entry.content));
+        let others = rows(servers, &|server| {
+            held(server).is_some_and(|content| content != entry.content)
+                || contradicts(cluster, server.id, &server.state, entry)
         });
-        let rival = self.rival(cluster, all).map(|rival| it.text(&rival));
-        let hue = if rival.is_some() { Hue::Violation } else { Hue::Quiet };
-        let label = match rival {
-            Some(rival) => format!("{text} and {} both {committed}|two {committed}", word(rival)),
-            None => format!("{committed} {text} lost|entry lost"),
+        let text = word(pattern.text(&entry.content));
+        let (label, hue) = match self.rival(cluster, servers) {
+            Some(rival) => {
+                let rival = word(pattern.text(&rival));
+                (format!("{text} and {rival} both {committed}|two {committed}"), Hue::Violation)
+            }
+            None => (format!("{committed} {text} lost|entry lost"), Hue::Quiet),
         };
-        grid.violation(first.index, others, label);
-        grid.outline(first.index, rows(&|id, _| held(id) == Some(true)), "", hue);
+        grid.violation(entry.index, others, label);
+        grid.outline(entry.index, keepers, "", hue);
     }
 
-    /// The entry that is committed in place of the contradicted one, while some node still has that.
+    /// The entry that is committed in place of the contradicted one, while that is still committed somewhere too.
     fn rival<P: Replicated<Content = C>>(
         &self,
         cluster: &Cluster<P>,
-        all: &[(NodeId, Replica)],
+        servers: &[Server],
     ) -> Option<C> {
-        let first = self.conflict.as_ref()?;
-        let entries = || {
-            all.iter()
-                .filter_map(|(id, it)| Some((it, P::entry(cluster.disk(*id), first.index)?.1)))
-        };
-        entries().find(|(replica, content)| {
-            *content == first.content && replica.commit >= first.index
-        })?;
-        entries()
-            .find(|(replica, content)| *content != first.content && replica.commit >= first.index)
-            .map(|it| it.1)
+        let Committed { index, content: original, .. } = self.conflict.as_ref()?;
+        let committers = servers.iter().filter(|server| server.state.commit >= *index);
+        let contents =
+            collect(committers.filter_map(|server| content_at(cluster, server.id, *index)));
+        if !contents.contains(original) {
+            return None;
+        }
+        contents.into_iter().find(|content| content != original)
     }
 
     /// The violation that the logs show, in words.
     pub fn violation<P: Replicated<Content = C>>(
         &self,
-        it: &P,
+        pattern: &P,
         cluster: &Cluster<P>,
     ) -> Option<String> {
-        let (Words { term, index, first, committed, .. }, all) = (P::WORDS, replicas(it, cluster));
-        if let Some([a, b]) = rivals(&all) {
-            let (name, other) = (cluster.name(a.0), cluster.name(b.0));
+        let Words { term, index, first, committed, .. } = P::WORDS;
+        let servers = servers(pattern, cluster);
+        if let Some([a, b]) = two_leaders(&servers) {
+            let [name, other] = [a.id, b.id].map(|id| cluster.name(id));
             return Some(format!(
                 "Split brain: {name} and {other} are both the leader of {term} {}",
-                a.1.term
+                a.state.term
             ));
         }
-        let lost = self.conflict.as_ref().filter(|it| it.index + WINDOW > self.commit())?;
+        let lost = self.conflict.as_ref().filter(|entry| entry.index + WINDOW > self.commit())?;
         let at = lost.index - 1 + first;
-        Some(match self.rival(cluster, &all) {
+        Some(match self.rival(cluster, &servers) {
             Some(_) => format!(
                 "The logs have diverged: two different entries are {committed} at {index} {at}"
             ),
@@ -399,60 +434,69 @@ impl<C: Clone + PartialEq> Logs<C> {
     }
 }
 
-fn replicas<P: Replicated>(it: &P, cluster: &Cluster<P>) -> Vec<(NodeId, Replica)> {
-    collect((0..it.replicas()).map(|id| (NodeId(id), it.replica(cluster, NodeId(id)))))
+impl Server {
+    /// The voters that it can talk to.
+    fn reached<P: Pattern>(&self, cluster: &Cluster<P>) -> NodeSet {
+        self.state.voters.iter().filter(|voter| talk(cluster, self.id, *voter)).collect()
+    }
+
+    fn has_quorum<P: Replicated>(&self, pattern: &P, cluster: &Cluster<P>) -> bool {
+        pattern.commits(cluster, &self.state, self.reached(cluster))
+    }
+}
+
+fn servers<P: Replicated>(pattern: &P, cluster: &Cluster<P>) -> Vec<Server> {
+    let ids = (0..pattern.replicas()).map(NodeId);
+    collect(ids.map(|id| Server { id, state: pattern.replica(cluster, id) }))
+}
+
+/// The rows of the servers that meet a condition.
+fn rows(servers: &[Server], is_marked: &dyn Fn(&Server) -> bool) -> Vec<usize> {
+    collect(servers.iter().filter(|server| is_marked(server)).map(|server| server.id.index()))
+}
+
+fn content_at<P: Replicated>(cluster: &Cluster<P>, id: NodeId, index: u64) -> Option<P::Content> {
+    P::entry(cluster.disk(id), index).map(|(_, content)| content)
 }
 
 /// The note of a running leader that reaches too few voters.
 fn without_quorum<P: Replicated>(
     pattern: &P,
     cluster: &Cluster<P>,
-    id: NodeId,
-    replica: &Replica,
+    server: &Server,
 ) -> Option<(String, Hue)> {
-    let reached: NodeSet =
-        replica.voters.iter().filter(|other| talk(cluster, id, *other)).collect();
-    if replica.part != Part::Leader
-        || cluster.is_paused(id)
-        || pattern.commits(cluster, replica, reached)
-    {
+    let is_leading = server.state.part == Part::Leader && !cluster.is_paused(server.id);
+    if !is_leading || server.has_quorum(pattern, cluster) {
         return None;
     }
-
-    let (share, commit) =
-        (format!("{} of {}", reached.len(), replica.voters.len()), P::WORDS.commit);
+    let share = format!("{} of {}", server.reached(cluster).len(), server.state.voters.len());
+    let commit = P::WORDS.commit;
     Some((format!("{share}: no quorum, cannot {commit}|{share}: no quorum|no quorum"), Hue::Bad))
 }
 
-/// Whether a node must have a committed entry, and has another or none.
+/// Whether a node lacks a committed entry, although it has committed that index or leads a later term.
 fn contradicts<P: Replicated>(
     cluster: &Cluster<P>,
     id: NodeId,
     replica: &Replica,
-    first: &Committed<P::Content>,
+    entry: &Committed<P::Content>,
 ) -> bool {
-    let must_have =
-        first.index <= replica.commit || replica.part == Part::Leader && replica.term > first.term;
-    must_have
-        && first.index > replica.base
-        && P::entry(cluster.disk(id), first.index).is_none_or(|it| it.1 != first.content)
+    let is_later_leader = replica.part == Part::Leader && replica.term > entry.term;
+    (entry.index <= replica.commit || is_later_leader)
+        && entry.index > replica.base
+        && content_at(cluster, id, entry.index).as_ref() != Some(&entry.content)
 }
 
-/// The node with this part that has the highest term.
-fn latest(all: &[(NodeId, Replica)], part: Part) -> Option<&(NodeId, Replica)> {
-    all.iter().filter(|it| it.1.part == part).max_by_key(|it| it.1.term)
+/// The server with this part that has the highest term.
+fn latest(servers: &[Server], part: Part) -> Option<&Server> {
+    servers.iter().filter(|server| server.state.part == part).max_by_key(|server| server.state.term)
 }
 
 /// Two leaders of the same term.
-fn rivals(all: &[(NodeId, Replica)]) -> Option<[&(NodeId, Replica); 2]> {
-    let leaders = || all.iter().filter(|it| it.1.part == Part::Leader);
-    leaders().find_map(|a| Some([a, leaders().find(|b| b.0 > a.0 && b.1.term == a.1.term)?]))
-}
-
-/// The rows of those who have voted for a node in its term.
-fn supporters(all: &[(NodeId, Replica)], (id, replica): &(NodeId, Replica)) -> Vec<usize> {
-    let voters = all.iter().filter(|it| (it.1.term, it.1.vote) == (replica.term, Some(*id)));
-    collect(voters.map(|it| it.0.index()))
+fn two_leaders(servers: &[Server]) -> Option<[&Server; 2]> {
+    let leaders = || servers.iter().filter(|server| server.state.part == Part::Leader);
+    leaders()
+        .find_map(|a| Some([a, leaders().find(|b| b.id > a.id && b.state.term == a.state.term)?]))
 }
 
 /// Whether two nodes run and can exchange messages.
@@ -463,77 +507,92 @@ pub fn talk<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -> bool {
 
 /// Who leads and whether it can commit, in words. `clients` are those that need the leader.
 pub fn leadership<P: Replicated>(
-    it: &P,
+    pattern: &P,
     cluster: &Cluster<P>,
     mut clients: impl Iterator<Item = NodeId>,
 ) -> String {
-    let (Words { term, commit, committed, vote, .. }, all) = (P::WORDS, replicas(it, cluster));
-    let reached = |(id, replica): &(NodeId, Replica)| -> NodeSet {
-        replica.voters.iter().filter(|other| talk(cluster, *id, *other)).collect()
-    };
-    let has_quorum = |node: &(NodeId, Replica)| it.commits(cluster, &node.1, reached(node));
-    let leader = latest(&all, Part::Leader);
-    if let Some(stale) = all.iter().find(|it| it.1.part == Part::Leader && !has_quorum(it)) {
-        let (name, count, voters) =
-            (cluster.name(stale.0), reached(stale).len(), stale.1.voters.len());
-        // Servers that still hear the leader may refuse to replace it.
-        let is_free = |id: &NodeId| cluster.is_paused(stale.0) || cluster.is_cut(stale.0, *id);
-        let can_replace = |node: &(NodeId, Replica)| {
-            let votes = reached(node).iter().filter(is_free).count();
-            is_free(&node.0) && votes >= node.1.needed.into()
-        };
-        let next = leader.filter(|it| it.0 != stale.0);
-        let next = match next {
-            Some(it) => format!("; {} leads {term} {}", cluster.name(it.0), it.1.term),
-            None if all.iter().any(can_replace) => "; the others can elect a new one".into(),
-            None => String::new(),
-        };
-        return match cluster.is_paused(stale.0) {
-            true => format!(
-                "{name} is paused, and will still believe it is the leader when it resumes{next}"
-            ),
-            false => format!(
-                "{name} still believes it is the leader, but it reaches only {count} of {voters} and cannot {commit}{next}"
-            ),
-        };
+    let Words { term, commit, .. } = P::WORDS;
+    let servers = servers(pattern, cluster);
+    let has_quorum = |server: &Server| server.has_quorum(pattern, cluster);
+    let is_stale = |server: &&Server| server.state.part == Part::Leader && !has_quorum(server);
+    if let Some(stale) = servers.iter().find(is_stale) {
+        return stale_leader(cluster, &servers, stale);
     }
-    let Some(leader @ (id, replica)) = leader else {
-        let candidates = all.iter().filter(|it| it.1.part == Part::Candidate && has_quorum(it));
-        return match candidates.max_by_key(|it| it.1.term) {
-            _ if !all.iter().any(has_quorum) => format!(
-                "No majority is connected: no leader can be elected, and nothing can be {committed}"
-            ),
-            Some((id, Replica { term: number, needed, .. })) => format!(
-                "{} is a candidate for {term} {number}, and needs {needed} {}s to become the leader",
-                cluster.name(*id),
-                word(vote.into())
-            ),
-            None => {
-                "There is no leader: the first follower to time out will start an election".into()
-            }
-        };
+    let Some(leader) = latest(&servers, Part::Leader) else {
+        return no_leader(pattern, cluster, &servers);
     };
-    let (name, missing) = (cluster.name(*id), replica.voters.without(reached(leader)));
-    let (leads, voters) = (format!("{name} leads {term} {}", replica.term), replica.voters.len());
-    let is_hopeless = |it: &&(NodeId, Replica)| {
-        missing.contains(it.0)
-            && it.1.term > replica.term
-            && talk(cluster, it.0, it.0)
-            && !has_quorum(it)
+
+    let leads = format!("{} leads {term} {}", cluster.name(leader.id), leader.state.term);
+    let missing = leader.state.voters.without(leader.reached(cluster));
+    let voters = leader.state.voters.len();
+    let share = format!("{} of {voters}", voters - missing.len());
+    let is_losing_elections = |server: &&Server| {
+        missing.contains(server.id)
+            && server.state.term > leader.state.term
+            && talk(cluster, server.id, server.id)
+            && !has_quorum(server)
     };
-    let hopeless = collect(all.iter().filter(is_hopeless).map(|it| cluster.name(it.0)));
-    if let Some(client) = clients.find(|it| cluster.is_cut(*it, *id) || cluster.is_cut(*id, *it)) {
+    let minority =
+        collect(servers.iter().filter(is_losing_elections).map(|server| cluster.name(server.id)));
+    let is_cut = |id: &NodeId| cluster.is_cut(*id, leader.id) || cluster.is_cut(leader.id, *id);
+
+    if let Some(client) = clients.find(is_cut) {
         format!("{leads} and can {commit}, but {} cannot reach it", cluster.name(client))
-    } else if !hopeless.is_empty() {
-        let (who, count) = (subject(&hopeless, "is", "are"), voters - missing.len());
+    } else if !minority.is_empty() {
+        let who = subject(&minority, "is", "are");
         format!(
-            "{leads} and {commit}s with {count} of {voters}; {who} in a minority, where every election fails"
+            "{leads} and {commit}s with {share}; {who} in a minority, where every election fails"
         )
     } else if missing.is_empty() {
         format!("{leads}, and {commit}s each entry once a quorum has stored it")
     } else {
-        let (names, count) =
-            (list(&collect(missing.iter().map(|it| cluster.name(it)))), voters - missing.len());
-        format!("{leads} without {names}: {count} of {voters} are enough to {commit}")
+        let names = list(&collect(missing.iter().map(|id| cluster.name(id))));
+        format!("{leads} without {names}: {share} are enough to {commit}")
+    }
+}
+
+/// The caption for a leader without a quorum, which also says whether the others can replace it.
+fn stale_leader<P: Replicated>(cluster: &Cluster<P>, servers: &[Server], stale: &Server) -> String {
+    let Words { term, commit, .. } = P::WORDS;
+    let name = cluster.name(stale.id);
+    // Servers that still hear the leader may refuse to replace it.
+    let is_free = |id: &NodeId| cluster.is_paused(stale.id) || cluster.is_cut(stale.id, *id);
+    let can_replace = |server: &Server| {
+        let votes = server.reached(cluster).iter().filter(is_free).count();
+        is_free(&server.id) && votes >= server.state.needed.into()
+    };
+    let next = match latest(servers, Part::Leader) {
+        Some(leader) if leader.id != stale.id => {
+            format!("; {} leads {term} {}", cluster.name(leader.id), leader.state.term)
+        }
+        _ if servers.iter().any(can_replace) => "; the others can elect a new one".into(),
+        _ => String::new(),
+    };
+
+    if cluster.is_paused(stale.id) {
+        format!("{name} is paused, and will still believe it is the leader when it resumes{next}")
+    } else {
+        let share = format!("{} of {}", stale.reached(cluster).len(), stale.state.voters.len());
+        format!(
+            "{name} still believes it is the leader, but it reaches only {share} and cannot {commit}{next}"
+        )
+    }
+}
+
+/// The caption while nobody leads.
+fn no_leader<P: Replicated>(pattern: &P, cluster: &Cluster<P>, servers: &[Server]) -> String {
+    let Words { term, committed, vote, .. } = P::WORDS;
+    let electable = || servers.iter().filter(|server| server.has_quorum(pattern, cluster));
+    let candidates = electable().filter(|server| server.state.part == Part::Candidate);
+    match candidates.max_by_key(|server| server.state.term) {
+        Some(Server { id, state: Replica { term: number, needed, .. } }) => format!(
+            "{} is a candidate for {term} {number}, and needs {needed} {}s to become the leader",
+            cluster.name(*id),
+            word(vote.into())
+        ),
+        None if electable().next().is_none() => format!(
+            "No majority is connected: no leader can be elected, and nothing can be {committed}"
+        ),
+        None => "There is no leader: the first follower to time out will start an election".into(),
     }
 }

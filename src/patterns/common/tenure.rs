@@ -1,5 +1,8 @@
 //! For figures of locks and elections: the leases that servers grant and the times during which clients believe
 //! they hold them, on one time axis.
+//!
+//! Each node has a lane, and a bar has the colour of the client that holds the lock. A band across all lanes marks
+//! where two clients believe they hold it. The free functions write titles and captions.
 
 use super::quorum::majority;
 use kernel::vec_map::VecMap;
@@ -37,8 +40,8 @@ impl Terms {
 }
 
 impl Tenures {
-    /// Says to whom a server has granted the lock now, by id and name, and when that is due to end. If this ends
-    /// another grant, returns its holder.
+    /// Records to whom a server has granted the lock, by id and name, and when the grant is due to end. If this ends
+    /// another client's grant, returns that client.
     pub fn grant(
         &mut self,
         terms: Terms,
@@ -49,14 +52,16 @@ impl Tenures {
         let chip =
             holder.map(|(id, name)| terms.chip(id, format!("{} of {name}|{name}", terms.grant)));
         self.timeline.hold(server.into(), now, chip, due);
+
+        let holder = holder.map(|(id, _)| id);
         let before = match holder {
-            Some((id, _)) => self.grants.insert(server, id),
+            Some(id) => self.grants.insert(server, id),
             None => self.grants.remove(&server),
         };
-        before.filter(|before| Some(*before) != holder.map(|it| it.0))
+        if before == holder { None } else { before }
     }
 
-    /// Says whether a client believes it holds the lock now, with the text of its bar, and until when.
+    /// Records that a client believes it holds the lock until `due`. `text` labels its bar, and `None` ends the belief.
     pub fn believe(
         &mut self,
         terms: Terms,
@@ -65,17 +70,18 @@ impl Tenures {
         due: Option<Time>,
     ) {
         if text.is_none() {
-            self.holders.retain(|it| *it != client);
+            self.holders.retain(|holder| *holder != client);
         } else if !self.holders.contains(&client) {
             self.holders.push(client);
         }
-        self.timeline.hold(client.into(), now, text.map(|it| terms.chip(client, it)), due);
+        self.timeline.hold(client.into(), now, text.map(|text| terms.chip(client, text)), due);
+
         let overlap = match self.holders.len() {
             0 | 1 => None,
             2 => Some(format!("two {}", terms.holders)),
             many => Some(format!("{many} {}", terms.holders)),
         };
-        self.timeline.band(now, overlap.as_deref().map(|it| (it, Hue::Violation)));
+        self.timeline.band(now, overlap.as_deref().map(|text| (text, Hue::Violation)));
     }
 
     /// Marks something that happens to a node.
@@ -89,9 +95,9 @@ impl Tenures {
         self.timeline.arrow((from.0.into(), from.1), (to.0.into(), to.1), chip);
     }
 
-    /// The first client that believes it holds the lock, although this one has it.
+    /// The first client that believes it holds the lock, although it is not the lock's `owner`.
     pub fn zombie(&self, owner: Option<NodeId>) -> Option<NodeId> {
-        self.holders.iter().copied().find(|it| Some(*it) != owner)
+        self.holders.iter().copied().find(|holder| Some(*holder) != owner)
     }
 
     /// The lanes of these nodes, on an axis of this length.
@@ -105,7 +111,7 @@ impl Tenures {
     }
 }
 
-/// Why a client does not talk to a server, as the end of a sentence about the client.
+/// Why a client does not talk to a server, as the end of a sentence about the client: `is paused`.
 pub fn silence<P: Pattern>(cluster: &Cluster<P>, client: NodeId, server: NodeId) -> Option<String> {
     let is_cut = cluster.is_cut(client, server) || cluster.is_cut(server, client);
     let cut = || is_cut.then(|| format!("is cut off from {}", cluster.name(server)));
@@ -126,94 +132,93 @@ pub fn title<P: Pattern>(cluster: &Cluster<P>, servers: u16, title: &str) -> Str
     }
 }
 
-/// What faults mean for a service on the first `servers` nodes, and for the `owner` of its lock, who has to renew
-/// a `session`.
+/// The caption if a fault hinders a lock service that is replicated on the first `servers` nodes, or its clients.
+/// `session` is the pattern's word for what the lock's `owner` has to renew.
 pub fn quorum_trouble<P: Pattern>(
     cluster: &Cluster<P>,
     servers: u16,
     owner: Option<NodeId>,
     session: &str,
 ) -> Option<String> {
-    let all = || (0..servers).map(NodeId);
-    let reached = |from| all().filter(|id| silence(cluster, *id, from).is_none()).count();
-    let quorate = || {
-        all().filter(|id| cluster.node(*id).is_some() && reached(*id) >= majority(servers).into())
+    let server_ids = || (0..servers).map(NodeId);
+    let has_quorum = |server: &NodeId| {
+        let reached = server_ids().filter(|peer| silence(cluster, *peer, *server).is_none());
+        cluster.node(*server).is_some() && reached.count() >= majority(servers).into()
     };
-    if quorate().next().is_none() {
+    let serving = collect(server_ids().filter(has_quorum));
+    if serving.is_empty() {
         return Some(format!(
             "The servers have no majority, so no {session} is renewed and nobody can take over"
         ));
     }
-    if let Some((id, why)) = owner.and_then(|id| Some((id, silence(cluster, id, id)?))) {
-        let name = cluster.name(id);
+
+    // A node is silent even to itself if it is down or paused.
+    let why_stopped = |id| silence(cluster, id, id);
+    if let Some(owner) = owner
+        && let Some(why) = why_stopped(owner)
+    {
+        let name = cluster.name(owner);
         return Some(format!("{name} {why}, and nobody can take over until its {session} expires"));
     }
-    let clients =
-        cluster.ids().skip(servers.into()).filter(|id| silence(cluster, *id, *id).is_none());
-    let is_cut = |client: &NodeId| quorate().all(|id| silence(cluster, *client, id).is_some());
+
+    let clients = cluster.ids().skip(servers.into()).filter(|id| why_stopped(*id).is_none());
+    let is_cut =
+        |client: &NodeId| serving.iter().all(|id| silence(cluster, *client, *id).is_some());
     let cut = owner.into_iter().chain(clients).find(is_cut)?;
-    let result = match owner {
-        Some(owner) if owner == cut => format!("its {session} will expire"),
-        Some(_) | None => "it cannot become the leader".into(),
+    let result = if owner == Some(cut) {
+        format!("its {session} will expire")
+    } else {
+        "it cannot become the leader".into()
     };
     Some(format!("{} is cut off from the majority of the servers, so {result}", cluster.name(cut)))
 }
 
-/// Who holds a lock that expires, as a sentence. `owner` has it according to its server.
+/// Who holds a lock that expires, as a sentence. `owner` has it according to its server, and `what` names it.
 pub fn sentence<P: Pattern>(
     tenures: &Tenures,
     cluster: &Cluster<P>,
     (server, owner): (NodeId, Option<NodeId>),
     what: &str,
 ) -> String {
-    let name = |id| cluster.name(id);
-    // Clients come after servers and storages.
-    let others = || cluster.ids().rev().filter(|it| cluster.node(*it).is_some());
-    match (tenures.zombie(owner), owner, outage(cluster, server)) {
-        (.., Some(outage)) if tenures.holders.len() < 2 => outage,
-        (Some(zombie), Some(owner), _) => {
-            format!(
-                "{} still believes it holds the {what}, but {} has it now",
-                name(zombie),
-                name(owner)
-            )
-        }
-        (Some(zombie), None, _) => {
-            let why =
-                silence(cluster, zombie, server).map_or(String::new(), |it| format!(" {it}, and"));
-            format!("{}{why} still believes it holds the {what} that it has lost", name(zombie))
-        }
-        (None, Some(owner), _) => {
-            let cut = others().find(|it| cluster.is_cut(*it, server));
-            match (silence(cluster, owner, server), cut) {
-                (Some(why), _) => {
-                    format!(
-                        "{} {why}, and the others must wait until its {what} expires",
-                        name(owner)
-                    )
-                }
-                _ if tenures.holders.is_empty() => format!(
-                    "{} is not using the {what}, but {} keeps the others waiting until it ends",
-                    name(owner),
-                    name(server)
-                ),
-                (None, Some(cut)) => {
-                    format!(
-                        "{} holds the {what}; {} cannot reach {}",
-                        name(owner),
-                        name(cut),
-                        name(server)
-                    )
-                }
-                (None, None) => format!("{} holds the {what}", name(owner)),
-            }
-        }
-        (None, None, _) => match others().find(|it| cluster.is_cut(*it, server)) {
+    // Two holders are a violation, which matters more than an outage.
+    if tenures.holders.len() < 2
+        && let Some(outage) = outage(cluster, server)
+    {
+        return outage;
+    }
+    if let Some(zombie) = tenures.zombie(owner) {
+        let name = cluster.name(zombie);
+        let belief = format!("still believes it holds the {what}");
+        return match (owner, silence(cluster, zombie, server)) {
+            (Some(owner), _) => format!("{name} {belief}, but {} has it now", cluster.name(owner)),
+            (None, Some(why)) => format!("{name} {why}, and {belief} that it has lost"),
+            (None, None) => format!("{name} {belief} that it has lost"),
+        };
+    }
+
+    // The search runs backwards to find a client first: clients come after servers and storages.
+    let cut = cluster.ids().rfind(|id| cluster.node(*id).is_some() && cluster.is_cut(*id, server));
+    let server_name = cluster.name(server);
+    let Some(owner) = owner else {
+        return match cut {
             Some(cut) => {
-                format!("The {what} is free, but {} cannot reach {}", name(cut), name(server))
+                format!("The {what} is free, but {} cannot reach {server_name}", cluster.name(cut))
             }
             None => format!("The {what} is free"),
-        },
+        };
+    };
+
+    let name = cluster.name(owner);
+    if let Some(why) = silence(cluster, owner, server) {
+        format!("{name} {why}, and the others must wait until its {what} expires")
+    } else if tenures.holders.is_empty() {
+        format!(
+            "{name} is not using the {what}, but {server_name} keeps the others waiting until it ends"
+        )
+    } else if let Some(cut) = cut {
+        format!("{name} holds the {what}; {} cannot reach {server_name}", cluster.name(cut))
+    } else {
+        format!("{name} holds the {what}")
     }
 }
 
@@ -230,7 +235,8 @@ mod tests {
         for (client, at, holds) in [(1, 1, true), (2, 3, true), (1, 5, false)] {
             tenures.believe(TERMS, (NodeId(client), Time(at)), holds.then(String::new), None);
         }
-        let band = tenures.timeline.ended.iter().find(|it| it.shape == Shape::Band).unwrap();
+        let band =
+            tenures.timeline.ended.iter().find(|period| period.shape == Shape::Band).unwrap();
         assert_eq!((band.from, band.to, band.chip.hue), (Time(3), Time(5), Hue::Violation));
         assert_eq!(
             (tenures.zombie(Some(NodeId(2))), tenures.zombie(None)),
@@ -242,7 +248,7 @@ mod tests {
     fn a_renewal_ends_no_grant() {
         let mut tenures = Tenures::default();
         let mut grant = |at, holder: Option<u16>| {
-            let holder = holder.map(|it| (NodeId(it), ""));
+            let holder = holder.map(|id| (NodeId(id), ""));
             tenures.grant(TERMS, (NodeId(0), Time(at)), holder, Some(Time(at + 5)))
         };
         assert_eq!([grant(1, Some(1)), grant(2, Some(1))], [None, None]);

@@ -1,6 +1,7 @@
 //! What the experiments of `why` say about one run of a finding.
 
-use language::model::{Claim, PromiseId};
+use language::model::Claim;
+use language::promises::PromiseId;
 use pattern::ledger::{self, Outcomes};
 use run::Sim;
 use scenario::Scenario;

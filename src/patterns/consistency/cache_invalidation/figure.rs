@@ -29,6 +29,8 @@ impl Illustrator<Params> for Values {
         self.audit.observe(cluster, id, matches!(step.received(), Some((_, Message::Get(_)))));
         self.observe_message(params, cluster, step);
 
+        // The ids are in this order: the cache, the primary, the replica if any, the clients. `source` is the last
+        // database.
         if id == THE_CACHE {
             self.held = Some(cache(cluster));
         } else if id <= params.source() {
@@ -67,6 +69,7 @@ impl Values {
         let id = step.node;
         let held = self.held.unwrap_or(Cache::Empty);
         let unlabelled = (String::new(), Hue::Quiet);
+        // The first arm that fits wins. `held` is what the cache had before this message.
         let (text, hue) = match *message {
             Message::Fill(_, version) if held == Cache::Cached(version) => unlabelled,
             Message::Fill(lease, version) if !held.accepts(lease) => {

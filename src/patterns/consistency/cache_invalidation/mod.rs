@@ -147,6 +147,7 @@ impl Pattern for CacheInvalidation {
         testify: testimony::give,
     }
 
+    /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] = &[
         Unused::unless("mode", &["cache-aside"]).safeguards(&["delete-on-write"]),
         Unused::with("mode", &["ttl"]).safeguards(&["invalidate-from-log"]),
@@ -170,6 +171,7 @@ impl Pattern for CacheInvalidation {
         Input::parse(text)
     }
 
+    /// State diagrams show each state or transition listed here only if its condition holds.
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         let is_aside = self.mode == Mode::CacheAside;
         only_if!(role, edge; CACHE in Holding {

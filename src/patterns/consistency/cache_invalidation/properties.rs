@@ -116,7 +116,9 @@ impl Audit {
 
     fn observe_cache(&mut self, cluster: &Cluster, is_get: bool) {
         let is_missed = is_get && cached(cluster).is_none();
-        self.misses += u32::from(is_missed && !self.is_missed);
+        if is_missed && !self.is_missed {
+            self.misses += 1;
+        }
         self.is_missed = is_missed;
 
         if self.is_leased && cluster.expired(Timer::Expiry) {
@@ -258,7 +260,7 @@ pub(super) fn stale(cluster: &Cluster) -> Option<Version> {
     cached(cluster).filter(|version| *version < latest(cluster))
 }
 
-/// The cache and the databases.
+/// The cache and the databases, which have the first ids.
 fn servers(params: &Params) -> impl Iterator<Item = NodeId> + use<> {
     (0..=params.source().0).map(NodeId)
 }

@@ -204,7 +204,8 @@ impl Sides {
         marked(format!("stale: {text}"), hue)
     }
 
-    /// A value that had certainly replaced this one before a time.
+    /// A value that had certainly replaced this one before a time: its write began after this one's had ended.
+    /// `None` is the initial state, which counts as written at time zero.
     fn overwritten(&self, value: Option<u32>, before: Time) -> Option<u32> {
         let own = self.writes.iter().filter(|write| Some(write.value) == value);
         let written =
@@ -240,6 +241,7 @@ impl Sides {
             return harm;
         }
         let linked = |a, b| obstacle(cluster, a, b).is_none();
+        // A node is linked with itself unless it is stopped. The clients' ids follow those of the replicas.
         let runs = |id: &NodeId| linked(*id, *id);
         let reach = |id| params.replicas().filter(|other| linked(id, *other)).count() as u16;
         let Some((reached, node)) = params.replicas().filter(runs).map(|id| (reach(id), id)).min()

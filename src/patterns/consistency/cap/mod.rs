@@ -124,6 +124,7 @@ impl Pattern for Cap {
         testify: testimony::give,
     }
 
+    /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] = &[Unused::with("mode", &["ap"]).safeguards(&["majority"])];
 
     fn topology(&self) -> Vec<u16> {
@@ -142,6 +143,7 @@ impl Pattern for Cap {
         }
     }
 
+    /// State diagrams show each state or transition listed here only if its condition holds.
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; NODE in Serving {
             Asking: self.majority;

@@ -63,6 +63,7 @@ properties! {
 pub struct Audit(Vec<Version>);
 
 impl Audit {
+    /// After an event at a node: remembers its copy if that is the newest so far, and forgets those that all have.
     pub(super) fn observe(&mut self, params: &Cap, cluster: &Cluster, id: NodeId) {
         let Some(copy) = cluster.disk(id).copy else { return };
         if Some(&copy) <= self.0.last() {
@@ -120,7 +121,8 @@ fn can_be_served(params: &Cap, cluster: &Cluster, id: NodeId) -> bool {
     let reached = || params.replicas().filter(|other| cluster.are_connected(node, *other)).count();
     let has_enough =
         || cluster.options().mode == Mode::Ap || reached() >= majority(params.nodes).into();
-    id.0 >= params.nodes && cluster.are_connected(id, node) && has_enough()
+    let is_client = id.0 >= params.nodes;
+    is_client && cluster.are_connected(id, node) && has_enough()
 }
 
 /// The clients that go on asking, each with its first request since one succeeded.

@@ -1,4 +1,6 @@
-//! For the observer: all copies of the register, and which writes have lost to which.
+//! Tells the observer, which counts the harm to clients, which copies of the register exist and which writes have lost
+//! to which, so that it can find lost writes and stale reads. Each `count` names a harm, the rule that finds it, and
+//! the properties that deny it. `allowed_by` names a setting that accepts the harm.
 
 use super::options::Mode;
 use super::{Cap, Context, Message, Node, REGISTER, Version};
@@ -31,19 +33,24 @@ pub(super) fn give(params: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testi
         .count("read", Rule::StaleValues { tombstone: None }, &["linearizable", "ap-linearizable"])
         .allowed_by(allowance);
 
+    if params.majority && waits_for_majority(params, cluster, testimony) {
+        clients::obstacle(testimony, "a client's node cannot reach a majority");
+    }
+}
+
+/// Whether some client reaches its node while that node reaches no majority, and every waiting client is such a one.
+fn waits_for_majority(params: &Cap, cluster: &Cluster<Cap>, testimony: &Testimony) -> bool {
     let lacks_majority = |client| {
         let node = params.node_of(client);
         let reached = params.replicas().filter(|other| obstacle(cluster, node, *other).is_none());
         obstacle(cluster, client, node).is_none() && reached.count() < majority(params.nodes).into()
     };
-    let is_explained = cluster.ids().skip(params.nodes.into()).any(lacks_majority)
-        && ledger::of(testimony).waiting().all(|request| lacks_majority(request.client));
-    if params.majority && is_explained {
-        clients::obstacle(testimony, "a client's node cannot reach a majority");
-    }
+    let mut clients = cluster.ids().skip(params.nodes.into());
+    clients.any(lacks_majority)
+        && ledger::of(testimony).waiting().all(|request| lacks_majority(request.client))
 }
 
-/// A node is about to keep the newer of two copies.
+/// A node is about to keep the newer of two copies. Reports which one loses, or else that the node gets its first.
 pub(super) fn witness_choice(own: Option<Version>, other: Option<Version>, cx: &mut Context) {
     if let (Some(own), Some(other)) = (own, other)
         && own != other

@@ -37,6 +37,7 @@ impl Illustrator<Causal> for Clocks {
         let (count, clock) = self.shown.get_or_insert_with(node, Default::default);
         for comment in disk.all().iter().skip(*count) {
             let chip = shown_chip(comment, clock, sender.is_some());
+            // A clock counts only comments without a gap before them.
             if clock.get(comment.id.node) + 1 == comment.id.number {
                 clock.increment(comment.id.node);
             }
@@ -57,6 +58,7 @@ impl Illustrator<Causal> for Clocks {
             let text = format!("{0} buffered|{0} waits", title(comment.id));
             let chip = Chip::new(text, Hue::Trying, Fill::Dashed);
             let needs = format!("needs {0}|{0}", vector(cluster, &comment.what.read));
+            // `u32::MAX` says that it is still buffered; `release` sets the end.
             self.events.add(here, sender, chip, needs).buffered_until = Some(u32::MAX);
         } else if held.is_empty() {
             self.events.release(node);

@@ -98,6 +98,7 @@ impl Pattern for Causal {
         Input::parse(text)
     }
 
+    /// State diagrams show each state or transition listed here only if its condition holds.
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; REPLICA in State {
             Holding: self.checks;

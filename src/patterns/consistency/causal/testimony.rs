@@ -1,4 +1,5 @@
-//! Counts the comments that are lost: those that no disk, buffer or message has.
+//! Tells the observer, which counts the harm to clients, how many comments still exist on a disk, in a buffer or in a
+//! message. The others are lost.
 
 use super::Causal;
 use crate::shared::lag;

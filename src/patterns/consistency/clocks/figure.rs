@@ -169,7 +169,9 @@ impl Timestamps {
         let first_row = self.ids.iter().find(|(old, _)| *old == id).map(|(_, row)| *row);
         let chip = if let Some(row) = first_row {
             self.table.set(row, ID_COLUMN, marked(id.to_string(), Hue::Violation));
-            marked(&*self.wrong.insert(format!("{id} issued twice|{id}")), Hue::Violation)
+            let label = format!("{id} issued twice|{id}");
+            self.wrong = Some(label.clone());
+            marked(label, Hue::Violation)
         } else {
             self.wrong = None;
             marked(id.to_string(), Hue::of(write.node))

@@ -141,6 +141,7 @@ impl Pattern for Clocks {
         testify: testimony::give,
     }
 
+    /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] = &[
         Unused::unless("clock", &["snowflake"]).params(&["tick"]).safeguards(&[
             "clock-check",
@@ -167,6 +168,7 @@ impl Pattern for Clocks {
         Input::parse(text)
     }
 
+    /// State diagrams show each state or transition listed here only if its condition holds.
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; NODE in State {
             Waiting: self.clock == Clock::TrueTime && self.waits;

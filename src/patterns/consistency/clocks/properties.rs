@@ -108,8 +108,14 @@ impl Order {
         if disk.stamped.is_none() {
             self.numbers.remove(&id);
         }
-        let is_new = |write: &&Write| self.numbers.insert(id, write.number) != Some(write.number);
-        let stamped = disk.stamped.as_ref().filter(is_new);
+        // The write that this event has stamped, if the node's last write has a new number.
+        let mut stamped = None;
+        if let Some(write) = &disk.stamped
+            && self.numbers.get(&id) != Some(&write.number)
+        {
+            self.numbers.insert(id, write.number);
+            stamped = Some(write);
+        }
         self.fresh = stamped.map(|write| self.compare(clock, id, write));
 
         let witnessed = |write: &Write| Witnessed { write: write.clone(), record: cluster.record };

@@ -1,4 +1,6 @@
-//! For the observer: all copies of the register, and which writes have lost to which.
+//! Tells the observer, which counts the harm to clients, which copies of the register exist and which writes have lost
+//! to which, so that it can find lost writes and stale reads. Each `count` names a harm, the rule that finds it, and
+//! the properties that deny it. `allowed_by` names a setting that accepts the harm.
 
 use super::protocol::{REGISTER, Write};
 use super::{Clock, Clocks, Message, Stamped};
@@ -6,6 +8,7 @@ use pattern::clients::{Evidence, Rule, Sighting, Testimony, witness};
 use pattern::prelude::*;
 
 pub(super) fn give(params: &Clocks, evidence: &Evidence<Clocks>, testimony: &mut Testimony) {
+    // A write is not lost while a disk or a message has it. `None` is the initial state, in case nothing has any.
     let stored = evidence.cluster.ids().flat_map(|id| &evidence.cluster.disk(id).register);
     let in_flight = evidence.in_flight.iter().filter_map(|message| match message {
         Message::Replicate(Stamped(write)) => Some(write),
@@ -14,6 +17,7 @@ pub(super) fn give(params: &Clocks, evidence: &Evidence<Clocks>, testimony: &mut
     let values = stored.chain(in_flight).map(|write| Some(write.value.0)).chain([None]);
     let held = collect(values.map(|value| (REGISTER, value)));
 
+    // These clocks can rank a later write below an acknowledged one, and so drop it.
     let allowance = match params.clock {
         Clock::Wall => Some("clock=wall"),
         Clock::Lamport => Some("clock=lamport"),
@@ -31,7 +35,8 @@ pub(super) fn give(params: &Clocks, evidence: &Evidence<Clocks>, testimony: &mut
     testimony.count("read", Rule::StaleValues { tombstone: None }, &[]);
 }
 
-/// A node is about to store a write in its register.
+/// A node is about to store a write in its register. Reports who wins against each write there, or, if there is no
+/// contest because all are concurrent with it, that the node holds it.
 pub(super) fn witness_store(clock: Clock, register: &[Write], new: &Write, cx: &mut Cx<Clocks>) {
     if register.iter().all(|old| clock.order(old, new).is_none()) {
         witness(cx, Sighting::Held(REGISTER, new.value.0));
@@ -44,8 +49,8 @@ pub(super) fn witness_store(clock: Clock, register: &[Write], new: &Write, cx: &
             witness(cx, Sighting::Held(REGISTER, new.value.0));
             continue;
         }
-        let ranked = if order.is_lt() { [old, new] } else { [new, old] };
-        let [loser, winner] = ranked.map(|write| write.value.0);
+        let (loser, winner) =
+            if order.is_lt() { (old.value.0, new.value.0) } else { (new.value.0, old.value.0) };
         witness(cx, Sighting::Outranked { key: REGISTER, loser, winner });
     }
 }

@@ -101,6 +101,7 @@ impl Seen {
     /// Catches up with the replica's state. Returns a removed item that this state has brought back.
     fn update(&mut self, cluster: &Cluster, current: &Contents) -> Option<char> {
         let before = std::mem::replace(&mut self.contents, current.clone());
+        // `known` counts the changes of each origin, so those between the two counts are newly merged.
         for (origin, count) in current.known.iter() {
             let merged = cluster.disk(origin).done.iter().take(count as usize);
             for change in merged.skip(before.known.get(origin) as usize) {

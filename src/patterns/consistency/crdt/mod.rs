@@ -126,6 +126,7 @@ impl Pattern for Crdt {
         testify: testimony::give,
     }
 
+    /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] = &[
         Unused::unless("data_type", &["g-counter", "pn-counter"]).safeguards(&["own-entries"]),
         Unused::unless("data_type", &["or-set"]).safeguards(&["removals"]),

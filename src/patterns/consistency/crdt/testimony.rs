@@ -1,4 +1,5 @@
-//! For the observer: the changes that some replica has merged, or still can.
+//! Tells the observer, which counts the harm to clients, how many changes some replica has merged, or still can. The
+//! others are lost.
 
 use super::{Crdt, Message};
 use crate::shared::lag;
@@ -8,6 +9,7 @@ use pattern::clients::{Evidence, Sighting, Testimony, witness};
 use pattern::prelude::*;
 
 pub(super) fn give(_: &Crdt, evidence: &Evidence<Crdt>, testimony: &mut Testimony) {
+    // Each replica numbers its changes. This vector counts those that a disk or a message includes.
     let mut known = VersionVector::default();
     for id in evidence.cluster.ids() {
         known.merge(&evidence.cluster.disk(id).contents.known);
@@ -24,7 +26,7 @@ pub(super) fn give(_: &Crdt, evidence: &Evidence<Crdt>, testimony: &mut Testimon
     lag::count_destroyed(testimony, "change", kept.count() as u32);
 }
 
-/// A replica has made a change, which `known` includes.
+/// A replica has made a change, which `known` includes. The journal gets its number, under an arbitrary key.
 pub(super) fn witness_change(known: &VersionVector, cx: &mut Cx<Crdt>) {
     witness(cx, Sighting::Effect(Key(b'c'), known.get(cx.me())));
 }

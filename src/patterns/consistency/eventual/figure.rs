@@ -60,6 +60,7 @@ impl Illustrator<Eventual> for Spreading {
             title: disk.title,
         };
 
+        // The first arm that fits wins. Without a new operation, only a duplicate is drawn.
         let mut chip = match (new, step.received()) {
             _ if disk.likes > before.counted_likes + new_likes => {
                 marked("counted twice|twice", Hue::Violation)
@@ -82,7 +83,8 @@ impl Illustrator<Eventual> for Spreading {
                 self.titles.push((title.id, disk.operations.vector().clone()));
                 self.titles.drain(..self.titles.len().saturating_sub(TITLES_MAX));
                 self.lost = None;
-                value = format!("stamp {0}|{0}", Time(title.at.0 - title.at.0 % ms(1).0));
+                let whole_millis = Time(title.at.0 - title.at.0 % ms(1).0);
+                value = format!("stamp {whole_millis}|{whole_millis}");
             }
             // A title that loses on arrival was never shown here, so it is not marked as lost here.
             let Some(old) = before.title else { continue };

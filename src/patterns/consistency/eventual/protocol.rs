@@ -182,7 +182,7 @@ impl Node {
         match timer {
             Timer::Gossip => {
                 cx.set_timer(Timer::Gossip, cx.params().gossip_every);
-                // Without the safeguard, a replica that has missed an operation stays stale forever.
+                // Without the safeguard `anti_entropy`, a replica that has missed an operation stays stale forever.
                 if let Some(partner) = gossip::partner(&mut self.round, cx)
                     && cx.params().anti_entropy
                 {
@@ -217,7 +217,7 @@ fn publish(operation: Operation<Change>, cx: &mut Context) {
 
 fn on_operations(from: NodeId, operations: &[Operation<Change>], cx: &mut Context) {
     for operation in operations {
-        // An operation can arrive both directly and by anti-entropy. Without the safeguard, such a like counts twice.
+        // An operation can arrive both directly and by anti-entropy. Without `deduplicates`, such a like counts twice.
         let is_new = cx.disk.operations.add(operation.clone());
         if is_new || !cx.params().deduplicates {
             cx.disk.apply(operation);

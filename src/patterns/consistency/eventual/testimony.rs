@@ -1,4 +1,5 @@
-//! Counts the writes that are lost: those that no disk and no message has.
+//! Tells the observer, which counts the harm to clients, how many writes still exist on a disk or in a message. The
+//! others are lost.
 
 use super::{Eventual, Message};
 use crate::shared::lag;

@@ -159,6 +159,7 @@ impl Pattern for Quorum {
         testify: testimony::give,
     }
 
+    /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] =
         &[Unused::with_zero("gc_grace").safeguards(&["grace-period"])];
 

@@ -125,6 +125,7 @@ impl Extensible for Quorum {
             .then(|| format!("a message may be delayed for more than half of gc_grace={gc_grace}"))
     }
 
+    /// State diagrams show each state or transition listed here only if its condition holds.
     fn allows_with(&self, options: &Options, role: u8, edge: &Edge) -> bool {
         let purges = options.gc_grace > Duration::ZERO;
         // The writes of a single client are never concurrent.

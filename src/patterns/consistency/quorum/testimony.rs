@@ -1,5 +1,6 @@
-//! Evidence for the observer, which counts lost writes and stale reads from the clients' history: which values still
-//! exist anywhere, and which writes have lost to which.
+//! Tells the observer, which counts the harm to clients, which values still exist anywhere and which writes have lost
+//! to which, so that it can find lost writes and stale reads. Each `count` names a harm, the rule that finds it, and
+//! the properties that deny it. `allowed_by` names a setting that accepts the harm.
 
 use super::properties::{copies, waiting};
 use super::versions::{Siblings, Version};
@@ -8,15 +9,18 @@ use common::steps::obstacle;
 use pattern::clients::{self, Evidence, Rule, Sighting, Testimony};
 
 pub(super) fn give(params: &Quorum, evidence: &Evidence<Quorum>, testimony: &mut Testimony) {
+    // An acknowledged write is lost if only older values are left. The properties deny that unless a disk is wiped.
     testimony
         .count("write", Rule::LostWrites(held(evidence)), &["keeps-siblings", "reaches-replicas"])
         .assumes_disks();
 
+    // A read is stale if it misses a write that was acknowledged before it began. A delete writes the value 0.
     let properties = &["reads-see-writes", "sloppy-reads-see-writes", "keeps-siblings"];
     testimony
         .count("read", Rule::StaleValues { tombstone: Some(0) }, properties)
         .allowed_by((params.quorums == Quorums::Sloppy).then_some("quorums=sloppy"));
 
+    // An obstacle explains why the waiting requests cannot succeed.
     if params.quorums == Quorums::Strict && lacks_quorums(params, evidence.cluster) {
         clients::obstacle(testimony, "no quorum is reachable");
     }
@@ -67,7 +71,7 @@ fn lacks_quorums(params: &Quorum, cluster: &Cluster) -> bool {
         let is_short = usize::from(reachable(params, cluster, id, op.key())) < params.quorum(op);
         Some(is_short && !cluster.is_paused(id))
     }));
-    !blocked.is_empty() && !blocked.contains(&false)
+    !blocked.is_empty() && blocked.iter().all(|is_blocked| *is_blocked)
 }
 
 /// How many replicas of a key a client reaches through the best coordinator.

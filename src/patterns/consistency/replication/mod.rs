@@ -150,6 +150,7 @@ impl Pattern for Current {
         testify: testimony::give,
     }
 
+    /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] = &[
         Unused::unless("mode", &["semi-sync"]).params(&["acks", "fallback"]),
         Unused::with("mode", &["async"]).safeguards(&["wait-for-replica"]),
@@ -187,6 +188,7 @@ impl Pattern for Current {
         }
     }
 
+    /// State diagrams show each state or transition listed here only if its condition holds.
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; SERVER in Serving {
             Degraded: self.fallback > Duration::ZERO && self.wait_for_replica;

@@ -48,7 +48,7 @@ common::edition_properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     acknowledged: Vec<Acknowledged>,
-    /// For each client, the number of its latest acknowledged write.
+    /// For each of the at most four clients, the number of its latest acknowledged write, or 0.
     latest: [u32; 4],
     /// The highest such number, which differs after the loss of its disk.
     highest: Unhashed<[u32; 4]>,
@@ -85,6 +85,7 @@ struct Read {
 pub(super) struct Primary {
     pub(super) id: NodeId,
     pub(super) epoch: u32,
+    /// The length of its log after its last event.
     length: u32,
 }
 
@@ -103,7 +104,12 @@ impl Primary {
             *self = Primary { id, epoch: disk.config.epoch, length };
             return true;
         }
-        id == self.id && length < std::mem::replace(&mut self.length, length)
+        if id != self.id {
+            return false;
+        }
+        let has_shrunk = length < self.length;
+        self.length = length;
+        has_shrunk
     }
 
     pub(super) fn lacks(self, cluster: &Cluster<impl Edition>, write: Logged) -> bool {
@@ -142,9 +148,10 @@ impl Audit {
         let client = usize::from(params.write(id, 0).client);
         let acknowledged = cluster.disk(id).client.acknowledged;
         let number = acknowledged.map_or(0, |logged| logged.write.number);
-        if std::mem::replace(&mut self.latest[client], number) == number {
+        if self.latest[client] == number {
             return;
         }
+        self.latest[client] = number;
         let Some(logged) = acknowledged else { return };
 
         let highest = &mut self.highest.0[client];
@@ -305,6 +312,7 @@ fn has_enough_servers(params: &Replication, cluster: &Cluster<impl Edition>) -> 
     let running = params.servers().filter(runs).count() as u16;
     match params.mode {
         Mode::Async => true,
+        // Writes need a primary and `acks` replicas. A failover needs more than the servers that can lack a write.
         Mode::SemiSync => running > params.acks.max(params.replicas - params.acks),
         // The failure of a synchronous replica causes no failover, so it keeps blocking writes.
         Mode::Sync if !manager.config.members.iter().skip(1).all(runs) => false,

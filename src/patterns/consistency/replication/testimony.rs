@@ -1,4 +1,6 @@
-//! For the observer: which writes the database holds, so that it can count lost, duplicated and reordered ones.
+//! Tells the observer, which counts the harm to clients, which writes the database holds. To the observer, a write
+//! appends an `Item`, its number, to the list of its client. Each `count` names a harm, the rule that finds it, and the
+//! properties that deny it. `allowed_by` names a setting that accepts the harm.
 
 use super::{Current, Message, Mode};
 use kernel::history::Key;
@@ -12,11 +14,17 @@ pub(super) fn give(params: &Current, evidence: &Evidence<Current>, testimony: &m
         _ => (params.fallback > Duration::ZERO).then_some("the fallback timeout"),
     };
 
+    // An acknowledged write is lost if the log lacks it. Without a log (`None`), this cannot be judged yet.
     testimony
         .count("write", Rule::LostItems(log.clone()), &["acknowledged-stay", "async-durability"])
         .allowed_by(without_waiting);
-    testimony.count("write", Rule::Duplicated(Vec::from_iter(log.clone())), &[]);
-    testimony.count("write", Rule::Reordered(Vec::from_iter(log)), &[]);
+
+    // The log may also have a write twice, or after a later one. These rules take any number of logs.
+    let logs = Vec::from_iter(log);
+    testimony.count("write", Rule::Duplicated(logs.clone()), &[]);
+    testimony.count("write", Rule::Reordered(logs), &[]);
+
+    // A read is stale if it lacks a write that was acknowledged before it began.
     testimony.count("read", Rule::StaleLists, &["fresh-reads"]);
 }
 

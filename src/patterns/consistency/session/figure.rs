@@ -72,9 +72,10 @@ impl Illustrator<Params> for Sessions {
         session.turned_away = client.turned_away;
 
         let Some((serial, request)) = client.succeeded.0 else { return };
-        if std::mem::replace(&mut session.serial, serial) == serial {
+        if session.serial == serial {
             return;
         }
+        session.serial = serial;
         match (request, step.received()) {
             (Request::Append(key, value), Some((_, Message::WriteResponse(written)))) => {
                 session.learn(Known { lsn: written.lsn, key, value, origin: Origin::Written });
@@ -95,6 +96,7 @@ impl Illustrator<Params> for Sessions {
         let last = ends.map(|(lsn, _)| lsn).chain(known).max().unwrap_or(0);
         let positions = last.saturating_sub(WINDOW as Lsn) + 1..=last + SPARE;
 
+        // The first column says how far a server has come, or which token a client has. Rows are in the order of ids.
         let mut columns = vec![Column::new(0, "at")];
         columns.extend(positions.clone().map(|lsn| Column::new(lsn.into(), lsn)));
         let mut grid = Grid {
@@ -132,6 +134,7 @@ impl Illustrator<Params> for Sessions {
 }
 
 impl Session {
+    /// Forgets the rejections unless they belong to this read.
     fn keep_rejections_of(&mut self, read: u32) {
         if self.rejected_read != read {
             self.rejected_by.clear();
@@ -270,6 +273,7 @@ fn server_row(cluster: &Cluster, id: NodeId, positions: Positions) -> Row {
 fn mark_gap(grid: &mut Grid, cluster: &Cluster, id: NodeId) -> Option<String> {
     let disk = cluster.disk(id);
     let position = replica::position(disk);
+    // Positions begin with 1, so without a gap a replica has replayed as many entries as its position says.
     if position as usize <= disk.replayed.len() {
         return None;
     }

@@ -182,6 +182,7 @@ impl Pattern for SessionGuarantees {
         testify: testimony::give,
     }
 
+    /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] = &[
         Unused::unless("mechanism", &["cache"])
             .params(&["cache_ttl"])
@@ -207,6 +208,7 @@ impl Pattern for SessionGuarantees {
         }
     }
 
+    /// State diagrams show each state or transition listed here only if its condition holds.
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; CLIENT in client::State {
             HeldBack: self.mechanism() == Some(Mechanism::Token);

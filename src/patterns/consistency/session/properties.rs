@@ -163,12 +163,14 @@ fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
 /// The n-th entry that a replica has replayed is the primary's n-th. Only what is new at this server is compared.
 fn prefix(params: &SessionGuarantees, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let log = &cluster.disk(THE_PRIMARY).log;
+    // A new entry of the primary is compared with all replicas, whose ids begin with 1. A replica checks only itself.
     let (end, replicas) = match cluster.node(id) {
         Some(Node::Primary(_)) => (log.gapless(), 1..=params.replicas),
         Some(Node::Replica(_)) => (cluster.disk(id).replayed.len() as Lsn, id.0..=id.0),
         Some(Node::Client(_)) | None => return Ok(()),
     };
-    let new = audit.checked.insert(id, end).unwrap_or_default() + 1..=end;
+    let checked = audit.checked.insert(id, end).unwrap_or_default();
+    let new = checked + 1..=end;
 
     for replica in replicas.map(NodeId) {
         let disk = cluster.disk(replica);
@@ -206,6 +208,7 @@ fn nothing_hidden(_: &SessionGuarantees, _: &mut Audit, cluster: &Cluster, id: N
     let Some(Client { received, shown: Some((_, shown)), .. }) = client(cluster, id) else {
         return Ok(());
     };
+    // Each search goes on where the last one ended, which checks the order.
     let mut shown = shown.iter();
     let hidden = received.iter().find(|value| !shown.any(|next| next == *value));
     cluster.violation_if(hidden, |value| {

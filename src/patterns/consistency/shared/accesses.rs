@@ -8,6 +8,9 @@ use pattern::figure::quorums::Set;
 use pattern::figure::{Chip, Content, Fill, Hue};
 use pattern::prelude::*;
 
+/// The column of the table that has a request's result.
+const RESULT: usize = 1;
+
 /// A client, and the number of its request.
 pub(crate) type RequestId = (NodeId, u32);
 
@@ -31,6 +34,7 @@ pub(crate) struct Access {
     call: String,
 }
 
+/// The key of a request's row in the table: the client in the high half, and the number in the low one.
 fn row((client, serial): RequestId) -> u64 {
     u64::from(client.0) << 32 | u64::from(serial)
 }
@@ -52,19 +56,24 @@ impl Accesses {
         let cells = vec![plain(&call), Chip::new("waiting", Hue::Trying, Fill::Dashed)];
         self.log.add(Row::new(row(id), Some(id.0), name, cells));
         let access = Some(Access { id, nodes: NodeSet::default(), result: None, call });
-        let latest = self.latest.get_or_insert_with(key, Default::default);
-        *latest = if is_read { [latest[0].take(), access] } else { [access, None] };
+        let [write, read] = self.latest.get_or_insert_with(key, Default::default);
+        if is_read {
+            *read = access;
+        } else {
+            *write = access;
+            *read = None;
+        }
     }
 
     /// A request that has not ended, if it is among the latest of its key.
     pub(crate) fn open(&mut self, key: Key, id: RequestId) -> Option<&mut Access> {
         let mut latest = self.latest.get_mut(&key)?.iter_mut().flatten();
-        latest.find(|it| it.id == id && it.result.is_none())
+        latest.find(|access| access.id == id && access.result.is_none())
     }
 
     /// A request ends, or turns out to have had another result.
     pub(crate) fn end(&mut self, key: Key, id: RequestId, result: Chip) {
-        self.log.set(row(id), 1, result.clone());
+        self.log.set(row(id), RESULT, result.clone());
         if let Some(access) = self.open(key, id) {
             access.result = Some(result);
         }
@@ -72,20 +81,19 @@ impl Accesses {
 
     /// The last write of a key, and the last read since.
     pub(crate) fn latest(&self, key: Key) -> [Option<&Access>; 2] {
-        self.latest.get(&key).map_or([None; 2], |it| it.each_ref().map(Option::as_ref))
+        self.latest.get(&key).map_or([None; 2], |latest| latest.each_ref().map(Option::as_ref))
     }
 
-    /// The replicas of both, with the sizes that their quorums need.
+    /// The replicas that have responded to a key's last write and last read. `needed` is their quorums, `[W, R]`.
     pub(crate) fn sets(&self, key: Key, needed: [u16; 2]) -> [Option<Set>; 2] {
         [(0, 'W', Hue::Leading), (1, 'R', Hue::Good)].map(|(index, letter, hue)| {
-            let (Access { nodes, call, .. }, needed) = (self.latest(key)[index]?, needed[index]);
-            let chip = match nodes.len() {
-                count if count >= needed => {
-                    Chip::new(format!("{call}, {letter} = {needed}"), hue, Fill::Light)
-                }
-                count => {
-                    Chip::new(format!("{call}: {count} of {letter} = {needed}"), hue, Fill::Dashed)
-                }
+            let Access { nodes, call, .. } = self.latest(key)[index]?;
+            let needed = needed[index];
+            let count = nodes.len();
+            let chip = if count >= needed {
+                Chip::new(format!("{call}, {letter} = {needed}"), hue, Fill::Light)
+            } else {
+                Chip::new(format!("{call}: {count} of {letter} = {needed}"), hue, Fill::Dashed)
             };
             Some(Set { nodes: collect(nodes.iter()), chip })
         })

@@ -6,9 +6,10 @@ use pattern::prelude::*;
 
 /// Makes an event the write with this number, which is on its way to all other replicas.
 pub(crate) fn broadcast<P: Pattern>(event: &mut Event, number: u32, cluster: &Cluster<P>) {
-    let others = cluster.ids().filter(|it| *it != event.node);
+    let others = cluster.ids().filter(|id| *id != event.node);
     let is_lost = |to| cluster.is_cut(event.node, to) || cluster.node(to).is_none();
-    (event.number, event.unreached) = (number, collect(others.map(|to| (to, is_lost(to)))));
+    event.unreached = collect(others.map(|to| (to, is_lost(to))));
+    event.number = number;
 }
 
 /// The first two running replicas of which one cannot reach the other.
@@ -20,7 +21,7 @@ fn running<P: Pattern>(cluster: &Cluster<P>) -> impl Iterator<Item = NodeId> {
     cluster.ids().filter(|id| stopped(cluster, *id).is_none())
 }
 
-/// A sentence about a replica that takes no part in the exchange, if there is one.
+/// A sentence about a replica that takes no part in the exchange, if there is one. `writes` is the pattern's noun.
 pub(crate) fn interruption<P: Pattern>(cluster: &Cluster<P>, writes: &str) -> Option<String> {
     if let Some((a, b)) = first_cut(cluster) {
         let has_relay =

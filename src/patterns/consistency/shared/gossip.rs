@@ -15,8 +15,9 @@ use pattern::{Cx, Pattern};
 pub fn partner<P: Pattern>(round: &mut u16, cx: &Cx<P>) -> Option<NodeId> {
     let nodes = || cx.nodes(cx.role());
     let count = nodes().count() as u16;
+    // `round` is the partner's distance from this node. It cycles from 1 to `count - 1`, and so skips this node.
     *round = *round % (count - 1).max(1) + 1;
-    nodes().nth(((cx.index() + *round) % count).into()).filter(|it| *it != cx.me())
+    nodes().nth(((cx.index() + *round) % count).into()).filter(|partner| *partner != cx.me())
 }
 
 /// How many changes of a replica each of the others has, as far as it has heard.
@@ -32,7 +33,7 @@ impl Shared {
 
     /// Whether some of the others may lack one of the `own` changes of this replica.
     pub fn is_ahead<P: Pattern>(&self, own: u32, cx: &Cx<P>) -> bool {
-        cx.peers().any(|it| self.0.get(&it).copied().unwrap_or_default() < own)
+        cx.peers().any(|peer| self.0.get(&peer).copied().unwrap_or_default() < own)
     }
 }
 
@@ -86,19 +87,18 @@ impl<T: Clone> Operations<T> {
     /// Adds an operation of another replica; false if it is there already.
     pub fn add(&mut self, operation: Operation<T>) -> bool {
         let OperationId { node, .. } = operation.id;
-        let new = !self.has(operation.id);
-        if new {
-            self.after_gap.insert(operation.id, ());
-            self.all.push(operation);
-            while self
-                .after_gap
-                .remove(&OperationId { node, number: self.vector.get(node) + 1 })
-                .is_some()
-            {
-                self.vector.increment(node);
-            }
+        if self.has(operation.id) {
+            return false;
         }
-        new
+        self.after_gap.insert(operation.id, ());
+        self.all.push(operation);
+
+        // The vector takes over the node's operations as far as they follow without a gap.
+        let next = |vector: &VersionVector| OperationId { node, number: vector.get(node) + 1 };
+        while self.after_gap.remove(&next(&self.vector)).is_some() {
+            self.vector.increment(node);
+        }
+        true
     }
 
     /// Whether it has an operation.
@@ -108,7 +108,7 @@ impl<T: Clone> Operations<T> {
 
     /// What another replica lacks, which has sent its vector.
     pub fn missing(&self, vector: &VersionVector) -> Vec<Operation<T>> {
-        let lacks = |it: &&Operation<T>| it.id.number > vector.get(it.id.node);
+        let lacks = |own: &&Operation<T>| own.id.number > vector.get(own.id.node);
         collect(self.all.iter().filter(lacks).cloned())
     }
 

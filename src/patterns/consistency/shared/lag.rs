@@ -1,4 +1,7 @@
 //! For the ledger and the observer: writes that one node acknowledges, and the others apply later.
+//!
+//! The ledger has a lane from each replica to each other one. Its lag is what the first has accepted, less what the
+//! second has processed.
 
 use std::hash::{Hash, Hasher};
 
@@ -34,6 +37,7 @@ pub(crate) fn distinct<'a, T: Hash + 'a>(copies: impl Iterator<Item = &'a Operat
         operation.hash(&mut digest);
         digest.finish()
     }));
+    // Sorts them, so that equal ones are adjacent.
     by_key(&mut digests, |digest| *digest);
     digests.dedup();
     digests.len() as u32
@@ -43,6 +47,7 @@ pub(crate) fn distinct<'a, T: Hash + 'a>(copies: impl Iterator<Item = &'a Operat
 /// discarded their effect.
 pub(crate) fn count_destroyed(testimony: &mut Testimony, noun: &'static str, kept: u32) {
     if u64::from(kept) < ledger::of(testimony).outcomes().served() {
+        // The rule treats the writes as increments of a counter that has only reached `kept`.
         testimony.count(noun, Rule::LostIncrements(kept), &[]);
     }
 }

@@ -1,4 +1,6 @@
 //! Reads for the patterns that were released with writes only: their messages and inputs, and their share of a workload.
+//!
+//! A released enum cannot gain variants, so [`Packet`] and [`Request`] wrap the *released* messages and inputs.
 
 use std::hash::{Hash, Hasher};
 
@@ -9,7 +11,7 @@ use pattern::HasKind;
 use pattern::declare::{Glyph, MessageKind};
 use pattern::prelude::*;
 
-/// A released message, of which there are so many kinds, or one of a read.
+/// A released message, or one of a read. The released kinds are numbered below `KINDS`, and the two of reads follow.
 #[derive(Clone, Debug)]
 pub enum Packet<M, const KINDS: usize> {
     /// A released message.
@@ -78,7 +80,7 @@ const VALUE: MessageKind = MessageKind {
     help: "A server responds to a read with what it has stored.",
 };
 
-/// The released kinds of message, and then the two of reads.
+/// The released kinds of message, and then the two of reads. `ALL` counts them all, so the last stays `VALUE`.
 pub(crate) const fn kinds<const ALL: usize>(released: &[MessageKind]) -> [MessageKind; ALL] {
     let mut all = [VALUE; ALL];
     let mut index = 0;
@@ -99,7 +101,7 @@ pub enum Request<I> {
     Get(Key),
 }
 
-/// The released inputs, and then the read.
+/// The released inputs, and then the read. `ALL` counts them all.
 pub(crate) const fn inputs<const ALL: usize>(
     released: &[InputSpec],
     get: InputSpec,

@@ -14,7 +14,7 @@ pub(crate) type WriteId = (NodeId, u32);
 /// All writes of a run, and the replicas that lack them.
 #[derive(Clone, Debug, Default, Hash)]
 pub(crate) struct Spread {
-    /// The numbers that each replica has given to its writes.
+    /// The numbers that each replica has given to its writes, by position. They differ from it only after a wipe.
     numbers: VecMap<NodeId, Vec<u32>>,
     /// The positions of the writes that a replica lacks, by that replica and their origin.
     lacking: VecMap<(NodeId, NodeId), Vec<u32>>,
@@ -28,7 +28,7 @@ impl Spread {
         let numbers = self.numbers.get_or_insert_with(id.node, Vec::new);
         numbers.push(id.number);
         let position = numbers.len() as u32;
-        for other in (0..replicas).map(NodeId).filter(|it| *it != id.node) {
+        for other in (0..replicas).map(NodeId).filter(|other| *other != id.node) {
             self.lacking.get_or_insert_with((other, id.node), Vec::new).push(position);
         }
         (id.node, position)
@@ -38,7 +38,8 @@ impl Spread {
     pub(crate) fn deliver(&mut self, replica: NodeId, id: OperationId) -> Option<WriteId> {
         let numbers = self.numbers.get(&id.node)?;
         let lacking = self.lacking.get_mut(&(replica, id.node))?;
-        let index = lacking.iter().position(|it| numbers[*it as usize - 1] == id.number)?;
+        let number_at = |position: u32| numbers[position as usize - 1];
+        let index = lacking.iter().position(|position| number_at(*position) == id.number)?;
         Some((id.node, remove(lacking, index)))
     }
 
@@ -59,19 +60,25 @@ impl Spread {
     ) -> Vec<(WriteId, &'a Operation<T>)> {
         let before = self.observed.insert(replica, log.len()).unwrap_or_default();
         let Some(new) = log.get(before..) else {
+            // The log has shrunk, so the replica has lost its disk.
             self.wipe(replica);
             return Vec::new();
         };
-        let write = |operation: &'a Operation<T>| match operation.id {
-            id if id.node == replica && !received => Some((self.write(id, replicas), operation)),
-            id => Some((self.deliver(replica, id)?, operation)),
+        let write = |operation: &'a Operation<T>| {
+            let id = operation.id;
+            let is_written_here = id.node == replica && !received;
+            let write =
+                if is_written_here { self.write(id, replicas) } else { self.deliver(replica, id)? };
+            Some((write, operation))
         };
         new.iter().filter_map(write).collect()
     }
 
     /// Whether a replica lacks a write.
     pub(crate) fn lacks(&self, replica: NodeId, (origin, position): WriteId) -> bool {
-        self.lacking.get(&(replica, origin)).is_some_and(|it| it.binary_search(&position).is_ok())
+        self.lacking
+            .get(&(replica, origin))
+            .is_some_and(|sorted| sorted.binary_search(&position).is_ok())
     }
 
     /// Each replica with the oldest and the newest write that it lacks of each origin.

@@ -27,6 +27,7 @@ pub(super) fn money(params: &Strong, cluster: &Cluster<Strong>) -> Option<i64> {
     // A transfer that has written its source but not its target has money in transit. The reverse counts as negative.
     let in_transit = cluster.ids().filter_map(|client| {
         let transfer = cluster.disk(client).open?;
+        // 1 or 0. An account remembers the last transfer that each client has written, and their ids rise.
         let has_written = |account| {
             i64::from(cluster.disk(NodeId(account)).written.get(&client) >= Some(&transfer.tid))
         };

@@ -1,4 +1,7 @@
-//! For the observer: what each transfer reads and writes. It is kept in the history and in the ledger.
+//! Tells the observer, which counts the harm to clients, what each transfer reads and writes, so that it can find lost
+//! updates. The protocol calls the functions below `give`, which also keep the ledger of requests, the metrics and the
+//! history. The history has an operation for each transfer, or with `History::Balances` a compare-and-set for each new
+//! balance.
 
 use super::options::History;
 use super::protocol::{Transfer, Update};
@@ -14,9 +17,11 @@ use pattern::prelude::*;
 const TRANSFER: u32 = 0;
 
 pub(super) fn give(params: &Strong, evidence: &Evidence<Strong>, testimony: &mut Testimony) {
+    // An update is lost if two transfers have replaced the same balance. The property "total" denies that.
     testimony.count("update", Rule::LostUpdates, &["total"]);
 
     // A balance does not say which transfers it includes, and a wipe of all accounts even restores the total.
+    // So after the wipe of an account (the first nodes), it is unknown (`None`) which transfers are lost.
     let entries = evidence.journal.entries().iter();
     let mut wipes = entries.filter(|entry| matches!(entry.sighting, Sighting::Wiped));
     if wipes.any(|wipe| wipe.node.0 < params.accounts) {
@@ -24,6 +29,7 @@ pub(super) fn give(params: &Strong, evidence: &Evidence<Strong>, testimony: &mut
     }
 }
 
+/// Records the initial balance of an account.
 pub(super) fn account_opened(balance: u32, cx: &mut Cx<Strong>) {
     let account = cx.index();
     if cx.options().history == History::Balances {
@@ -41,6 +47,7 @@ pub(super) fn client_booted(cx: &mut Context) {
     }
 }
 
+/// Returns the transfer's operations in the history: one, or none until `balance_read` adds one for each account.
 pub(super) fn transfer_began(tid: Tid, cx: &mut Cx<Strong>) -> Unhashed<[Option<OpId>; 2]> {
     ledger::open(cx, TRANSFER, ledger::Class::Write);
     let is_recorded = cx.options().history == History::Transfers;
@@ -61,6 +68,7 @@ pub(super) fn balance_read(transfer: &mut Transfer, cx: &mut Cx<Strong>) {
     }
 }
 
+/// A transfer counts as declined if its source had too little.
 pub(super) fn transfer_ended(transfer: &Transfer, cx: &mut Cx<Strong>) {
     let is_covered = transfer.amount() == Some(transfer.order.amount);
     let outcome = if is_covered { ledger::Outcome::Succeeded } else { ledger::Outcome::Declined };
@@ -69,7 +77,8 @@ pub(super) fn transfer_ended(transfer: &Transfer, cx: &mut Cx<Strong>) {
         cx.complete(op, Outcome::Done(None));
     }
     cx.measure(Metric::Done, 1);
-    cx.measure(Metric::Took, (cx.monotonic().since(transfer.since.0).0 / 1_000) as u32);
+    let millis = cx.monotonic().since(transfer.since.0).0 / 1_000;
+    cx.measure(Metric::Took, millis as u32);
 }
 
 /// The key of an account in the history: the initial of its owner.
@@ -77,7 +86,7 @@ fn key(account: u16) -> Key {
     Key(b'a' + account as u8)
 }
 
-/// An account as the observer knows it.
+/// An account as the observer knows it: a row whose name is that initial, padded with zeros.
 fn row(account: u16, balance: u32) -> Row {
     Row { name: u64::from(key(account).0).to_le_bytes(), value: balance.try_into().ok() }
 }

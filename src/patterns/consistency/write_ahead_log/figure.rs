@@ -16,6 +16,7 @@ use pattern::prelude::*;
 const WINDOW: u32 = 12;
 const ROWS: [&str; 5] =
     ["client", "memory", "page cache|cache", "log on disk|log", "data file|data"];
+/// Indices into `ROWS`.
 const CLIENT: usize = 0;
 const MEMORY: usize = 1;
 const LOG: usize = 3;
@@ -260,6 +261,7 @@ impl History {
         if let Ok(index) = index
             && !matches!(self.record, Durability::Damaged(_))
         {
+            // The first record follows the last position that a checkpoint has discarded, `base`.
             self.record = files.log.durability(files.base + 1 + index as u64);
         }
         if let Some(checkpoint) = store.and_then(|store| store.checkpoint.as_ref()) {

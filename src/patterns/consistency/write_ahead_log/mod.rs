@@ -148,6 +148,7 @@ impl Pattern for Current {
         testify: testimony::give,
     }
 
+    /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] = &[
         Unused::ALWAYS.while_on("fsync-before-ack").params(&["sync_every"]),
         Unused::with_zero("every").params(&["reads"]),
@@ -177,6 +178,7 @@ impl Pattern for Current {
         }
     }
 
+    /// State diagrams show each state or transition listed here only if its condition holds.
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; STORE in State {
             Serving -> Recovering: self.stops_on_error;

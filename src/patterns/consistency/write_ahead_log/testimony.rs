@@ -1,4 +1,5 @@
-//! For the observer: the table of the store, or what a recovery would restore.
+//! Tells the observer, which counts the harm to clients, the value of each key, so that it can find lost writes and
+//! stale reads. Each `count` names a harm, the rule that finds it, and the properties that deny it.
 
 use super::properties::{files, store};
 use super::{Current, State};
@@ -7,6 +8,8 @@ use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
 pub(super) fn give(params: &Current, evidence: &Evidence<Current>, testimony: &mut Testimony) {
+    // The values are those of the store, or else those that a recovery would restore. If a recovery would refuse to
+    // start, there is no table, and no key is judged.
     let serving = store(evidence.cluster).filter(|store| store.state == State::Serving);
     let table = match serving {
         Some(store) => Some(store.table.clone()),
@@ -16,11 +19,11 @@ pub(super) fn give(params: &Current, evidence: &Evidence<Current>, testimony: &m
     let held = collect((b'a'..=b'z').map(Key).filter_map(read));
 
     let properties = &["durable", "survives-bit-flip", "no-garbage"];
-    // The properties judge a flipped bit only once a recovery has read it.
-    testimony.count(
-        "write",
-        Rule::LostWrites(held),
-        if serving.is_some() { properties } else { &[] },
-    );
+    // An acknowledged write is lost if its key has an older value. The properties judge a flipped bit only once a
+    // recovery has read it, so they deny a loss only while the store serves.
+    let deny_loss: &[&str] = if serving.is_some() { properties } else { &[] };
+    testimony.count("write", Rule::LostWrites(held), deny_loss);
+
+    // A read is stale if an acknowledged write had replaced its value before it began. There are no deletes.
     testimony.count("read", Rule::StaleValues { tombstone: None }, properties);
 }

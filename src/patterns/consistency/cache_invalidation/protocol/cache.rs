@@ -18,7 +18,7 @@ impl Cache {
                     Cache::Cached(version) => Message::Hit(request, version),
                     Cache::Empty => Message::Miss(request, self.grant_lease(from, cx)),
                     Cache::Leased(..) if cx.params().wait => Message::Wait(request),
-                    // Without the safeguard, all readers share the lease, and stampede the database.
+                    // Without the safeguard `wait`, all readers share the lease, and stampede the database.
                     Cache::Leased(token, _) => Message::Miss(request, Some(token)),
                 };
                 cx.send(from, response);

@@ -142,7 +142,7 @@ impl Stage {
             Stage::Writing if params.mode == Mode::WriteThrough => (THE_CACHE, write),
             Stage::Writing => (THE_PRIMARY, write),
             Stage::Invalidating(version) if params.delete => (THE_CACHE, Message::Delete(version)),
-            // Without the safeguard, this set can arrive after that of a later write, and replace the newer value.
+            // Without the safeguard `delete`, this set can arrive after that of a later write, and replace its value.
             Stage::Invalidating(version) => (THE_CACHE, Message::Set(version)),
         };
         cx.send(to, message);

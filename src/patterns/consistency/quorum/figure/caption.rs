@@ -185,6 +185,7 @@ impl Reach {
     /// That of the running client that reaches the fewest.
     fn worst(params: &Quorum, cluster: &Cluster, key: Key) -> Reach {
         let n = params.replicas;
+        // The clients come after the nodes. One runs if nothing keeps it from talking to itself.
         let clients = cluster.ids().skip(params.nodes.into());
         let running = clients.filter(|id| obstacle(cluster, *id, *id).is_none());
         let worst = running.map(|id| (reachable(params, cluster, id, key), id)).min();

@@ -67,6 +67,7 @@ struct StaleRead {
 
 impl Illustrator<Quorum> for Overlap {
     fn observe(&mut self, params: &Quorum, cluster: &Cluster, step: &Step<Quorum>) {
+        // The replicas have the first ids, and the clients the rest.
         if step.node.0 < params.nodes {
             self.deletes.observe(params, cluster, step.node);
             self.trees.observe(params, cluster, step.node);
@@ -77,6 +78,7 @@ impl Illustrator<Quorum> for Overlap {
     }
 
     fn figure(&self, params: &Quorum, cluster: &Cluster) -> Figure {
+        // A key whose deleted value has come back takes precedence.
         let key = match (self.deletes.resurrected, self.focus) {
             (Some(ValueAt { key, .. }), _) | (None, Some((key, _))) => key,
             (None, None) => Key(b'x'),

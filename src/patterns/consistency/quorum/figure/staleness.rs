@@ -64,6 +64,7 @@ impl Staleness {
         let mut widths = (2..10).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
         let width = widths.find(|width| width * INTERVALS > end).unwrap_or(end);
 
+        // For each interval: its stale reads, and all its reads.
         let mut shares = vec![(0, 0); INTERVALS as usize];
         for read in &self.reads {
             if let Some((stale, all)) = shares.get_mut((u64::from(read.age) / width) as usize) {

@@ -1,4 +1,7 @@
 //! The Merkle trees of the last two replicas that found a difference, and how far they have descended.
+//!
+//! A tree is an array of hashes, level by level: the root is at 0, the children of `i` are at `2i + 1` and `2i + 2`,
+//! and the leaves come last. Each leaf covers a range of keys.
 
 use super::*;
 use crate::quorum::protocol::merkle::{self, Compared, LEAVES, Tree, level};
@@ -7,11 +10,15 @@ use common::logs::talk;
 use pattern::figure::hash_trees::{HashTree, HashTrees};
 
 pub(super) const TITLE: &str = "Merkle trees";
+const ROOT: usize = 0;
+const FIRST_LEAF: usize = LEAVES - 1;
+const HASHES: usize = FIRST_LEAF + LEAVES;
 
 #[derive(Clone, Default)]
 pub(super) struct Trees {
     /// What each node had compared after its last event.
-    seen: VecMap<NodeId, Option<Compared>>,
+    seen: VecMap<NodeId, Compared>,
+    /// The comparison that is shown.
     last: Option<Comparison>,
 }
 
@@ -28,22 +35,34 @@ struct Comparison {
 }
 
 impl Trees {
+    /// After an event at a replica: if it has just compared a level of hashes, begins or advances the comparison shown.
     pub(super) fn observe(&mut self, params: &Quorum, cluster: &Cluster, id: NodeId) {
         let Some(Node::Replica(replica)) = cluster.node(id) else { return };
-        let before = self.seen.insert(id, replica.repairs.compared).flatten();
-        let new = replica.repairs.compared.filter(|latest| Some(*latest) != before);
-        let Some(Compared { peer, depth, .. }) = new else { return };
-
-        // A comparison stays for an interval, so that it can be followed to its end.
+        let Some(latest) = replica.repairs.compared else {
+            // The replica has compared nothing since it booted.
+            self.seen.remove(&id);
+            return;
+        };
+        if self.seen.get(&id) == Some(&latest) {
+            return;
+        }
+        self.seen.insert(id, latest);
+        let Compared { peer, depth, .. } = latest;
         let pair = [id.min(peer), id.max(peer)];
+
+        // A comparison begins with the roots, at depth 0. The one that is shown stays for an interval of anti-entropy,
+        // so that it can be followed to its end.
         let every = cluster.options().repair_every;
-        if depth == 0 && self.last.as_ref().is_none_or(|last| last.began + every <= cluster.now) {
+        let may_replace = self.last.as_ref().is_none_or(|last| last.began + every <= cluster.now);
+        if depth == 0 && may_replace {
             let comparison = Comparison::of(params, cluster, pair);
             if comparison.differs() {
                 self.last = Some(comparison);
             }
         }
-        if let Some(last) = self.last.as_mut().filter(|last| last.pair == pair) {
+        if let Some(last) = &mut self.last
+            && last.pair == pair
+        {
             last.levels = last.levels.max(depth + 1);
         }
     }
@@ -58,7 +77,7 @@ impl Trees {
         let trees = [0, 1].map(|side| HashTree {
             node: shown.pair[side],
             label: cluster.name(shown.pair[side]).into(),
-            hashes: collect((0..2 * LEAVES - 1).map(|index| shown.chip(side, index))),
+            hashes: collect((0..HASHES).map(|index| shown.chip(side, index))),
         });
         let trees = HashTrees { trees, ranges: shown.ranges, result: Some(result) };
         Some((Content::HashTrees(trees), caption))
@@ -70,15 +89,20 @@ fn most_telling(params: &Quorum, cluster: &Cluster) -> Option<Comparison> {
     let pairs = (0..params.nodes).flat_map(|a| (a..params.nodes).map(move |b| [a, b].map(NodeId)));
     let partners = pairs.filter(|pair| merkle::share_keys(params, *pair));
     let comparisons = partners.map(|pair| Comparison::of(params, cluster, pair));
+    // `false` sorts first, and the first of equal keys wins.
     comparisons.min_by_key(|comparison| !comparison.differs())
 }
 
 impl Comparison {
+    /// The trees of two replicas as they are now, with no level compared yet.
     fn of(params: &Quorum, cluster: &Cluster, pair: [NodeId; 2]) -> Comparison {
         let mut ranges = vec![String::new(); LEAVES];
         for (key, _) in pair.iter().flat_map(|id| merkle::shared(params, cluster.disk(*id), pair)) {
-            let range = &mut ranges[usize::from(merkle::leaf(key)) + 1 - LEAVES];
-            range.extend(Some(char::from(key.0)).filter(|letter| !range.contains(*letter)));
+            let range = &mut ranges[usize::from(merkle::leaf(key)) - FIRST_LEAF];
+            let letter = char::from(key.0);
+            if !range.contains(letter) {
+                range.push(letter);
+            }
         }
         let trees = pair.map(|id| merkle::tree(params, cluster.disk(id), pair));
         Comparison { pair, trees, ranges, began: cluster.now, levels: 0 }
@@ -88,7 +112,7 @@ impl Comparison {
     fn progress(&self, cluster: &Cluster) -> (Chip, String) {
         let [a, b] = self.pair.map(|id| cluster.name(id));
         let levels = self.levels;
-        let height = level(LEAVES) + 1;
+        let height = level(FIRST_LEAF) + 1;
         // A comparison takes a few round trips, and the next one begins after an interval.
         let is_old = self.began + cluster.options().repair_every * 2 < cluster.now;
         let is_stuck = is_old || !talk(cluster, self.pair[0], self.pair[1]);
@@ -110,7 +134,7 @@ impl Comparison {
             let caption = format!("{a} and {b} descend into the subtrees whose hashes differ");
             (marked(format!("level {levels} of {height} differs"), Hue::Trying), caption)
         } else {
-            let ranges = (LEAVES - 1..2 * LEAVES - 1).filter(|leaf| self.differs_at(*leaf)).count();
+            let ranges = (FIRST_LEAF..HASHES).filter(|leaf| self.differs_at(*leaf)).count();
             let caption =
                 format!("{a} and {b} differed in {ranges} of {LEAVES} ranges, and sent no others");
             (marked(format!("{ranges} of {LEAVES} ranges sent"), Hue::Good), caption)
@@ -118,7 +142,7 @@ impl Comparison {
     }
 
     fn differs(&self) -> bool {
-        self.differs_at(0)
+        self.differs_at(ROOT)
     }
 
     fn differs_at(&self, index: usize) -> bool {
@@ -126,10 +150,12 @@ impl Comparison {
     }
 
     /// A hash is solid if it was found to differ, tinted if it was found equal, and plain if it was not sent.
+    /// Below the root, a hash is sent only if its parent differs. `|` separates a text from its shorter form.
     fn chip(&self, side: usize, index: usize) -> Chip {
         let text = short_hash(self.trees[side][index]);
+        let parent = |index: usize| (index - 1) / 2;
         let is_compared =
-            level(index) < self.levels && (index == 0 || self.differs_at((index - 1) / 2));
+            level(index) < self.levels && (index == ROOT || self.differs_at(parent(index)));
         match (is_compared, self.differs_at(index)) {
             (true, true) => Chip::new(text + "|≠", Hue::Trying, Fill::Solid),
             (true, false) => Chip::new(text + "|=", Hue::Good, Fill::Light),

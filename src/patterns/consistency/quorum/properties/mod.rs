@@ -119,6 +119,7 @@ pub(super) struct ValueAt {
 
 impl Audit {
     pub(super) fn observe(&mut self, params: &Quorum, cluster: &Cluster, id: NodeId) {
+        // The replicas have the first ids, and the clients the rest.
         if id.0 < params.nodes {
             return self.deletes.observe(params, cluster, id);
         }
@@ -154,6 +155,7 @@ impl Audit {
             self.dropped = dropper.map(|node| ValueAt { node, key, value: version.value });
 
             remember(&mut self.written, key, witnessed(version.clone()));
+            // An earlier write stays while it is among the latest of its key, or a replica still needs it.
             self.spreading.retain(|(key, old)| {
                 let is_lacked = !lacks(params, cluster, *key, old).is_empty();
                 self.written.get(key).into_iter().flatten().any(|latest| latest.version == *old)
@@ -197,7 +199,7 @@ pub(super) fn stored<'a>(cluster: &'a Cluster, id: NodeId, key: Key) -> &'a Sibl
     cluster.disk(id).versions.get(&key).unwrap_or(NONE)
 }
 
-/// Quorums that a user has made too small excuse a stale read. Switching off the safeguard does not.
+/// Quorums that a user has made too small excuse a stale read. Switching off the safeguard `overlap` does not.
 fn overlapping(params: &Quorum, _: Network) -> Result<(), String> {
     let Quorum { read_quorum, write_quorum, replicas, .. } = params;
     if read_quorum + write_quorum > *replicas || !params.overlap {

@@ -73,7 +73,7 @@ impl Replica {
             }
         }
 
-        // Without the safeguard, a tombstone also expires while it waits as a hint.
+        // Without the safeguard `outlasts_outages`, a tombstone also expires while it waits as a hint.
         for (hint, tombstone) in tombstones(&cx.disk.hints) {
             if !outlasts_outages && has_expired(&tombstone, cx) {
                 remove(&mut cx.disk.hints, hint, &tombstone);

@@ -75,6 +75,7 @@ impl Causes {
         };
 
         let name = cluster.name(primary.id);
+        // Another server that had the write, and that the manager can reach.
         let passed_over = holders.iter().find(|id| *id != by && talk(cluster, *id, THE_MANAGER));
         self.lost = Some(if holders.contains(primary.id) {
             format!("{name} has lost its copy of {write}")
@@ -92,9 +93,11 @@ impl Causes {
         });
     }
 
+    /// After an event at a node: finds the first stale read, and remembers what a new read has to see.
     pub(super) fn observe_reads<P: Edition>(&mut self, cluster: &Cluster<P>, step: &Step<P>) {
         let client = step.node;
         let disk = &cluster.disk(client).client;
+        // A read has just finished, and the numbers that it returned (`seen`, sorted) lack the write that was due.
         if let Some(&Read { serial, due: Some(due) }) = self.reads.get(&client)
             && let Some((server, _)) = step.received()
             && serial == disk.finished_read
@@ -107,6 +110,7 @@ impl Causes {
             self.reads.remove(&client);
             return;
         };
+        // `disk.reads` is the number of the latest read, so a read with another number has just begun.
         if self.reads.get(&client).is_none_or(|read| read.serial != disk.reads) {
             let due = self.acknowledged.iter().rfind(|known| known.logged.write.letter() == key.0);
             self.reads.insert(client, Read { serial: disk.reads, due: due.copied() });

@@ -158,7 +158,8 @@ impl Manager {
             members.retain(|id| report(*id).is_some());
         }
 
-        // The new primary moves to the front. Without the safeguard it is the first that has reported, even if it lags.
+        // The new primary moves to the front. Without the safeguard `most_recent` it is the first that has reported,
+        // even if it lags.
         let latest = self.reports.iter().map(|(_, log)| *log).max();
         let is_eligible =
             |id| if params.most_recent { report(id) == latest } else { report(id).is_some() };

@@ -78,7 +78,7 @@ impl Replica {
                 };
                 cx.send(from, response);
             }
-            // A sticky session writes through its replica. Without the safeguard, the write stays in memory here.
+            // A sticky session writes through its replica. Without `stored_writes`, the write stays in memory here.
             Message::Write(entry) if cx.params().stored_writes => {
                 cx.send(THE_PRIMARY, Message::Write(entry));
             }
@@ -118,7 +118,7 @@ impl Replica {
     }
 
     /// An index into `waiting`. Replay stops at a gap, so that readers see a prefix of the log. Without the safeguard
-    /// it follows the order of arrival, and can show a write without those that it depends on.
+    /// `ordered_replay` it follows the order of arrival, and can show a write without those that it depends on.
     fn next_to_replay(&self, cx: &Context) -> Option<usize> {
         if !cx.params().ordered_replay {
             return (!self.waiting.is_empty()).then_some(0);

@@ -141,8 +141,8 @@ impl Store {
         cx.disk.records.push(Record::new(write, request));
         self.waiting.push((request, write));
 
-        // The record is only in the page cache. Without the safeguard it is acknowledged anyway, and a power failure
-        // before the next background sync loses it.
+        // The record is only in the page cache. Without the safeguard `syncs_first` it is acknowledged anyway, and a
+        // power failure before the next background sync loses it.
         if cx.params().syncs_first { sync_group(cx) } else { self.acknowledge(0, cx) }
     }
 

@@ -238,7 +238,10 @@ impl Server {
 
         // For CheckQuorum, reads and tuning, a rejection counts as a response too.
         leader.heard.insert(follower);
-        progress.record_round(round, cx);
+        // But the stamp of an earlier term confirms nothing: rounds begin at 0 again in each term.
+        if !matches!(result, AppendResult::Deposed) {
+            progress.record_round(round, cx);
+        }
 
         match result {
             AppendResult::Matched { index, .. } => self.on_matched(follower, index, cx),

@@ -15,6 +15,13 @@ properties and fault model of a pattern. Switch a safeguard off to see what brea
 scenarios with notes that each show one point.
 ";
 
+/// The link to a pattern's protocol. A design has none.
+fn protocol_link(id: &str) -> Option<String> {
+    let links =
+        ["protocol.rs", "protocol/mod.rs"].map(|file| document_link(id).replace("doc.md", file));
+    links.into_iter().find(|link| path("docs/reference").join(link).is_file())
+}
+
 #[test]
 fn the_table_of_patterns_is_current() {
     let mut expected = PATTERNS_INTRODUCTION.to_string();
@@ -27,7 +34,9 @@ fn the_table_of_patterns_is_current() {
         for entry in entries {
             let (info, stories) = (&entry.info, common::stories(entry).len());
             let link = format!("[{}]({})", info.name, document_link(info.id));
-            expected += &format!("| `{}` | {link} | {} | {stories} |\n", info.id, info.summary);
+            let source = protocol_link(info.id).map(|link| format!(" [Source]({link})"));
+            let summary = format!("{}{}", info.summary, source.unwrap_or_default());
+            expected += &format!("| `{}` | {link} | {summary} | {stories} |\n", info.id);
         }
     }
     assert_current(&path("docs/reference/patterns.md"), &expected);

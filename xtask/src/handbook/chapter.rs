@@ -8,6 +8,8 @@ pub struct Pattern {
     pub summary: String,
     /// Its `doc.md`, with `\n` as line ends.
     pub document: String,
+    /// The files of its protocol, each after its path from the root. A design has none.
+    pub protocol: Vec<(String, String)>,
 }
 
 pub struct Story<'a> {
@@ -45,6 +47,10 @@ impl Pattern {
         chapter += &format!("- **Try it:** [{label}](../../#{id}/{run}), ");
         chapter += &format!("or list its settings with `faultline show {id}`\n");
 
+        if !self.protocol.is_empty() {
+            chapter += &format!("- **Read it:** [the protocol's source](protocols/{id}.md)\n");
+        }
+
         let link = format!("/handbook/{id}.md");
         let row = products.lines().find(|line| line.starts_with('|') && line.contains(&link));
         if let Some(cell) = row.and_then(|row| row.split('|').nth(2)) {
@@ -56,6 +62,15 @@ impl Pattern {
             chapter += &format!("- **Measured:** [{heading}](measurements.md#{anchor})\n");
         }
         chapter + &self.body()
+    }
+
+    /// The chapter with the source of its protocol, because the book cannot know where the repository is published.
+    pub fn source_chapter(&self) -> String {
+        let mut chapter = format!("# {}: the protocol\n", self.name);
+        for (path, code) in &self.protocol {
+            chapter += &format!("\n`{path}`\n\n````rust,ignore\n{code}````\n");
+        }
+        chapter
     }
 
     fn body(&self) -> String {
@@ -107,7 +122,8 @@ pub mod tests {
         let document = "# What it is\n\nA lock.\n\n```faultline id=late works\ntitle R <W & \"N\"\nseed 1\n```\n\n\
                         > A lesson.\n\n# Sources\n\n```text\n# kept\n```\n\n```sandbox\npause 0s\n```\n";
         let [id, name, summary] = ["db-lock", "Lock", "One holder."].map(String::from);
-        Pattern { id, name, summary, document: document.into() }
+        let protocol = vec![("protocol.rs".into(), "//! A lock.\n".into())];
+        Pattern { id, name, summary, document: document.into(), protocol }
     }
 
     #[test]
@@ -117,6 +133,7 @@ pub mod tests {
         let measurements = "# M\n## Other\n## Row locks\n[B](../handbook/db-lock.md)";
         let chapter = lock().chapter(products, measurements);
         for part in [
+            "(protocols/db-lock.md)\n",
             ":** Own\n",
             "(measurements.md#row-locks)\n\nA lock.\n",
             "stills/db-lock-dark.svg",

@@ -1,4 +1,5 @@
-//! Redirects links to a pattern's `doc.md`, which is not published: to its chapter, or with `#story` to that run in the page.
+//! Redirects links to a pattern's files, which are not published. Its `doc.md` becomes its chapter, or with `#story` that run
+//! in the page, and its protocol becomes the chapter with that source.
 
 use std::path::Path;
 
@@ -15,6 +16,13 @@ pub fn redirect(name: &str, text: &str, patterns: &[Pattern]) -> Result<String> 
     for piece in pieces {
         let end = piece.find(|c: char| c == ')' || c.is_whitespace()).unwrap_or(piece.len());
         let (link, rest) = piece.split_at(end);
+        if let Some(folder) =
+            link.strip_suffix("/protocol.rs").or(link.strip_suffix("/protocol/mod.rs"))
+        {
+            let id = docs::id(Path::new(folder));
+            redirected += &format!("{book}handbook/protocols/{id}.md{rest}");
+            continue;
+        }
         let Some((folder, fragment)) = link.split_once("/doc.md") else {
             redirected += &format!("{sources}{piece}");
             continue;
@@ -44,6 +52,11 @@ mod tests {
         for (name, text, expected) in [
             ("a.md", "[A](../src/x/db_lock/doc.md).", Some("[A](handbook/db-lock.md).")),
             ("a/b.md", "[a]: ../../src/x/db_lock/doc.md#late", Some("[a]: ../../#db-lock/late")),
+            (
+                "a.md",
+                "[A](../src/x/db_lock/protocol.rs)",
+                Some("[A](handbook/protocols/db-lock.md)"),
+            ),
             ("a.md", "cat ../src/main.rs", Some("cat ../src/main.rs")),
             ("a.md", "[A](../src/x/db_lock/doc.md#early)", None),
             ("a.md", "[A](../src/x/lock/doc.md)", None),

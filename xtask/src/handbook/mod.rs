@@ -6,7 +6,7 @@
 mod chapter;
 mod links;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use serde_json::Value;
@@ -40,6 +40,11 @@ pub fn add(files: &mut Files, program: &Path) -> Result<()> {
         let name = format!("handbook/{}.md", pattern.id);
         entries += &format!("\n  - [{}]({name})", pattern.name);
         files.insert(name, pattern.chapter(&products, &measurements).into());
+        if !pattern.protocol.is_empty() {
+            let name = format!("handbook/protocols/{}.md", pattern.id);
+            entries += &format!("\n    - [Source]({name})");
+            files.insert(name, pattern.source_chapter().into());
+        }
     }
     files.insert("SUMMARY.md".into(), summary.replace(INDEX, &entries).into());
 
@@ -66,10 +71,27 @@ fn patterns(program: &Path) -> Result<Vec<Pattern>> {
                 name: field("name")?,
                 summary: field("summary")?,
                 document,
+                protocol: protocol(folder)?,
             });
         }
     }
     Ok(patterns)
+}
+
+/// The files of the protocol in a pattern's folder. The one with the overview comes first.
+fn protocol(folder: &Path) -> Result<Vec<(String, String)>> {
+    let parts = std::fs::read_dir(folder.join("protocol")).into_iter().flatten().flatten();
+    let mut files =
+        Vec::from_iter(parts.map(|part| part.path()).chain([folder.join("protocol.rs")]));
+    files.retain(|file| file.is_file());
+    files.sort_by_key(|file| (!file.ends_with("mod.rs"), file.clone()));
+
+    let read = |file: &PathBuf| {
+        let path =
+            file.strip_prefix(sh::root()).unwrap_or(file).to_string_lossy().replace('\\', "/");
+        Ok((path, sh::read(file)?))
+    };
+    files.iter().map(read).collect()
 }
 
 /// `ID-light.svg` and `ID-dark.svg` for each pattern. One document has all stories, so that they run in parallel.

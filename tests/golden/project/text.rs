@@ -186,6 +186,41 @@ fn documentation_is_taken_in_by_its_macro() {
     none(complaints);
 }
 
+/// `src/patterns/README.md` says what each file is for.
+#[test]
+fn all_patterns_have_the_same_files() {
+    const REQUIRED: [&str; 6] = ["bugs", "figure", "mod", "properties", "protocol", "view"];
+    const OPTIONAL: [&str; 3] = ["compat", "options", "testimony"];
+    const NOT_IN_PROTOCOLS: [&str; 4] = ["NodeView", "MessageView", "pattern::figure", "Edition"];
+
+    let mut complaints = Vec::new();
+    for document in files(&["src/patterns"], &["doc.md"]) {
+        let folder = document.path.trim_end_matches("doc.md");
+        let sources = files(&[folder], &[".rs"]);
+        let module =
+            |file: &File| file.path[folder.len()..].split(['/', '.']).next().unwrap().to_owned();
+
+        let missing =
+            REQUIRED.iter().filter(|name| !sources.iter().any(|file| module(file) == **name));
+        complaints.extend(missing.map(|name| format!("{folder} has no {name}.rs")));
+        for file in &sources {
+            let name = module(file);
+            if !REQUIRED.contains(&&*name) && !OPTIONAL.contains(&&*name) {
+                complaints
+                    .push(format!("{}: a role or a mechanism belongs in protocol/", file.path));
+            }
+            let is_foreign = |line: &str| NOT_IN_PROTOCOLS.iter().any(|word| line.contains(word));
+            if let Some((at, _)) =
+                file.code().find(|(_, line)| name == "protocol" && is_foreign(line))
+            {
+                complaints
+                    .push(format!("{}:{at}: a protocol has only state and handlers", file.path));
+            }
+        }
+    }
+    none(complaints);
+}
+
 /// It doubles every declaration of a pattern, and exists only because it was released.
 #[test]
 fn the_extension_of_released_patterns_does_not_grow() {

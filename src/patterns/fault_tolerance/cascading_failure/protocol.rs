@@ -10,7 +10,7 @@
 //! Response or Error. Without a free thread it queues, or gets an Error if the queue is full. If the stock hangs, first
 //! its own threads run out, then those of orders, then those of the shop; and then there are no pages either.
 //!
-//! Each of three safeguards stops this in its own way. A **timeout** ends a request with an Error, and frees its
+//! Three safeguards contain this together, and each is needed. A **timeout** ends a request with an Error, and frees its
 //! thread. A **circuit breaker** ([`common::breaker`]) before each call opens after consecutive failures. Requests then
 //! fail fast until the reset timeout, after which one probe decides whether it closes. A **bulkhead** gives pages and
 //! orders separate pools in the shop.

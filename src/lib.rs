@@ -121,9 +121,9 @@ pub mod prelude {
     // The prelude of that crate, without its deprecated names.
     #[doc(inline)]
     pub use pattern::prelude::{
-        Arrangement, Check, Cluster, Context, Cx, Duration, Fault, Info, InputSpec, MessageView, Network,
-        NodeId, NodeView, Outline, ParamSpec, Pattern, Ppm, Property, RecordId, Role, Room,
-        Safeguard, Scope, StoryPanel, Time, Tone, Unused, Verdict, charts, choices, collect,
+        Arrangement, Check, Cluster, Context, Cx, Duration, Fault, Info, InputSpec, MessageView,
+        Network, NodeId, NodeView, Outline, ParamSpec, Pattern, Ppm, Property, RecordId, Role,
+        Room, Safeguard, Scope, StoryPanel, Time, Tone, Unused, Verdict, charts, choices, collect,
         inputs, join, kinds, longer, messages, metrics, ms, params, percent, properties, roles,
         secs, states, timers, wiring,
     };

@@ -151,11 +151,12 @@ pub mod plan {
 }
 pub mod prelude {
     pub use ::pattern::prelude::{
-        Arrangement, Check, Cluster, Context, Cx, Duration, Extended, Extensible, Fault, Illustration, Info,
-        InputKind, InputSpec, MessageView, Network, NodeId, NodeView, Outline, ParamSpec, Pattern,
-        Ppm, Property, RecordId, Role, Room, Safeguard, Scope, Span, StoryPanel, Telling, Time,
-        Tone, Verdict, charts, choices, collect, gathered, inputs, join, joined, kinds, longer,
-        messages, metrics, ms, params, percent, properties, roles, secs, states, timers, wiring,
+        Arrangement, Check, Cluster, Context, Cx, Duration, Extended, Extensible, Fault,
+        Illustration, Info, InputKind, InputSpec, MessageView, Network, NodeId, NodeView, Outline,
+        ParamSpec, Pattern, Ppm, Property, RecordId, Role, Room, Safeguard, Scope, Span,
+        StoryPanel, Telling, Time, Tone, Verdict, charts, choices, collect, gathered, inputs, join,
+        joined, kinds, longer, messages, metrics, ms, params, percent, properties, roles, secs,
+        states, timers, wiring,
     };
 }
 pub mod scope {

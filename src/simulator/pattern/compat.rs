@@ -7,6 +7,7 @@ use std::fmt::Display;
 
 use crate::declare::Cluster;
 use crate::labels::Labels;
+use crate::scope::{Condition, Scope, Subject};
 use crate::{Cx, Pattern};
 use kernel::effect::REWORDED;
 use kernel::ids::RecordId;
@@ -29,6 +30,20 @@ impl<P: Pattern> Cx<'_, P> {
     #[doc(hidden)]
     pub fn note_reworded(&mut self, text: impl Display, released: impl Display) {
         self.note(format_args!("{text}{REWORDED}{released}"));
+    }
+}
+
+impl<P: Pattern> Scope<P> {
+    /// The earlier form of [`Scope::exercised_when`] and [`Scope::until_then`].
+    #[deprecated(note = "use `exercised_when` and `until_then`")]
+    pub const fn subject(self, reason: &'static str, occurs: Subject<P>) -> Scope<P> {
+        self.exercised_when(occurs).until_then(reason)
+    }
+
+    /// The earlier name of [`Scope::also_under_faults_if`].
+    #[deprecated(note = "use `also_under_faults_if`")]
+    pub const fn despite(self, enough_works: Condition<P>) -> Scope<P> {
+        self.also_under_faults_if(enough_works)
     }
 }
 

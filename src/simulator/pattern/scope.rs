@@ -6,7 +6,7 @@
 //! | clause | the property's result if the clause says no |
 //! |---|---|
 //! | [`only_if`](Scope::only_if) there are workers | *not applicable*, and it is not checked |
-//! | [`subject`](Scope::subject): a job has run | *not exercised*, in place of a tick |
+//! | [`exercised_when`](Scope::exercised_when) a job has run | *not exercised*, in place of a tick |
 //! | [`assumes`](Scope::assumes) that the lease outlasts a round trip | *weak configuration*, in place of a violation |
 //!
 //! These are three of its clauses; the others are mostly about liveness under faults.
@@ -97,13 +97,18 @@ impl<P: Pattern> Scope<P> {
         Scope { only_with: Some((reason, applies)), ..self }
     }
 
-    /// The property is *not exercised*, for the reason given, such as `no job has run`, until its subject
-    /// has occurred: something on which the check could have failed. `occurs` is asked after each event
-    /// until then, after the checks.
+    /// The property is *not exercised* until its subject has occurred: something on which the check could have failed.
+    /// `occurs` is asked after each event until then, after the checks.
     ///
     /// A history property needs no subject, because a response to a read exercises it; nor does `each`,
     /// which completed work exercises.
-    pub const fn subject(self, reason: &'static str, occurs: Subject<P>) -> Scope<P> {
+    pub const fn exercised_when(self, occurs: Subject<P>) -> Scope<P> {
+        Scope { subject: Some(("its subject has not occurred", occurs)), ..self }
+    }
+
+    /// After [`Scope::exercised_when`]: why the property is not exercised so far, such as `no job has run`.
+    pub const fn until_then(self, reason: &'static str) -> Scope<P> {
+        let (_, occurs) = self.subject.expect("`exercised_when` comes before `until_then`");
         Scope { subject: Some((reason, occurs)), ..self }
     }
 
@@ -122,7 +127,7 @@ impl<P: Pattern> Scope<P> {
 
     /// A liveness property is also judged while faults last, if enough nodes and links work: see
     /// [`Cluster::majority_reaches`]. A node that is cut off from the others is also tried as a crashed one.
-    pub const fn despite(self, enough_works: Condition<P>) -> Scope<P> {
+    pub const fn also_under_faults_if(self, enough_works: Condition<P>) -> Scope<P> {
         Scope { despite: Some(enough_works), ..self }
     }
 

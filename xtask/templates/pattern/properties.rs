@@ -17,10 +17,11 @@ properties! {
 
     /// No message is accepted twice
     "taken-once" from "Write the paper and its section here": always(taken_once)
-        .subject("no message has been accepted", |_, audit, _, _| audit.last.is_some());
+        .exercised_when(|_, audit, _, _| audit.last.is_some()).until_then("no message has been accepted");
 
     /// Every message is accepted and acknowledged
-    "delivered" from "Write the paper and its section here": each(undelivered, awaited, within);
+    "delivered" from "Write the paper and its section here":
+        each(outstanding: undelivered, sentence: awaited, within: within);
 }
 
 /// Runs after each event. It judges what the receiver has done, not whether its safeguard is on.

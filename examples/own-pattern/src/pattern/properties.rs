@@ -8,10 +8,11 @@ properties! {
 
     /// Mutual exclusion: at most one node is in its critical section
     "mutual-exclusion" from "Le Lann 1977": always(mutual_exclusion)
-        .subject("the token has not been handed over", |_, _, cluster, _| cluster.received(Kind::Token));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Token))
+        .until_then("the token has not been handed over");
 
     /// The token keeps circulating
-    "circulates" from "Le Lann 1977": each(next_handover, awaited, allowance);
+    "circulates" from "Le Lann 1977": each(outstanding: next_handover, sentence: awaited, within: allowance);
 }
 
 /// Runs after each event, with the node of that event.

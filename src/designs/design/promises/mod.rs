@@ -68,9 +68,10 @@ const fn property<const NUMBER: usize>(id: &'static str) -> Property<Design> {
 
 const fn scope<const NUMBER: usize>() -> Scope<Design> {
     Scope::<Design>::ALL
-        .subject("what it is about has not happened in this run", |_, audit, _, _| {
+        .exercised_when(|_, audit, _, _| {
             audit.monitors.get(NUMBER - 1).is_some_and(|it| it.is_exercised)
         })
+        .until_then("what it is about has not happened in this run")
         .undecided(|design, audit, cluster| audit.doubt(NUMBER - 1, &design.model, cluster))
         .owes(|design, audit, _| audit.owes(NUMBER - 1, &design.model))
         .after_crashes()

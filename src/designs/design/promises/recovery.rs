@@ -58,9 +58,10 @@ pub const PROPERTY: Property<Design> = Property {
 
 pub const SCOPE: Scope<Design> = Scope::<Design>::ALL
     .only_if("only with a load of high priority", |it| it.model.blocks.iter().any(counts))
-    .subject("no request has succeeded", |design, _, cluster, id| {
+    .exercised_when(|design, _, cluster, id| {
         outcomes(design, cluster, id).is_some_and(|it| it.succeeded > 0)
     })
+    .until_then("no request has succeeded")
     .undecided(|design, audit, cluster| {
         let killed = *audit.killed.first()?;
         let (load, trouble) = symptom(design, audit, cluster)?;

@@ -38,38 +38,43 @@ properties! {
 
     /// Election Safety: at most one controller leads in an epoch
     "one-leader" from "KIP-595, Leader Election; Ongaro and Ousterhout 2014, 5.2": always(one_leader)
-        .subject("no controller has been elected", |_, _, cluster, id| leads(cluster, id));
+        .exercised_when(|_, _, cluster, id| leads(cluster, id)).until_then("no controller has been elected");
 
     /// State Machine Safety: no two nodes commit different records at the same offset
     "committed-kept" from "KIP-595, High Watermark; Ongaro and Ousterhout 2014, 5.4": always(committed_kept)
-        .subject("no follower has learned of a commit", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             !leads(cluster, id) && !committed(cluster, id).is_empty()
-        });
+        })
+        .until_then("no follower has learned of a commit");
 
     /// No consumer goes back to an older leader of the partition
     "newest-leader" from "KIP-320": always(newest_leader)
-        .subject("no second leader of the partition has served the consumer", |_, audit, _, _| audit.served_epoch > 1)
+        .exercised_when(|_, audit, _, _| audit.served_epoch > 1)
+        .until_then("no second leader of the partition has served the consumer")
         .after_crashes();
 
     /// A fenced broker serves nobody
     "fenced-silent" from "KIP-631, Fencing": always(fenced_silent)
-        .subject("no broker has been fenced for its silence", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             committed(cluster, id).iter().any(|entry| matches!(entry.record, Record::Fence(_)))
-        }),
+        })
+        .until_then("no broker has been fenced for its silence"),
         limitation "a broker learns that it is fenced only by fetching metadata from the controllers",
         until no_zombie_asked;
 
     /// The controllers have a leader, and the broker that it has chosen leads the partition
-    "partition-led" from "KIP-631, Broker State Machine": eventually(missing_leader, awaited_leader, led_within)
-        .subject("no broker has led the partition", |_, _, cluster, id| leads_partition(cluster, id))
-        .despite(|params, audit, cluster| working_brokers(params, audit, cluster).is_some())
+    "partition-led" from "KIP-631, Broker State Machine":
+        eventually(unmet: missing_leader, sentence: awaited_leader, within: led_within)
+        .exercised_when(|_, _, cluster, id| leads_partition(cluster, id))
+        .until_then("no broker has led the partition")
+        .also_under_faults_if(|params, audit, cluster| working_brokers(params, audit, cluster).is_some())
         .assumes(stable_leaders)
         .limitation_if(why_leaderless);
 
     /// The consumer keeps being served
-    "consumer-served" from "KIP-320": eventually(unserved, awaited_records, served_within)
-        .subject("the consumer has not been served", |_, audit, _, _| audit.served_epoch > 0)
-        .despite(|params, audit, cluster| {
+    "consumer-served" from "KIP-320": eventually(unmet: unserved, sentence: awaited_records, within: served_within)
+        .exercised_when(|_, audit, _, _| audit.served_epoch > 0).until_then("the consumer has not been served")
+        .also_under_faults_if(|params, audit, cluster| {
             let is_reachable = |broker| cluster.are_connected(params.consumer_id(), broker);
             working_brokers(params, audit, cluster).is_some_and(|brokers| brokers.iter().all(is_reachable))
         })

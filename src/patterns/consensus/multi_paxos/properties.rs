@@ -17,9 +17,10 @@ properties! {
 
     /// Agreement: at most one command is decided for each slot
     "one-command" from "Lamport 2001, sections 2.1 and 3": always(one_command)
-        .subject("no two servers have learned a command", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             cluster.another(id, |other| cluster.disk(other).decided > 0).is_some()
         })
+        .until_then("no two servers have learned a command")
         .lost_if(has_no_copy);
 
     /// Linearizability: clients see the store as if there were one copy
@@ -28,20 +29,21 @@ properties! {
 
     /// Every command gets a response
     "commands-answered" from "van Renesse and Altinbuken 2015, section 3":
-        each(unanswered, awaited, within, retries)
+        each(outstanding: unanswered, sentence: awaited, within: within, backlog: retries)
         .only_if(NO_CLIENTS, |params| params.clients > 0)
-        .despite(|params, _, cluster| has_majority(params, cluster) && disruptive(params, cluster).is_none())
+        .also_under_faults_if(|params, _, cluster| has_majority(params, cluster) && disruptive(params, cluster).is_none())
         .assumes(stable_leader)
         .limitation_if(why_no_response);
 
     /// Every command gets a response even while a server is only partly connected with the majority
     "partial-connectivity" from "Ng, Haridi and Carbone 2023, Omni-Paxos":
-        each(disrupted, awaited_despite, within, retries)
+        each(outstanding: disrupted, sentence: awaited_despite, within: within, backlog: retries)
         .only_if(NO_CLIENTS, |params| params.clients > 0)
-        .subject("no command has had a response while a server was partly connected", |params, _, cluster, _| {
+        .exercised_when(|params, _, cluster, _| {
             cluster.received(Kind::Response) && disruptive(params, cluster).is_some()
         })
-        .despite(|params, _, cluster| has_majority(params, cluster)),
+        .until_then("no command has had a response while a server was partly connected")
+        .also_under_faults_if(|params, _, cluster| has_majority(params, cluster)),
         limitation "servers obey the highest ballot that they hear, even if its owner cannot get commands decided";
 }
 

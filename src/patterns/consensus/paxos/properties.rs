@@ -13,21 +13,24 @@ common::edition_properties! {
 
     /// Agreement: at most one value is chosen
     "one-value" from "Lamport 2001, section 2.1: a single value is chosen": always(one_value)
-        .subject("no value has been chosen", has_chosen);
+        .exercised_when(has_chosen).until_then("no value has been chosen");
 
     /// A proposer learns only a value that is chosen
     "learned-chosen" from "Lamport 2001, section 2.1": always(learned_is_chosen)
-        .subject("no proposer has learned a value", |_, _, cluster, id| learned(cluster, id).is_some());
+        .exercised_when(|_, _, cluster, id| learned(cluster, id).is_some())
+        .until_then("no proposer has learned a value");
 
     /// Every proposer that reaches a majority of the acceptors learns the chosen value
-    "value-learned" from "Lamport 2001, section 2.4": each(uninformed, awaited, within, retries)
-        .subject("no proposer has learned a value", |_, _, cluster, id| learned(cluster, id).is_some())
-        .despite(|edition, _, cluster| can_some_proposer_finish(edition.params(), cluster))
+    "value-learned" from "Lamport 2001, section 2.4":
+        each(outstanding: uninformed, sentence: awaited, within: within, backlog: retries)
+        .exercised_when(|_, _, cluster, id| learned(cluster, id).is_some())
+        .until_then("no proposer has learned a value")
+        .also_under_faults_if(|edition, _, cluster| can_some_proposer_finish(edition.params(), cluster))
         .assumes(has_time_to_finish);
 
     /// Validity: only a value that has been proposed is chosen
     "validity" from "Lamport 2001, section 2.1": always(validity)
-        .subject("no value has been chosen", has_chosen);
+        .exercised_when(has_chosen).until_then("no value has been chosen");
 }
 
 /// Records the proposal that the node of the current event has accepted.

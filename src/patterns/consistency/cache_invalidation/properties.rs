@@ -181,25 +181,28 @@ properties! {
     /// No stale reads: a read sees every write that finished before it began
     "fresh-reads" from "Nishtala et al. 2013, section 3.2.1: stale sets": always(is_fresh)
         .only_if("only without a replica, and not with mode=ttl", |params| params.promises_fresh_reads())
-        .subject("no read has followed a write", reads_after_write);
+        .exercised_when(reads_after_write).until_then("no read has followed a write");
 
     /// Bounded staleness: an overwritten value leaves the cache in time
     "bounded-staleness" from "Nishtala et al. 2013, sections 4.1 and 5": always(leaves_in_time)
-        .subject("nothing was written while the cache was in use", |_, audit, cluster, _| {
+        .exercised_when(|_, audit, cluster, _| {
             audit.loader.is_some() && latest(cluster) > Version::default()
         })
+        .until_then("nothing was written while the cache was in use")
         .undecided(staleness_doubt);
 
     /// No stampede while a lease lasts: only its holder queries the database after a miss
     "no-stampede" from "Nishtala et al. 2013, section 3.2.1: thundering herds": always(has_one_loader)
         .only_if("only with several clients", |params| params.clients > 1)
-        .subject("no two readers have missed together", |_, audit, cluster, id| {
+        .exercised_when(|_, audit, cluster, id| {
             audit.shares_miss_with.is_some() || stage(cluster, id) == Some(Stage::Waiting)
-        });
+        })
+        .until_then("no two readers have missed together");
 
     /// Every request finishes
-    "requests-finish" from "Nishtala et al. 2013, section 2": each(unfinished, not_finished, within)
-        .despite(|params, _, cluster| {
+    "requests-finish" from "Nishtala et al. 2013, section 2":
+        each(outstanding: unfinished, sentence: not_finished, within: within)
+        .also_under_faults_if(|params, _, cluster| {
             let is_served = |id| servers(params).all(|server| cluster.are_connected(id, server));
             let mut running = cluster.ids().filter(|id| stage(cluster, *id).is_some());
             has_working_servers(params, cluster) && running.all(is_served)
@@ -208,22 +211,24 @@ properties! {
     /// No stale reads while an invalidation or an expiry is due
     "fresh-meanwhile" from "Nishtala et al. 2013, section 5": always(is_fresh)
         .only_if("only with a replica or mode=ttl", |params| !params.promises_fresh_reads())
-        .subject("no read has followed a write", reads_after_write),
+        .exercised_when(reads_after_write).until_then("no read has followed a write"),
         limitation "a write finishes without waiting for the replica or for the TTL";
 
     /// No stampede after a timeout: no reader repeats a query that is still under way
     "timeout-stampede" from "Nishtala et al. 2013, section 3.2.1: thundering herds": always(repeats_no_query)
         .only_if("only with several clients", |params| params.clients > 1)
-        .subject("no reader has waited for another", |_, audit, cluster, id| {
+        .exercised_when(|_, audit, cluster, id| {
             audit.repeats_query_of.is_some() || stage(cluster, id) == Some(Stage::Waiting)
-        }),
+        })
+        .until_then("no reader has waited for another"),
         limitation "readers stop waiting when a query takes longer than the lease, or the cache does not respond";
 
     /// Staleness stays bounded during a fault of the cache, a database or their links
     "staleness-under-faults" from "Nishtala et al. 2013, section 4.1": always(leaves_despite_faults)
-        .subject("no fault has met an overwritten value in the cache", |_, audit, _, _| {
+        .exercised_when(|_, audit, _, _| {
             audit.overwritten.0.is_some_and(|value| value.last_fault.is_some())
-        }),
+        })
+        .until_then("no fault has met an overwritten value in the cache"),
         limitation "a cache cannot tell that it misses invalidations";
 }
 

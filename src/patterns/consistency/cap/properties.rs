@@ -24,37 +24,40 @@ properties! {
     /// Consistency (linearizability): clients see the register as if there were one copy
     "linearizable" from "Gilbert and Lynch 2002, section 2.1; Herlihy and Wing 1990": history(registers)
         .only_with(ONLY_CP, |_, options| options.mode == Mode::Cp)
-        .subject(NO_OBSERVATION, has_observed);
+        .exercised_when(has_observed).until_then(NO_OBSERVATION);
 
     /// Convergence: every write, or a newer one, reaches all nodes
-    "converges" from "Vogels 2009": each(lacking, awaited_copy, gossip_time);
+    "converges" from "Vogels 2009": each(outstanding: lacking, sentence: awaited_copy, within: gossip_time);
 
     /// Availability: a running node never rejects a request
     "available" from "Gilbert and Lynch 2002, section 2.2": always(available)
         .only_with(ONLY_CP, |_, options| options.mode == Mode::Cp)
-        .subject("no client has had a response", |_, _, cluster, _| {
+        .exercised_when(|_, _, cluster, _| {
             cluster.received(Kind::Response) || cluster.received(Kind::Mismatch)
-        }),
+        })
+        .until_then("no client has had a response"),
         limitation "a node must not respond until a majority has confirmed the result, and gives up after its timeout";
 
     /// A client whose node reaches a majority keeps getting its requests served
-    "majority-serves" from "Attiya, Bar-Noy and Dolev 1995": each(unserved, awaited_service, request_time, backlog)
+    "majority-serves" from "Attiya, Bar-Noy and Dolev 1995":
+        each(outstanding: unserved, sentence: awaited_service, within: request_time, backlog: backlog)
         .only_with(ONLY_CP, |_, options| options.mode == Mode::Cp)
-        .subject(NO_SUCCESS, has_succeeded)
-        .despite(|params, _, cluster| cluster.ids().any(|id| can_be_served(params, cluster, id)))
+        .exercised_when(has_succeeded).until_then(NO_SUCCESS)
+        .also_under_faults_if(|params, _, cluster| cluster.ids().any(|id| can_be_served(params, cluster, id)))
         .assumes(|params, network| network.outlasts("timeout", params.timeout, 2));
 
     /// Availability: a client that reaches its node keeps getting its requests served, even in a partition
-    "always-serves" from "Gilbert and Lynch 2002, section 2.2": each(unserved, awaited_service, request_time, backlog)
+    "always-serves" from "Gilbert and Lynch 2002, section 2.2":
+        each(outstanding: unserved, sentence: awaited_service, within: request_time, backlog: backlog)
         .only_with(ONLY_AP, |_, options| options.mode == Mode::Ap)
-        .subject(NO_SUCCESS, has_succeeded)
-        .despite(|params, _, cluster| cluster.ids().any(|id| can_be_served(params, cluster, id)))
+        .exercised_when(has_succeeded).until_then(NO_SUCCESS)
+        .also_under_faults_if(|params, _, cluster| cluster.ids().any(|id| can_be_served(params, cluster, id)))
         .assumes(|params, network| network.outlasts("timeout", params.timeout, 1));
 
     /// Consistency (linearizability), which AP gives up: clients see the register as if there were one copy
     "ap-linearizable" from "Gilbert and Lynch 2002, theorem 1": history(registers)
         .only_with(ONLY_AP, |_, options| options.mode == Mode::Ap)
-        .subject(NO_OBSERVATION, has_observed),
+        .exercised_when(has_observed).until_then(NO_OBSERVATION),
         limitation "AP chooses availability: a node responds from its own copy, which may be stale";
 }
 

@@ -15,19 +15,21 @@ properties! {
 
     /// Causal delivery: no replica shows a comment before those that its author had read
     "causal-order" from "Birman, Schiper and Stephenson 1991, section 5.1": always(causal_order)
-        .subject("no comment that depends on another one has been delivered", |_, audit, _, _| {
+        .exercised_when(|_, audit, _, _| {
             audit.has_delivered_dependent
-        });
+        })
+        .until_then("no comment that depends on another one has been delivered");
 
     /// Eventual delivery: every comment appears at every replica
     "all-shown" from "Demers et al. 1987":
-        each(|_, audit: &Audit, _| collect(audit.spread.outstanding()), awaited, within);
+        each(outstanding: |_, audit: &Audit, _| collect(audit.spread.outstanding()), sentence: awaited, within: within);
 
     /// Total order: all replicas show the comments in the same order
     "total-order" from "Lamport 1978: total ordering of events": always(total_order)
-        .subject("no two replicas show two comments", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             cluster.another(id, |replica| cluster.disk(replica).all().len() > 1).is_some()
-        }),
+        })
+        .until_then("no two replicas show two comments"),
         limitation "each replica picks its own order of delivery, and the replicas never agree on one";
 }
 

@@ -15,31 +15,35 @@ properties! {
     /// Causality: a write gets a higher timestamp than every write that its node has seen
     "causality" from "Lamport 1978, the Clock Condition": always(causality)
         .only_if("not with wall clocks or Snowflake ids", |params| !matches!(params.clock, Clock::Wall | Clock::Snowflake))
-        .subject("no node has written after receiving a write", follows_a_receipt);
+        .exercised_when(follows_a_receipt).until_then("no node has written after receiving a write");
 
     /// External consistency: a write that begins after another was acknowledged gets a higher timestamp
     "external-consistency" from "Corbett et al. 2012, section 4.1.2": always(real_time_order)
         .only_if("only with clock=truetime", |params| params.clock == Clock::TrueTime)
-        .subject("no write has followed an acknowledged one", follows_an_acknowledgement);
+        .exercised_when(follows_an_acknowledgement).until_then("no write has followed an acknowledged one");
 
     /// No Snowflake id is issued twice
     "unique-ids" from "Twitter Snowflake, System Clock Dependency": always(unique_ids)
         .only_if("only with clock=snowflake", |params| params.clock == Clock::Snowflake)
-        .subject("fewer than two ids have been issued", |_, audit, _, _| audit.ids.len() > 1);
+        .exercised_when(|_, audit, _, _| audit.ids.len() > 1).until_then("fewer than two ids have been issued");
 
     /// Every commit wait ends
-    "writes-finish" from "Corbett et al. 2012, section 4.1.2": each(waiting, still_waiting, wait_within)
+    "writes-finish" from "Corbett et al. 2012, section 4.1.2":
+        each(outstanding: waiting, sentence: still_waiting, within: wait_within)
         .only_if("only with clock=truetime", |params| params.clock == Clock::TrueTime)
-        .subject("no write has been acknowledged", |_, audit, _, _| audit.order.acknowledged.is_some());
+        .exercised_when(|_, audit, _, _| audit.order.acknowledged.is_some())
+        .until_then("no write has been acknowledged");
 
     /// Convergence: every replica gets each acknowledged write, or one with a higher timestamp
-    "converges" from "Johnson and Thomas 1975, RFC 677": each(behind, still_behind, |_| RESEND * 4)
-        .subject("no write has been replicated", |_, _, cluster, _| cluster.received(Kind::Replicate));
+    "converges" from "Johnson and Thomas 1975, RFC 677":
+        each(outstanding: behind, sentence: still_behind, within: |_| RESEND * 4)
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Replicate))
+        .until_then("no write has been replicated");
 
     /// The last writer wins: a write never loses to one that was acknowledged before it began
     "last-writer-wins" from "Kingsbury 2013, The trouble with timestamps": always(real_time_order)
         .only_if("not with TrueTime or vector clocks", |params| !matches!(params.clock, Clock::TrueTime | Clock::Vector))
-        .subject("no write has followed an acknowledged one", follows_an_acknowledgement),
+        .exercised_when(follows_an_acknowledgement).until_then("no write has followed an acknowledged one"),
         limitation "wall clocks disagree, and logical clocks only order writes that a message connects; real-time \
                     order takes commit wait";
 }

@@ -16,10 +16,11 @@ properties! {
 
     /// Strong eventual consistency: every change reaches every replica, and the same changes give the same value
     "converges" from "Shapiro et al. 2011, section 2.2: eventual convergence":
-        each(divergences, awaited, within);
+        each(outstanding: divergences, sentence: awaited, within: within);
 
     /// No lost updates: every replica shows the effect of every increment, decrement, addition and removal
-    "nothing-lost" from "Shapiro et al. 2011, sections 3.1 and 3.3": each(losses, awaited, within)
+    "nothing-lost" from "Shapiro et al. 2011, sections 3.1 and 3.3":
+        each(outstanding: losses, sentence: awaited, within: within)
         .only_if("only for counters and sets", |params| {
             !matches!(params.data_type, Type::LwwRegister | Type::Rga)
         });

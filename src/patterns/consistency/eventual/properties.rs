@@ -19,21 +19,24 @@ properties! {
     pub const ALL: [Property<Eventual>];
 
     /// Eventual consistency: every write takes effect at every replica
-    "converges" from "Vogels 2009: eventual consistency": each(divergences, awaited, within)
+    "converges" from "Vogels 2009: eventual consistency":
+        each(outstanding: divergences, sentence: awaited, within: within)
         .lost_if(never_arrives);
 
     /// A replica counts each like exactly once
     "counts-once" from "Terry et al. 1995, section 5.1": always(counts_once)
-        .subject("no like has reached another replica", |_, audit, _, id| {
+        .exercised_when(|_, audit, _, id| {
             audit.replicas.get(&id).is_some_and(|replica| replica.has_remote_like)
-        });
+        })
+        .until_then("no like has reached another replica");
 
     /// No lost writes: a title is replaced only by one whose author had seen it
     "no-lost-title" from "Vogels 2009; Kleppmann 2017, Designing Data-Intensive Applications, chapter 5":
         always(no_lost_title)
-        .subject("no replica has had two titles", |_, audit, _, id| {
+        .exercised_when(|_, audit, _, id| {
             audit.replicas.get(&id).is_some_and(|replica| replica.titles > 1)
-        }),
+        })
+        .until_then("no replica has had two titles"),
         limitation "the title with the latest timestamp wins, whether or not its author had seen the other one";
 }
 

@@ -16,31 +16,31 @@ common::edition_properties! {
     /// Durability: every new primary has all acknowledged writes
     "acknowledged-stay" from "Kleppmann 2017, chapter 5: Handling Node Outages": always(none_lost)
         .only_if("only if the primary always waits for a replica", |params| !may_not_wait(params))
-        .subject("no write was acknowledged, or there was no failover", has_failed_over);
+        .exercised_when(has_failed_over).until_then("no write was acknowledged, or there was no failover");
 
     /// Every write is acknowledged
     "writes-finish" from "Kleppmann 2017, chapter 5: Handling Node Outages":
-        each(waiting, not_acknowledged, within)
+        each(outstanding: waiting, sentence: not_acknowledged, within: within)
         .assumes(detects_only_failures)
-        .despite(|params, _, cluster| has_only_stopped_servers(params, cluster) && has_enough_servers(params, cluster));
+        .also_under_faults_if(|params, _, cluster| has_only_stopped_servers(params, cluster) && has_enough_servers(params, cluster));
 
     /// Durability without waiting: every new primary has all acknowledged writes
     "async-durability" from "Kleppmann 2017, chapter 5: Synchronous Versus Asynchronous Replication":
         always(none_lost)
         .only_if("only with mode=async or a fallback timeout", may_not_wait)
-        .subject("no write was acknowledged, or there was no failover", has_failed_over),
+        .exercised_when(has_failed_over).until_then("no write was acknowledged, or there was no failover"),
         limitation "a write can be acknowledged while only the primary has it";
 
     /// Availability: writes are acknowledged while a replica is down
     "sync-availability" from "Kleppmann 2017, chapter 5: Synchronous Versus Asynchronous Replication":
-        each(waiting, not_acknowledged, within)
+        each(outstanding: waiting, sentence: not_acknowledged, within: within)
         .only_if("only if the primary waits for all replicas", waits_for_all)
-        .despite(|params, _, cluster| has_only_stopped_servers(params, cluster) || has_lost_a_replica(params, cluster)),
+        .also_under_faults_if(|params, _, cluster| has_only_stopped_servers(params, cluster) || has_lost_a_replica(params, cluster)),
         limitation "the primary waits for every replica, even for one that has failed";
 
     /// No stale reads: a read sees every write that was acknowledged before it began
     "fresh-reads" from "Kleppmann 2017, chapter 5: Problems with Replication Lag": always(is_fresh)
-        .subject("no read has followed a write", |_, audit, _, _| audit.has_read_after_write),
+        .exercised_when(|_, audit, _, _| audit.has_read_after_write).until_then("no read has followed a write"),
         limitation "a database responds from its own log, which may lag or belong to a deposed primary";
 }
 

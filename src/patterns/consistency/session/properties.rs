@@ -19,58 +19,67 @@ properties! {
     /// Read Your Writes: a session sees what it has written
     "read-your-writes" from "Terry et al. 1994, 2.1: Read Your Writes":
         history(|| Box::new(SessionChecker::new(Guarantee::ReadYourWrites)))
-        .subject("no session has read a list after writing to it", |_, audit, _, _| audit.seen.0.read_after_write);
+        .exercised_when(|_, audit, _, _| audit.seen.0.read_after_write)
+        .until_then("no session has read a list after writing to it");
 
     /// Monotonic Reads: a session sees again what it has seen
     "monotonic-reads" from "Terry et al. 1994, 2.2: Monotonic Reads":
         history(|| Box::new(SessionChecker::new(Guarantee::MonotonicReads)))
-        .subject("no session has read a list again after seeing a value", |_, audit, _, _| {
+        .exercised_when(|_, audit, _, _| {
             audit.seen.0.read_after_read
-        });
+        })
+        .until_then("no session has read a list again after seeing a value");
 
     /// Writes Follow Reads: in a list, a write appears only after what its session had seen
     "writes-follow-reads" from "Terry et al. 1994, 2.3: Writes Follow Reads":
         history(|| Box::new(SessionChecker::new(Guarantee::WritesFollowReads)))
-        .subject("no read has shown a write whose session had seen another", |_, audit, _, _| {
+        .exercised_when(|_, audit, _, _| {
             audit.seen.0.write_after_read.is_shown
-        });
+        })
+        .until_then("no read has shown a write whose session had seen another");
 
     /// Monotonic Writes: in a list, a write appears only after the earlier writes of its session
     "monotonic-writes" from "Terry et al. 1994, 2.4: Monotonic Writes":
         history(|| Box::new(SessionChecker::new(Guarantee::MonotonicWrites)))
-        .subject("no read has shown a second write of a session", |_, audit, _, _| {
+        .exercised_when(|_, audit, _, _| {
             audit.seen.0.write_after_write.is_shown
-        });
+        })
+        .until_then("no read has shown a second write of a session");
 
     /// Consistent Prefix: a replica replays the entries of the primary's log, in their order
     "consistent-prefix" from "Terry 2013, Replicated Data Consistency Explained Through Baseball: \
                               Consistent Prefix":
         always(prefix)
-        .subject("no replica has replayed an entry", |_, _, cluster, id| !cluster.disk(id).replayed.is_empty());
+        .exercised_when(|_, _, cluster, id| !cluster.disk(id).replayed.is_empty())
+        .until_then("no replica has replayed an entry");
 
     /// Every read gets a result
     "available" from "Terry et al. 1994, 4; Bailis et al. 2013, 4.1: sticky availability":
         always(available)
-        .subject("no read has ended", |_, _, cluster, id| client(cluster, id).is_some_and(|client| client.shown.is_some())),
+        .exercised_when(|_, _, cluster, id| client(cluster, id).is_some_and(|client| client.shown.is_some()))
+        .until_then("no read has ended"),
         limitation "a client gives up a read if no server that its session may use responds in time";
 
     /// The cache hides nothing that the server has sent
     "nothing-hidden" from "Bailis et al. 2013: client caches": always(nothing_hidden)
         .only_if("only with mechanism=cache", |params| params.mechanism == Mechanism::Cache)
-        .subject("no server has sent a value", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             client(cluster, id).is_some_and(|client| !client.received.is_empty())
-        });
+        })
+        .until_then("no server has sent a value");
 
     /// Every write is acknowledged, and reads do not keep failing
-    "requests-served" from "Terry et al. 1994, 4": each(unserved, awaited_request, request_time, request_backlog)
-        .subject("no request has succeeded", |_, _, cluster, id| {
+    "requests-served" from "Terry et al. 1994, 4":
+        each(outstanding: unserved, sentence: awaited_request, within: request_time, backlog: request_backlog)
+        .exercised_when(|_, _, cluster, id| {
             client(cluster, id).is_some_and(|client| client.succeeded.0.is_some())
         })
+        .until_then("no request has succeeded")
         .assumes(is_patient);
 
     /// Every replica replays every write
     "replicated" from "Vogels 2009: eventual consistency":
-        each(unreplayed, awaited_replay, replication_time, replication_backlog);
+        each(outstanding: unreplayed, sentence: awaited_replay, within: replication_time, backlog: replication_backlog);
 }
 
 /// What the checks remember of the run.

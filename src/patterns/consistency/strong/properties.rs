@@ -11,15 +11,16 @@ properties! {
 
     /// Conservation: the balances and the money in transit always add up to the initial total
     "total" from "Eswaran et al. 1976, section 1": always(total)
-        .subject("no balance has been written", |_, _, cluster, id| !cluster.disk(id).written.is_empty());
+        .exercised_when(|_, _, cluster, id| !cluster.disk(id).written.is_empty())
+        .until_then("no balance has been written");
 
     /// Deadlock freedom: every transfer finishes
-    "ended" from "Havender 1968": each(open, awaited, within, queueing);
+    "ended" from "Havender 1968": each(outstanding: open, sentence: awaited, within: within, backlog: queueing);
 
     /// Linearizability: each balance is read and updated as if in one step, at some moment during its transfer
     "linearizable" from "Herlihy and Wing 1990": history(registers)
         .only_with("only with history=balances", |_, options| options.history == History::Balances)
-        .subject("no balance has been written", |_, _, cluster, _| cluster.received(Kind::Written));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Written)).until_then("no balance has been written");
 }
 
 /// The balances and the money in transit, if every account has a balance.

@@ -20,30 +20,33 @@ common::edition_properties! {
 
     /// Durability: acknowledged writes survive power failures and I/O errors
     "durable" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(durable)
-        .subject("the store has not recovered after an acknowledged write", |_, audit, cluster, _| {
+        .exercised_when(|_, audit, cluster, _| {
             has_recovered(audit, cluster) && !audit.acknowledged.is_empty()
         })
+        .until_then("the store has not recovered after an acknowledged write")
         .lost_if(is_unrecoverable);
 
     /// Recovery reads no garbage: the store holds only values that clients have written
     "no-garbage" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(no_garbage)
-        .subject("the store has not recovered", |_, audit, cluster, _| has_recovered(audit, cluster));
+        .exercised_when(|_, audit, cluster, _| has_recovered(audit, cluster))
+        .until_then("the store has not recovered");
 
     /// Every write is acknowledged, unless a bit flip keeps the store from starting
     "writes-acknowledged" from "PostgreSQL manual: Reliability and the Write-Ahead Log":
-        each(unacknowledged, awaited, within, backlog)
-        .subject("no write has been acknowledged", |_, _, cluster, _| cluster.received(Kind::Ack))
+        each(outstanding: unacknowledged, sentence: awaited, within: within, backlog: backlog)
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Ack)).until_then("no write has been acknowledged")
         .assumes(has_few_errors)
-        .despite(|edition, audit, cluster| {
+        .also_under_faults_if(|edition, audit, cluster| {
             let waiting = unacknowledged(edition, audit, cluster);
             waiting.iter().all(|(client, _)| cluster.are_connected(THE_STORE, *client))
         });
 
     /// The store survives a bit flip in its log
     "survives-bit-flip" from "Alagappan et al. 2018": always(survives_bit_flip)
-        .subject("no recovery has read a flipped bit", |_, audit, cluster, _| {
+        .exercised_when(|_, audit, cluster, _| {
             has_recovered(audit, cluster) && !audit.unreadable.is_empty()
-        }),
+        })
+        .until_then("no recovery has read a flipped bit"),
         limitation "a checksum detects damage, but one disk has no second copy to repair it from";
 }
 

@@ -19,27 +19,26 @@ impl Audit {
     }
 }
 
-// `always` takes a check. `eventually` takes what is missing, its sentence, and how long it may be missing. `until` says when
-// a limitation is over. `.subject` gives the reason why a property is not exercised, until its test is true once. `Scope`
-// explains the other clauses with a dot.
+// `always` is a safety property, and `eventually` a liveness property. `until` says when a limitation is over. `Scope`
+// explains the clauses after a dot.
 properties! {
     pub(super) const PROPERTIES: [Property<Bully>];
 
     /// A leader steps down when it hears from a higher node
     "gives-way" from "Garcia-Molina 1982, section 4": always(gives_way)
-        .subject("no leader has heard from a higher node", |_, audit, _, _| audit.was_challenged);
+        .exercised_when(|_, audit, _, _| audit.was_challenged).until_then("no leader has heard from a higher node");
 
     /// The highest running node leads, and the others follow it
     "highest-leads" from "Garcia-Molina 1982, section 3: Assertions 1 and 2":
-        eventually(stray, awaited, within)
-        .subject("no election has ended", is_elected)
+        eventually(unmet: stray, sentence: awaited, within: within)
+        .exercised_when(is_elected).until_then("no election has ended")
         .assumes(is_synchronous)
-        .despite(|_, _, cluster| cluster.has_only_crashes());
+        .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes());
 
     /// At most one node believes it is the leader
     "one-leader" from "Garcia-Molina 1982, section 2: what the network must not do":
         always(one_leader)
-        .subject("no election has ended", is_elected),
+        .exercised_when(is_elected).until_then("no election has ended"),
         limitation "a node takes over without the votes of a majority, and without waiting for another \
                     leader to step down",
         until one_leader;

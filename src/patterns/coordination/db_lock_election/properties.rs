@@ -38,59 +38,60 @@ properties! {
     /// Mutual exclusion: the row gets a new owner only after the previous lease has expired
     "leases-disjoint" from "Gray and Cheriton 1989, section 2": always(leases_disjoint)
         .only_if("only with several instances", |params| params.instances > 1)
-        .subject("no instance has asked for the row of another", is_contended);
+        .exercised_when(is_contended).until_then("no instance has asked for the row of another");
 
     /// A leader whose renewal or result changes no row steps down
     "steps-down" from "PostgreSQL, UPDATE: outputs": always(steps_down)
-        .subject("no leader has lost its lease", |_, _, cluster, id| is_denied(cluster, id));
+        .exercised_when(|_, _, cluster, id| is_denied(cluster, id)).until_then("no leader has lost its lease");
 
     /// At most one result of each job is stored
     "job-once" from "Kleppmann 2016, How to do distributed locking": always(stored_once)
-        .subject("no result has been stored", has_stored);
+        .exercised_when(has_stored).until_then("no result has been stored");
 
     /// An instance owns the row and leads
-    "leader-found" from "Gray and Cheriton 1989, section 2": eventually(vacant, no_leader, elected_within, overhang)
-        .subject("no instance has led", |_, audit, _, _| !audit.leaders.is_empty())
+    "leader-found" from "Gray and Cheriton 1989, section 2":
+        eventually(unmet: vacant, sentence: no_leader, within: elected_within, backlog: overhang)
+        .exercised_when(|_, audit, _, _| !audit.leaders.is_empty()).until_then("no instance has led")
         .assumes(|params, network| network.outlasts("lease", params.lease, 1))
-        .despite(is_served);
+        .also_under_faults_if(is_served);
 
     /// At most one instance believes it is the leader
     "one-leader" from "Kleppmann 2016, How to do distributed locking": always(one_leader)
         .only_if("only with several instances", |params| params.instances > 1)
-        .subject("no instance has asked for the row of another", is_contended),
+        .exercised_when(is_contended).until_then("no instance has asked for the row of another"),
         limitation "losing the row does not stop a leader, so the database has to reject its results",
         until one_leader;
 
     /// No job is run twice
     "job-runs-once" from "Kleppmann 2016, How to do distributed locking": always(runs_once)
-        .subject("no job has run", |_, audit, _, _| !audit.started.is_empty()),
+        .exercised_when(|_, audit, _, _| !audit.started.is_empty()).until_then("no job has run"),
         limitation "the database can reject the result of a job, but cannot stop or undo its work, so jobs \
                     have to be idempotent";
 
     /// Results keep being stored while jobs are due
     "jobs-finish" from "Gray and Cheriton 1989, section 2":
-        each(due, no_result, finished_within, overhang)
-        .subject("no result has been stored", has_stored)
+        each(outstanding: due, sentence: no_result, within: finished_within, backlog: overhang)
+        .exercised_when(has_stored).until_then("no result has been stored")
         .assumes(keeps_its_lease)
-        .despite(is_served);
+        .also_under_faults_if(is_served);
 
     /// A worker never returns to the assignment of an earlier term
     "assignments-fenced" from "Kleppmann 2016, How to do distributed locking": always(is_fenced)
         .only_with("only with workers", |_, options| options.workers > 0)
-        .subject("no partition has been assigned", is_assigned);
+        .exercised_when(is_assigned).until_then("no partition has been assigned");
 
     /// Every partition ends up with exactly one worker
     "partitions-assigned" from "Gray and Cheriton 1989, section 2":
-        eventually(misassigned, describe, assigned_within, overhang)
+        eventually(unmet: misassigned, sentence: describe, within: assigned_within, backlog: overhang)
         .only_with("only with workers", |_, options| options.workers > 0)
-        .subject("no partition has been assigned", is_assigned)
+        .exercised_when(is_assigned).until_then("no partition has been assigned")
         .assumes(keeps_its_lease)
-        .despite(can_assign);
+        .also_under_faults_if(can_assign);
 
     /// No partition is processed by two workers at once
     "one-worker" from "Kleppmann 2016, How to do distributed locking": always(one_worker)
         .only_with("only with several workers", |_, options| options.workers > 1)
-        .subject("no partition has been assigned", is_assigned),
+        .exercised_when(is_assigned).until_then("no partition has been assigned"),
         limitation "a worker keeps its partitions until a new assignment reaches it, so whatever it writes to \
                     has to check the term too",
         until one_worker;

@@ -32,22 +32,23 @@ properties! {
 
     /// The key gets a new owner only after it was deleted
     "one-owner" from "etcd API: Transaction": always(one_owner)
-        .subject("no transaction has found the key taken", |_, _, cluster, _| cluster.received(Kind::Exists));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Exists))
+        .until_then("no transaction has found the key taken");
 
     /// A running leader steps down before another candidate gets the key
     "stops-in-time" from "Gray and Cheriton 1989, on fault tolerance": always(stops_in_time)
-        .subject("the key has not changed hands", has_changed_hands);
+        .exercised_when(has_changed_hands).until_then("the key has not changed hands");
 
     /// Some candidate leads
-    "leader-found" from "etcd API: Lease": eventually(vacant, awaited, within)
-        .subject("no candidate has led", |_, _, cluster, id| leads(cluster, id))
+    "leader-found" from "etcd API: Lease": eventually(unmet: vacant, sentence: awaited, within: within)
+        .exercised_when(|_, _, cluster, id| leads(cluster, id)).until_then("no candidate has led")
         .assumes_with(|params, options, network| renews_in_time(params, &options, network))
-        .despite(|params, _, cluster| params.sessions().is_available(cluster))
+        .also_under_faults_if(|params, _, cluster| params.sessions().is_available(cluster))
         .limitation_if(|params, _, cluster| params.sessions().limitation(cluster));
 
     /// At most one candidate believes it is the leader
     "one-leader" from "Kleppmann 2016, How to do distributed locking": always(one_leader)
-        .subject("the key has not changed hands", has_changed_hands),
+        .exercised_when(has_changed_hands).until_then("the key has not changed hands"),
         limitation "etcd decides who has the key, but cannot stop a candidate that has lost it from acting as the leader; only fencing tokens keep its writes out",
         until one_leader;
 }

@@ -36,33 +36,35 @@ properties! {
     /// No write with an older token is accepted after one with a newer
     "tokens-never-fall" from "Kleppmann 2016: Making the lock safe with fencing":
         always(tokens_never_fall)
-        .subject("no write has arrived since the lock was granted a second time", |_, _, cluster, _| {
+        .exercised_when(|_, _, cluster, _| {
             cluster.received(Kind::Write) && cluster.disk(THE_SERVICE).granted > 1
-        });
+        })
+        .until_then("no write has arrived since the lock was granted a second time");
 
     /// A worker that asks for the lock gets it
     "lock-granted" from "Burrows 2006, section 2.4: locks":
-        each(asking, not_granted, granted_within, overhang)
-        .subject("no worker has been granted the lock", |_, audit, _, _| !audit.holders.is_empty())
-        .despite(|params, audit, cluster| {
+        each(outstanding: asking, sentence: not_granted, within: granted_within, backlog: overhang)
+        .exercised_when(|_, audit, _, _| !audit.holders.is_empty()).until_then("no worker has been granted the lock")
+        .also_under_faults_if(|params, audit, cluster| {
             asking(params, audit, cluster).iter().all(|attempt| cluster.are_connected(THE_SERVICE, attempt.client))
         });
 
     /// At most one worker believes it holds the lock
     "one-holder" from "Kleppmann 2016: Protecting a resource with a lock": always(one_holder)
         .only_if("only with several workers", |params| params.workers > 1)
-        .subject("no two workers have wanted the lock", |_, audit, cluster, _| {
+        .exercised_when(|_, audit, cluster, _| {
             !audit.holders.is_empty() && cluster.ids().filter(|id| cluster.disk(*id).attempts > 0).count() > 1
-        }),
+        })
+        .until_then("no two workers have wanted the lock"),
         limitation "a worker is not told when its lease ends at the lock service",
         until one_holder;
 
     /// Updates keep being finished while workers have some to make
     "updates-finish" from "Burrows 2006, section 2.4: locks":
-        each(unfinished, not_finished, finished_within, overhang)
-        .subject("no update has been finished", |_, audit, _, _| audit.finished > 0)
+        each(outstanding: unfinished, sentence: not_finished, within: finished_within, backlog: overhang)
+        .exercised_when(|_, audit, _, _| audit.finished > 0).until_then("no update has been finished")
         .assumes(outlasts_an_update)
-        .despite(|_, _, cluster| serves_running_workers(cluster));
+        .also_under_faults_if(|_, _, cluster| serves_running_workers(cluster));
 }
 
 fn stage(cluster: &Cluster, id: NodeId) -> Option<Stage> {

@@ -48,20 +48,20 @@ properties! {
     "no-rash-verdict" from "Chandra and Toueg 1996, section 1: suspicion by time-out":
         always(no_early_verdict)
         .after_crashes()
-        .subject("no worker has been missed", |_, audit, _, _| audit.has_missed);
+        .exercised_when(|_, audit, _, _| audit.has_missed).until_then("no worker has been missed");
 
     /// Completeness and eventual accuracy: the registry learns which workers are down
     "accurate" from "Chandra and Toueg 1996, 2.2: completeness and eventual accuracy":
-        each(misjudged, awaited, within)
-        .subject("too few rounds have passed for a verdict", could_judge)
+        each(outstanding: misjudged, sentence: awaited, within: within)
+        .exercised_when(could_judge).until_then("too few rounds have passed for a verdict")
         .assumes(hears_all)
-        .despite(|_, _, cluster| cluster.has_only_crashes() && registry(cluster).is_some());
+        .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes() && registry(cluster).is_some());
 
     /// Strong accuracy: no running worker is declared dead
     "no-false-death"
         from "Chandra and Toueg 1996, 2.2: strong accuracy; Fischer, Lynch and Paterson 1985":
         always(no_false_death)
-        .subject("too few rounds have passed for a verdict", could_judge),
+        .exercised_when(could_judge).until_then("too few rounds have passed for a verdict"),
         limitation "the registry cannot tell a worker whose heartbeats it misses from one that has crashed",
         until dead_are_down;
 
@@ -69,7 +69,7 @@ properties! {
     "found-in-time" from "Chandra and Toueg 1996, 2.2: strong completeness, here with a time":
         always(found_in_time)
         .after_crashes()
-        .subject("no crashed worker has been declared dead", |_, audit, _, _| audit.has_detected)
+        .exercised_when(|_, audit, _, _| audit.has_detected).until_then("no crashed worker has been declared dead")
         .owes(oldest_undetected),
         limitation "the registry counts misses in its own rounds, from the last heartbeat that it has \
                     handled, and either can be late";

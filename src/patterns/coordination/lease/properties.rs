@@ -18,19 +18,24 @@ properties! {
     /// Mutual exclusion: no lease begins before the previous one has expired by its holder's clock
     "leases-disjoint" from "Gray and Cheriton 1989, on fault tolerance": always(leases_disjoint)
         .only_if("only with several clients", |params| params.clients > 1)
-        .subject("no client has held the lease", is_held);
+        .exercised_when(is_held).until_then("no client has held the lease");
 
     /// A client gets the lease, even if the last holder has failed
     "lease-granted" from "Gray and Cheriton 1989, on fault tolerance":
-        eventually(vacant, awaited, within, |_, cluster: &Cluster| cluster.options().longest_gap() * 2)
-        .subject("no client has held the lease", is_held)
+        eventually(
+            unmet: vacant,
+            sentence: awaited,
+            within: within,
+            backlog: |_, cluster: &Cluster| cluster.options().longest_gap() * 2,
+        )
+        .exercised_when(is_held).until_then("no client has held the lease")
         .assumes_with(|params, options, network| outlasts_its_grant(params, &options, network))
-        .despite(|_, _, cluster| serves_all_it_hears(cluster, THE_SERVER));
+        .also_under_faults_if(|_, _, cluster| serves_all_it_hears(cluster, THE_SERVER));
 
     /// At most one client believes it holds the lease
     "one-holder" from "Gray and Cheriton 1989, on fault tolerance": always(one_holder)
         .only_if("only with several clients", |params| params.clients > 1)
-        .subject("no client has held the lease", is_held),
+        .exercised_when(is_held).until_then("no client has held the lease"),
         limitation "a client is not told when the server grants its lease to another, so the resource has \
                     to reject late writes with fencing tokens",
         until one_holder;

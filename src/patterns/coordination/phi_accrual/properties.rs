@@ -82,33 +82,35 @@ properties! {
     /// φ suspects a node only if its heartbeat is late by the minimum deviation
     "patient" from "Akka, min-std-deviation": always(patient)
         .only_if("only with distribution=normal", |params| params.distribution == Distribution::Normal)
-        .subject("no heartbeat has been late", |_, audit, cluster, _| {
+        .exercised_when(|_, audit, cluster, _| {
             audit.before.iter().any(|seen| lateness(cluster, seen) > Duration::ZERO)
-        });
+        })
+        .until_then("no heartbeat has been late");
 
     /// An outage that φ has detected does not raise the mean interval
     "as-fast-as-before" from "Akka, PhiAccrualFailureDetector: no interval while unavailable":
         always(forgets_outage)
-        .subject("no suspected node has come back", |params, audit, _, _| audit.returned(params).is_some());
+        .exercised_when(|params, audit, _, _| audit.returned(params).is_some())
+        .until_then("no suspected node has come back");
 
     /// Completeness and eventual accuracy: both detectors learn which nodes are down
     "accurate" from "Hayashibara et al. 2004, 2.2: completeness and eventual accuracy":
-        eventually(misjudged, awaited, within, learned_silence)
-        .subject("no heartbeat has arrived", has_heard)
+        eventually(unmet: misjudged, sentence: awaited, within: within, backlog: learned_silence)
+        .exercised_when(has_heard).until_then("no heartbeat has arrived")
         .assumes(|params, network| {
             longer("timeout", params.timeout, "interval plus the network's jitter", params.interval + jitter(network))
         })
-        .despite(|_, _, cluster| cluster.has_only_crashes() && cluster.node(THE_MONITOR).is_some());
+        .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes() && cluster.node(THE_MONITOR).is_some());
 
     /// Strong accuracy: the fixed timeout suspects no running node
     "right-timeout" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(right_timeout)
-        .subject("no heartbeat has arrived", has_heard),
+        .exercised_when(has_heard).until_then("no heartbeat has arrived"),
         limitation "a fixed timeout cannot tell a heartbeat that does not arrive in time from a crash",
         until late_are_down;
 
     /// Strong accuracy: φ suspects no running node
     "right-phi" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(right_phi)
-        .subject("no heartbeat has arrived", has_heard),
+        .exercised_when(has_heard).until_then("no heartbeat has arrived"),
         limitation "no detector can tell an unlikely silence from a crash",
         until unlikely_are_down;
 }

@@ -65,40 +65,43 @@ properties! {
     "no-lost-update" from "Kleppmann 2016: Making the lock safe with fencing":
         always(no_lost_update)
         .after_crashes()
-        .subject("no increment has been acknowledged", |_, audit, _, _| audit.increments > 0);
+        .exercised_when(|_, audit, _, _| audit.increments > 0).until_then("no increment has been acknowledged");
 
     /// The fencing tokens of accepted writes never decrease
     "tokens-rise" from "Kleppmann 2016: Making the lock safe with fencing": always(tokens_rise)
-        .subject("no write has followed an accepted one", has_second_write);
+        .exercised_when(has_second_write).until_then("no write has followed an accepted one");
 
     /// Safe release: only its holder deletes a lock
     "own-release"
         from "Redis: Distributed Locks, Correct Implementation with a Single Instance":
         always(own_release)
-        .subject("no lock has been released", |_, _, cluster, _| {
+        .exercised_when(|_, _, cluster, _| {
             cluster.received(Kind::Release) || cluster.received(Kind::Delete)
-        });
+        })
+        .until_then("no lock has been released");
 
     /// Deadlock freedom: a lock that no watchdog renews is released or expires
     "lock-freed" from "Redis: Distributed Locks, Liveness property A":
-        each(held, not_freed, freed_within, overhang)
-        .despite(|_, _, cluster| cluster.has_only_crashes());
+        each(outstanding: held, sentence: not_freed, within: freed_within, backlog: overhang)
+        .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes());
 
     /// At most one worker believes it holds the lock
     "one-at-a-time" from "Kleppmann 2016: Protecting a resource with a lock": always(one_at_a_time)
         .only_if("only with several workers", |params| params.workers > 1)
-        .subject("no two workers have wanted the lock", |_, audit, cluster, _| {
+        .exercised_when(|_, audit, cluster, _| {
             !audit.holders.is_empty() && cluster.ids().filter(|id| cluster.disk(*id).worker.attempts > 0).count() > 1
-        }),
+        })
+        .until_then("no two workers have wanted the lock"),
         limitation "a worker is not told when the lock server grants its lock to another",
         until one_at_a_time;
 
     /// Increments keep being stored while workers try
     "increments-stored" from "Redis: Distributed Locks, Liveness property A":
-        each(unstored, not_stored, stored_within, overhang)
-        .subject("no increment has been stored", |params, _, cluster, _| last_stored(params, cluster) > 0)
+        each(outstanding: unstored, sentence: not_stored, within: stored_within, backlog: overhang)
+        .exercised_when(|params, _, cluster, _| last_stored(params, cluster) > 0)
+        .until_then("no increment has been stored")
         .assumes(outlasts_the_work)
-        .despite(can_increment);
+        .also_under_faults_if(can_increment);
 }
 
 /// An increment counts as soon as the storage or its worker knows that it was accepted.

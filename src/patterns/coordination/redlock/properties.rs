@@ -40,28 +40,32 @@ properties! {
     /// Mutual exclusion: no two clients are within the validity time of their locks
     "one-holder" from "Redis: Distributed Locks, safety property": always(one_holder)
         .only_if("only with several clients", |params| params.clients > 1)
-        .subject("no two clients have wanted the lock", is_contended);
+        .exercised_when(is_contended).until_then("no two clients have wanted the lock");
 
     /// A client gets the lock, even if the last holder has failed
     "lock-granted" from "Redis: Distributed Locks, liveness properties A and B":
-        eventually(waiting, not_granted, granted_within)
-        .subject("no client has held the lock", |_, audit, _, _| !audit.holders.is_empty())
+        eventually(unmet: waiting, sentence: not_granted, within: granted_within)
+        .exercised_when(|_, audit, _, _| !audit.holders.is_empty()).until_then("no client has held the lock")
         .assumes(|params, network| can_acquire(params, network, Duration::ZERO))
-        .despite(reaches_a_majority);
+        .also_under_faults_if(reaches_a_majority);
 
     /// At most one client believes it holds the lock
     "one-at-a-time" from "Kleppmann 2016: Making the lock safe with fencing": always(one_at_a_time)
         .only_if("only with several clients", |params| params.clients > 1)
-        .subject("no two clients have wanted the lock", is_contended),
+        .exercised_when(is_contended).until_then("no two clients have wanted the lock"),
         limitation "a client is not told when the masters grant the lock to another, and has no fencing token",
         until one_at_a_time;
 
     /// Clients keep finishing their work within the validity time
     "work-finishes" from "Redis: Distributed Locks, Safety Arguments":
-        each(unfinished, not_finished, |params| params.every + granted_within(params) + params.work * 2)
-        .subject("no client has finished its work", |_, audit, _, _| audit.finished > 0)
+        each(
+            outstanding: unfinished,
+            sentence: not_finished,
+            within: |params| params.every + granted_within(params) + params.work * 2,
+        )
+        .exercised_when(|_, audit, _, _| audit.finished > 0).until_then("no client has finished its work")
         .assumes(|params, network| can_acquire(params, network, params.work))
-        .despite(reaches_a_majority);
+        .also_under_faults_if(reaches_a_majority);
 }
 
 pub(super) fn stage(cluster: &Cluster, id: NodeId) -> Option<Stage> {

@@ -40,26 +40,26 @@ properties! {
     "one-side"
         from "Gifford 1979, section 2; Davidson, Garcia-Molina and Skeen 1985, section 2":
         always(one_side)
-        .subject("no write has been committed", has_committed);
+        .exercised_when(has_committed).until_then("no write has been committed");
 
     /// Every running node learns of the latest committed write
     "agreement" from "Davidson, Garcia-Molina and Skeen 1985, section 1":
-        each(behind, not_learned, |params| params.beat * 4 + secs(1))
-        .subject("no write has been committed", has_committed)
-        .despite(|_, _, cluster| cluster.has_only_crashes());
+        each(outstanding: behind, sentence: not_learned, within: |params| params.beat * 4 + secs(1))
+        .exercised_when(has_committed).until_then("no write has been committed")
+        .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes());
 
     /// No running node stops accepting writes for lack of a quorum
     "always-writable"
         from "Davidson, Garcia-Molina and Skeen 1985, section 1: correctness against availability":
         always(always_writable)
-        .subject("no write has been committed", has_committed),
+        .exercised_when(has_committed).until_then("no write has been committed"),
         limitation "a node that hears from no majority cannot know what the others commit, so it has to stop",
         until always_writable;
 
     /// No two nodes both believe they are the primary for longer than the timeout and two heartbeats
     "one-primary" from "Davidson, Garcia-Molina and Skeen 1985, section 1":
         always(one_primary)
-        .subject("no node has been the primary", |_, audit, _, _| !audit.primaries.is_empty())
+        .exercised_when(|_, audit, _, _| !audit.primaries.is_empty()).until_then("no node has been the primary")
         .owes(oldest_overlap),
         limitation "any node that hears from no lower-numbered node can become the primary; a quorum only \
                     ensures that no version is committed with two values",
@@ -67,12 +67,12 @@ properties! {
 
     /// The side with a majority keeps committing writes
     "writes-commit" from "Gifford 1979, section 2":
-        each(uncommitted, not_committed, committed_within)
-        .subject("no write has been committed", has_committed)
+        each(outstanding: uncommitted, sentence: not_committed, within: committed_within)
+        .exercised_when(has_committed).until_then("no write has been committed")
         .assumes(|params, network| {
             longer("timeout", params.timeout, "beat plus a message delay", params.beat + network.delay())
         })
-        .despite(|params, _, cluster| majority_side(params, cluster).is_some())
+        .also_under_faults_if(|params, _, cluster| majority_side(params, cluster).is_some())
         .limitation_if(why_no_primary);
 }
 

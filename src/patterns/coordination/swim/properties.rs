@@ -36,20 +36,20 @@ properties! {
 
     /// A member is declared dead only after it was suspected for the suspicion timeout
     "time-to-refute" from "Das, Gupta and Motivala 2002, 4.2": always(time_to_refute)
-        .subject("no member has been suspected", has_doubts);
+        .exercised_when(has_doubts).until_then("no member has been suspected");
 
     /// Completeness and eventual accuracy: every running member learns which ones are down
     "agreement" from "Das, Gupta and Motivala 2002, 3.1: completeness; Chandra and Toueg 1996, 2.2":
-        each(misjudged, awaited, within)
-        .subject("no member has been suspected", has_doubts)
+        each(outstanding: misjudged, sentence: awaited, within: within)
+        .exercised_when(has_doubts).until_then("no member has been suspected")
         .assumes(|params, network| network.outlasts("period", params.period, 1))
-        .despite(|_, _, cluster| cluster.has_only_crashes());
+        .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes());
 
     /// Strong accuracy: no running member is declared dead
     "no-false-death"
         from "Chandra and Toueg 1996, 2.2: strong accuracy; Fischer, Lynch and Paterson 1985":
         always(no_false_death)
-        .subject("no member has been suspected", has_doubts),
+        .exercised_when(has_doubts).until_then("no member has been suspected"),
         limitation "members cannot tell one whose messages do not arrive in time from one that has crashed",
         until dead_are_down;
 }

@@ -13,30 +13,32 @@ properties! {
 
     /// No herd effect: a deleted znode wakes at most one candidate
     "one-notified" from "Hunt et al. 2010, section 2.4: locks without herd effect": always(one_notified)
-        .subject("no watch has fired", |_, audit, _, _| !audit.woken.is_empty());
+        .exercised_when(|_, audit, _, _| !audit.woken.is_empty()).until_then("no watch has fired");
 
     /// No candidate leads while a lower znode exists
     "lowest-leads" from "ZooKeeper Recipes, Leader Election": always(lowest_leads)
-        .subject("no candidate has found a lower znode", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             candidate(cluster, id, Electing::Watching).is_some()
-        });
+        })
+        .until_then("no candidate has found a lower znode");
 
     /// Some candidate leads
-    "leader-found" from "ZooKeeper Recipes, Leader Election": eventually(vacant, awaited, within)
-        .subject("no candidate has led", |_, _, cluster, id| leads(cluster, id))
+    "leader-found" from "ZooKeeper Recipes, Leader Election":
+        eventually(unmet: vacant, sentence: awaited, within: within)
+        .exercised_when(|_, _, cluster, id| leads(cluster, id)).until_then("no candidate has led")
         .assumes(|params, network| params.sessions().suit(["tick", "session_timeout"], network))
-        .despite(|params, _, cluster| params.sessions().is_available(cluster))
+        .also_under_faults_if(|params, _, cluster| params.sessions().is_available(cluster))
         .limitation_if(|params, _, cluster| params.sessions().limitation(cluster));
 
     /// At most one candidate believes it is the leader
     "one-leader" from "Kleppmann 2016, How to do distributed locking": always(one_leader)
-        .subject("the lowest znode has not changed", has_successor),
+        .exercised_when(has_successor).until_then("the lowest znode has not changed"),
         limitation "ZooKeeper decides which znode is the lowest, but cannot stop another candidate from acting as the leader; only fencing tokens keep its writes out",
         until one_leader;
 
     /// A running leader steps down before its znode is deleted
     "stops-in-time" from "ZooKeeper Programmer's Guide, Sessions": always(stops_in_time)
-        .subject("the lowest znode has not changed", has_successor);
+        .exercised_when(has_successor).until_then("the lowest znode has not changed");
 }
 
 /// What the checks remember of the run.

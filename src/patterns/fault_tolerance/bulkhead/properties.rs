@@ -18,31 +18,39 @@ properties! {
 
     /// Isolation: no dependency occupies more than its share of the threads
     "compartments-kept" from "Nygard 2018, chapter 5: Bulkheads": always(compartments_kept)
-        .subject("no dependency has occupied all its threads", |params, _, cluster, id| {
+        .exercised_when(|params, _, cluster, id| {
             let Some(shop) = shop(cluster, id) else { return false };
             (0..).zip(params.threads()).any(|(kind, share)| shop.busy_with(kind) >= share.into())
-        });
+        })
+        .until_then("no dependency has occupied all its threads");
 
     /// Bounded queue: no more requests wait than the queue has room for
     "queue-bounded" from "Goetz 2006, section 8.3.2": always(queue_bounded)
-        .subject("no request has found its queue full", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             shop(cluster, id).is_some_and(|shop| shop.rejected.0.is_some())
-        });
+        })
+        .until_then("no request has found its queue full");
 
     /// Cancellation: no thread starts on a request that has timed out
     "nothing-in-vain" from "Goetz 2006, section 6.3.7": always(nothing_in_vain)
         .only_if("only if requests can wait in a queue", |params| params.queue_size() > 0 || !params.bounded_queue)
-        .subject("no request has timed out at the shop", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             shop(cluster, id).is_some() && cluster.expired(Timer::Timeout(0))
-        });
+        })
+        .until_then("no request has timed out at the shop");
 
     /// Requests for a healthy dependency are served, whatever the other dependencies do
     "requests-served" from "Nygard 2018, chapter 5: Bulkheads":
-        each(next_responses, response_awaited, |params: &Bulkhead| idle(params.every), served_within)
+        each(
+            outstanding: next_responses,
+            sentence: response_awaited,
+            within: |params: &Bulkhead| idle(params.every),
+            backlog: served_within,
+        )
         .only_if("only with its own workload", has_workload)
-        .subject("no request has been served", |_, _, cluster, id| served(cluster, id) > 0)
+        .exercised_when(|_, _, cluster, id| served(cluster, id) > 0).until_then("no request has been served")
         .assumes(can_serve)
-        .despite(users_connected);
+        .also_under_faults_if(users_connected);
 }
 
 /// The shop, if this event is its own.

@@ -16,30 +16,37 @@ properties! {
     /// Bulkhead: no page is rejected while orders occupy threads that are meant for pages
     "pages-served" from "Nygard 2018, chapter 5: Bulkheads": always(pages_served)
         .only_if(WITH_BUYERS, |params| params.users > 1)
-        .subject("no page request has arrived while orders occupied all their threads", |params, _, cluster, id| {
+        .exercised_when(|params, _, cluster, id| {
             let Some(shop) = Service::of(cluster, id) else { return false };
             shop.busy_with(ORDER) >= params.order_threads().into() && shop.busy_with(PAGE) > 0
-        });
+        })
+        .until_then("no page request has arrived while orders occupied all their threads");
 
     /// Circuit breaker: a service gets no calls while the circuit to it is open
     "left-alone" from "Nygard 2018, chapter 5: Circuit Breaker": always(left_alone)
         .only_if(WITH_BUYERS, |params| params.users > 1)
-        .subject("no circuit has opened", |_, audit, cluster, id| {
+        .exercised_when(|_, audit, cluster, id| {
             audit.callers.get(id.index()).is_some_and(|caller| caller.open.lasts(cluster.monotonic(id)))
-        });
+        })
+        .until_then("no circuit has opened");
 
     /// Every blocked thread is released
     "threads-come-back" from "Nygard 2018, chapter 5: Timeouts":
-        each(busy_threads, awaited, |params: &Params| params.timeout + secs(1))
-        .despite(timers_work);
+        each(outstanding: busy_threads, sentence: awaited, within: |params: &Params| params.timeout + secs(1))
+        .also_under_faults_if(timers_work);
 
     /// Pages are served whatever the other services do, and orders while those are healthy
     "requests-served" from "Nygard 2018, chapter 4: Cascading Failures":
-        each(next_responses, response_awaited, |params: &Params| idle(params.every), served_within)
+        each(
+            outstanding: next_responses,
+            sentence: response_awaited,
+            within: |params: &Params| idle(params.every),
+            backlog: served_within,
+        )
         .only_if("only with its own workload", has_workload)
-        .subject("no request has been served", |_, _, cluster, id| served(cluster, id) > 0)
+        .exercised_when(|_, _, cluster, id| served(cluster, id) > 0).until_then("no request has been served")
         .assumes(can_serve)
-        .despite(users_connected);
+        .also_under_faults_if(users_connected);
 }
 
 const WITH_BUYERS: &str = "only with a user who buys";

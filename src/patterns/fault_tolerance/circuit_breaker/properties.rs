@@ -24,61 +24,72 @@ properties! {
     /// Fail fast: an open circuit lets no call through until the reset timeout
     "open-lets-nothing-pass" from "Nygard 2018, chapter 5: Circuit Breaker":
         always(open_fails_fast)
-        .subject("the circuit has not opened", |_, audit, _, _| audit.state == Some(State::Open));
+        .exercised_when(|_, audit, _, _| audit.state == Some(State::Open)).until_then("the circuit has not opened");
 
     /// Probe limit: a half-open circuit lets only its probes through
     "probes-limited" from "Nygard 2018, chapter 5: Circuit Breaker": always(probes_limited)
-        .subject("no half-open circuit has used up its probes", |params, audit, _, _| {
+        .exercised_when(|params, audit, _, _| {
             audit.probes() >= params.probes.into()
-        });
+        })
+        .until_then("no half-open circuit has used up its probes");
 
     /// A result counts only in the generation of its call
     "generations-apart" from "gobreaker: generations": always(generations_apart)
-        .subject("no call has outlived its generation", |_, audit, _, _| audit.event.0.has_stale_result);
+        .exercised_when(|_, audit, _, _| audit.event.0.has_stale_result)
+        .until_then("no call has outlived its generation");
 
     /// Every call to the dependency ends
     "calls-end" from "Nygard 2018, chapter 5: Timeouts":
-        each(open_calls, call_awaited, |params: &Params| params.timeout + secs(1))
-        .despite(|_, _, cluster| cluster.is_healthy(THE_CALLER));
+        each(outstanding: open_calls, sentence: call_awaited, within: |params: &Params| params.timeout + secs(1))
+        .also_under_faults_if(|_, _, cluster| cluster.is_healthy(THE_CALLER));
 
     /// The circuit closes again when the dependency is healthy
     "closes-again" from "Nygard 2018, chapter 5: Circuit Breaker":
-        eventually(open_circuit, closing_awaited, |_| Duration::ZERO, closes_within)
+        eventually(unmet: open_circuit, sentence: closing_awaited, within: |_| Duration::ZERO, backlog: closes_within)
         .only_with(WITH_ORDERS, |params, options| has_orders(params, &options))
-        .subject("the circuit has not closed after an outage", |_, audit, _, _| audit.event.0.has_closed)
+        .exercised_when(|_, audit, _, _| audit.event.0.has_closed)
+        .until_then("the circuit has not closed after an outage")
         .assumes_with(|params, options, network| probes_succeed(params, &options, network));
 
     /// Orders are served while the dependency is healthy
     "orders-served" from "Nygard 2018, chapter 5: Circuit Breaker":
-        each(next_order, order_awaited, |params: &Params| idle(params.every), served_within)
+        each(
+            outstanding: next_order,
+            sentence: order_awaited,
+            within: |params: &Params| idle(params.every),
+            backlog: served_within,
+        )
         .only_with(WITH_ORDERS, |params, options| has_orders(params, &options))
-        .subject("no order has been served", |_, _, cluster, id| orders_served(cluster, id) > 0)
+        .exercised_when(|_, _, cluster, id| orders_served(cluster, id) > 0).until_then("no order has been served")
         .assumes_with(|params, options, network| orders_succeed(params, &options, network));
 
     /// Client errors do not count against the dependency
     "client-errors-ignored" from "resilience4j: ignoreExceptions": always(client_errors_ignored)
         .only_with("only if some calls are declined", |_, options| options.declined > Ppm(0))
-        .subject("no call has been declined", |_, _, cluster, _| cluster.received_added(AddedKind::Declined));
+        .exercised_when(|_, _, cluster, _| cluster.received_added(AddedKind::Declined))
+        .until_then("no call has been declined");
 
     /// A failed probe opens the circuit again
     "failed-probe-reopens" from "Nygard 2018, chapter 5: Circuit Breaker": always(failed_probe_reopens)
         .only_if("only with a breaker", |params| params.breaker)
-        .subject("no probe has failed", |_, audit, _, _| audit.event.0.failed_probe.is_some());
+        .exercised_when(|_, audit, _, _| audit.event.0.failed_probe.is_some()).until_then("no probe has failed");
 
     /// Operators see the state that the circuit is in
     "state-reported" from "Nygard 2018, chapter 5: Circuit Breaker": always(state_reported)
-        .subject("the circuit has not been half-open", |_, audit, _, _| audit.state == Some(State::HalfOpen));
+        .exercised_when(|_, audit, _, _| audit.state == Some(State::HalfOpen))
+        .until_then("the circuit has not been half-open");
 
     /// A queued order is executed at most once
     "orders-once" from "Helland 2012: Idempotence Is Not a Medical Condition": always(orders_once)
         .only_with("only with fallback=queued", |_, options| options.fallback == Substitute::Queued)
-        .subject("no order has reached a worker twice", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             finished(cluster, id).is_some_and(|order| !order.is_executed)
-        });
+        })
+        .until_then("no order has reached a worker twice");
 
     /// Queued orders are processed while the dependency is healthy
     "queue-drains" from "Nygard 2018, chapter 5: Circuit Breaker":
-        each(next_replay, replay_awaited, |_| REPLAY_PAUSE, replayed_within)
+        each(outstanding: next_replay, sentence: replay_awaited, within: |_| REPLAY_PAUSE, backlog: replayed_within)
         .only_with("only with fallback=queued, and if users keep placing orders", |params, options| {
             options.fallback == Substitute::Queued && has_orders(params, &options)
         })

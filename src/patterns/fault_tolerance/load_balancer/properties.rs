@@ -12,44 +12,53 @@ properties! {
 
     /// Health checks: a server that has missed two health checks gets no requests
     "dead-left-alone" from "Bourke 2001, chapter 3": always(dead_left_alone)
-        .subject("no request has arrived while a server was missing its checks", |_, audit, cluster, id| {
+        .exercised_when(|_, audit, cluster, id| {
             choice(cluster, id).is_some() && audit.servers.iter().any(ServerAudit::is_dead)
-        });
+        })
+        .until_then("no request has arrived while a server was missing its checks");
 
     /// Weighted round robin: no server gets more than its weight's share, rounded up
     "shares-by-weight" from "nginx: smooth weighted round-robin": always(shares_by_weight)
         .only_if("only with balancing=weighted", |params| params.balancing == Balancing::Weighted)
-        .subject(NO_CHOICE, has_chosen);
+        .exercised_when(has_chosen).until_then(NO_CHOICE);
 
     /// Slow start: a readmitted server gets one request at a time while a warm one is available
     "newcomers-spared" from "HAProxy documentation: slowstart": always(newcomers_spared)
         .only_if("only with balancing=least or two-choices", |params| {
             matches!(params.balancing, Balancing::Least | Balancing::TwoChoices)
         })
-        .subject("no readmitted server has had a request", |_, audit, cluster, id| {
+        .exercised_when(|_, audit, cluster, id| {
             newcomer(audit, cluster, id).is_some()
-        });
+        })
+        .until_then("no readmitted server has had a request");
 
     /// Bounded load: no request takes a server further above the average than the bound
     "loads-bounded" from "Mirrokni et al. 2018": always(loads_bounded)
         .only_if("only with balancing=hashing", |params| params.balancing == Balancing::Hashing)
-        .subject(NO_CHOICE, has_chosen);
+        .exercised_when(has_chosen).until_then(NO_CHOICE);
 
     /// A server that works again is readmitted
-    "back-again" from "Bourke 2001, chapter 3": each(left_out, awaited, |_| secs(1), readmitted_within)
-        .subject("no server has been readmitted", |_, audit, _, id| {
+    "back-again" from "Bourke 2001, chapter 3":
+        each(outstanding: left_out, sentence: awaited, within: |_| secs(1), backlog: readmitted_within)
+        .exercised_when(|_, audit, _, id| {
             id == THE_BALANCER && audit.servers.iter().any(|server| server.readmitted.is_some())
         })
+        .until_then("no server has been readmitted")
         .assumes(|params, network| network.outlasts("check", params.check, 1))
-        .despite(|_, _, cluster| cluster.is_healthy(THE_BALANCER));
+        .also_under_faults_if(|_, _, cluster| cluster.is_healthy(THE_BALANCER));
 
     /// Requests are served while enough servers work
     "requests-served" from "Bourke 2001, chapter 1":
-        each(next_response, response_awaited, |params: &Params| idle(params.every), served_within)
+        each(
+            outstanding: next_response,
+            sentence: response_awaited,
+            within: |params: &Params| idle(params.every),
+            backlog: served_within,
+        )
         .only_if("only if clients keep sending requests", |params| params.every > Duration::ZERO)
-        .subject("no request has been served", |_, _, cluster, id| served(cluster, id) > 0)
+        .exercised_when(|_, _, cluster, id| served(cluster, id) > 0).until_then("no request has been served")
         .assumes(can_serve)
-        .despite(|params, _, cluster| {
+        .also_under_faults_if(|params, _, cluster| {
             let mut clients = cluster.ids().skip(1 + usize::from(params.servers));
             clients.all(|id| cluster.are_connected(THE_BALANCER, id))
         });

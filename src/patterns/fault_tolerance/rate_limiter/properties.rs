@@ -21,54 +21,65 @@ properties! {
     /// Between restarts, a bucket admits at most its burst plus the rate in any interval
     "buckets-bound" from "ITU-T I.371, annex A; Turner 1986": always(buckets_bound)
         .only_if(WITH_ALGORITHMS, Params::has_algorithms)
-        .subject("no bucket has reached its limit", |_, audit, _, id| {
+        .exercised_when(|_, audit, _, id| {
             audit.event.0.has_rejected && is_bucket(id)
-        });
+        })
+        .until_then("no bucket has reached its limit");
 
     /// Between restarts, a window admits at most its limit
     "windows-bound" from "Desgats 2017": always(windows_bound)
         .only_if(WITH_ALGORITHMS, Params::has_algorithms)
-        .subject("no window has reached its limit", |_, audit, _, id| {
+        .exercised_when(|_, audit, _, id| {
             audit.event.0.has_rejected && !is_bucket(id)
-        });
+        })
+        .until_then("no window has reached its limit");
 
     /// All gateways together admit at most the limit for each window of the store
     "shared-limit" from "Redis documentation: INCR, pattern Rate limiter": always(shared_limit)
         .only_if("only with gateways", |params| params.gateways > 0)
-        .subject("the gateways have not reached their limit", |params, audit, _, _| {
+        .exercised_when(|params, audit, _, _| {
             audit.shared.iter().next_back().is_some_and(|(_, count)| *count >= params.limit.into())
-        });
+        })
+        .until_then("the gateways have not reached their limit");
 
     /// A fixed window admits at most its limit in any interval of its length
     "any-window-bound" from "Desgats 2017":
         always(|params, audit, cluster, id| any_window(params, audit, cluster, id, FIXED_WINDOW))
         .only_if(WITH_ALGORITHMS, Params::has_algorithms)
-        .subject("the fixed window has not reached its limit", |_, audit, _, id| {
+        .exercised_when(|_, audit, _, id| {
             audit.event.0.has_rejected && role(id) == FIXED_WINDOW
-        }),
+        })
+        .until_then("the fixed window has not reached its limit"),
         limitation "its count starts again at every boundary, so up to twice the limit may pass around one";
 
     /// A sliding counter admits at most its limit in any interval of a window's length
     "any-window-estimate" from "Desgats 2017":
         always(|params, audit, cluster, id| any_window(params, audit, cluster, id, SLIDING_COUNTER))
         .only_if(WITH_ALGORITHMS, Params::has_algorithms)
-        .subject("the sliding counter has not reached its limit", |_, audit, _, id| {
+        .exercised_when(|_, audit, _, id| {
             audit.event.0.has_rejected && role(id) == SLIDING_COUNTER
-        }),
+        })
+        .until_then("the sliding counter has not reached its limit"),
         limitation "it assumes that the requests of the previous window were evenly spread; if they came late, \
                     up to one less than twice the limit may pass";
 
     /// A limiter rejects a request only when it has reached its limit
     "rejects-only-excess" from "ITU-T I.371, annex A; Desgats 2017": always(rejects_excess)
         .only_if(WITH_ALGORITHMS, Params::has_algorithms)
-        .subject("no limiter has had a request", |_, audit, _, _| {
+        .exercised_when(|_, audit, _, _| {
             audit.event.0.has_admitted || audit.event.0.has_rejected
-        });
+        })
+        .until_then("no limiter has had a request");
 
     /// The limiters and the gateways keep admitting requests
     "requests-admitted" from "Turner 1986":
-        each(next_admissions, awaited, |params: &Params| idle(params.every.max(params.window)), admits_within)
-        .subject("no request has been admitted", |_, _, cluster, id| admitted(cluster, id) > 0)
+        each(
+            outstanding: next_admissions,
+            sentence: awaited,
+            within: |params: &Params| idle(params.every.max(params.window)),
+            backlog: admits_within,
+        )
+        .exercised_when(|_, _, cluster, id| admitted(cluster, id) > 0).until_then("no request has been admitted")
         .assumes(|params, network| match params.gateways {
             0 => Ok(()),
             _ => network.outlasts("store_timeout", params.store_timeout, 1),
@@ -77,10 +88,11 @@ properties! {
     /// A limiter keeps its bound across a restart
     "restart-bound" from "Desgats 2017": always(restart_bound)
         .only_if(WITH_ALGORITHMS, Params::has_algorithms)
-        .subject("no limiter has admitted a request after a restart", |_, audit, _, id| {
+        .exercised_when(|_, audit, _, id| {
             let has_restarted = || audit.ever[id.index()].count > audit.since_start[id.index()].count;
             audit.event.0.has_admitted && has_restarted()
-        }),
+        })
+        .until_then("no limiter has admitted a request after a restart"),
         limitation "a limiter has its state in memory, and restarts with a full bucket or an empty window";
 }
 

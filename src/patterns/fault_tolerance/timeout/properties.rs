@@ -17,24 +17,33 @@ properties! {
 
     /// Deadline propagation: no service starts on a request after its deadline, not counting time in transit
     "nothing-too-late" from "Beyer et al. 2016, chapter 22": always(nothing_too_late)
-        .subject(NO_DEADLINE, has_timed_out);
+        .exercised_when(has_timed_out).until_then(NO_DEADLINE);
 
     /// Every blocked thread is released
     "threads-come-back" from "Nygard 2018, chapter 5: Timeouts":
-        each(busy_threads, awaited, |params: &Timeout| params.patience.max(params.timeout) + secs(1))
-        .despite(timers_work);
+        each(
+            outstanding: busy_threads,
+            sentence: awaited,
+            within: |params: &Timeout| params.patience.max(params.timeout) + secs(1),
+        )
+        .also_under_faults_if(timers_work);
 
     /// Requests are served while all services are healthy
     "requests-served" from "Nygard 2018, chapter 5: Timeouts":
-        each(next_responses, response_awaited, |params: &Timeout| idle(params.every), served_within)
+        each(
+            outstanding: next_responses,
+            sentence: response_awaited,
+            within: |params: &Timeout| idle(params.every),
+            backlog: served_within,
+        )
         .only_if("only with its own workload", has_workload)
-        .subject("no request has been served", |_, _, cluster, id| served(cluster, id) > 0)
+        .exercised_when(|_, _, cluster, id| served(cluster, id) > 0).until_then("no request has been served")
         .assumes(can_serve)
-        .despite(users_connected);
+        .also_under_faults_if(users_connected);
 
     /// No service starts on a request after its user has timed out
     "user-still-waits" from "gRPC documentation: Deadlines": always(user_still_waits)
-        .subject(NO_DEADLINE, has_timed_out),
+        .exercised_when(has_timed_out).until_then(NO_DEADLINE),
         limitation "a service knows at best how much time was left when the request was sent to it";
 }
 

@@ -24,30 +24,30 @@ properties! {
     /// No duplicates: no message takes effect twice
     "never-twice" from "Apache Kafka: message delivery semantics": always(once)
         .only_if("only with mode=at-most-once or effectively-once", |params| params.mode != Mode::AtLeastOnce)
-        .subject(NO_EFFECT, has_effect);
+        .exercised_when(has_effect).until_then(NO_EFFECT);
 
     /// No early acknowledgement: an acknowledged message has taken effect
     "effect-first" from "Apache Kafka: message delivery semantics": always(effect_first)
         .only_if(NOT_AT_MOST_ONCE, |params| params.mode != Mode::AtMostOnce)
-        .subject("no message has been acknowledged", |_, _, cluster, _| cluster.received(Kind::Ack))
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Ack)).until_then("no message has been acknowledged")
         .after_crashes();
 
     /// No loss: every message takes effect or becomes a dead letter
     "never-lost" from "Apache Kafka: message delivery semantics":
-        each(missing, awaited, within, backlog)
+        each(outstanding: missing, sentence: awaited, within: within, backlog: backlog)
         .only_if(NOT_AT_MOST_ONCE, |params| params.mode != Mode::AtMostOnce)
-        .despite(a_consumer_works)
+        .also_under_faults_if(a_consumer_works)
         .lost_if(gone);
 
     /// At least once: no message takes effect twice
     "at-least-once-repeats" from "Amazon SQS: at-least-once delivery": always(once)
         .only_if("only with mode=at-least-once", |params| params.mode == Mode::AtLeastOnce)
-        .subject(NO_EFFECT, has_effect),
+        .exercised_when(has_effect).until_then(NO_EFFECT),
         limitation "a message can be delivered more than once, and the database does not recognise it";
 
     /// At most once: every message takes effect, or becomes a dead letter
     "at-most-once-loses" from "Apache Kafka: message delivery semantics":
-        each(missing, awaited, within, backlog)
+        each(outstanding: missing, sentence: awaited, within: within, backlog: backlog)
         .only_if("only with mode=at-most-once", |params| params.mode == Mode::AtMostOnce)
         .undecided(abandoned)
         .lost_if(gone),
@@ -55,15 +55,15 @@ properties! {
 
     /// Durability: the broker keeps a confirmed message until every group has dealt with it
     "durable" from "Apache Kafka: message delivery semantics": always(durable)
-        .subject("no message has been confirmed", |_, audit, _, _| audit.confirmed.is_some())
+        .exercised_when(|_, audit, _, _| audit.confirmed.is_some()).until_then("no message has been confirmed")
         .after_crashes();
 
     /// While the producer publishes, messages keep taking effect in every group
     "progress" from "Apache Kafka: message delivery semantics":
-        each(starved, awaited_effect, within, further_messages)
+        each(outstanding: starved, sentence: awaited_effect, within: within, backlog: further_messages)
         .only_if("only with its own workload", |params| params.every > Duration::ZERO)
         .assumes(timeouts_suffice)
-        .despite(a_consumer_works);
+        .also_under_faults_if(a_consumer_works);
 }
 
 /// What the checks remember of the run. A lost disk takes none of it away.

@@ -25,32 +25,32 @@ properties! {
         .only_if("only with a strategy, or with method=put or delete", |params| {
             params.keyed() || matches!(params.method, Method::Put | Method::Delete)
         })
-        .subject(NO_CHARGE, has_charged);
+        .exercised_when(has_charged).until_then(NO_CHARGE);
 
     /// A retry gets the response that the first request got
     "same-response" from "IETF draft Idempotency-Key, 2.6: enforcement": always(same_response)
         .only_if("only with a strategy that can repeat a response", |params| {
             params.keyed() && params.strategy != Strategy::MessageDedup
         })
-        .subject(NO_RECEIPT, has_receipt);
+        .exercised_when(has_receipt).until_then(NO_RECEIPT);
 
     /// A key stands for one request: it is rejected for another amount, and only then
     "one-request" from "IETF draft Idempotency-Key, 2.4: fingerprint": always(one_request)
         .only_if("only with a strategy", Idempotency::keyed)
-        .subject(NO_RECEIPT, has_receipt);
+        .exercised_when(has_receipt).until_then(NO_RECEIPT);
 
     /// Every payment eventually gets a final response
     "payments-answered" from "Leach 2017: failures are safe to retry":
-        each(unanswered, awaited, within, backlog)
+        each(outstanding: unanswered, sentence: awaited, within: within, backlog: backlog)
         .assumes(timeouts_suffice)
-        .despite(a_server_works);
+        .also_under_faults_if(a_server_works);
 
     /// A POST or PATCH without a key takes effect at most once
     "unkeyed-once" from "RFC 9110, 9.2.2: methods that are not idempotent": always(charged_once)
         .only_if("only with strategy=none and method=post or patch", |params| {
             !params.keyed() && !params.method.idempotent()
         })
-        .subject(NO_CHARGE, has_charged),
+        .exercised_when(has_charged).until_then(NO_CHARGE),
         limitation "without a key, a retry looks like another payment of the same amount";
 
     /// No payment is charged again after its key has expired
@@ -59,13 +59,13 @@ properties! {
         .only_if("only with strategy=idempotency-key or message-dedup", |params| {
             matches!(params.strategy, Strategy::IdempotencyKey | Strategy::MessageDedup)
         })
-        .subject("no key has expired", has_expired),
+        .exercised_when(has_expired).until_then("no key has expired"),
         limitation "keys expire after their time to live, and a later retry is a new request";
 
     /// Every receipt has its charge in the ledger
     "receipt-for-charge" from "Leach 2017, Postgres: atomic phases": always(receipt_for_charge)
         .only_if("only if requests change something", |params| params.method() != Method::Get)
-        .subject(NO_RECEIPT, has_receipt)
+        .exercised_when(has_receipt).until_then(NO_RECEIPT)
         .after_crashes();
 }
 

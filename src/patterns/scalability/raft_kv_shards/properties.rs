@@ -19,19 +19,19 @@ properties! {
 
     /// No two groups serve the same shard
     "one-owner" from "MIT 6.5840, Lab 5": always(one_owner)
-        .subject("no shard has moved", |_, _, cluster, _| cluster.received(Kind::Installed));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Installed)).until_then("no shard has moved");
 
     /// Every shard arrives at its new owner
-    "moves-end" from "MIT 6.5840, Lab 5": each(unfinished_moves, move_awaited, within)
-        .subject("no shard has moved", |_, _, cluster, id| cluster.disk(id).config.number > 1)
+    "moves-end" from "MIT 6.5840, Lab 5": each(outstanding: unfinished_moves, sentence: move_awaited, within: within)
+        .exercised_when(|_, _, cluster, id| cluster.disk(id).config.number > 1).until_then("no shard has moved")
         .assumes(elects)
-        .despite(is_available)
+        .also_under_faults_if(is_available)
         .limitation_if(why_no_move);
 
     /// Every request gets a response
-    "answered" from "MIT 6.5840, Lab 5": each(open_requests, response_awaited, within)
+    "answered" from "MIT 6.5840, Lab 5": each(outstanding: open_requests, sentence: response_awaited, within: within)
         .assumes(elects)
-        .despite(is_available)
+        .also_under_faults_if(is_available)
         .limitation_if(why_no_response);
 }
 

@@ -17,49 +17,60 @@ properties! {
 
     /// Bounded staleness: no call uses a copy of the list that should have expired
     "old-list" from "RFC 1035, 3.2.1: time to live": always(old_list)
-        .subject("no call was made after an instance had been off the list for that long", |params, audit, cluster, id| {
+        .exercised_when(|params, audit, cluster, id| {
             is_call_after(cluster, id, &audit.unlisted, params.staleness())
-        });
+        })
+        .until_then("no call was made after an instance had been off the list for that long");
 
     /// No call goes to an instance whose crash the health checks should have detected
     "dead-instance" from "Consul: health checks": always(dead_instance)
-        .subject("no call was made after an instance had been down for that long", |params, audit, cluster, id| {
+        .exercised_when(|params, audit, cluster, id| {
             is_call_after(cluster, id, &audit.crashed, detection_time(params))
-        });
+        })
+        .until_then("no call was made after an instance had been down for that long");
 
     /// No call goes to an instance that has deregistered and stopped
     "stopped-instance" from "Kubernetes: termination of pods": always(stopped_instance)
-        .subject("no call was made while an instance was stopped", |params, _, cluster, id| {
+        .exercised_when(|params, _, cluster, id| {
             let is_stopped = |instance| phase(cluster, instance) == Some(Phase::Stopped);
             !called(cluster, id).is_empty() && params.instance_ids().any(is_stopped)
-        });
+        })
+        .until_then("no call was made while an instance was stopped");
 
     /// Every instance that serves is on the list
-    "all-listed" from "Consul: anti-entropy": each(unlisted, awaited, |_| secs(1), listed_within)
+    "all-listed" from "Consul: anti-entropy":
+        each(outstanding: unlisted, sentence: awaited, within: |_| secs(1), backlog: listed_within)
         .assumes(can_register)
-        .despite(|_, _, cluster| cluster.is_healthy(THE_REGISTRY));
+        .also_under_faults_if(|_, _, cluster| cluster.is_healthy(THE_REGISTRY));
 
     /// No call goes to an instance that is down
     "no-call-lost" from "Richardson 2018, Microservices Patterns, 3.2.4":
         always(no_call_lost)
-        .subject("no call was made while an instance was down", |_, audit, cluster, id| {
+        .exercised_when(|_, audit, cluster, id| {
             !called(cluster, id).is_empty() && !audit.crashed.is_empty()
-        }),
+        })
+        .until_then("no call was made while an instance was down"),
         limitation "only the next health check detects a crash, and copies of the list are refreshed later still";
 
     /// Calls succeed while the registry and an instance can be reached
     "calls-succeed" from "Richardson 2018, Microservices Patterns, 3.2.4":
-        each(next_success, success_awaited, |params: &ServiceDiscovery| idle(params.every), succeeds_within)
+        each(
+            outstanding: next_success,
+            sentence: success_awaited,
+            within: |params: &ServiceDiscovery| idle(params.every),
+            backlog: succeeds_within,
+        )
         .only_if("only if clients keep calling", |params| params.every > Duration::ZERO)
-        .subject("no call has succeeded", |_, _, cluster, id| cluster.disk(id).successes.0 > 0)
+        .exercised_when(|_, _, cluster, id| cluster.disk(id).successes.0 > 0).until_then("no call has succeeded")
         .assumes(can_call)
-        .despite(is_available);
+        .also_under_faults_if(is_available);
 
     /// Round robin: while a caller's list stays the same, no instance is more than one call ahead of another
     "in-turn" from "Richardson 2018, Microservices Patterns, 3.2.4": always(in_turn)
-        .subject("no caller has had a choice between instances", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             directory(cluster, id).is_some_and(|copy| !copy.called.0.is_empty() && copy.listed().len() > 1)
-        });
+        })
+        .until_then("no caller has had a choice between instances");
 }
 
 /// What the checks remember of the run. Handlers never see it.

@@ -16,31 +16,34 @@ properties! {
 
     /// Single ownership: no two shards serve the same key
     "one-owner" from "Chang et al. 2006, Bigtable, 5.2: each tablet is assigned to one server at a time":
-        always(one_owner).subject(NO_MOVE, has_moved);
+        always(one_owner).exercised_when(has_moved).until_then(NO_MOVE);
 
     /// Durability: no key ever disappears from all disks
     "no-key-lost" from "MIT 6.5840, Lab 5: a shard is kept until its new owner has it":
-        always(no_key_lost).subject(NO_MOVE, has_moved).after_crashes();
+        always(no_key_lost).exercised_when(has_moved).until_then(NO_MOVE).after_crashes();
 
     /// Linearizability: clients see each key as if there were one copy
     "linearizable" from "Herlihy and Wing 1990; MIT 6.5840, Lab 5": history(registers);
 
     /// A scan sees every key once
     "whole-scan" from "The parts of a scan belong to one epoch, in which no key is moving":
-        always(whole_scan).subject("no scan has returned", |_, audit, _, _| !audit.scans.is_empty());
+        always(whole_scan).exercised_when(|_, audit, _, _| !audit.scans.is_empty()).until_then("no scan has returned");
 
     /// After every change of the map, each shard has exactly its keys
-    "moves-end" from "MIT 6.5840, Lab 5": each(open_epoch, move_awaited, move_time, move_retries);
+    "moves-end" from "MIT 6.5840, Lab 5":
+        each(outstanding: open_epoch, sentence: move_awaited, within: move_time, backlog: move_retries);
 
     /// Every request gets a response
-    "requests-answered" from "MIT 6.5840, Lab 5": each(open_requests, response_awaited, request_time, request_retries);
+    "requests-answered" from "MIT 6.5840, Lab 5":
+        each(outstanding: open_requests, sentence: response_awaited, within: request_time, backlog: request_retries);
 
     /// Monotonicity: keys move only to or from the shard that joins or leaves
     "few-keys-move" from "Karger et al. 1997, 4: monotonicity":
         always(few_keys_move)
-        .subject("no shard has joined or left", |params, audit, _, _| {
+        .exercised_when(|params, audit, _, _| {
             audit.layout.epoch > 1 && !audit.layout.members.iter().copied().eq(0..params.shards)
-        }),
+        })
+        .until_then("no shard has joined or left"),
         limitation "hash modulo N and jump hash place keys by the number and order of the shards, so a change also moves keys between shards that stay";
 }
 

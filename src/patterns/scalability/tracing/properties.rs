@@ -18,40 +18,48 @@ properties! {
     /// Context propagation: all spans of a request belong to one trace
     "one-trace" from "Sigelman et al. 2010, 2.1; W3C Trace Context, 2.2": always(one_trace)
         .only_if(WITH_SAMPLES, has_samples)
-        .subject(NO_CHILD, has_child);
+        .exercised_when(has_child).until_then(NO_CHILD);
 
     /// Only the gateway's span has no parent
     "one-root" from "Sigelman et al. 2010, 2.1": always(one_root)
         .only_if(WITH_SAMPLES, has_samples)
-        .subject(NO_CHILD, has_child);
+        .exercised_when(has_child).until_then(NO_CHILD);
 
     /// A span that succeeds ends after its children
     "nested" from "Sigelman et al. 2010, 2.1": always(nested)
         .only_if(WITH_SAMPLES, has_samples)
-        .subject("no span with children has succeeded", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             cluster.received(Kind::Response) && service(cluster, id).is_some_and(|service| !service.succeeded.is_empty())
-        });
+        })
+        .until_then("no span with children has succeeded");
 
     /// Head sampling: a request is traced everywhere or nowhere
     "whole-traces" from "W3C Trace Context, 3.2.2.5.1: Sampled flag": always(whole_traces)
-        .subject("no request has passed the gateway", |_, _, cluster, id| new_inner_job(cluster, id).is_some());
+        .exercised_when(|_, _, cluster, id| new_inner_job(cluster, id).is_some())
+        .until_then("no request has passed the gateway");
 
     /// Every request gets a response or times out
-    "answered" from "Nygard 2018, Timeouts: every call ends": each(waiting, awaited, |_| REQUEST_TIMEOUT + secs(1))
-        .despite(has_healthy_clients);
+    "answered" from "Nygard 2018, Timeouts: every call ends":
+        each(outstanding: waiting, sentence: awaited, within: |_| REQUEST_TIMEOUT + secs(1))
+        .also_under_faults_if(has_healthy_clients);
 
     /// No clock skew: by the machines' own clocks, no child span starts before its parent
     "clocks-agree" from "Sigelman et al. 2010, 2.1: clock skew":
         always(clocks_agree)
         .only_if(WITH_SAMPLES, has_samples)
-        .subject(NO_CHILD, has_child),
+        .exercised_when(has_child).until_then(NO_CHILD),
         limitation "each span has the times of its own machine, and nothing corrects their skew";
 
     /// Requests succeed while all services are healthy
     "requests-succeed" from "Nygard 2018, chapter 5: Timeouts":
-        each(next_success, success_awaited, |params: &Tracing| idle(params.every), succeeds_within)
+        each(
+            outstanding: next_success,
+            sentence: success_awaited,
+            within: |params: &Tracing| idle(params.every),
+            backlog: succeeds_within,
+        )
         .only_if("only if clients keep sending requests", |params| params.every > Duration::ZERO)
-        .subject("no request has succeeded", |_, _, cluster, id| successes(cluster, id) > 0)
+        .exercised_when(|_, _, cluster, id| successes(cluster, id) > 0).until_then("no request has succeeded")
         .assumes(has_time);
 }
 

@@ -23,37 +23,41 @@ properties! {
     /// Exactly once: a read model applies no event twice
     "once" from "Young 2010, Synchronization": always(once)
         .only_if(READ_MODELS, has_read_models)
-        .subject(NO_EVENT, has_event);
+        .exercised_when(has_event).until_then(NO_EVENT);
 
     /// Monotonic reads: the rows of a read model never go back in time
     "forward" from "Fowler 2011": always(forward)
         .only_if(READ_MODELS, has_read_models)
-        .subject(NO_EVENT, has_event)
+        .exercised_when(has_event).until_then(NO_EVENT)
         .after_crashes();
 
     /// Convergence: every read model eventually applies every event
-    "converges" from "Young 2010, Synchronization": each(behind, awaited, within, backlog)
+    "converges" from "Young 2010, Synchronization":
+        each(outstanding: behind, sentence: awaited, within: within, backlog: backlog)
         .only_if(READ_MODELS, has_read_models);
 
     /// Read your writes: a query shows the client's last command
     "own-commands" from "Terry et al. 1994": always(own_commands)
-        .subject("no client has queried the product of its last command", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             client(cluster, id).is_some_and(Client::has_queried_own)
-        }),
+        })
+        .until_then("no client has queried the product of its last command"),
         limitation "a read model lags behind the write model";
 
     /// Durability: an accepted command is in the log, exactly once
     "durable" from "Young 2010, Event Storage": always(durable)
-        .subject("no command has been accepted", |_, audit, _, _| audit.accepted.is_some())
+        .exercised_when(|_, audit, _, _| audit.accepted.is_some()).until_then("no command has been accepted")
         .after_crashes();
 
     /// A sale is rejected if and only if it exceeds the stock
     "valid-decisions" from "Young 2010, Command Handlers": always(valid_decisions)
-        .subject("no command has received a response", |_, _, cluster, id| response(cluster, id).is_some());
+        .exercised_when(|_, _, cluster, id| response(cluster, id).is_some())
+        .until_then("no command has received a response");
 
     /// Every request gets a response
-    "progress" from "Young 2010": each(requests, awaited_response, request_time, queued_requests)
-        .despite(a_read_model_works);
+    "progress" from "Young 2010":
+        each(outstanding: requests, sentence: awaited_response, within: request_time, backlog: queued_requests)
+        .also_under_faults_if(a_read_model_works);
 }
 
 /// What the checks remember of the run. A lost disk takes none of it away.

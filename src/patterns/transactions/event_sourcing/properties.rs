@@ -19,32 +19,34 @@ properties! {
 
     /// No lost update: every command is decided on all earlier events of its account
     "no-lost-update" from "Young 2010, Event Storage": always(no_lost_update)
-        .subject("no event has followed another", |_, _, cluster, id| {
+        .exercised_when(|_, _, cluster, id| {
             cluster.disk(id).events.after(0).next_back().is_some_and(|last| last.version > 1)
-        });
+        })
+        .until_then("no event has followed another");
 
     /// Replay: the state of a service is what its release computes from all events
-    "fold" from "Fowler 2005": always(fold).subject(NO_STATE, has_state);
+    "fold" from "Fowler 2005": always(fold).exercised_when(has_state).until_then(NO_STATE);
 
     /// The balance of a service includes every event
     "true-balance" from "Fowler 2005": always(true_balance)
         .only_if("only with release=1 or 2", |params| params.release < LATEST_RELEASE)
-        .subject(NO_STATE, has_state),
+        .exercised_when(has_state).until_then(NO_STATE),
         limitation "releases 1 and 2 ignore fees, and only a corrected release computes the right balance from the same events",
         until true_balance;
 
     /// Durability: a command that has succeeded is in the store, exactly once
     "durable" from "Young 2010, Event Storage": always(durable)
-        .subject("no command has succeeded", |_, audit, _, _| audit.succeeded.is_some())
+        .exercised_when(|_, audit, _, _| audit.succeeded.is_some()).until_then("no command has succeeded")
         .after_crashes();
 
     /// A command is rejected if and only if the state of its account rules it out
     "valid-decisions" from "Young 2010, Command Handlers": always(valid_decisions)
-        .subject("no command has ended", |_, _, cluster, id| ended(cluster, id).is_some());
+        .exercised_when(|_, _, cluster, id| ended(cluster, id).is_some()).until_then("no command has ended");
 
     /// Lock-freedom: every command ends, unless others keep changing its account
-    "progress" from "Young 2010, Event Storage": each(commands, awaited, within, resends)
-        .despite(|params, _, cluster| fails_over(cluster, params.service_ids(), &[params.store()]));
+    "progress" from "Young 2010, Event Storage":
+        each(outstanding: commands, sentence: awaited, within: within, backlog: resends)
+        .also_under_faults_if(|params, _, cluster| fails_over(cluster, params.service_ids(), &[params.store()]));
 }
 
 /// What the checks remember of the run.

@@ -75,29 +75,29 @@ properties! {
     /// Read committed: no dirty write and no dirty read
     "no-dirty-data" from "Adya 1999, level PL-2; Bailis et al. 2014, monotonic atomic view":
         always(|_, audit, cluster, _| none_up_to(Phenomenon::VanishedTransaction, audit, cluster))
-        .subject("no transactions have overlapped", has_overlap)
+        .exercised_when(has_overlap).until_then("no transactions have overlapped")
         .after_crashes();
 
     /// Snapshot isolation: no lost update, read skew or phantom
     "snapshot-isolation" from "Berenson et al. 1995, section 4.2":
         always(|_, audit, cluster, _| none_up_to(Phenomenon::LongFork, audit, cluster))
         .only_if("not at level=read-committed", |params| params.level != Level::ReadCommitted)
-        .subject("no transactions have overlapped", has_overlap);
+        .exercised_when(has_overlap).until_then("no transactions have overlapped");
 
     /// Serializability: the committed transactions have no cycle of dependencies
     "serializable" from "Adya 1999, level PL-3": always(no_anomaly)
         .only_if("only at level=serializable and two-phase-locking", is_serializable)
-        .subject("no transactions have overlapped", has_overlap);
+        .exercised_when(has_overlap).until_then("no transactions have overlapped");
 
     /// Some serial order explains the committed transactions
     "serial-order" from "Adya 1999, level PL-3": always(no_anomaly)
         .only_if("only at level=read-committed and snapshot", |params| !is_serializable(params))
-        .subject("no transactions have overlapped", has_overlap),
+        .exercised_when(has_overlap).until_then("no transactions have overlapped"),
         limitation "this level does not check whether what a transaction has read is still true when it commits";
 
     /// Every statement finishes, unless it waits for a transaction that makes progress
     "statements-finish" from "Bernstein, Hadzilacos and Goodman 1987, section 3.4: deadlocks":
-        each(unfinished, awaited, within);
+        each(outstanding: unfinished, sentence: awaited, within: within);
 }
 
 fn is_serializable(params: &Isolation) -> bool {

@@ -22,41 +22,41 @@ properties! {
     /// No phantom events: only committed changes are published
     "published-committed" from "Richardson 2018, 3.3: transactional messaging":
         always(published_is_committed)
-        .subject("nothing has been published", |_, audit, _, _| !audit.appended.is_empty())
+        .exercised_when(|_, audit, _, _| !audit.appended.is_empty()).until_then("nothing has been published")
         .after_crashes();
 
     /// No lost events: a confirmed change has an event that is kept until it takes effect
     "confirmed-published" from "Richardson 2018, 3.3: transactional messaging":
         always(confirmed_has_event)
-        .subject("no change has been confirmed", |_, audit, _, _| !audit.confirmed.is_empty())
+        .exercised_when(|_, audit, _, _| !audit.confirmed.is_empty()).until_then("no change has been confirmed")
         .after_crashes();
 
     /// At least once: every committed change, and nothing else, is published and takes effect
     "committed-published" from "Richardson 2018, 3.3: transactional messaging":
-        each(unfinished, awaited, time_to_take_effect, backlog)
+        each(outstanding: unfinished, sentence: awaited, within: time_to_take_effect, backlog: backlog)
         .assumes(|params, network| network.outlasts("request_timeout", params.request_timeout, 1))
-        .despite(a_relay_works);
+        .also_under_faults_if(a_relay_works);
 
     /// Idempotent consumer: no event takes effect twice
     "effect-once" from "Richardson 2018, 3.3.6: idempotent consumer": always(effect_once)
-        .subject("no event has taken effect", |_, audit, _, _| !audit.effects.is_empty());
+        .exercised_when(|_, audit, _, _| !audit.effects.is_empty()).until_then("no event has taken effect");
 
     /// Ordering: the relay publishes the events of an order in sequence
     "aggregate-order" from "Richardson 2018, 3.3.5: message ordering": always(in_order)
         .only_if("only with a relay", |params| params.path() == Path::Outbox)
-        .subject(ONE_EVENT, has_later_step);
+        .exercised_when(has_later_step).until_then(ONE_EVENT);
 
     /// Ordering: transactional messages keep the events of an order in sequence
     "transaction-order" from "Apache RocketMQ, Transaction Message: usage limits":
         always(in_order)
         .only_if("only with mode=transactional-messages", |params| params.path() == Path::Transactional)
-        .subject(ONE_EVENT, has_later_step),
+        .exercised_when(has_later_step).until_then(ONE_EVENT),
         limitation "a half message is delivered when the broker learns that its transaction is committed, which may be after newer ones";
 
     /// Every command gets a response, and succeeds if its order is ready for it
     "progress" from "Richardson 2018, 3.3: transactional messaging":
-        each(commands, awaited_response, command_time, queued_commands)
-        .despite(the_service_works);
+        each(outstanding: commands, sentence: awaited_response, within: command_time, backlog: queued_commands)
+        .also_under_faults_if(the_service_works);
 }
 
 /// What the checks remember of the run, even if a disk is lost. A `Checked` says how much of a list was read.

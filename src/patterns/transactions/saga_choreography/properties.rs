@@ -14,30 +14,36 @@ properties! {
 
     /// Atomicity: a finished saga is in effect at all of its steps or at none
     "all-or-nothing" from "Garcia-Molina and Salem 1987, section 2": always(all_or_nothing)
-        .subject("no saga has ended", |_, audit, _, _| !audit.ended.is_empty())
+        .exercised_when(|_, audit, _, _| !audit.ended.is_empty()).until_then("no saga has ended")
         .after_crashes();
 
     /// Exactly once: no step is executed or compensated twice
     "exactly-once" from "Richardson 2018, 4.2.1; Helland 2007": always(exactly_once)
-        .subject("no step has committed", |_, _, cluster, _| cluster.received(Kind::Done));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Done)).until_then("no step has committed");
 
     /// Termination: every saga ends
-    "ends" from "Garcia-Molina and Salem 1987, section 5": each(open_sagas, awaited, time_to_end, backlog)
+    "ends" from "Garcia-Molina and Salem 1987, section 5":
+        each(outstanding: open_sagas, sentence: awaited, within: time_to_end, backlog: backlog)
         .assumes(retries_are_rare);
 
     /// Isolation: no client sees a saga half done
     "isolation" from "Garcia-Molina and Salem 1987, section 1; Richardson 2018, 4.3":
         always(isolation)
-        .subject("no client has read a saga", |_, _, cluster, _| cluster.received(Kind::Progress)),
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Progress)).until_then("no client has read a saga"),
         limitation "each step is visible as soon as it commits, although it may be compensated later";
 
     /// Sagas keep completing, unless services reject them
     "progress" from "Garcia-Molina and Salem 1987, section 2":
-        eventually(|_, audit: &Audit, _| audit.cancelled, awaited_success, time_to_succeed, twice_the_backlog)
+        eventually(
+            unmet: |_, audit: &Audit, _| audit.cancelled,
+            sentence: awaited_success,
+            within: time_to_succeed,
+            backlog: twice_the_backlog,
+        )
         .only_if("only with its own workload, and without a failing step", |params| {
             params.every > Duration::ZERO && params.failing_step == 0
         })
-        .subject("no saga has completed", |_, _, cluster, _| cluster.received(Kind::SagaComplete))
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::SagaComplete)).until_then("no saga has completed")
         .assumes(retries_are_rare);
 }
 

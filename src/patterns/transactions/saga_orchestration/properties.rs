@@ -35,44 +35,50 @@ properties! {
 
     /// Atomicity: a finished saga is in effect at all of its steps or at none, as reported
     "all-or-nothing" from "Garcia-Molina and Salem 1987, section 2": always(all_or_nothing)
-        .subject("no saga has ended", |_, _, cluster, id| ended(cluster, id).next().is_some())
+        .exercised_when(|_, _, cluster, id| ended(cluster, id).next().is_some()).until_then("no saga has ended")
         .after_crashes();
 
     /// Exactly once: no step takes effect twice, and none is compensated twice
     "exactly-once" from "Garcia-Molina and Salem 1987, section 5; Helland 2007":
         always(exactly_once)
-        .subject("no step has taken effect", |_, audit, _, _| !audit.entries.is_empty());
+        .exercised_when(|_, audit, _, _| !audit.entries.is_empty()).until_then("no step has taken effect");
 
     /// Reverse order: a step is compensated only after all later steps
     "reverse-order" from "Garcia-Molina and Salem 1987, section 2": always(reverse_order)
-        .subject(NO_COMPENSATION, |_, audit, _, _| audit.entries.iter().any(|entry| entry.undoes));
+        .exercised_when(|_, audit, _, _| audit.entries.iter().any(|entry| entry.undoes)).until_then(NO_COMPENSATION);
 
     /// No step takes effect after a compensation of its saga
     "no-late-step" from "Garcia-Molina and Salem 1987, section 2": always(no_late_step)
-        .subject(NO_COMPENSATION, |_, _, cluster, _| cluster.received(Kind::Compensated));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Compensated)).until_then(NO_COMPENSATION);
 
     /// Termination: every saga is completed or compensated
     "ends" from "Garcia-Molina and Salem 1987, sections 5 and 6":
-        each(open_sagas, awaited, time_to_end, further_time_to_end);
+        each(outstanding: open_sagas, sentence: awaited, within: time_to_end, backlog: further_time_to_end);
 
     /// Isolation: no client sees a saga half done
     "isolation" from "Garcia-Molina and Salem 1987, section 1; Richardson 2018, 4.3":
         always(isolation)
-        .subject("no client has read a saga", |_, _, cluster, id| looked(cluster, id).is_some()),
+        .exercised_when(|_, _, cluster, id| looked(cluster, id).is_some()).until_then("no client has read a saga"),
         limitation "every step commits on its own and is visible immediately: a saga gives up isolation to avoid locks";
 
     /// Pivot: once its pivot has committed, a saga is not compensated
     "pivot-stands" from "Richardson 2018, 4.3.2": always(pivot_stands)
         .only_if("only with a pivot", |params| params.pivot > 0)
-        .subject("no pivot has committed", |params, audit, _, id| is_pivot(params, id) && !audit.entries.is_empty());
+        .exercised_when(|params, audit, _, id| is_pivot(params, id) && !audit.entries.is_empty())
+        .until_then("no pivot has committed");
 
     /// Sagas keep completing, unless services reject them
     "progress" from "Garcia-Molina and Salem 1987, section 2":
-        eventually(|_, audit: &Audit, _| audit.failed, awaited_success, time_to_succeed, further_time_to_succeed)
+        eventually(
+            unmet: |_, audit: &Audit, _| audit.failed,
+            sentence: awaited_success,
+            within: time_to_succeed,
+            backlog: further_time_to_succeed,
+        )
         .only_if("only with its own workload, and without a failing step", |params| {
             params.request_every > Duration::ZERO && params.failing_step == 0
         })
-        .subject("no saga has completed", |_, _, cluster, _| cluster.received(Kind::Completed))
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Completed)).until_then("no saga has completed")
         .assumes(retries_outlast_a_step);
 }
 

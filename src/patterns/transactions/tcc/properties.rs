@@ -17,36 +17,39 @@ properties! {
 
     /// Conservation: a service's free, reserved and sold units add up to its stock
     "sum-constant" from "Pardon and Pautasso 2014": always(sum_constant)
-        .subject("no service has received Try", |_, _, cluster, _| cluster.received(Kind::Try));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Try)).until_then("no service has received Try");
 
     /// No suspension: a finished transaction leaves no reservation behind
     "none-left" from "Apache Seata, TCC mode: suspension": always(none_left)
-        .subject(NOT_ENDED, has_ended);
+        .exercised_when(has_ended).until_then(NOT_ENDED);
 
     /// Agreement: no transaction is confirmed by one service and cancelled by another
-    "one-outcome" from "Helland 2007": always(one_outcome).subject(NOT_CONFIRMED, has_confirm);
+    "one-outcome" from "Helland 2007": always(one_outcome).exercised_when(has_confirm).until_then(NOT_CONFIRMED);
 
     /// Termination: every transaction ends
-    "ended" from "Pardon and Pautasso 2014": each(open_trips, awaited, time_to_end, resend_time);
+    "ended" from "Pardon and Pautasso 2014":
+        each(outstanding: open_trips, sentence: awaited, within: time_to_end, backlog: resend_time);
 
     /// Atomicity: all services confirm a transaction, or none does
     "all-or-none" from "Pardon and Pautasso 2014": always(all_or_none)
-        .subject(NOT_CONFIRMED, has_confirm),
+        .exercised_when(has_confirm).until_then(NOT_CONFIRMED),
         limitation "a reservation can expire after the coordinator has decided to confirm it";
 
     /// A trip that is reported as booked is booked everywhere, and a failed one nowhere
     "reported" from "Pardon and Pautasso 2014": always(reported)
-        .subject(NOT_ENDED, has_ended)
+        .exercised_when(has_ended).until_then(NOT_ENDED)
         .after_crashes();
 
     /// Every reservation ends, even if its coordinator is down
-    "released" from "Pardon and Pautasso 2014": each(reservations, awaited_release, |params| params.hold + ms(10))
-        .despite(|params, _, cluster| params.service_ids().all(|id| cluster.is_healthy(id)));
+    "released" from "Pardon and Pautasso 2014":
+        each(outstanding: reservations, sentence: awaited_release, within: |params| params.hold + ms(10))
+        .also_under_faults_if(|params, _, cluster| params.service_ids().all(|id| cluster.is_healthy(id)));
 
     /// Trips keep being booked while the stock lasts
-    "progress" from "Pardon and Pautasso 2014": eventually(failing, awaited_trip, time_to_book, retry_time)
+    "progress" from "Pardon and Pautasso 2014":
+        eventually(unmet: failing, sentence: awaited_trip, within: time_to_book, backlog: retry_time)
         .only_if("only with its own workload", |params| params.every > Duration::ZERO)
-        .subject("no trip has been booked", |_, audit, _, _| audit.booked.is_some())
+        .exercised_when(|_, audit, _, _| audit.booked.is_some()).until_then("no trip has been booked")
         .assumes(|params, network| {
             network.outlasts("timeout", params.timeout, 1)?;
             longer("hold", params.hold, "the time from Try to Confirm", network.delay() * 3)

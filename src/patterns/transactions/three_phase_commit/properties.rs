@@ -21,38 +21,44 @@ properties! {
 
     /// Agreement (AC1): processes decide alike, unless a timeout mistakes a running one for crashed
     "agreement" from "Bernstein, Hadzilacos and Goodman 1987, section 7.5: AC1": always(agreement)
-        .subject(ONE_DECISION, is_second_decision);
+        .exercised_when(is_second_decision).until_then(ONE_DECISION);
 
     /// Non-blocking: a process that stays up does not wait for others forever
     "non-blocking" from "Skeen 1981": always(non_blocking)
-        .subject("no process has timed out", |_, _, cluster, _| {
+        .exercised_when(|_, _, cluster, _| {
             cluster.expired(Timer::Silence) || cluster.expired(Timer::Answer)
-        });
+        })
+        .until_then("no process has timed out");
 
     /// Termination (AC5): every running process that voted Yes eventually decides
     "decided" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC5":
-        each(undecided, awaited, time_to_decide, inquiry_time)
-        .despite(only_crashes);
+        each(outstanding: undecided, sentence: awaited, within: time_to_decide, backlog: inquiry_time)
+        .also_under_faults_if(only_crashes);
 
     /// Atomicity: no process commits a transaction that another one aborts
-    "atomicity" from "Skeen 1981": always(atomicity).subject(ONE_DECISION, is_second_decision),
+    "atomicity" from "Skeen 1981": always(atomicity).exercised_when(is_second_decision).until_then(ONE_DECISION),
         limitation "a process that does not respond in time is presumed to have crashed, and the others decide without it";
 
     /// Commit validity (AC3): a transaction commits only if every process voted Yes
     "commit-validity" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC3":
         always(commit_validity)
-        .subject("no transaction has committed", has_committed);
+        .exercised_when(has_committed).until_then("no transaction has committed");
 
     /// Durability: a process does not lose its last commit
     "durable" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC2": always(durable)
-        .subject("no transaction has committed", has_committed)
+        .exercised_when(has_committed).until_then("no transaction has committed")
         .after_crashes();
 
     /// Transactions keep committing
     "progress" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC4":
-        eventually(|_, audit: &Audit, _| audit.aborted, awaited_commit, time_to_commit, retry_time)
+        eventually(
+            unmet: |_, audit: &Audit, _| audit.aborted,
+            sentence: awaited_commit,
+            within: time_to_commit,
+            backlog: retry_time,
+        )
         .only_if("only with its own workload", |params| params.every > Duration::ZERO)
-        .subject("no transaction has committed", has_committed)
+        .exercised_when(has_committed).until_then("no transaction has committed")
         .assumes(|params, network| {
             network.outlasts("timeout", params.timeout, 1)?;
             // A participant votes No until the decision on the previous transaction has arrived.

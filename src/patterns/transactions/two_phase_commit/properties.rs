@@ -23,57 +23,57 @@ type Cluster<'a> = pattern::declare::Cluster<'a, TwoPhaseCommit>;
 const NO_DECISION: &str = "no participant has decided";
 const NO_COMMIT: &str = "no participant has committed";
 
-// `always` takes a safety check. `eventually` and `each` take what is outstanding, its sentence, how long it may take,
-// and how much longer if messages get lost. `.subject` gives the reason why a property is not exercised, until its test
-// is true once. `Scope` explains the other clauses with a dot.
+// `always` is a safety property; `eventually` and `each` are liveness properties. `Scope` explains the clauses after a dot.
 properties! {
     pub const ALL: [Property<TwoPhaseCommit>];
 
     /// Agreement (AC1): all nodes that decide a transaction reach the same decision
     "ac1-agreement" from "Babaoglu and Toueg 1993, AC1; Bernstein et al. 1987, 7.3, AC1":
-        always(agreement).subject(NO_DECISION, has_decided);
+        always(agreement).exercised_when(has_decided).until_then(NO_DECISION);
 
     /// Commit validity (AC2): a transaction commits only if every participant voted Yes
     "ac2-commit-validity" from "Babaoglu and Toueg 1993, AC2; Bernstein et al. 1987, 7.3, AC3":
-        always(commit_validity).subject(NO_DECISION, has_decided);
+        always(commit_validity).exercised_when(has_decided).until_then(NO_DECISION);
 
     /// Abort validity (AC3): if all vote Yes in time and none crashes, none aborts
     "ac3-abort-validity" from "Babaoglu and Toueg 1993, AC3; Bernstein et al. 1987, 7.3, AC4":
-        always(abort_validity).subject(NO_DECISION, has_decided);
+        always(abort_validity).exercised_when(has_decided).until_then(NO_DECISION);
 
     /// Stability (AC4): no decision is reversed
     "ac4-stability" from "Babaoglu and Toueg 1993, AC4; Bernstein et al. 1987, 7.3, AC2":
-        always(stability).subject(NO_DECISION, has_decided);
+        always(stability).exercised_when(has_decided).until_then(NO_DECISION);
 
     /// Termination: once all failures are repaired, every transaction is decided
-    "decided" from "Bernstein et al. 1987, 7.3, AC5": each(undecided, awaited_decision, time_to_decide, time_to_ask_again);
+    "decided" from "Bernstein et al. 1987, 7.3, AC5":
+        each(outstanding: undecided, sentence: awaited_decision, within: time_to_decide, backlog: time_to_ask_again);
 
     /// Non-blocking (AC5): a running participant decides even if others have failed
     "ac5-non-blocking" from "Babaoglu and Toueg 1993, AC5; Skeen 1981":
         always(non_blocking)
-        .subject("no participant has had to ask for a decision", is_decision_overdue),
+        .exercised_when(is_decision_overdue).until_then("no participant has had to ask for a decision"),
         limitation "two-phase commit blocks: a participant that has voted Yes can neither commit nor abort until it learns the decision",
         until non_blocking;
 
     /// At most once: a duplicated request begins only one transaction
     "begun-once" from "Birrell and Nelson 1984: call identifiers, by which duplicates are known":
         always(begun_once)
-        .subject("no request has arrived", |_, _, cluster, _| cluster.received(Kind::Begin));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Begin)).until_then("no request has arrived");
 
     /// Durability: each row has the value of the last transaction that committed it
     "durable" from "Gray 1978": always(durable)
-        .subject(NO_COMMIT, has_committed)
+        .exercised_when(has_committed).until_then(NO_COMMIT)
         .after_crashes();
 
     /// A client is told what its coordinator has decided
     "reported" from "Gray 1978": always(reported)
-        .subject("no client has received an outcome", |_, _, cluster, id| outcome(cluster, id).is_some());
+        .exercised_when(|_, _, cluster, id| outcome(cluster, id).is_some())
+        .until_then("no client has received an outcome");
 
     /// Transactions keep committing, unless they wait for locks or get a No vote
     "progress" from "Bernstein et al. 1987, 7.3, AC4":
-        eventually(last_failure, awaited_commit, time_to_commit, time_to_retry)
+        eventually(unmet: last_failure, sentence: awaited_commit, within: time_to_commit, backlog: time_to_retry)
         .only_if("only with its own workload", |params| params.request_every > Duration::ZERO)
-        .subject(NO_COMMIT, has_committed)
+        .exercised_when(has_committed).until_then(NO_COMMIT)
         .assumes(|params, network| network.outlasts("vote_timeout", params.vote_timeout, 1));
 }
 

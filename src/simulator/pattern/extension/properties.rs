@@ -78,10 +78,9 @@ const fn scope<P: Extensible, const I: usize>() -> Scope<Extended<P>> {
             scope.assumes(|it, network| P::SCOPES[I].assumed(&it.released, it.erased(), network));
     }
     if let Some((reason, _)) = released.subject {
-        scope = scope.subject(
-            reason,
-            lifted!(P::SCOPES[I].subject, Some((_, occurs)) => occurs(audit; node)),
-        );
+        scope = scope
+            .exercised_when(lifted!(P::SCOPES[I].subject, Some((_, occurs)) => occurs(audit; node)))
+            .until_then(reason);
     }
     if released.work.is_some() {
         scope = scope.work(

@@ -112,12 +112,12 @@ macro_rules! charts {
 /// each is its sentence, without a full stop; then come its id, where it is stated, and its check:
 ///
 /// * `always(check)`: a [`Check::Always`](crate::declare::Check).
-/// * `eventually(unmet, awaited, within)`: a condition that must never stay unmet for a whole allowance, such
-///   as having a leader. `unmet` finds what is missing, `awaited` says it in words, and `within` is the
-///   allowance on the default network. Where much can be outstanding, a fourth part says how much longer it
+/// * `eventually(unmet: …, sentence: …, within: …)`: a condition that must never stay unmet for a whole allowance, such
+///   as having a leader. `unmet` finds what is missing, `sentence` says it in words, and `within` is the
+///   allowance on the default network. Where much can be outstanding, `backlog: …` says how much longer it
 ///   takes because of that.
-/// * `each(work, awaited, within)`: the same for requests and other work, of which a busy system always has
-///   some. `work` lists all that is outstanding, and each piece has its own allowance. A piece is known by its
+/// * `each(outstanding: …, sentence: …, within: …)`: the same for requests and other work, of which a busy system always has
+///   some. `outstanding` lists it all, and each piece has its own allowance. A piece is known by its
 ///   hash, which must stay the same while it waits, and differ from that of all other pieces, later ones too.
 /// * `history(checker)`: a [`Check::History`](crate::declare::Check).
 ///
@@ -135,15 +135,16 @@ macro_rules! charts {
 ///     /// No increment overwrites another
 ///     "no-lost-update" from "Kleppmann 2016": always(no_lost_update)
 ///         .only_if("only with fencing=on", |it| it.fencing)
-///         .subject("no write has reached the storage", |_, _, cluster, _| cluster.received(Kind::Write));
+///         .exercised_when(|_, _, cluster, _| cluster.received(Kind::Write))
+///         .until_then("no write has reached the storage");
 ///
 ///     /// Every worker that asks for the lock gets it
-///     "lock-granted" from "Burrows 2006": each(asking, awaited, within)
+///     "lock-granted" from "Burrows 2006": each(outstanding: asking, sentence: awaited, within: allowance)
 ///         .assumes(|it, network| network.outlasts("ttl", it.ttl, 1));
 ///
 ///     /// At most one worker believes it holds the lock
 ///     "one-at-a-time" from "Kleppmann 2016": always(one_at_a_time)
-///         .subject("nobody has held the lock", holds),
+///         .exercised_when(holds).until_then("nobody has held the lock"),
 ///         limitation "a worker is not told when its lock expires",
 ///         until one_at_a_time;
 /// }
@@ -154,7 +155,7 @@ macro_rules! properties {
         $vis:vis const $list:ident: [Property<$pattern:ty>];
         $(
             $(#[doc = $name:literal])+
-            $id:literal from $source:literal: $check:ident($($part:expr),+)
+            $id:literal from $source:literal: $check:ident $parts:tt
                 $(.$clause:ident($($argument:expr),* $(,)?))*
                 $(, limitation $limitation:literal $(, until $until:expr)?)?;
         )+
@@ -169,7 +170,7 @@ macro_rules! properties {
                     limit: $crate::properties!(@optional $($limitation)?),
                 },
                 until: $crate::properties!(@optional $($($until)?)?),
-                check: $crate::properties!(@$check $($part),+),
+                check: $crate::properties!(@parts [@$check] $parts),
             },
         )+];
 
@@ -177,10 +178,16 @@ macro_rules! properties {
             /// The scopes of the properties.
             #[allow(dead_code)]
             pub(crate) const SCOPES: &'static [$crate::macros::support::Scope<$pattern>] = &[$(
-                $crate::properties!(@scope $pattern, $check $($part),+)$(.$clause($($argument),*))*,
+                $crate::properties!(@parts [@scope $pattern, $check] $parts)$(.$clause($($argument),*))*,
             )+];
         }
     };
+    // The labels of a check's parts are only for readers.
+    (
+        @parts [$($rule:tt)+]
+        ($label:ident: $open:expr, sentence: $sentence:expr, within: $within:expr $(, backlog: $backlog:expr)? $(,)?)
+    ) => { $crate::properties!($($rule)+ $open, $sentence, $within $(, $backlog)?) };
+    (@parts [$($rule:tt)+] ($($part:expr),+)) => { $crate::properties!($($rule)+ $($part),+) };
     (@scope $pattern:ty, each $work:expr, $awaited:expr, $($within:expr),+) => {
         $crate::macros::support::Scope::<$pattern>::ALL.work(
             |pattern, audit, cluster| $crate::macros::keys($work(pattern, audit, cluster)),

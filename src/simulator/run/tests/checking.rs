@@ -115,15 +115,16 @@ properties! {
     /// Every response is in time
     "in-time" from "none": always(in_time)
         .only_if("only with a deadline", |it| it.deadline > Duration::ZERO)
-        .subject("no response has arrived", |_, _, cluster, _| cluster.received(Kind::Response))
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Response)).until_then("no response has arrived")
         .assumes(|it, network| network.outlasts("deadline", it.deadline, 1));
 
     /// Every request gets its response
-    "responds" from "none": each(open, awaited, |_| secs(1))
-        .despite(|_, _, cluster| cluster.majority_reaches(&SERVERS, &[C0]));
+    "responds" from "none": each(outstanding: open, sentence: awaited, within: |_| secs(1))
+        .also_under_faults_if(|_, _, cluster| cluster.majority_reaches(&SERVERS, &[C0]));
 
     /// The client is idle again and again
-    "idle" from "none": eventually(|it, audit, cluster| open(it, audit, cluster).pop(), awaited, |_| secs(1));
+    "idle" from "none":
+        eventually(unmet: |it, audit, cluster| open(it, audit, cluster).pop(), sentence: awaited, within: |_| secs(1));
 
     /// Every response is in time, whatever happens
     "always-in-time" from "none": always(in_time).only_if("only with a deadline", |it| it.deadline > Duration::ZERO),

@@ -29,61 +29,67 @@ use pattern::prelude::*;
 type Cluster<'a> = pattern::declare::Cluster<'a, Raft>;
 type PerServer<T> = [T; MAX_SERVERS];
 
-// `always` takes a check. `eventually` and `each` take what is missing, its sentence, and how long it may be missing.
-// `.subject` gives the reason why a property is not exercised, until its test is true once. `Scope` explains the other
-// clauses with a dot.
+// `always` is a safety property; `eventually` and `each` are liveness properties. `Scope` explains the clauses after a dot.
 properties! {
     pub const ALL: [Property<Raft>];
 
     /// Election Safety: at most one leader per term
     "election-safety" from "Ongaro and Ousterhout 2014, 5.2: Election Safety":
         always(leaders::election_safety)
-        .subject("no leader has been elected", leads);
+        .exercised_when(leads).until_then("no leader has been elected");
 
     /// Leader Append-Only: a leader only appends to its log
     "leader-append-only" from "Ongaro and Ousterhout 2014, 5.3: Leader Append-Only":
         always(leaders::append_only)
-        .subject("no leader has had an entry", leaders::leads_with_entries);
+        .exercised_when(leaders::leads_with_entries).until_then("no leader has had an entry");
 
     /// Log Matching: logs that share an entry share all earlier ones
     "log-matching" from "Ongaro and Ousterhout 2014, 5.3: Log Matching":
         always(log_matching::check)
-        .subject("no entry has been replicated", |_, _, cluster, _| cluster.received(Kind::EntriesMatched));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::EntriesMatched))
+        .until_then("no entry has been replicated");
 
     /// Leader Completeness: later leaders have all committed entries
     "leader-completeness" from "Ongaro and Ousterhout 2014, 5.4: Leader Completeness":
         always(completeness::check)
-        .subject("no commit was followed by a leader of a later term", completeness::leads_after_a_commit)
+        .exercised_when(completeness::leads_after_a_commit)
+        .until_then("no commit was followed by a leader of a later term")
         .lost_if(completeness::check_last_copy);
 
     /// State Machine Safety: all servers apply the same commands
     "state-machine-safety" from "Ongaro and Ousterhout 2014, 5.4.3: State Machine Safety":
         always(state_machine::check)
-        .subject("no two servers have applied an entry", state_machine::applies_after_another);
+        .exercised_when(state_machine::applies_after_another).until_then("no two servers have applied an entry");
 
     /// Client operations are linearizable
     "linearizable" from "Ongaro 2014, 6.3 and 6.4; Herlihy and Wing 1990": history(registers);
 
     /// A leader is elected
     "leader-elected" from "Ongaro and Ousterhout 2014, 5.2 and 5.6":
-        eventually(progress::leaderless, progress::leader_awaited, progress::election_time)
-        .subject("no leader has been elected", leads)
+        eventually(unmet: progress::leaderless, sentence: progress::leader_awaited, within: progress::election_time)
+        .exercised_when(leads).until_then("no leader has been elected")
         .assumes(availability::timing)
-        .despite(availability::can_elect)
+        .also_under_faults_if(availability::can_elect)
         .limitation_if(availability::why_no_leader);
 
     /// Every command gets a response
     "commands-answered" from "Ongaro and Ousterhout 2014, 5.5 and 8":
-        each(progress::unanswered, progress::answer_awaited, progress::response_time, progress::catch_up)
+        each(
+            outstanding: progress::unanswered,
+            sentence: progress::answer_awaited,
+            within: progress::response_time,
+            backlog: progress::catch_up,
+        )
         .assumes(availability::timing)
         .assumes_with(availability::disk_timing)
-        .despite(availability::can_respond)
+        .also_under_faults_if(availability::can_respond)
         .limitation_if(availability::why_no_response);
 
     /// PreVote: no election while a majority hears the leader
     "undisturbed" from "Ongaro 2014, 9.6": always(undisturbed::check)
         .only_if("only with pre_vote=on", |params| params.pre_vote == Switch::On)
-        .subject("no server has asked for pre-votes while a majority heard the leader", undisturbed::is_exercised);
+        .exercised_when(undisturbed::is_exercised)
+        .until_then("no server has asked for pre-votes while a majority heard the leader");
 }
 
 /// What the checks remember of the run. Handlers never see it.

@@ -24,46 +24,47 @@ properties! {
     /// Quorum overlap: a read returns every acknowledged write, or a newer one
     "reads-see-writes" from "DeCandia et al. 2007, 4.5; Gifford 1979: R + W > N": always(sees_writes)
         .only_if("only with quorums=strict", |params| params.quorums == Quorums::Strict)
-        .subject(NO_READ_AFTER_WRITE, |_, audit, _, _| audit.has_read_after_write)
+        .exercised_when(|_, audit, _, _| audit.has_read_after_write).until_then(NO_READ_AFTER_WRITE)
         .assumes(overlapping);
 
     /// No lost writes: a version is replaced only by one whose writer had seen it
     "keeps-siblings" from "DeCandia et al. 2007, 4.4: data versioning": always(keeps_siblings)
-        .subject("no replica has had two versions of a key", |_, audit, _, _| audit.has_second_version);
+        .exercised_when(|_, audit, _, _| audit.has_second_version)
+        .until_then("no replica has had two versions of a key");
 
     /// Every acknowledged write reaches all replicas of its key
     "reaches-replicas" from "DeCandia et al. 2007, 4.6: hinted handoff":
-        each(lacking, awaited_copy, hand_off_time)
-        .subject("no write has been acknowledged", |_, audit, _, _| !audit.written.is_empty())
+        each(outstanding: lacking, sentence: awaited_copy, within: hand_off_time)
+        .exercised_when(|_, audit, _, _| !audit.written.is_empty()).until_then("no write has been acknowledged")
         .lost_if(has_no_copy);
 
     /// Every request gets a response
     "answered" from "DeCandia et al. 2007, 2.3: always writeable":
-        each(unanswered, awaited_response, response_time)
-        .despite(quorums_are_reachable);
+        each(outstanding: unanswered, sentence: awaited_response, within: response_time)
+        .also_under_faults_if(quorums_are_reachable);
 
     /// Even with sloppy quorums, a read returns every acknowledged write
     "sloppy-reads-see-writes" from "DeCandia et al. 2007, 4.6": always(sees_writes)
         .only_if("only with quorums=sloppy", |params| params.quorums == Quorums::Sloppy)
-        .subject(NO_READ_AFTER_WRITE, |_, audit, _, _| audit.has_read_after_write),
+        .exercised_when(|_, audit, _, _| audit.has_read_after_write).until_then(NO_READ_AFTER_WRITE),
         limitation "sloppy quorums do not ensure that a read and a write have a node in common";
 
     /// Linearizable reads: no read returns an older version than an earlier read did
     "reads-see-reads" from "Herlihy and Wing 1990; Attiya, Bar-Noy and Dolev 1995": always(sees_reads)
         .only_with("only with read_repair=background", |_, options| options.read_repair == ReadRepair::Background)
-        .subject(NO_READ_AFTER_READ, |_, audit, _, _| audit.has_read_after_read),
+        .exercised_when(|_, audit, _, _| audit.has_read_after_read).until_then(NO_READ_AFTER_READ),
         limitation "quorums are not linearizable: a read responds without first writing its result back to a quorum";
 
     /// Monotonic quorum reads: no read returns an older version than an earlier read did
     "monotonic-reads" from "Attiya, Bar-Noy and Dolev 1995; ScyllaDB issue 3696": always(sees_reads)
         .only_with("only with read_repair=blocking", |_, options| options.read_repair == ReadRepair::Blocking)
-        .subject(NO_READ_AFTER_READ, |_, audit, _, _| audit.has_read_after_read)
+        .exercised_when(|_, audit, _, _| audit.has_read_after_read).until_then(NO_READ_AFTER_READ)
         .assumes(overlapping);
 
     /// No resurrection: a deleted value does not come back after its tombstone is dropped
     "stays-deleted" from "ScyllaDB issue 3560": always(stays_deleted)
         .only_with("only with a gc_grace above 0ms", |_, options| options.gc_grace > Duration::ZERO)
-        .subject("no tombstone has been dropped", |_, audit, _, _| audit.deletes.has_purged())
+        .exercised_when(|_, audit, _, _| audit.deletes.has_purged()).until_then("no tombstone has been dropped")
         .assumes_with(|_, options, network| network.outlasts("gc_grace", options.gc_grace, 4));
 }
 

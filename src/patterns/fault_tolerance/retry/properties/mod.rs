@@ -33,71 +33,85 @@ properties! {
     "attempts-limited" from "Beyer et al. 2016, chapter 21: per-request retry budget":
         always(attempts_limited)
         .only_if(WITH_RETRIES, retries)
-        .subject("no call has used up its attempts", |params, _, cluster, id| is_out_of_attempts(params, cluster, id));
+        .exercised_when(|params, _, cluster, id| is_out_of_attempts(params, cluster, id))
+        .until_then("no call has used up its attempts");
 
     /// Back-off: every wait lies within the bounds of the strategy
     "waits-in-bounds" from "Brooker 2015": always(waits_in_bounds)
         .only_if(WITH_RETRIES, retries)
-        .subject("no call has been retried", |_, _, cluster, id| waits(cluster, id).next().is_some());
+        .exercised_when(|_, _, cluster, id| waits(cluster, id).next().is_some())
+        .until_then("no call has been retried");
 
     /// Only transient failures are retried
     "transient-only" from "Beyer et al. 2016, chapter 22: Retries; RFC 9110, 15.5":
         always(transient_only)
         .only_if(WITH_RETRIES, retries)
-        .subject("no request has been invalid", |_, _, cluster, _| cluster.received(Kind::BadRequest));
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::BadRequest))
+        .until_then("no request has been invalid");
 
     /// No thundering herd: calls that fail together are not retried together
     "retries-spread" from "Brooker 2015; Nygard 2018, chapter 4: Dogpile": always(herd::check)
         .only_if(WITH_RETRIES, retries)
-        .subject("fewer than ten calls have failed together", |_, audit, _, _| audit.cohort.is_large())
+        .exercised_when(|_, audit, _, _| audit.cohort.is_large())
+        .until_then("fewer than ten calls have failed together")
         .assumes_with(has_jitter);
 
     /// Retry budget: a running client never retries more than its reserve plus a share of its calls
     "retries-budgeted" from "Beyer et al. 2016, chapter 21: per-client retry budget":
         always(retries_budgeted)
         .only_if(WITH_RETRIES, retries)
-        .subject("no client has used up its budget", is_budget_used_up);
+        .exercised_when(is_budget_used_up).until_then("no client has used up its budget");
 
     /// Every call succeeds or is given up
-    "calls-end" from "Nygard 2018, chapter 5: Timeouts": each(open_calls, call_awaited, |_| secs(1), ends_within)
-        .despite(|_, _, cluster| cluster.ids().skip(1).all(|id| cluster.is_healthy(id)));
+    "calls-end" from "Nygard 2018, chapter 5: Timeouts":
+        each(outstanding: open_calls, sentence: call_awaited, within: |_| secs(1), backlog: ends_within)
+        .also_under_faults_if(|_, _, cluster| cluster.ids().skip(1).all(|id| cluster.is_healthy(id)));
 
     /// No call is executed twice
     "effect-once" from "Birrell and Nelson 1984: exactly-once semantics":
         always(effect_once)
-        .subject("no call has been executed", |_, _, cluster, id| !executed(cluster, id).is_empty()),
+        .exercised_when(|_, _, cluster, id| !executed(cluster, id).is_empty()).until_then("no call has been executed"),
         limitation "without an idempotency key, the server cannot tell a repeated request from a new one",
         until client_goes_on;
 
     /// Goodput recovers: calls keep succeeding while the server is healthy
     "calls-succeed" from "Bronson et al. 2021":
-        each(next_success, success_awaited, |params: &Retry| idle(params.every), succeeds_within)
+        each(
+            outstanding: next_success,
+            sentence: success_awaited,
+            within: |params: &Retry| idle(params.every),
+            backlog: succeeds_within,
+        )
         .only_if("only if clients keep making calls that can succeed", |params| {
             params.every > Duration::ZERO && params.calls == 0 && params.invalid.max(params.errors) < Ppm::ONE
         })
-        .subject("no call has succeeded", |params, _, cluster, id| id.0 <= params.clients && successes(cluster, id) > 0)
+        .exercised_when(|params, _, cluster, id| id.0 <= params.clients && successes(cluster, id) > 0)
+        .until_then("no call has succeeded")
         .assumes_with(has_capacity);
 
     /// Host budget: a running server admits no more retries than its reserve plus a share of the first attempts
     "host-budgeted" from "Beyer et al. 2016, chapter 21: Deciding to Retry": always(host_budgeted)
         .only_with("only with retries and a host_reserve", |params, options| retries(params) && options.host_reserve > 0)
-        .subject("the host has not used up its budget", |_, audit, cluster, _| {
+        .exercised_when(|_, audit, cluster, _| {
             exceeds(audit.host_debt + TOKEN, cluster.options().host_reserve)
-        });
+        })
+        .until_then("the host has not used up its budget");
 
     /// Retry-After: no retry comes sooner than the server has asked
     "retry-after-honoured" from "RFC 6585, section 4; RFC 9110, 10.2.3": always(retry_after_honoured)
         .only_with("only with retries and a retry_after", |params, options| {
             retries(params) && options.retry_after > Duration::ZERO
         })
-        .subject("no call has been retried after a 429", |_, _, cluster, id| throttled(cluster, id).is_some());
+        .exercised_when(|_, _, cluster, id| throttled(cluster, id).is_some())
+        .until_then("no call has been retried after a 429");
 
     /// No retry amplification: all layers together stay within the attempt limit of a call
     "no-amplification" from "Beyer et al. 2016, chapter 22: Retries": always(no_amplification)
         .only_with("only with retries and several hops", |params, options| retries(params) && options.hops > 1)
-        .subject("no service has used up its attempts", |params, _, cluster, id| {
+        .exercised_when(|params, _, cluster, id| {
             id.0 > params.clients && is_out_of_attempts(params, cluster, id)
-        });
+        })
+        .until_then("no service has used up its attempts");
 }
 
 const WITH_RETRIES: &str = "not with strategy=none";

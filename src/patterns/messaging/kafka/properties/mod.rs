@@ -30,7 +30,7 @@ common::edition_properties! {
     "durable" from "KIP-101": always(durable)
         .assumes(writes_are_synced)
         .only_if(ACKS_ALL, |params| params.acks == Acks::All)
-        .subject(NO_ACK, acknowledges)
+        .exercised_when(acknowledges).until_then(NO_ACK)
         .lost_if(gone);
 
     /// Replication: an acknowledged record is on at least min.insync.replicas brokers
@@ -38,59 +38,69 @@ common::edition_properties! {
         always(|params, _, cluster, id| copies(params, cluster, id, params.min_isr))
         .assumes(writes_are_synced)
         .only_if(ACKS_ALL, |params| params.acks_of(Topic::Input) == Acks::All)
-        .subject(NO_ACK, acknowledges);
+        .exercised_when(acknowledges).until_then(NO_ACK);
 
     /// No duplicates: the partition has each record once
     "no-duplicates" from "KIP-98": always(unique)
         .only_if(ACKS_ALL, |params| params.acks == Acks::All)
-        .subject(NO_PAIR, |_, audit, _, _| audit.leader.committed > 1);
+        .exercised_when(|_, audit, _, _| audit.leader.committed > 1).until_then(NO_PAIR);
 
     /// Order: the partition has the records in the order in which they were sent
     "ordered" from "KIP-98": always(ordered)
         .assumes(writes_are_synced)
         .only_if(ACKS_ALL, |params| params.acks == Acks::All)
-        .subject(NO_PAIR, |_, audit, _, _| audit.leader.committed > 1);
+        .exercised_when(|_, audit, _, _| audit.leader.committed > 1).until_then(NO_PAIR);
 
     /// Monotonic offsets: the group's committed offset never moves back, unless the log was truncated
     "offset-advances" from "Apache Kafka: consumer groups": always(offset_advances)
         .only_if(CONSUMERS, |params| params.consumers > 0)
-        .subject("no offset has been committed", |_, audit, _, _| audit.offset > 0);
+        .exercised_when(|_, audit, _, _| audit.offset > 0).until_then("no offset has been committed");
 
     /// Exactly once: the reader gets one result for each offset of the input topic, in order
     "exactly-once" from "KIP-447": always(exactly_once)
         .assumes(writes_are_synced)
         .only_if("only with pipeline=exactly-once and isolation=read-committed", |params| params.is_exactly_once())
-        .subject("no result has been read", |_, audit, _, _| audit.results.next > 0);
+        .exercised_when(|_, audit, _, _| audit.results.next > 0).until_then("no result has been read");
 
     /// Every record that the producer sends is acknowledged
     "acknowledged" from "Apache Kafka: replication":
-        each(progress::unacknowledged, progress::awaited_ack, progress::failover, progress::catching_up)
+        each(
+            outstanding: progress::unacknowledged,
+            sentence: progress::awaited_ack,
+            within: progress::failover,
+            backlog: progress::catching_up,
+        )
         .only_if("only with acks=1 or all", |params| params.acks != Acks::Nobody)
         .assumes(progress::brokers_stay)
-        .despite(brokers_fail_over);
+        .also_under_faults_if(brokers_fail_over);
 
     /// The group commits every record, and its result reaches the reader
     "consumed" from "KIP-62":
-        each(progress::unconsumed, progress::awaited_consumer, progress::rebalance, progress::working)
+        each(
+            outstanding: progress::unconsumed,
+            sentence: progress::awaited_consumer,
+            within: progress::rebalance,
+            backlog: progress::working,
+        )
         .only_if(CONSUMERS, |params| params.consumers > 0)
         .assumes(progress::batches_fit)
-        .despite(consumers_fail_over)
+        .also_under_faults_if(consumers_fail_over)
         .undecided(progress::doubt);
 
     /// With acks=0 or 1: the leader has every record that the producer is done with
     "weak-acks-lose" from "Apache Kafka: replication":
-        each(missing, awaited_record, |params| params.timeout + params.session)
+        each(outstanding: missing, sentence: awaited_record, within: |params| params.timeout + params.session)
         .only_if("only with acks=0 or 1", |params| params.acks != Acks::All)
-        .subject("no record has been stored", |_, audit, _, _| audit.leader.end > 0)
+        .exercised_when(|_, audit, _, _| audit.leader.end > 0).until_then("no record has been stored")
         .undecided(overdue)
-        .despite(brokers_fail_over)
+        .also_under_faults_if(brokers_fail_over)
         .lost_if(gone),
         limitation "the producer does not wait until a record is replicated";
 
     /// With acks=0 or 1: the partition has each record once
     "weak-acks-duplicate" from "KIP-98": always(unique)
         .only_if("only with acks=0 or 1", |params| params.acks != Acks::All)
-        .subject(NO_PAIR, |_, audit, _, _| audit.leader.committed > 1),
+        .exercised_when(|_, audit, _, _| audit.leader.committed > 1).until_then(NO_PAIR),
         limitation "a producer is idempotent only with acks=all, so a request that arrives twice is appended twice";
 
     /// With min.insync.replicas=1: an acknowledged record is on at least two brokers
@@ -98,7 +108,7 @@ common::edition_properties! {
         .only_if("only with acks=all and min_isr=1", |params| {
             params.acks_of(Topic::Input) == Acks::All && params.min_isr == 1
         })
-        .subject(NO_ACK, acknowledges),
+        .exercised_when(acknowledges).until_then(NO_ACK),
         limitation "acks=all waits only for the ISR, which can shrink to the leader alone";
 
     /// At least once: no record is processed twice, and no result is read twice
@@ -106,13 +116,13 @@ common::edition_properties! {
         .only_if("only with consumers, and without exactly-once", |params| {
             params.consumers > 0 && !params.is_exactly_once()
         })
-        .subject("no record has been processed", |_, audit, _, _| audit.results.next > 0),
+        .exercised_when(|_, audit, _, _| audit.results.next > 0).until_then("no record has been processed"),
         limitation "consumers repeat uncommitted work after a rebalance, and do not recognise duplicates in the log";
 
     /// With acks=0 or 1: the partition has the records in the order in which they were sent
     "weak-acks-reorder" from "KIP-98": always(ordered)
         .only_if("only with acks=0 or 1", |params| params.acks != Acks::All)
-        .subject(NO_PAIR, |_, audit, _, _| audit.leader.committed > 1),
+        .exercised_when(|_, audit, _, _| audit.leader.committed > 1).until_then(NO_PAIR),
         limitation "a producer is idempotent only with acks=all, so a late or retried record lands behind later ones";
 }
 

@@ -85,6 +85,8 @@ impl Models {
     ) -> Row {
         let writer = cluster.disk(params.writer());
         let rows = &cluster.disk(id).rows;
+        // `last` is the highest log position applied, and `events` counts the events applied, so they should be equal.
+        // A defect has a label for the row, and a clause for the caption.
         let defect = if rows.last > writer.log.position() {
             Some(("ahead of the log|ahead", "has applied events that the log has lost"))
         } else if rows.events > rows.last {

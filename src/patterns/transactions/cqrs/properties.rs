@@ -1,5 +1,8 @@
 //! What CQRS guarantees. Read models apply each event exactly once, and never go back in time. The write model decides
 //! correctly, and keeps what it has accepted. Clients may not see their own writes.
+//!
+//! A safety check (`always`) runs after an event at node `id`, and the [`Audit`] is its memory of earlier events. A
+//! liveness property (`each`) must be met by a deadline, which is `within` plus `backlog`.
 
 use super::protocol::client::Client;
 use super::protocol::server::BATCH;
@@ -33,7 +36,7 @@ properties! {
 
     /// Convergence: every read model eventually applies every event
     "converges" from "Young 2010, Synchronization":
-        each(outstanding: behind, sentence: awaited, within: within, backlog: backlog)
+        each(outstanding: unapplied_events, sentence: describe_unapplied, within: time_to_converge, backlog: backlog)
         .only_if(READ_MODELS, has_read_models);
 
     /// Read your writes: a query shows the client's last command
@@ -103,7 +106,8 @@ impl Audit {
     /// The history of a product, beginning with the row that was current at a position, if it had one by then.
     fn rows_since(&self, product: Key, position: u32) -> &[(u32, Product)] {
         let rows = self.history.get(&product).map_or(&[][..], Vec::as_slice);
-        &rows[rows.partition_point(|(at, _)| *at <= position).saturating_sub(1)..]
+        let first_later = rows.partition_point(|(at, _)| *at <= position);
+        &rows[first_later.saturating_sub(1)..]
     }
 
     /// The correct row of a product at a position.
@@ -128,8 +132,13 @@ fn has_read_models(params: &Cqrs) -> bool {
     params.read_models > 0
 }
 
+/// The ids are in this order: the clients, the write model, the read models.
+fn is_read_model(params: &Cqrs, id: NodeId) -> bool {
+    id > params.writer()
+}
+
 fn has_event(params: &Cqrs, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
-    id > params.writer() && cluster.disk(id).rows.last > 0
+    is_read_model(params, id) && cluster.disk(id).rows.last > 0
 }
 
 fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
@@ -144,7 +153,7 @@ fn response(cluster: &Cluster, id: NodeId) -> Option<(Request, Option<u32>)> {
 }
 
 fn once(params: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    if id <= params.writer() {
+    if !is_read_model(params, id) {
         return Ok(());
     }
     let rows = &cluster.disk(id).rows;
@@ -157,7 +166,7 @@ fn once(params: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verd
 }
 
 fn forward(params: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    if id <= params.writer() {
+    if !is_read_model(params, id) {
         return Ok(());
     }
     let last = cluster.disk(id).rows.last;
@@ -178,7 +187,8 @@ fn own_commands(_: &Cqrs, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
 fn durable(params: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     // No command has two events.
     let log = &cluster.disk(params.writer()).log;
-    for recorded in log.after(std::mem::replace(&mut audit.searched, log.position())) {
+    let searched = std::mem::replace(&mut audit.searched, log.position());
+    for recorded in log.after(searched) {
         if audit.stored.insert(recorded.event.op.0, ()).is_some() {
             let writer = cluster.name(params.writer());
             let Recorded { stream, event: Entry { event, .. }, .. } = recorded;
@@ -236,16 +246,17 @@ fn valid_decisions(_: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
 const SKIPPED: u32 = 0;
 
 /// The events that read models lack, by position.
-fn behind(params: &Cqrs, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
+fn unapplied_events(params: &Cqrs, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
     collect(params.readers().flat_map(|id| {
         let rows = &cluster.disk(id).rows;
+        // Rows that count too little for their position have skipped an event. Of later events, a sample is enough.
         let undercounted = audit.miscounted(rows, |actual, expected| exceeds(expected, actual));
         let pending = milestones(rows.last + 1..audit.position + 1);
         undercounted.map(|_| SKIPPED).into_iter().chain(pending).map(move |position| (id, position))
     }))
 }
 
-fn awaited(_: &Cqrs, cluster: &Cluster, (reader, position): (NodeId, u32)) -> String {
+fn describe_unapplied(_: &Cqrs, cluster: &Cluster, (reader, position): (NodeId, u32)) -> String {
     let name = cluster.name(reader);
     let last = cluster.disk(reader).rows.last;
     match position {
@@ -255,7 +266,7 @@ fn awaited(_: &Cqrs, cluster: &Cluster, (reader, position): (NodeId, u32)) -> St
 }
 
 /// Allows for two polls, because the last one may have been lost.
-fn within(params: &Cqrs) -> Duration {
+fn time_to_converge(params: &Cqrs) -> Duration {
     params.lag * 2 + secs(1)
 }
 

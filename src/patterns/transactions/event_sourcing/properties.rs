@@ -1,5 +1,8 @@
 //! The properties of event sourcing: each command is decided on all earlier events and stored once, and the state
 //! follows from the events.
+//!
+//! A safety check (`always`) runs after an event at node `id`, and the [`Audit`] is its memory of earlier events. A
+//! liveness property (`each`) must be met by a deadline, which is `within` plus `backlog`.
 
 use super::protocol::account::{Account, Command, Event, LATEST_RELEASE};
 use super::protocol::service::{Ended, Service};
@@ -45,7 +48,7 @@ properties! {
 
     /// Lock-freedom: every command ends, unless others keep changing its account
     "progress" from "Young 2010, Event Storage":
-        each(outstanding: commands, sentence: awaited, within: within, backlog: resends)
+        each(outstanding: commands, sentence: describe_pending, within: time_to_end, backlog: resends)
         .also_under_faults_if(|params, _, cluster| fails_over(cluster, params.service_ids(), &[params.store()]));
 }
 
@@ -133,7 +136,7 @@ fn ignores_fees(cluster: &Cluster, id: NodeId) -> bool {
     cluster.disk(id).release < LATEST_RELEASE
 }
 
-/// A state that a service has just computed is right, apart from the known bug of old releases.
+/// A state that a service has just computed is right, except that old releases are known to ignore fees.
 fn fold(params: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if !cluster.received(Kind::Events) && !cluster.received(Kind::Appended) {
         return Ok(());
@@ -143,7 +146,7 @@ fn fold(params: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) ->
     balances.expect(expected, cluster, id)
 }
 
-/// Reports that known bug, once an account has a fee.
+/// Reports the wrong balance of an old release, once an account has a fee.
 fn true_balance(params: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if ignores_fees(cluster, id)
         && let Some(balances) = Balances::of(params, cluster, id)
@@ -207,25 +210,33 @@ fn valid_decisions(_: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: Node
     ))
 }
 
-/// A running command: its service, account and operation, and the account's version. With each new event it counts as
-/// another one and gets a new deadline, since some service is making progress.
-type Pending = (NodeId, Key, OpId, u32);
+/// A running command. Its hash identifies it, so it gets a new deadline with each new version of its account: some
+/// service is then making progress.
+#[derive(Clone, Copy, Hash)]
+struct Pending {
+    service: NodeId,
+    account: Key,
+    op: OpId,
+    version: u32,
+}
 
 fn commands(params: &EventSourcing, _: &Audit, cluster: &Cluster) -> Vec<Pending> {
     collect(params.service_ids().filter_map(|id| {
         let running = service(cluster, id)?.requests.waiting()?;
         let account = running.order.account;
-        Some((id, account, running.op.0, cluster.disk(params.store()).events.version(account)))
+        let version = cluster.disk(params.store()).events.version(account);
+        Some(Pending { service: id, account, op: running.op.0, version })
     }))
 }
 
-fn awaited(params: &EventSourcing, cluster: &Cluster, (id, account, ..): Pending) -> String {
-    let [name, store] = [id, params.store()].map(|id| cluster.name(id));
+fn describe_pending(params: &EventSourcing, cluster: &Cluster, pending: Pending) -> String {
+    let Pending { service, account, .. } = pending;
+    let [name, store] = [service, params.store()].map(|id| cluster.name(id));
     format!("{name} waits for {store} with a command for account {account}")
 }
 
 /// A request may have been lost. The service may then load a stale version, get a conflict, load again, and append.
-fn within(params: &EventSourcing) -> Duration {
+fn time_to_end(params: &EventSourcing) -> Duration {
     params.timeout * 2 + ms(200)
 }
 

@@ -1,4 +1,6 @@
-//! What the observer needs to find lost and duplicated commands: the account and amount of each stored event.
+//! Counts the harm to clients: successful commands that the event store lacks, and commands that it has twice.
+//! The simulator's observer compares the clients' history with the data given here. Each `count` names what is counted,
+//! the rule with its data, and the properties that forbid the harm.
 
 use super::EventSourcing;
 use super::protocol::account::Event;
@@ -10,6 +12,7 @@ pub(super) fn give(
     evidence: &Evidence<EventSourcing>,
     testimony: &mut Testimony,
 ) {
+    // The history names a command by its account, which is the event's stream, and its amount.
     let log = collect(evidence.cluster.disk(params.store()).events.after(0).map(|recorded| {
         let amount = match recorded.event.change.event {
             Event::AccountCreated => 0,

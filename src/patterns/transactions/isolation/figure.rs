@@ -111,6 +111,7 @@ impl Dependencies {
         self.logs.iter().rfind(|log| log.id == id)
     }
 
+    /// Takes in an entry of the database's journal: reports any incident, and updates the log of its transaction.
     fn follow(&mut self, entry: &Entry, now: Time) {
         match *entry {
             Entry::Began(id, client, _) if self.log(id).is_none() => self.begin(id, client, now),
@@ -151,9 +152,9 @@ impl Dependencies {
     /// Shows an incident, unless a recent one is still being read. Only an anomaly displaces a recent abort.
     fn report(&mut self, new: Incident) {
         let is_anomaly = |incident: &Incident| incident.result.hue == Hue::Violation;
-        let yields =
+        let is_displaced =
             |old: &Incident| new.at > old.at + HOLD || is_anomaly(&new) && !is_anomaly(old);
-        if self.incident.as_ref().is_none_or(yields) {
+        if self.incident.as_ref().is_none_or(is_displaced) {
             self.incident = Some(new);
         }
     }
@@ -315,12 +316,13 @@ impl Incident {
         Incident::new(at, arrows, result, format!("{}, so {end}", join(waits, " and ")))
     }
 
-    /// A serialization failure, with one rw edge out of the transaction and one into it, preferably from one partner.
+    /// A serialization failure. An *rw edge* leads from a transaction to one whose write it has missed. This shows one
+    /// such edge out of the aborted transaction and one into it, preferably with the same partner.
     fn abort(id: TxId, reason: Reason, edges: &[Dependency], at: Time) -> Incident {
-        let rw =
+        let rw_edges =
             || edges.iter().filter(|edge| !matches!(edge.conflict, Conflict::Ww | Conflict::Wr));
-        let writers = collect(rw().filter(|edge| edge.from == id).map(|edge| edge.to));
-        let readers = collect(rw().filter(|edge| edge.to == id).map(|edge| edge.from));
+        let writers = collect(rw_edges().filter(|edge| edge.from == id).map(|edge| edge.to));
+        let readers = collect(rw_edges().filter(|edge| edge.to == id).map(|edge| edge.from));
         let mut ids = vec![id];
         match writers.iter().find(|writer| readers.contains(writer)) {
             Some(partner) => ids.push(*partner),

@@ -97,7 +97,7 @@ properties! {
 
     /// Every statement finishes, unless it waits for a transaction that makes progress
     "statements-finish" from "Bernstein, Hadzilacos and Goodman 1987, section 3.4: deadlocks":
-        each(outstanding: unfinished, sentence: awaited, within: within);
+        each(outstanding: unfinished, sentence: describe_unfinished, within: time_to_finish);
 }
 
 fn is_serializable(params: &Isolation) -> bool {
@@ -161,7 +161,7 @@ fn unfinished(params: &Isolation, _: &Audit, cluster: &Cluster) -> Vec<Unfinishe
     }))
 }
 
-fn awaited(_: &Isolation, cluster: &Cluster, (id, _, blockers): Unfinished) -> String {
+fn describe_unfinished(_: &Isolation, cluster: &Cluster, (id, _, blockers): Unfinished) -> String {
     match blockers.first() {
         Some((holder, _)) => format!("{} waits for a lock of T{holder}", cluster.name(id)),
         None => format!("{} gets no response to its statement", cluster.name(id)),
@@ -169,6 +169,6 @@ fn awaited(_: &Isolation, cluster: &Cluster, (id, _, blockers): Unfinished) -> S
 }
 
 /// The holder of a lock may stay idle until its timeout.
-fn within(params: &Isolation) -> Duration {
+fn time_to_finish(params: &Isolation) -> Duration {
     params.idle_timeout + params.request_timeout * 4 + secs(1)
 }

@@ -1,5 +1,8 @@
-//! What the observer and the exported history learn: the rows that clients have read and written, the outcomes of their
-//! requests, and the commits on the database's disk.
+//! Reports transactions to the simulator, so that it can count lost updates and lost commits, and export the run.
+//!
+//! `give` hands the final state to the *observer*, which does the counting. During the run, each client's [`Recorder`]
+//! writes to the *history* (each transaction with its reads, writes and outcome) and to the *ledger* (the latency and
+//! outcome of requests).
 
 use std::collections::VecDeque;
 
@@ -19,27 +22,32 @@ const BATCH: u32 = 0;
 
 pub(super) fn give(params: &Isolation, evidence: &Evidence<Isolation>, testimony: &mut Testimony) {
     testimony.exports_transactions = true;
+    // These properties forbid lost updates, which are expected only at read committed.
     let properties = &["no-dirty-data", "snapshot-isolation", "serializable", "serial-order"];
     testimony
         .count("update", Rule::LostUpdates, properties)
         .allowed_by((params.level == Level::ReadCommitted).then_some("level=read-committed"));
 
-    // The table's timestamp counts the commits since the disk was last empty, so only these are still on it.
+    // An acknowledged commit is lost if the disk was wiped after it. The table's timestamp counts the commits since the
+    // disk was last empty, so that many of the latest ones survive.
     let commits = evidence.journal.effects(TRANSACTIONS);
-    let kept = evidence.cluster.disk(THE_DATABASE).table.now as usize;
-    let held = collect(commits.into_iter().rev().take(kept));
-    testimony.count("commit", Rule::LostItems(Some(held)), &[]).verb("missing from the disk");
+    let commits_on_disk = evidence.cluster.disk(THE_DATABASE).table.now as usize;
+    let surviving = collect(commits.into_iter().rev().take(commits_on_disk));
+    testimony.count("commit", Rule::LostItems(Some(surviving)), &[]).verb("missing from the disk");
 }
 
 /// The number of a transaction in the history: 21 is the second one of c1.
 fn number(client: NodeId, request: Request) -> u32 {
-    request.transaction * 10 + u32::from(client.0 - 1)
+    // The database is node 0, and at most 8 clients follow it, so the index fits in the last digit.
+    let client_index = u32::from(client.0 - 1);
+    request.transaction * 10 + client_index
 }
 
 pub(super) fn row(key: versioned::Key, value: Option<i32>) -> Row {
     Row { name: key.to_be_bytes(), value }
 }
 
+/// The database reports this when it commits, and `give` reads it back from the run's journal.
 pub(super) fn commit(client: NodeId, request: Request) -> Sighting {
     Sighting::Effect(TRANSACTIONS, number(client, request))
 }
@@ -80,7 +88,7 @@ impl Recorder {
         self.operation = Some(ledger::internal(cx, call));
     }
 
-    /// Only a put is known in full before its response.
+    /// Records the writes of a put. What other statements read or write is known only from their responses.
     pub(super) fn sent(&self, statement: &Statement, cx: &mut Context) {
         if let Statement::On(Rows::Named(keys), Verb::Put(value)) = statement {
             keys.iter().for_each(|key| self.record(Access::Write(row(*key, Some(*value))), cx));
@@ -138,6 +146,7 @@ fn revealed(statement: &Statement, Values(returned): &Values) -> Vec<Access> {
         match *verb {
             Verb::Put(_) => {}
             Verb::Get | Verb::GetForUpdate => accesses.push(read(value)),
+            // The response has the new value, from which the old one follows.
             Verb::Add(amount) => {
                 accesses.extend([read(value.wrapping_sub(amount)), write(Some(value))])
             }

@@ -2,6 +2,7 @@
 //! changes in the database, the events that wait in the outbox, the topic, and the effects at each consumer. The
 //! caption explains the first violation from the top, or else what a fault holds up.
 //!
+//! [`Pipeline`] remembers what no disk has. [`Drawing`] builds the rows and the caption from that and the disks.
 //! In a label, shorter forms follow after `|`.
 
 use super::broker::Topic;
@@ -24,6 +25,8 @@ type Cluster<'a> = pattern::declare::Cluster<'a, Outbox>;
 const REMEMBERED: usize = 64;
 /// How far back the original of a duplicate is searched.
 const SEARCHED: usize = 256;
+/// The offset on which a row focuses to show its last cells.
+const NEWEST: u32 = u32::MAX;
 /// The note of an event whose change is not committed.
 const PHANTOM: &str = "no commit";
 
@@ -186,7 +189,7 @@ impl Drawing<'_> {
 
         let label = format!("orders in {}|orders", cluster.name(params.database()));
         let mut row =
-            Row::new(&label, params.database()).around(u32::MAX, commits.len() as u32, &draw);
+            Row::new(&label, params.database()).around(NEWEST, commits.len() as u32, &draw);
         if row.violation().is_some() {
             row.say("committed without an event|event lost", Hue::Violation);
         } else if let Some(reason) = obstacle(cluster, params.service(), params.service()) {
@@ -198,6 +201,7 @@ impl Drawing<'_> {
     /// Whether the relay's position is past the row of a change, although it is not publishing that row.
     fn is_skipped(&self, change: Change) -> bool {
         let row = self.tables.rows.iter().rfind(|(_, event)| event.change == change);
+        // The relays have the last ids.
         let last_node = self.cluster.ids().next_back().and_then(|id| self.cluster.node(id));
         let (Some(&(number, _)), Some(Node::Relay(relay))) = (row, last_node) else { return false };
         let is_pending = relay.rows.iter().any(|pending| pending.number == number);

@@ -1,5 +1,8 @@
 //! What the outbox guarantees: exactly the committed changes get events, each takes effect once, and those of one
 //! order stay in sequence.
+//!
+//! A safety check (`always`) runs after an event at node `id`, and the [`Audit`] is its memory of earlier events. A
+//! liveness property (`each`) must be met by a deadline, which is `within` plus `backlog`.
 
 use super::client::Client;
 use super::database::{Database, Tables};
@@ -33,7 +36,7 @@ properties! {
 
     /// At least once: every committed change, and nothing else, is published and takes effect
     "committed-published" from "Richardson 2018, 3.3: transactional messaging":
-        each(outstanding: unfinished, sentence: awaited, within: time_to_take_effect, backlog: backlog)
+        each(outstanding: unfinished, sentence: describe_unfinished, within: time_to_take_effect, backlog: backlog)
         .assumes(|params, network| network.outlasts("request_timeout", params.request_timeout, 1))
         .also_under_faults_if(a_relay_works);
 
@@ -65,7 +68,7 @@ pub struct Audit {
     commits: Vec<Change>,
     commits_read: Checked,
     topic_read: Checked,
-    /// What the latest event has appended to the topic.
+    /// What the simulation's latest step has appended to the topic.
     appended: Vec<Change>,
     /// The first change that was published without being committed.
     phantom: Option<Change>,
@@ -110,13 +113,15 @@ impl Audit {
                     self.confirm(change, id, cluster.record);
                 }
             }
+            // An event that was published before its commit stops being a phantom with that commit.
             self.phantom.take_if(|change| tables.has(*change));
         } else if id == params.broker() {
             let events = self.topic_read.new_items(&cluster.disk(id).topic.events);
             self.appended.extend(events.iter().map(|event| event.change));
             let uncommitted = self.appended.iter().copied().find(|change| !tables.has(*change));
             self.phantom = self.phantom.or(uncommitted);
-        } else if id.0 < params.clients {
+        } else if id < params.service() {
+            // The clients have the ids before the service.
             self.observe_client(tables, cluster, id);
         }
 
@@ -199,6 +204,8 @@ pub(super) fn locate(params: &Outbox, cluster: &Cluster, change: Change) -> Loca
     }
 }
 
+// Safety.
+
 fn published_is_committed(
     params: &Outbox,
     audit: &mut Audit,
@@ -209,7 +216,8 @@ fn published_is_committed(
     let events = &cluster.disk(params.broker()).topic.events;
     let first = if id == params.database() { events.first() } else { None };
     let mut changes = audit.appended.iter().copied().chain(first.map(|event| event.change));
-    cluster.violation_if(changes.find(|change| !tables(params, cluster).has(*change)), |change| {
+    let phantom = changes.find(|change| !tables(params, cluster).has(*change));
+    cluster.violation_if(phantom, |change| {
         let [broker, database] = broker_and_database(params, cluster);
         format!("“order {change}” is in the topic of {broker}, but {database} never committed it")
     })
@@ -282,6 +290,8 @@ fn in_order(_: &Outbox, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Ver
     Ok(())
 }
 
+// Liveness: every committed change takes effect.
+
 /// What a change still lacks.
 #[derive(Clone, Copy, Hash)]
 enum Missing {
@@ -308,7 +318,11 @@ fn unfinished(params: &Outbox, audit: &Audit, cluster: &Cluster) -> Vec<(Change,
     unfinished
 }
 
-fn awaited(params: &Outbox, cluster: &Cluster, (change, missing): (Change, Missing)) -> String {
+fn describe_unfinished(
+    params: &Outbox,
+    cluster: &Cluster,
+    (change, missing): (Change, Missing),
+) -> String {
     let database = || cluster.name(params.database());
     let committed_but =
         |rest| format!("“order {change}” is committed at {}, but {rest}", database());
@@ -361,13 +375,15 @@ fn backlog(params: &Outbox, cluster: &Cluster) -> Duration {
         + retry * network.retries(4)
 }
 
-/// Relays stand in for each other.
+/// Whether events must get through despite faults: one working relay is enough, since it takes over from the others.
 fn a_relay_works(params: &Outbox, _: &Audit, cluster: &Cluster) -> bool {
     let relays = (0..params.relays).map(|index| NodeId(params.relay().0 + index));
     params.path() == Path::Outbox
         && fails_over(cluster, relays, &[params.database(), params.broker()])
         && params.consumer_ids().all(|id| cluster.are_connected(id, params.broker()))
 }
+
+// Liveness: every command gets a response.
 
 /// The commands that wait for a response. One that was wrongly rejected stays among them forever.
 fn commands(_: &Outbox, audit: &Audit, _: &Cluster) -> Vec<(NodeId, Change, OpId)> {

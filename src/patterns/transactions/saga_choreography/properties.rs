@@ -1,4 +1,8 @@
 //! What a choreographed saga guarantees, and that it has no isolation.
+//!
+//! A safety check (`always`) runs after an event at node `id`, and the [`Audit`] is its memory of earlier events. A
+//! liveness property (`each`, `eventually`) must be met by a deadline, which is `within` plus `backlog`.
+//! A cancelled saga may be retried, and an [`Id`] names one *attempt* at it.
 
 use super::{Id, Kind, Node, SagaChoreography};
 use kernel::vec_map::VecMap;
@@ -23,7 +27,7 @@ properties! {
 
     /// Termination: every saga ends
     "ends" from "Garcia-Molina and Salem 1987, section 5":
-        each(outstanding: open_sagas, sentence: awaited, within: time_to_end, backlog: backlog)
+        each(outstanding: open_sagas, sentence: describe_open_saga, within: time_to_end, backlog: backlog)
         .assumes(retries_are_rare);
 
     /// Isolation: no client sees a saga half done
@@ -142,6 +146,7 @@ fn exactly_once(_: &SagaChoreography, _: &mut Audit, cluster: &Cluster, id: Node
 
 fn isolation(params: &SagaChoreography, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(Node::Client(client)) = cluster.node(id) else { return Ok(()) };
+    // `steps` has a bit for each step that the client has seen in effect.
     let is_partial = |steps: u8| steps != 0 && steps.count_ones() < u32::from(params.services);
     cluster.violation_if(client.seen.0.filter(|(_, steps)| is_partial(*steps)), |(saga, steps)| {
         let done = params.step_names(steps);
@@ -158,7 +163,11 @@ fn open_sagas(params: &SagaChoreography, audit: &Audit, cluster: &Cluster) -> Ve
     collect(at_clients.chain(audit.open.iter().map(|(saga, ())| (params.service(0), *saga))))
 }
 
-fn awaited(_: &SagaChoreography, cluster: &Cluster, (id, saga): (NodeId, u32)) -> String {
+fn describe_open_saga(
+    _: &SagaChoreography,
+    cluster: &Cluster,
+    (id, saga): (NodeId, u32),
+) -> String {
     format!("{} waits for the end of S{saga}", cluster.name(id))
 }
 

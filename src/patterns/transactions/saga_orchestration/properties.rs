@@ -53,7 +53,7 @@ properties! {
 
     /// Termination: every saga is completed or compensated
     "ends" from "Garcia-Molina and Salem 1987, sections 5 and 6":
-        each(outstanding: open_sagas, sentence: awaited, within: time_to_end, backlog: further_time_to_end);
+        each(outstanding: open_sagas, sentence: describe_open_saga, within: time_to_end, backlog: further_time_to_end);
 
     /// Isolation: no client sees a saga half done
     "isolation" from "Garcia-Molina and Salem 1987, section 1; Richardson 2018, 4.3":
@@ -149,6 +149,8 @@ impl Audit {
         }
     }
 
+    /// Takes in the new entries of the service that runs `step`. If it has lost its disk, that step is in effect
+    /// nowhere.
     fn read_ledger(&mut self, cluster: &Cluster, id: NodeId, step: u8) {
         let bit = 1 << step;
         let ledger = &cluster.disk(id).ledger;
@@ -158,6 +160,7 @@ impl Audit {
         for &(saga, undoes) in checked.new_items(ledger) {
             let SagaAudit { visible, ever: [executed, undone], .. } = self.saga_mut(saga);
             *visible = if undoes { *visible & !bit } else { *visible | bit };
+            // An entry is a repetition if this step was already executed, or already undone, for the saga.
             let ever = if undoes { undone } else { executed };
             let is_repeated = *ever & bit != 0;
             *ever |= bit;
@@ -215,6 +218,7 @@ fn first_steps(count: u8) -> u8 {
     (1 << count) - 1
 }
 
+/// Whether a service runs the *pivot*, the step after which a saga must complete. `pivot` counts from 1; 0 is none.
 fn is_pivot(params: &SagaOrchestration, id: NodeId) -> bool {
     params.pivot > 0 && id == params.service(params.pivot as u8 - 1)
 }
@@ -240,7 +244,8 @@ fn all_or_nothing(
         let Some((completed, record)) = ended else { continue };
         let expected = if completed { first_steps(params.length(cluster.options())) } else { 0 };
         if visible != expected {
-            let wrong = blame(params, cluster, visible ^ expected);
+            let differing_steps = visible ^ expected;
+            let wrong = blame(params, cluster, differing_steps);
             let reason = if completed {
                 format!("{saga} completed with steps missing ({wrong})")
             } else {
@@ -324,7 +329,7 @@ fn open_sagas(_: &SagaOrchestration, audit: &Audit, _: &Cluster) -> Vec<Saga> {
     collect(audit.open.iter().map(|(saga, ())| *saga))
 }
 
-fn awaited(params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> String {
+fn describe_open_saga(params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> String {
     let done = services(params, cluster).filter(|id| cluster.disk(*id).effect(saga).is_visible());
     let names = join(done.map(|id| cluster.name(id)), ", ");
     let done = if names.is_empty() { "nothing is done".into() } else { format!("done: {names}") };

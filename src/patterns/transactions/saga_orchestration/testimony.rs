@@ -1,4 +1,6 @@
-//! For the observer: the steps in the services' ledgers, so that it can count duplicates.
+//! Counts the harm to clients: sagas in which a service has executed its step more than once.
+//! The simulator's observer compares the clients' history with the data given here. Each `count` names what is counted,
+//! the rule with its data, and the properties that forbid the harm.
 
 use super::SagaOrchestration;
 use kernel::history::Key;
@@ -11,11 +13,15 @@ pub(super) fn give(
     testimony: &mut Testimony,
 ) {
     let cluster = evidence.cluster;
-    let steps = |id| {
-        let taken = cluster.disk(id).ledger.iter().filter(|(_, undoes)| !undoes);
-        collect(taken.map(|(saga, _)| (Key(params.model.key()), saga.0)))
+    let set_of_sagas = Key(params.model.key());
+
+    // A service's ledger has an entry for each step and each compensation. Other nodes have empty ledgers.
+    let executed_by = |id| {
+        let steps = cluster.disk(id).ledger.iter().filter(|(_, is_compensation)| !is_compensation);
+        collect(steps.map(|(saga, _)| (set_of_sagas, saga.0)))
     };
+    let executions = collect(cluster.ids().map(executed_by));
     testimony
-        .count("saga", Rule::Duplicated(collect(cluster.ids().map(steps))), &["exactly-once"])
+        .count("saga", Rule::Duplicated(executions), &["exactly-once"])
         .verb("with a duplicated step");
 }

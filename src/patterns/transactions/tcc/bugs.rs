@@ -1,4 +1,4 @@
-//! Planted bugs, which the properties must catch.
+//! Planted bugs, which test the properties: in each `scenario`, the `property` must fail only with the `mutation`.
 
 use super::{Booking, Message, Tcc, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};

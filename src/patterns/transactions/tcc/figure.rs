@@ -1,6 +1,7 @@
 //! The figure of Try, Confirm, Cancel. The first panel shows one trip in three rows: each service's response to Try,
 //! the coordinator's decision, and the outcome at each service. The second is a timeline of the reservations.
 //!
+//! [`Reservations`] remembers the messages of recent trips, and [`Drawing`] turns one trip into boxes and a caption.
 //! In a label, shorter forms follow after `|`.
 
 use super::{Booking, Message, Node, Phase, Tcc, Tid};
@@ -55,7 +56,8 @@ impl Illustrator<Tcc> for Reservations {
 
     fn figure(&self, params: &Tcc, cluster: &Cluster) -> Figure {
         let lanes = collect(params.service_ids().map(|id| Lane::new(id, cluster.name(id))));
-        let timeline = self.timeline.show(lanes, (params.hold * 2).min(params.timeout * 8));
+        let time_span = (params.hold * 2).min(params.timeout * 8);
+        let timeline = self.timeline.show(lanes, time_span);
 
         // A node's obstacle to itself is that it is down or paused.
         let stopped = (0..params.coordinators).map(NodeId).find_map(|id| obstacle(cluster, id, id));

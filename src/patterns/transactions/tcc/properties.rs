@@ -1,5 +1,9 @@
 //! What Try, Confirm, Cancel guarantees: no unit is lost or sold twice, and a transaction has one outcome, unless a
 //! reservation expires.
+//!
+//! A safety check (`always`) runs after an event at node `id`, and the [`Audit`] is its memory of earlier events. A
+//! liveness property (`each`, `eventually`) must be met by a deadline, which is `within` plus `backlog`.
+//! A *trip* is a transaction that books one unit at each service.
 
 use super::protocol::TripResult;
 use super::{Booking, Kind, Node, Tcc, Tid};
@@ -28,7 +32,7 @@ properties! {
 
     /// Termination: every transaction ends
     "ended" from "Pardon and Pautasso 2014":
-        each(outstanding: open_trips, sentence: awaited, within: time_to_end, backlog: resend_time);
+        each(outstanding: open_trips, sentence: describe_open_trip, within: time_to_end, backlog: resend_time);
 
     /// Atomicity: all services confirm a transaction, or none does
     "all-or-none" from "Pardon and Pautasso 2014": always(all_or_none)
@@ -143,15 +147,15 @@ fn none_left(params: &Tcc, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verd
 }
 
 fn one_outcome(params: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    not_sold_and(Booking::Cancelled, params, audit, cluster, id)
+    no_sale_beside(Booking::Cancelled, params, audit, cluster, id)
 }
 
 fn all_or_none(params: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    not_sold_and(Booking::Expired, params, audit, cluster, id)
+    no_sale_beside(Booking::Expired, params, audit, cluster, id)
 }
 
 /// Fails if one service has sold a unit for the trip that was just handled, and a booking for it is in `state`.
-fn not_sold_and(
+fn no_sale_beside(
     state: Booking,
     params: &Tcc,
     audit: &Audit,
@@ -175,6 +179,7 @@ fn not_sold_and(
 /// What a coordinator reports is what the services have on their disks.
 fn reported(params: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let ended = just_ended(cluster, id);
+    // No two booked trips have the same number.
     if let Some((tid, TripResult::Booked)) = ended
         && cluster.received(Kind::Confirmed)
         && let Some(first) = audit.reports.0.insert(tid, cluster.record)
@@ -205,7 +210,7 @@ fn open_trips(_: &Tcc, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Tid)> {
     collect(cluster.ids().filter_map(|id| Some((id, cluster.disk(id).open?.tid))))
 }
 
-fn awaited(_: &Tcc, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
+fn describe_open_trip(_: &Tcc, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
     format!("{} waits for the responses to {tid}", cluster.name(id))
 }
 

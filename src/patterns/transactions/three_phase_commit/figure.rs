@@ -1,6 +1,7 @@
 //! The figure of three-phase commit. It shows one transaction, with a column for each process and a row for each phase:
 //! its vote, whether it has become committable, and its decision. The remark below says who was left out of a decision.
 //!
+//! [`Phases`] keeps a [`Past`] for each recent transaction, and [`Drawing`] turns one into boxes and a caption.
 //! In a label, shorter forms follow after `|`.
 
 use super::{Message, State, THE_COORDINATOR, ThreePhaseCommit, Timer};
@@ -89,6 +90,7 @@ impl Illustrator<ThreePhaseCommit> for Phases {
         let id = step.node;
         let (Some(process), Some(_)) = (cluster.node(id), step.event) else { return };
 
+        // The first message that a process sends shows whether it begins a transaction, votes No, or takes over.
         match step.sent().next().map(|(_, message)| *message) {
             Some(Message::CanCommit(tid, _)) => {
                 self.transactions.begin(tid, Past::default(), cluster.now)
@@ -100,6 +102,7 @@ impl Illustrator<ThreePhaseCommit> for Phases {
             _ => {}
         }
 
+        // A process has an open transaction only after voting Yes.
         if let Some(open) = &process.open
             && let Some(past) = self.transactions.get_mut(open.tid)
         {
@@ -112,6 +115,7 @@ impl Illustrator<ThreePhaseCommit> for Phases {
             }
         }
 
+        // The process has just decided without those that it presumes to have crashed.
         if let Some((tid, missing)) = process.decided.0
             && !missing.is_empty()
             && let Some(past) = self.transactions.get_mut(tid)

@@ -1,5 +1,8 @@
 //! What three-phase commit guarantees. All processes decide alike if only crashed ones are presumed to have crashed
 //! (`agreement`); otherwise they may not (`atomicity`).
+//!
+//! A safety check (`always`) runs after an event at node `id`, and the [`Audit`] is its memory of earlier events. A
+//! liveness property (`each`, `eventually`) must be met by a deadline, which is `within` plus `backlog`.
 
 use super::protocol::Transaction;
 use super::{THE_COORDINATOR, ThreePhaseCommit, Timer};
@@ -32,7 +35,7 @@ properties! {
 
     /// Termination (AC5): every running process that voted Yes eventually decides
     "decided" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC5":
-        each(outstanding: undecided, sentence: awaited, within: time_to_decide, backlog: inquiry_time)
+        each(outstanding: undecided, sentence: describe_undecided, within: time_to_decide, backlog: inquiry_time)
         .also_under_faults_if(only_crashes);
 
     /// Atomicity: no process commits a transaction that another one aborts
@@ -81,7 +84,7 @@ pub struct Audit {
 #[derive(Clone, Copy, Debug, Default, Hash)]
 struct TransactionAudit {
     voted_yes: NodeSet,
-    /// The first process that has aborted it, and the first that has committed it, with the records of that.
+    /// The first process to abort it (index 0) and the first to commit it (index 1), each with the record of that.
     first: [Option<(NodeId, RecordId)>; 2],
     /// Whether a leader has decided after a timeout, without a process that was running and undecided.
     had_false_suspicion: bool,
@@ -105,6 +108,7 @@ impl Audit {
         };
         let transaction = self.transactions.get_or_insert_with(tid, Default::default);
         transaction.first[usize::from(commit)].get_or_insert((id, cluster.record));
+        // A leader that has timed out was mistaken if a process that it presumed crashed still waits for the decision.
         let is_waiting =
             |id| open(cluster, id).is_some_and(|own| own.tid == tid && !own.recovering);
         if cluster.expired(Timer::Answer) && presumed_crashed.iter().any(is_waiting) {
@@ -154,6 +158,7 @@ fn atomicity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &Cluster, id: Nod
     cluster.violation_since(reason, Some(record))
 }
 
+/// Atomicity, except for transactions in which a timeout has mistaken a running process for crashed.
 fn agreement(
     params: &ThreePhaseCommit,
     audit: &mut Audit,
@@ -210,7 +215,7 @@ fn undecided(_: &ThreePhaseCommit, _: &Audit, cluster: &Cluster) -> Vec<(NodeId,
     collect(cluster.ids().filter_map(|id| Some((id, open(cluster, id)?.tid))))
 }
 
-fn awaited(_: &ThreePhaseCommit, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
+fn describe_undecided(_: &ThreePhaseCommit, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
     format!("{} has not learned the decision on {tid}", cluster.name(id))
 }
 

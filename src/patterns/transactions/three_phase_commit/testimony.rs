@@ -1,5 +1,6 @@
-//! For the observer: the transactions that are committed or still can be. From these it counts the commits that were
-//! reported and then lost.
+//! Counts the harm to clients: commits that were reported and then lost.
+//! The simulator's observer compares the clients' history with the data given here. Each `count` names what is counted,
+//! the rule with its data, and the properties that forbid the harm.
 
 use super::ThreePhaseCommit;
 use kernel::history::Key;
@@ -14,16 +15,19 @@ pub(super) fn give(
     evidence: &Evidence<ThreePhaseCommit>,
     testimony: &mut Testimony,
 ) {
-    // A transaction stands if some process has committed it or is undecided, and none has aborted it.
-    let mut standing = VecMap::default();
+    // A transaction survives if some process has committed it or is undecided, and none has aborted it.
+    let mut survives = VecMap::default();
     for disk in evidence.cluster.ids().map(|id| evidence.cluster.disk(id)) {
-        let undecided = disk.undecided().map(|tid| (tid, true));
-        for (tid, can_commit) in disk.decisions.iter().copied().chain(undecided) {
-            *standing.get_or_insert_with(tid, || true) &= can_commit;
+        for &(tid, is_commit) in disk.decisions.iter() {
+            *survives.get_or_insert_with(tid, || true) &= is_commit;
+        }
+        if let Some(tid) = disk.undecided() {
+            survives.get_or_insert_with(tid, || true);
         }
     }
-    standing.retain(|_, stands| *stands);
+    survives.retain(|_, has_survived| *has_survived);
 
-    let held = standing.iter().map(|(tid, _)| (TRANSACTIONS, tid.0)).collect();
-    testimony.count("commit", Rule::LostItems(Some(held)), &["atomicity", "agreement", "durable"]);
+    let surviving = survives.iter().map(|(tid, _)| (TRANSACTIONS, tid.0)).collect();
+    let properties = &["atomicity", "agreement", "durable"];
+    testimony.count("commit", Rule::LostItems(Some(surviving)), properties);
 }

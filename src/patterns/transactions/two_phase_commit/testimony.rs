@@ -1,4 +1,4 @@
-//! What the participants hold, so that the observer can count the harm to clients.
+//! Lists the participants' writes for the simulator's observer, which compares them with the clients' history.
 //!
 //! A write that a client saw commit is *lost* if its participant has neither committed it nor can still do so. It is
 //! *duplicated* if it was committed more often than it was requested.
@@ -46,8 +46,8 @@ pub(super) fn give(
         _ => None,
     }));
 
-    let held = [writes(&committed), writes(&undecided)].concat();
-    testimony.count("write", Rule::LostItems(Some(held)), NO_LOSS);
+    let surviving = [writes(&committed), writes(&undecided)].concat();
+    testimony.count("write", Rule::LostItems(Some(surviving)), NO_LOSS);
     testimony.count("write", Rule::Duplicated(vec![writes(&committed)]), &["begun-once"]);
 }
 

@@ -1,6 +1,6 @@
-//! Colours the terms in the figure of a replicated log by their leaders: the first leader of a run has the first colour, the
-//! next one the second. So successive leaders differ however many elections fail between them, and the lanes of the timeline,
-//! which know states but no terms, can show the same colours.
+//! Colours the terms in the figure of a replicated log by their leaders: the first leader of a run has the first
+//! colour, the next one the second. So successive leaders differ however many elections fail between them, and the
+//! lanes of the timeline, which know states but no terms, can show the same colours.
 
 use std::collections::VecDeque;
 
@@ -30,7 +30,7 @@ struct Leadership {
 }
 
 impl Leaderships {
-    /// Sees a node after one of its events.
+    /// Records whether a node has become a leader in its latest event. The nodes with a log have the first ids.
     pub(crate) fn observe<P: Replicated>(
         &mut self,
         pattern: &P,
@@ -60,7 +60,7 @@ impl Leaderships {
         let cells = grid.rows.iter_mut().flat_map(|row| row.cells.iter_mut().flatten());
         let groups = grid.groups.iter_mut().map(|group| &mut group.hue);
         for hue in cells.map(|cell| &mut cell.chip.hue).chain(groups) {
-            // That grid counts terms from zero.
+            // In that grid, term n has the colour `Series(n - 1)`.
             let Hue::Series(index) = *hue else { continue };
             let leader = self.latest.iter().find(|leader| leader.term == u64::from(index) + 1);
             *hue = leader.map_or(Hue::Quiet, |leader| Hue::Series(leader.predecessors));

@@ -1,4 +1,6 @@
 //! Planted bugs, which the properties must catch.
+//!
+//! Each `Bug` changes how nodes handle events, and names a scenario in which its property must then be violated.
 
 use super::metadata::Record;
 use super::{Kraft, Message, Node, Timer};
@@ -68,6 +70,7 @@ until 5s",
             scenario: "pattern kraft session_timeout=2s\nnetwork latency=10ms\nat 1s cut c0>c2 c1>c2\nat 1s crash b0\nuntil 14s",
             mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 params.on_timer(node, disk, timer, cx);
+                // Controller c2 acts as if c0 had granted its pre-vote.
                 if timer == Timer::Timeout && cx.me() == NodeId(2) {
                     let grant = Message::PreVoteGranted(disk.epoch);
                     params.on_message(node, disk, NodeId(0), grant, cx);
@@ -80,6 +83,7 @@ until 5s",
             scenario: "pattern kraft\nat 1s crash b0\nuntil 12s",
             mutation: Mutation::<Self>::After(|params, node, _, (), _| {
                 if let Node::Consumer(consumer) = node {
+                    // This is b0: the ids of the brokers follow those of the controllers.
                     consumer.broker = NodeId(params.controllers);
                 }
             }),

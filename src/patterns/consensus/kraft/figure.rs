@@ -116,6 +116,7 @@ impl Illustrator<Kraft> for MetadataLogs {
             }
         }
 
+        // A broker's lane has a bar for as long as it believes it leads the partition.
         if !leads_partition(cluster, step.node) {
             return self.timeline.hold(step.node.into(), cluster.now, None, None);
         }
@@ -179,6 +180,7 @@ impl MetadataLogs {
         self.timeline.arrow((step.node.into(), now), (consumer.into(), now), label);
     }
 
+    /// The broker of the last read, if it still believes it leads although a committed record has fenced it.
     fn zombie(&self, params: &Kraft, cluster: &Cluster<Kraft>) -> Option<Zombie> {
         let read = self.last_read.filter(|read| leads_partition(cluster, read.broker))?;
         let logs = first(params.controllers).iter().map(|id| &cluster.disk(id).log);
@@ -188,6 +190,7 @@ impl MetadataLogs {
 
         let is_asked = consumer(params, cluster).is_some_and(|node| node.broker == read.broker);
         let is_in_use = is_asked && talk(cluster, read.broker, params.consumer_id());
+        // Offsets count from 0, and the columns of records from 1.
         Some(Zombie { read, column: u64::from(fence_offset) + 1, is_in_use })
     }
 }

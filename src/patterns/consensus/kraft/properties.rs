@@ -1,4 +1,8 @@
 //! What KRaft guarantees about the metadata log and the partition, and under which lasting faults it makes progress.
+//!
+//! There are two kinds of leader: a controller leads the metadata log, and appoints the broker that leads the
+//! partition. A *zombie* is a fenced broker that still believes it leads. A *hub* is a controller that is connected
+//! with a majority. After the declarations come the safety checks, then the parts of the liveness properties.
 
 use super::consumer::{Consumer, Reading};
 use super::metadata::{Entry, Metadata, Record};
@@ -33,17 +37,20 @@ impl Audit {
     }
 }
 
+// `always` declares safety and `eventually` liveness, which must also hold during the faults that
+// `also_under_faults_if` admits. `exercised_when` says when a run has tested a property. See `Scope` for all clauses.
 properties! {
     pub const ALL: [Property<Kraft>];
 
     /// Election Safety: at most one controller leads in an epoch
     "one-leader" from "KIP-595, Leader Election; Ongaro and Ousterhout 2014, 5.2": always(one_leader)
-        .exercised_when(|_, _, cluster, id| leads(cluster, id)).until_then("no controller has been elected");
+        .exercised_when(|_, _, cluster, id| leads_controllers(cluster, id))
+        .until_then("no controller has been elected");
 
     /// State Machine Safety: no two nodes commit different records at the same offset
     "committed-kept" from "KIP-595, High Watermark; Ongaro and Ousterhout 2014, 5.4": always(committed_kept)
         .exercised_when(|_, _, cluster, id| {
-            !leads(cluster, id) && !committed(cluster, id).is_empty()
+            !leads_controllers(cluster, id) && !committed(cluster, id).is_empty()
         })
         .until_then("no follower has learned of a commit");
 
@@ -64,7 +71,7 @@ properties! {
 
     /// The controllers have a leader, and the broker that it has chosen leads the partition
     "partition-led" from "KIP-631, Broker State Machine":
-        eventually(unmet: missing_leader, sentence: awaited_leader, within: led_within)
+        eventually(unmet: missing_leader, sentence: describe_missing_leader, within: time_to_lead)
         .exercised_when(|_, _, cluster, id| leads_partition(cluster, id))
         .until_then("no broker has led the partition")
         .also_under_faults_if(|params, audit, cluster| working_brokers(params, audit, cluster).is_some())
@@ -72,7 +79,7 @@ properties! {
         .limitation_if(why_leaderless);
 
     /// The consumer keeps being served
-    "consumer-served" from "KIP-320": eventually(unmet: unserved, sentence: awaited_records, within: served_within)
+    "consumer-served" from "KIP-320": eventually(unmet: unserved, sentence: describe_unserved, within: time_to_serve)
         .exercised_when(|_, audit, _, _| audit.served_epoch > 0).until_then("the consumer has not been served")
         .also_under_faults_if(|params, audit, cluster| {
             let is_reachable = |broker| cluster.are_connected(params.consumer_id(), broker);
@@ -87,7 +94,7 @@ properties! {
 }
 
 fn one_leader(_: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    if !leads(cluster, id) {
+    if !leads_controllers(cluster, id) {
         return Ok(());
     }
     let epoch = cluster.disk(id).epoch;
@@ -112,6 +119,7 @@ fn committed_kept(_: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
     })
 }
 
+/// The consumer must not be served in an older leader epoch than one that it has been served in, or has asked with.
 fn newest_leader(params: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if id != params.consumer_id() {
         return Ok(());
@@ -156,7 +164,8 @@ fn no_zombie_asked(params: &Kraft, audit: &mut Audit, cluster: &Cluster, id: Nod
 /// `Some(None)` if no controller leads. `Some(Some(id))` if one does, but the broker that it has chosen does not lead
 /// the partition or cannot reach it.
 fn missing_leader(_: &Kraft, _: &Audit, cluster: &Cluster) -> Option<Option<NodeId>> {
-    let leaders = cluster.ids().filter(|id| leads(cluster, *id) && !cluster.is_paused(*id));
+    let leaders =
+        cluster.ids().filter(|id| leads_controllers(cluster, *id) && !cluster.is_paused(*id));
     let Some(id) = leaders.max_by_key(|id| cluster.disk(*id).epoch) else { return Some(None) };
     let is_led = Metadata::of(&cluster.disk(id).log).leader.is_some_and(|broker| {
         leads_partition(cluster, broker)
@@ -166,7 +175,7 @@ fn missing_leader(_: &Kraft, _: &Audit, cluster: &Cluster) -> Option<Option<Node
     if is_led { None } else { Some(Some(id)) }
 }
 
-fn awaited_leader(_: &Kraft, cluster: &Cluster, controller: Option<NodeId>) -> String {
+fn describe_missing_leader(_: &Kraft, cluster: &Cluster, controller: Option<NodeId>) -> String {
     match controller {
         Some(id) => format!("no broker leads the partition on behalf of {}", cluster.name(id)),
         None => "no controller leads".into(),
@@ -174,21 +183,22 @@ fn awaited_leader(_: &Kraft, cluster: &Cluster, controller: Option<NodeId>) -> S
 }
 
 /// Allows for several elections, the end of a session, and the registration of a broker.
-fn led_within(params: &Kraft) -> Duration {
+fn time_to_lead(params: &Kraft) -> Duration {
     params.fetch_timeout.1 * 10 + params.session_timeout * 2 + params.fetch_every * 20
 }
 
+/// The consumer, while it is running and looks for a broker.
 fn unserved(params: &Kraft, _: &Audit, cluster: &Cluster) -> Option<NodeId> {
     (consumer(params, cluster)?.state == Reading::Searching).then_some(params.consumer_id())
 }
 
-fn awaited_records(_: &Kraft, cluster: &Cluster, id: NodeId) -> String {
+fn describe_unserved(_: &Kraft, cluster: &Cluster, id: NodeId) -> String {
     format!("no broker serves {}", cluster.name(id))
 }
 
 /// Once the partition has a leader, the consumer may try each broker twice.
-fn served_within(params: &Kraft) -> Duration {
-    led_within(params) + params.read_every * (2 * params.brokers).into()
+fn time_to_serve(params: &Kraft) -> Duration {
+    time_to_lead(params) + params.read_every * (2 * params.brokers).into()
 }
 
 /// Elections must end, and controllers and brokers must find the leader before it gives up on them.
@@ -199,6 +209,8 @@ fn stable_leaders(params: &Kraft, network: Network) -> Result<(), String> {
     longer("the shortest fetch_timeout", low, searching, search)?;
     let fetch = params.fetch_every + network.round_trip();
     longer("session_timeout", params.session_timeout, "fetch_every plus a round trip", fetch)?;
+
+    // Timeouts must differ enough for one candidate to ask for votes before the next one starts.
     if high.0 - low.0 > network.delay().0 {
         return Ok(());
     }
@@ -255,7 +267,7 @@ fn viable_brokers(params: &Kraft, audit: &Audit, cluster: &Cluster) -> NodeSet {
     audit.electable(params.broker_ids().filter(is_connected).collect())
 }
 
-fn leads(cluster: &Cluster, id: NodeId) -> bool {
+fn leads_controllers(cluster: &Cluster, id: NodeId) -> bool {
     matches!(cluster.node(id), Some(Node::Controller(node)) if node.state == controller::State::Leader)
 }
 

@@ -40,6 +40,7 @@ pub(super) fn node(params: &Kraft, node: &Node, disk: &Disk) -> NodeView {
     view
 }
 
+/// The disk of a node that is down. Only a controller's is shown: a broker's has an incarnation, a consumer's no epoch.
 pub(super) fn disk(params: &Kraft, disk: &Disk) -> NodeView {
     let is_controller = disk.incarnation == 0 && disk.epoch > 0;
     if is_controller { controller_log(params, disk, 0) } else { NodeView::default() }
@@ -61,7 +62,8 @@ fn controller_log(params: &Kraft, disk: &Disk, high_watermark: Offset) -> NodeVi
 
     let first = disk.log.len().saturating_sub(SHOWN_RECORDS);
     let records = (first..).zip(&disk.log[first..]).map(|(offset, Entry { epoch, record })| {
-        format!("offset {offset}, epoch {epoch}: {}", record.in_words(name).0)
+        let (words, _) = record.in_words(name);
+        format!("offset {offset}, epoch {epoch}: {words}")
     });
     view.list("log", records);
     view

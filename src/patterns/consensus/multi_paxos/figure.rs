@@ -70,6 +70,7 @@ impl Replicated for MultiPaxos {
     }
 
     fn commits(&self, _: &Cluster<MultiPaxos>, leader: &Replica, voters: NodeSet) -> bool {
+        // Without the safeguard `majorities`, a leader needs no other server.
         let decides_alone = !self.majorities && leader.part == Part::Leader;
         voters.len() >= if decides_alone { 1 } else { leader.needed }
     }

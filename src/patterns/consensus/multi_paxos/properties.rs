@@ -1,4 +1,7 @@
 //! What Multi-Paxos guarantees. Progress needs a connected majority, and no partly connected server that disrupts it.
+//!
+//! The declarations come first, then the safety checks, then the parts of the liveness properties. A *hub* is a server
+//! that is connected with a majority, and so could lead.
 
 use super::{Command, Disk, Kind, MultiPaxos, Node, Proposal};
 use check::online::registers;
@@ -12,6 +15,8 @@ type Cluster<'a> = pattern::declare::Cluster<'a, MultiPaxos>;
 /// What the checks remember: the first command that any server has decided for each slot.
 pub(super) type Audit = Agreed<Option<Command>>;
 
+// `always` declares safety and `each` liveness, which must also hold during the faults that
+// `also_under_faults_if` admits. `exercised_when` says when a run has tested a property. See `Scope` for all clauses.
 properties! {
     pub const ALL: [Property<MultiPaxos>];
 
@@ -21,7 +26,7 @@ properties! {
             cluster.another(id, |other| cluster.disk(other).decided > 0).is_some()
         })
         .until_then("no two servers have learned a command")
-        .lost_if(has_no_copy);
+        .lost_if(check_last_copy);
 
     /// Linearizability: clients see the store as if there were one copy
     "linearizable" from "Lamport 2001, section 3; Herlihy and Wing 1990": history(registers)
@@ -29,18 +34,20 @@ properties! {
 
     /// Every command gets a response
     "commands-answered" from "van Renesse and Altinbuken 2015, section 3":
-        each(outstanding: unanswered, sentence: awaited, within: within, backlog: retries)
+        each(outstanding: unanswered, sentence: describe_wait, within: response_time, backlog: retry_time)
         .only_if(NO_CLIENTS, |params| params.clients > 0)
-        .also_under_faults_if(|params, _, cluster| has_majority(params, cluster) && disruptive(params, cluster).is_none())
+        .also_under_faults_if(|params, _, cluster| {
+            has_majority(params, cluster) && disruptive_server(params, cluster).is_none()
+        })
         .assumes(stable_leader)
         .limitation_if(why_no_response);
 
     /// Every command gets a response even while a server is only partly connected with the majority
     "partial-connectivity" from "Ng, Haridi and Carbone 2023, Omni-Paxos":
-        each(outstanding: disrupted, sentence: awaited_despite, within: within, backlog: retries)
+        each(outstanding: disrupted, sentence: describe_disruption, within: response_time, backlog: retry_time)
         .only_if(NO_CLIENTS, |params| params.clients > 0)
         .exercised_when(|params, _, cluster, _| {
-            cluster.received(Kind::Response) && disruptive(params, cluster).is_some()
+            cluster.received(Kind::Response) && disruptive_server(params, cluster).is_some()
         })
         .until_then("no command has had a response while a server was partly connected")
         .also_under_faults_if(|params, _, cluster| has_majority(params, cluster)),
@@ -63,8 +70,14 @@ fn one_command(_: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, id: NodeId)
     })
 }
 
-/// Once all copies of a decided command are wiped, nothing keeps the next leader from filling its slot with another.
-fn has_no_copy(params: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+/// Reports a violation as soon as all copies of the last decided command are wiped, because nothing then keeps the
+/// next leader from filling its slot with another.
+fn check_last_copy(
+    params: &MultiPaxos,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    _: NodeId,
+) -> Verdict {
     // The size hint counts the decided slots in constant time. Unless a disk was wiped, some server has all of them.
     let (decided, _) = audit.items().size_hint();
     let servers = || (0..params.servers).map(NodeId);
@@ -99,7 +112,7 @@ fn unanswered(_: &MultiPaxos, _: &Audit, cluster: &Cluster) -> Vec<Command> {
 }
 
 /// What a command waits for: a leader, or a gap in the log to be filled.
-fn awaited(_: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
+fn describe_wait(_: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
     let waits = format!("{command} of {} waits", cluster.name(command.client));
     let leads = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Server(node)) if node.leads());
     let leader = cluster.ids().filter(leads).max_by_key(|id| cluster.disk(*id).promised);
@@ -114,14 +127,14 @@ fn awaited(_: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
     }
 }
 
-/// Several servers may have to try one after the other, and clients ask the wrong ones first.
-fn within(params: &MultiPaxos) -> Duration {
+/// The deadline for a response. Several servers may have to try to lead in turn, and clients ask the wrong ones first.
+fn response_time(params: &MultiPaxos) -> Duration {
     (params.leader_timeout.1 + params.heartbeat) * 10
         + params.request_timeout * (params.servers + 1).into()
 }
 
-/// If a request or its response is lost, the client asks all other servers before it asks the leader again.
-fn retries(params: &MultiPaxos, cluster: &Cluster) -> Duration {
+/// Extra time on a lossy network: after a lost request or response, a client asks all other servers before the leader.
+fn retry_time(params: &MultiPaxos, cluster: &Cluster) -> Duration {
     params.request_timeout * params.servers.into() * cluster.network().retries(2)
 }
 
@@ -134,6 +147,7 @@ fn stable_leader(params: &MultiPaxos, network: Network) -> Result<(), String> {
     longer(key, timeout, "the heartbeat interval plus a message delay", heartbeat)
 }
 
+/// The clients' ids follow those of the servers.
 fn running_clients(params: &MultiPaxos, cluster: &Cluster) -> Vec<NodeId> {
     collect(cluster.ids().skip(params.servers.into()).filter(|id| cluster.node(*id).is_some()))
 }
@@ -144,8 +158,8 @@ fn has_majority(params: &MultiPaxos, cluster: &Cluster) -> bool {
     cluster.majority_reaches(&servers, &running_clients(params, cluster))
 }
 
-/// Explains a stall in which the waiting clients reach a *hub*, a server that is connected with a majority, but that
-/// majority is not connected among itself or with the clients. `partial-connectivity` does not cover this case.
+/// Explains a stall in which the waiting clients reach a hub, but its majority is not connected among itself or with
+/// the clients. `partial-connectivity` does not cover this case.
 fn why_no_response(params: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Option<&'static str> {
     let clients = collect(unanswered(params, audit, cluster).iter().map(|command| command.client));
     let serves = |hub| clients.iter().all(|client| cluster.are_connected(*client, hub));
@@ -156,7 +170,7 @@ fn why_no_response(params: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Opt
 
 /// The worst connected of the running servers whose ballots reach a hub, if it lacks a link with a hub or a client.
 /// Such a server can depose a working leader, or remain the leader without serving.
-fn disruptive(params: &MultiPaxos, cluster: &Cluster) -> Option<NodeId> {
+fn disruptive_server(params: &MultiPaxos, cluster: &Cluster) -> Option<NodeId> {
     let servers = first(params.servers);
     let hubs = hubs(cluster, servers);
     let suspects = servers.iter().filter(|id| {
@@ -171,12 +185,13 @@ fn disruptive(params: &MultiPaxos, cluster: &Cluster) -> Option<NodeId> {
 
 /// The commands that wait although there is a majority, while a server is disruptive.
 fn disrupted(params: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Vec<Command> {
-    let is_disrupted = disruptive(params, cluster).is_some() && has_majority(params, cluster);
+    let is_disrupted =
+        disruptive_server(params, cluster).is_some() && has_majority(params, cluster);
     if is_disrupted { unanswered(params, audit, cluster) } else { Vec::new() }
 }
 
-fn awaited_despite(params: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
-    let server = disruptive(params, cluster).map_or("a server", |id| cluster.name(id));
+fn describe_disruption(params: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
+    let server = disruptive_server(params, cluster).map_or("a server", |id| cluster.name(id));
     let client = cluster.name(command.client);
     format!("{command} of {client} waits, while {server} is only partly connected")
 }

@@ -1,4 +1,7 @@
 //! Planted bugs, which the properties must catch.
+//!
+//! Each `Bug` changes a handler or the parameters, and names a scenario in which its property must then be violated.
+//! `Paxos` is the released edition of the pattern and `Current` the extended one (`options.rs`). They share the bugs.
 
 use super::protocol::own_value;
 use super::{Current, Edition, Message, Paxos};
@@ -13,7 +16,7 @@ impl Planted for Paxos {
     const BUGS: &'static [Bug<Paxos>] = &bugs::<Self>(wait_for_all);
 }
 
-/// Makes all real acceptors together just a majority of those that the proposers count.
+/// Makes proposers wait for all n acceptors: they count 2n - 1 of them, and a majority of those is n.
 fn wait_for_all(paxos: &mut Paxos) {
     paxos.acceptors = 2 * paxos.acceptors - 1;
 }

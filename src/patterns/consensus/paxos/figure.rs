@@ -1,5 +1,8 @@
 //! The figure of Paxos: a column for each ballot, with its value above what each acceptor did in it. Every majority
 //! that has chosen a value is outlined.
+//!
+//! `observe` reconstructs the ballots from the messages, and `figure` draws them. Of a text `long|short`, the first
+//! form that fits is drawn. An `Edition` is either type of this pattern, the released or the current one.
 
 use super::options::{Edition, released};
 use super::protocol::{Value, own_value};
@@ -42,6 +45,7 @@ struct Round {
 impl<P: Edition> Illustrator<P> for Ballots {
     /// The first message that a node has sent shows what it did.
     fn observe(&mut self, edition: &P, _: &Cluster<P>, step: &Step<P>) {
+        // `released` gives a message of either edition as a `Message`.
         let Some((_, sent)) = step.sent().find_map(released) else { return };
         match *sent {
             Message::Prepare(ballot) => self.start(edition.params(), ballot),
@@ -83,12 +87,13 @@ impl Ballots {
         self.round(ballot);
 
         let surplus = self.rounds.len().saturating_sub(WINDOW);
-        let mut earlier = Vec::new();
+        let mut decisions = Vec::new();
         self.rounds.retain(|_, round| {
+            let is_old = decisions.len() < surplus;
             let decided = if round.is_learned { round.value } else { round.chosen(params) };
-            let is_first = decided.is_some() && !earlier.contains(&decided);
-            earlier.push(decided);
-            is_first || earlier.len() > surplus
+            let is_first = decided.is_some() && !decisions.contains(&decided);
+            decisions.push(decided);
+            is_first || !is_old
         });
     }
 
@@ -169,7 +174,7 @@ impl Ballots {
                 }
                 None => continue,
             };
-            // The first row has the proposals.
+            // Row 0 has the proposals, and the acceptors' rows follow. Their ids begin after those of the proposers.
             let rows = round.accepted.iter().map(|id| 1 + usize::from(id.0 - params.proposers));
             grid.outline((*ballot).into(), collect(rows), text, hue);
         }
@@ -207,6 +212,7 @@ impl Ballots {
         format!("{value} is chosen: a majority has accepted it{consequence}")
     }
 
+    /// The caption while no value is chosen: the state of the latest ballot.
     fn progress(&self, params: &Paxos, cluster: &Cluster<impl Edition>) -> String {
         let total = params.acceptors;
         let needed = majority(total);
@@ -260,6 +266,7 @@ impl Round {
     }
 }
 
+/// Values are the letters from `A`, and each has its own colour.
 fn hue(value: Value) -> Hue {
     Hue::Series(u32::from(value) - u32::from('A'))
 }

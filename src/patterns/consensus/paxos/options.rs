@@ -23,6 +23,7 @@ impl From<Input> for Request {
     }
 }
 
+// Declares `Current` and `Edition`. The numbers are the indexes of all parameters, safeguards and options.
 common::edition! {
     params [0 1 2 3 4], safeguards [0 1 2 3 4], options [];
 

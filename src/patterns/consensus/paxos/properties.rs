@@ -1,4 +1,8 @@
 //! The properties of Paxos: agreement on one value, that it was proposed, and that proposers learn it.
+//!
+//! A value is *chosen* once a majority of the acceptors has accepted it in one ballot. No node can see that by itself,
+//! so the checks record all acceptances in the `Audit`. An `Edition` is either of the two types of this pattern, the
+//! released one and the current one (`options.rs`); the checks serve both.
 
 use super::protocol::{Value, own_value};
 use super::{Edition, Node, Paxos, Proposal, Proposing};
@@ -8,6 +12,8 @@ use pattern::prelude::*;
 /// All proposals, each with the acceptors that have ever accepted it. An acceptor only remembers its last one.
 pub type Audit = Vec<(Proposal, NodeSet)>;
 
+// `always` declares safety and `each` liveness, which must also hold during the faults that
+// `also_under_faults_if` admits. `exercised_when` says when a run has tested a property. See `Scope` for all clauses.
 common::edition_properties! {
     for Paxos;
 
@@ -22,7 +28,7 @@ common::edition_properties! {
 
     /// Every proposer that reaches a majority of the acceptors learns the chosen value
     "value-learned" from "Lamport 2001, section 2.4":
-        each(outstanding: uninformed, sentence: awaited, within: within, backlog: retries)
+        each(outstanding: uninformed, sentence: describe_uninformed, within: time_to_learn, backlog: retry_time)
         .exercised_when(|_, _, cluster, id| learned(cluster, id).is_some())
         .until_then("no proposer has learned a value")
         .also_under_faults_if(|edition, _, cluster| can_some_proposer_finish(edition.params(), cluster))
@@ -45,7 +51,10 @@ fn observe(audit: &mut Audit, cluster: &Cluster<impl Edition>, id: NodeId) {
 /// The proposals that a majority has accepted.
 fn chosen(params: &Paxos, audit: &Audit) -> impl Iterator<Item = Proposal> {
     let quorum = majority(params.acceptors);
-    audit.iter().filter(move |(_, by)| by.len() >= quorum).map(|(proposal, _)| *proposal)
+    audit
+        .iter()
+        .filter(move |(_, acceptors)| acceptors.len() >= quorum)
+        .map(|(proposal, _)| *proposal)
 }
 
 fn has_chosen<P: Edition>(edition: &P, audit: &Audit, _: &Cluster<P>, _: NodeId) -> bool {
@@ -132,19 +141,19 @@ fn uninformed<P: Edition>(edition: &P, _: &Audit, cluster: &Cluster<P>) -> Vec<N
     collect(params.proposer_ids().filter(|id| learned(cluster, *id).is_none() && is_awaited(*id)))
 }
 
-fn awaited<P: Edition>(_: &P, cluster: &Cluster<P>, id: NodeId) -> String {
+fn describe_uninformed<P: Edition>(_: &P, cluster: &Cluster<P>, id: NodeId) -> String {
     format!("{} does not know a chosen value", cluster.name(id))
 }
 
-/// Each proposer may need several ballots until the others back off for long enough.
-fn within(edition: &impl Edition) -> Duration {
+/// The deadline of `value-learned`. Each proposer may need several ballots until the others back off for long enough.
+fn time_to_learn(edition: &impl Edition) -> Duration {
     let params = edition.params();
     let ballot = params.answer_timeout + params.back_off;
     (params.stagger + ballot * 4) * params.proposers.into() + secs(1)
 }
 
-/// Nothing is resent within a ballot, so the loss of one of its four messages can make it fail.
-fn retries<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
+/// Extra time on a lossy network. Nothing is resent within a ballot, so losing one of its four messages can fail it.
+fn retry_time<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
     let params = edition.params();
     (params.answer_timeout + params.back_off) * cluster.network().retries(4)
 }

@@ -1,4 +1,6 @@
 //! Planted bugs, which the properties must catch.
+//!
+//! Each `Bug` changes how nodes handle events, and names a scenario in which its property must then be violated.
 
 use super::log::Log;
 use super::machine::Op;

@@ -1,5 +1,6 @@
 //! What Raft tells the observer, which judges a run from the clients' side: which values the store holds, so that
 //! it can count lost writes, and whether a quorum is connected, so that it can explain an outage.
+//! Each `count` names a harm, the rule that finds it, and the properties that forbid it.
 
 use super::log::Index;
 use super::machine::Machine;
@@ -23,14 +24,14 @@ pub(super) fn give(params: &Raft, evidence: &Evidence<Raft>, testimony: &mut Tes
         }
     };
 
-    // The value of a key is only known if all these stores agree on it.
-    let held = collect((b'a'..=b'z').map(Key).filter_map(|key| {
+    // Keys are single letters. The value of a key is only known if all these stores agree on it.
+    let stored_values = collect((b'a'..=b'z').map(Key).filter_map(|key| {
         let value = stores.first()?.get(key);
         stores.iter().all(|store| store.get(key) == value).then_some((key, value))
     }));
 
     // A client that has lost its disk reuses serial numbers. Its write is then in every log, but is taken for a retry.
-    testimony.count("write", Rule::LostWrites(held), properties).assumes_disks();
+    testimony.count("write", Rule::LostWrites(stored_values), properties).assumes_disks();
     testimony.count("read", Rule::StaleValues { tombstone: None }, &["linearizable"]);
     testify_quorum(params, cluster, testimony);
 }
@@ -53,7 +54,11 @@ fn is_electable(params: &Raft, cluster: &Cluster<Raft>, candidate: NodeId) -> bo
     };
     let config = match server(cluster, candidate) {
         Some(server) => server.config,
-        None => cluster.disk(candidate).config_at(params, last_kept(cluster, candidate)).0,
+        None => {
+            let (config, _) =
+                cluster.disk(candidate).config_at(params, last_kept(cluster, candidate));
+            config
+        }
     };
     let grants = |voter: &NodeId| !params.up_to_date_check || log_end(*voter) <= log_end(candidate);
     config.elects(params, config.voters().iter().filter(grants).collect())
@@ -74,7 +79,7 @@ fn store_at(cluster: &Cluster<Raft>, id: NodeId, last: Index) -> Machine {
     store
 }
 
-/// Names the obstacle if no connected servers can elect or commit, by the configuration of any running server.
+/// Explains an outage if no connected servers can elect or commit, by the configuration of any running server.
 fn testify_quorum(params: &Raft, cluster: &Cluster<Raft>, testimony: &mut Testimony) {
     let running = || cluster.ids().filter_map(|id| server(cluster, id));
     let is_quorum = |group| {
@@ -84,6 +89,7 @@ fn testify_quorum(params: &Raft, cluster: &Cluster<Raft>, testimony: &mut Testim
         })
     };
 
+    // With plain majorities of fixed members (no weights, no membership change), the shared wording applies.
     let initial = params.first_config();
     if params.majority && params.cabinet == 0 && running().all(|server| server.config == initial) {
         testify_majority(cluster, initial.members, testimony);

@@ -56,6 +56,7 @@ struct Commit {
     inherited_in: Option<Term>,
 }
 
+/// Why a server has fewer entries after a crash.
 #[derive(Clone, Copy)]
 enum Loss {
     WholeDisk,
@@ -78,9 +79,9 @@ struct Deposed {
     shown_until: Time,
 }
 
-/// What is remembered.
+/// Recording elections, commits and crashes as they happen.
 impl Causes {
-    /// Sees an event after `logs` has. `commit_before` was their commit index before it.
+    /// Records an event that `logs` has already seen. `commit_before` is the commit index before that event.
     pub(super) fn observe(
         &mut self,
         params: &Raft,
@@ -90,6 +91,7 @@ impl Causes {
         commit_before: Index,
     ) {
         let id = step.node;
+        // Clients, whose ids follow those of the servers, have no part in any cause.
         if id.0 >= params.nodes {
             return;
         }
@@ -108,6 +110,7 @@ impl Causes {
         }
     }
 
+    /// Records an election that a server has just won, or why it has just ceased to lead.
     fn observe_role(&mut self, params: &Raft, cluster: &Cluster, step: &Step, server: &Server) {
         let id = step.node;
         let collected =
@@ -296,6 +299,7 @@ impl Causes {
         let leader = self.leaders.iter().next()?;
         let voters = server(cluster, leader)?.config.voters();
         let needed = majority(voters.len());
+        // The loyal servers are those that still exchange messages with the leader.
         let loyal = reached(cluster, leader, voters);
         if self.leaders.len() > 1 || loyal.len() >= needed {
             return None;

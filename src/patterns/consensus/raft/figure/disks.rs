@@ -18,6 +18,7 @@ pub(super) struct Disks {
 }
 
 impl Disks {
+    /// Records how long a server's log was when it crashed, so that `mark` can show which entries it has lost.
     pub(super) fn observe(&mut self, cluster: &Cluster, id: NodeId, logs: &mut Logs<Entry>) {
         let Some(last_at_crash) = self.last_at_crash.get_mut(id.index()) else { return };
         let log = &cluster.disk(id).log;
@@ -30,6 +31,7 @@ impl Disks {
         }
     }
 
+    /// Relabels the cells of lost, damaged and unsynced entries. Of a text `long|short`, the first that fits is drawn.
     pub(super) fn mark(&self, grid: &mut Grid, cluster: &Cluster) {
         for (id, row) in cluster.ids().zip(&mut grid.rows) {
             let log = &cluster.disk(id).log;
@@ -40,6 +42,7 @@ impl Disks {
             for (column, slot) in grid.columns.iter().zip(&mut row.cells).skip(grid.fixed) {
                 let index = column.key;
                 match slot {
+                    // The mark of a violation matters more.
                     Some(cell) if cell.chip.hue == Hue::Violation => {}
                     _ if lost.contains(&index) => {
                         *slot = Some(Cell::new("lost", Hue::Bad, Fill::Dashed));

@@ -2,7 +2,8 @@
 //!
 //! `common::logs` draws that grid from what `Replicated` tells it. This module marks what only Raft has, such as
 //! pre-votes and stale reads, and chooses the caption. `disks.rs` marks entries that are not safely on disk, and
-//! `causes.rs` explains how a violation or an outage came about.
+//! `causes.rs` explains how a violation or an outage came about. Of a text `long|short`, the first form that fits
+//! is drawn.
 
 mod causes;
 mod disks;
@@ -178,7 +179,6 @@ fn mark_roles(grid: &mut Grid, params: &Raft, cluster: &Cluster) {
                     && !cluster.is_paused(id)
                     && !server.config.commits(params, &leader.ranking, reached) =>
             {
-                // `|` separates the forms of a text, the longest first.
                 let share = format!("{} of {}", reached.len(), voters.len());
                 let text =
                     format!("{share}: no quorum, read blocked|{share}: read blocked|read blocked");
@@ -232,6 +232,7 @@ fn reached(cluster: &Cluster, id: NodeId, voters: NodeSet) -> NodeSet {
     voters.iter().filter(|other| talk(cluster, id, *other)).collect()
 }
 
+/// Describes Raft's logs to the grid that all replicated logs share.
 impl Replicated for Raft {
     type Content = Entry;
     const WORDS: Words = Words {

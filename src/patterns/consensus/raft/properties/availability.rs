@@ -64,6 +64,7 @@ pub fn why_no_response(params: &Raft, audit: &Audit, cluster: &Cluster) -> Optio
     limitation(params, audit, cluster, callers(params, audit, cluster))
 }
 
+/// Names the reason for a stall in which all callers reach a member that is connected with a quorum.
 fn limitation(
     params: &Raft,
     audit: &Audit,
@@ -84,7 +85,7 @@ fn limitation(
         Some("only the leader serves commands, and it is not replaced when clients cannot reach it")
     } else if cluster.has_gray_failure() {
         Some("Raft does not guarantee progress while a server or a link works, but badly")
-    } else if !is_hardened(params) {
+    } else if !has_pre_vote_and_check_quorum(params) {
         Some(
             "a server that is only partly connected can stall a majority, unless PreVote and CheckQuorum are both on",
         )
@@ -98,7 +99,7 @@ fn callers(params: &Raft, audit: &Audit, cluster: &Cluster) -> NodeSet {
     progress::unanswered(params, audit, cluster).into_iter().map(|(id, _)| id).collect()
 }
 
-fn is_hardened(params: &Raft) -> bool {
+fn has_pre_vote_and_check_quorum(params: &Raft) -> bool {
     params.pre_vote == Switch::On && params.check_quorum == Switch::On
 }
 
@@ -117,9 +118,9 @@ fn has_working_quorum(params: &Raft, audit: &Audit, cluster: &Cluster, callers: 
 
     // For each healthy server, the healthy servers whose messages reach it.
     let healthy: NodeSet = params.servers().filter(|id| cluster.is_healthy(*id)).collect();
-    let mut heard_by = PerServer::<NodeSet>::default();
+    let mut senders_to = PerServer::<NodeSet>::default();
     for to in healthy.iter() {
-        heard_by[to.index()] = healthy.iter().filter(|from| !cluster.is_cut(*from, to)).collect();
+        senders_to[to.index()] = healthy.iter().filter(|from| !cluster.is_cut(*from, to)).collect();
     }
     let is_reached = |id: &NodeId| callers.iter().all(|caller| cluster.are_connected(caller, *id));
     let reached: NodeSet = healthy.iter().filter(is_reached).collect();
@@ -127,14 +128,16 @@ fn has_working_quorum(params: &Raft, audit: &Audit, cluster: &Cluster, callers: 
     // An outsider that a member of the quorum hears is only harmless with PreVote and CheckQuorum. If it hears that
     // member too, it may be the leader, and so the callers must reach it.
     let is_harmless = |outsider: NodeId, member: NodeId| {
-        let hears_member = heard_by[outsider.index()].contains(member);
-        is_hardened(params) && (reached.contains(outsider) || !hears_member)
+        let hears_member = senders_to[outsider.index()].contains(member);
+        has_pre_vote_and_check_quorum(params) && (reached.contains(outsider) || !hears_member)
     };
     let works_in = |group: NodeSet, member: NodeId| {
-        let heard = heard_by[member.index()];
+        let heard = senders_to[member.index()];
         let hears_group = group.without(heard).is_empty();
         hears_group && heard.without(group).iter().all(|outsider| is_harmless(outsider, member))
     };
+
+    // There are few servers, so every group of those that the callers reach is tried.
     reached.subsets().any(|group| {
         group.iter().all(|member| works_in(group, member))
             && is_quorum(params, audit, cluster, group)

@@ -2,6 +2,7 @@
 //! logs of the leaders for all higher-numbered terms.
 //!
 //! An entry counts as committed when a leader says so, rightly or wrongly, because a client may have been told.
+//! Logs are compared by their *fingerprint* (`chain`), a hash of all entries up to an index.
 
 use super::{Audit, Cluster, Origin, PerServer, is_leader, last_kept, server};
 use crate::raft::log::{Entry, Index, Term};
@@ -86,7 +87,8 @@ impl Memory {
         }
 
         // Report the first entry that is missing.
-        let mut from_base = (1..).zip(self.committed.iter()).skip(base.saturating_sub(1) as usize);
+        let indexed = (1..).zip(self.committed.iter());
+        let mut from_base = indexed.skip(base.saturating_sub(1) as usize);
         let missing = from_base.find(|(index, wanted)| log.chain(*index) != Some(wanted.chain));
         let Some((index, lost)) = missing else { return Ok(()) };
         let [name, committer] = [id, lost.origin.node].map(|id| cluster.name(id));

@@ -2,7 +2,8 @@
 //! all entries up through the given index.
 //!
 //! The check is stricter than that, because it compares a log with every entry that was ever stored: an index and
-//! a term must identify one entry, with one prefix, forever.
+//! a term must identify one entry, with one prefix, forever. Prefixes are compared by their *fingerprint*
+//! (`chain`), a hash of all entries up to an index.
 
 use super::{Audit, Cluster, Origin, PerServer, in_words, server};
 use crate::raft::Raft;

@@ -1,5 +1,8 @@
 //! State Machine Safety (5.4.3): if a server has applied a log entry at a given index to its state machine, no
 //! other server will ever apply a different log entry for the same index.
+//!
+//! After each event, `check` compares what the server has newly applied with what was first applied at those indexes.
+//! A *fingerprint* is a hash of everything up to an index, so one comparison covers a whole prefix.
 
 use super::{Audit, Cluster, Origin, PerServer, in_words, server};
 use crate::raft::Raft;

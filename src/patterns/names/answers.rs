@@ -19,14 +19,15 @@ pub struct Answer {
 impl Answer {
     /// The name of its pattern, and the title of its story, which is empty until the pattern is loaded.
     pub fn names(&self) -> (&'static str, &'static str) {
-        let story =
-            self.card().and_then(|card| stories_of(card).iter().find(|it| it.id == self.story));
-        (self.card().map_or("", |it| it.name), story.map_or("", |it| &it.title))
+        let story = self
+            .card()
+            .and_then(|card| stories_of(card).iter().find(|story| story.id == self.story));
+        (self.card().map_or("", |card| card.name), story.map_or("", |story| &story.title))
     }
 
     /// The family of its pattern.
     pub fn family(&self) -> &'static str {
-        self.card().map_or("", |it| it.text().family)
+        self.card().map_or("", |card| card.text().family)
     }
 
     fn card(&self) -> Option<&'static Card> {

@@ -15,6 +15,7 @@ pub fn named(text: &str, patterns: &[&'static Entry]) -> Option<&'static Entry> 
         .copied()
 }
 
+/// Whether a text is a pattern's id, title or alias. In “Two-Phase Commit (2PC)”, both names must be the pattern's.
 pub fn is_name(text: &str, id: &str, title: &str) -> bool {
     let is_one_name = |text: &str| {
         let aliases = phrases::of(phrases::ALIASES, id).map(|alias| alias.text);
@@ -27,7 +28,7 @@ pub fn is_name(text: &str, id: &str, title: &str) -> bool {
     is_one_name(text) || words::unnumbered(text).trim_end_matches(')').split(" (").all(is_one_name)
 }
 
-/// The patterns that have a keyword.
+/// The patterns that have this text among their keywords.
 pub fn with_keyword(text: &str, patterns: &[&'static Entry]) -> Vec<&'static Entry> {
     let wanted = key(words::unnumbered(text));
     let is_wanted = |keyword: &str| !wanted.is_empty() && key(keyword) == wanted;
@@ -42,7 +43,7 @@ pub fn with_keyword(text: &str, patterns: &[&'static Entry]) -> Vec<&'static Ent
     abbreviated.map_or(related, |entry| vec![entry])
 }
 
-/// What the spellings of a name have in common.
+/// Normalizes a name for comparison: “The Circuit Breaker Pattern” becomes `circuit-breaker`.
 fn key(name: &str) -> String {
     let name = name.to_ascii_lowercase();
     let name = name.trim().trim_start_matches("the ");

@@ -1,4 +1,8 @@
 //! Orders the hits of a query, and decides whether it means one pattern, several or none.
+//!
+//! `search` does the work for both `find` and `resolve`. It ranks the query as a whole (`rank`). Unless that finds an
+//! exact name or keyword, it also ranks the *sides* of a comparison such as “2PC vs saga” (`with_sides`), or the
+//! *parts* of a heading such as “Leases: heartbeats and pings” (`with_parts`).
 
 use crate::exact;
 use crate::index::{Document, Index, Topic};
@@ -8,7 +12,7 @@ use crate::words;
 use compare::measured::{ComparisonTable, TABLES};
 use run::entry::Entry;
 
-/// The share of the best score from which another pattern may be meant as well.
+/// The share of the best score from which another pattern is a *rival*: the query may mean it as well.
 const RIVAL: f64 = 0.8;
 /// The most rivals, and the most suggestions for a query that nothing is about.
 const MOST_RIVALS: usize = 6;
@@ -58,6 +62,7 @@ struct Ranking {
     hits: Vec<Hit>,
     /// The patterns that the query may mean, the best first.
     meant: Vec<&'static Entry>,
+    /// Whether a name or a keyword has decided, and not the scores.
     is_exact: bool,
 }
 
@@ -99,8 +104,8 @@ fn search(text: &str, index: &Index) -> Ranking {
     }
 }
 
-/// A heading that lists subjects means the patterns that it names. If nothing is about all of it, the first subject
-/// that we have decides.
+/// A heading that lists subjects means the patterns that it names. If the heading as a whole means no pattern, the
+/// first subject that means one decides.
 fn with_parts(mut whole: Ranking, parts: &[String], index: &Index) -> Ranking {
     for (position, part) in parts.iter().enumerate() {
         if let Some(named) = exact::named(part, &index.patterns()) {
@@ -118,13 +123,15 @@ fn with_parts(mut whole: Ranking, parts: &[String], index: &Index) -> Ranking {
 
 /// A comparison of patterns finds their table first, and then each of them.
 fn with_sides(mut whole: Ranking, sides: &[String], index: &Index) -> Ranking {
-    // “Token bucket vs leaky bucket” is a choice within one pattern.
     let sides: Vec<Ranking> = sides.iter().map(|side| rank(side, index)).collect();
+
+    // There is nothing to compare if a side is unknown, or all are one pattern, as in “token bucket vs leaky bucket”.
     let has_best = |side: &Ranking| whole.meant.first().is_some_and(|best| side.means(best));
     if sides.iter().all(has_best) || sides.iter().any(|side| side.meant.is_empty()) {
         return whole;
     }
 
+    // Each side stands for its best pattern that no earlier side has taken.
     let mut compared: Vec<&Entry> = Vec::new();
     for side in &sides {
         let is_new =
@@ -132,7 +139,10 @@ fn with_sides(mut whole: Ranking, sides: &[String], index: &Index) -> Ranking {
         let new = side.meant.iter().copied().find(is_new);
         compared.extend(new);
     }
-    let table = table_with(&compared, index).filter(|_| compared.len() > 1).map(Topic::Page);
+
+    // Each topic moves in front of the previous ones, so they are taken in reverse order.
+    let table =
+        if compared.len() > 1 { table_with(&compared, index).map(Topic::Page) } else { None };
     for topic in compared.iter().rev().map(|pattern| topic_of(pattern)).chain(table) {
         whole.put_first(topic);
     }
@@ -146,15 +156,20 @@ fn rank(text: &str, index: &Index) -> Ranking {
     let scores: Vec<f64> = all.iter().map(|hit| hit.score).collect();
     let hits: Vec<Hit> = ranked(&scores).into_iter().map(|number| all[number].clone()).collect();
 
+    // The pattern with this name. In the browser it may not be loaded yet, and then only its document has the name.
     let patterns = index.patterns();
-    let related = exact::with_keyword(text, &patterns);
-    let is_named = |document: &&Document| matches!(document.topic, Topic::Pattern(id) if exact::is_name(text, id, document.name));
+    let is_named = |document: &&Document| match document.topic {
+        Topic::Pattern(id) => exact::is_name(text, id, document.name),
+        Topic::Page(_) => false,
+    };
     let named = exact::named(text, &patterns).map(topic_of);
-    // In the page, the pattern may not be loaded yet.
     let named = named.or_else(|| Some(index.documents.iter().find(is_named)?.topic));
+
+    // The owner is the only pattern with this keyword. If that is an incident or a combination, the best hit wins if it
+    // has a form of the keyword: an incident may be alone in listing “read replicas”, but a pattern explains them.
+    let related = exact::with_keyword(text, &patterns);
     let best = hits.iter().find(|hit| matches!(hit.topic, Topic::Pattern(_)));
     let owner = (related.len() == 1).then(|| topic_of(related[0]));
-    // An incident may be alone in listing “read replicas”, but a pattern explains them.
     let is_example =
         owner.and_then(|topic| index.document(topic)).is_some_and(Document::is_example);
     let explainer = best.filter(|best| is_example && best.has_keyword).map(|best| best.topic);
@@ -165,10 +180,11 @@ fn rank(text: &str, index: &Index) -> Ranking {
         return ranking;
     }
 
+    // Otherwise the query means the best pattern and its rivals. A pattern with the keyword is always a rival.
     let least = best.map_or(0.0, |best| RIVAL * best.score);
     let is_listed = |hit: &Hit| related.iter().any(|pattern| topic_of(pattern) == hit.topic);
     let is_rival =
-        |hit: &Hit| hit.relevance == Relevance::Subject && hit.score >= least || is_listed(hit);
+        |hit: &Hit| (hit.relevance == Relevance::Subject && hit.score >= least) || is_listed(hit);
     // One misspelled word is too little to go by.
     let is_guess = matches!(&query.terms[..], [term] if term.is_guess);
     let is_known = !is_guess && hits.iter().any(is_rival);

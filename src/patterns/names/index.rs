@@ -1,4 +1,7 @@
 //! What the search looks through: for each pattern, table and guide, its texts and how much each counts.
+//!
+//! The `Index` has a `Document` for each `Topic`. A document is a list of `Passage`s, whose `Field` says how much their
+//! words count. Words are interned, and *fillers* such as “the” are dropped. `Writer` builds one document.
 
 #![allow(clippy::disallowed_types, reason = "nothing iterates over the hash map")]
 
@@ -132,7 +135,7 @@ impl Index {
     pub fn add_card<'a>(&mut self, card: &Card, text: &dyn Fn() -> Option<&'a str>) {
         let known = self.document(Topic::Pattern(card.id));
         let is_current =
-            |known: &Document| known.has_prose || known.entry.is_some() && text().is_none();
+            |known: &Document| known.has_prose || (known.entry.is_some() && text().is_none());
         match card.entry() {
             Some(entry) if !known.is_some_and(is_current) => self.add_pattern(entry, text()),
             None if known.is_none() => {
@@ -179,13 +182,17 @@ impl Index {
         writer
     }
 
+    /// The id of a word, which is added to the vocabulary if it is new; `None` for a filler.
     fn intern(&mut self, spelling: &str) -> Option<WordId> {
         if let Some(id) = self.ids.get(spelling) {
             return *id;
         }
         let word = Word::new(spelling);
-        let id = (!word.is_filler()).then_some(self.vocabulary.len());
-        self.vocabulary.extend(id.map(|_| word));
+        let mut id = None;
+        if !word.is_filler() {
+            id = Some(self.vocabulary.len());
+            self.vocabulary.push(word);
+        }
         self.ids.insert(spelling.into(), id);
         id
     }
@@ -202,8 +209,10 @@ impl Writer<'_> {
         let text = text.to_ascii_lowercase();
         let all: Vec<&str> = words::split(&text).collect();
         let words = all.iter().filter_map(|word| self.index.intern(word)).collect();
-        let pairs = all.windows(2).filter(|_| field.is_prominent());
-        let compounds = pairs.filter_map(|pair| self.index.intern(&pair.concat())).collect();
+        let mut compounds = Vec::new();
+        if field.is_prominent() {
+            compounds.extend(all.windows(2).filter_map(|pair| self.index.intern(&pair.concat())));
+        }
         self.document.passages.push_mut(Passage {
             field,
             quotation: None,
@@ -218,7 +227,7 @@ impl Writer<'_> {
         let number = self.document.stories.iter().position(|listed| listed.id == story);
         let passage = self.add(text, field);
         passage.quotation = Some(text);
-        passage.story = number.filter(|_| !story.is_empty());
+        passage.story = if story.is_empty() { None } else { number };
     }
 
     /// Adds what is known of a pattern without its code.
@@ -242,14 +251,16 @@ impl Writer<'_> {
 
     fn add_stories(&mut self, stories: Vec<ListedStory>) {
         for (number, story) in stories.iter().enumerate() {
-            let race = story.is_race.then_some(("race condition", Field::Problem));
-            let listing =
-                story.is_listing.then_some(("listing: code that circulates", Field::Problem));
-            let notes = story.notes.iter().map(|note| (&**note, Field::Detail));
-            for (text, field) in
-                notes.chain([(&*story.title, Field::Heading)]).chain(race).chain(listing)
-            {
-                self.add(text, field).story = Some(number);
+            let mut add = |text: &str, field| self.add(text, field).story = Some(number);
+            for note in &story.notes {
+                add(note, Field::Detail);
+            }
+            add(&story.title, Field::Heading);
+            if story.is_race {
+                add("race condition", Field::Problem);
+            }
+            if story.is_listing {
+                add("listing: code that circulates", Field::Problem);
             }
         }
         self.document.stories = stories;
@@ -289,6 +300,7 @@ impl Writer<'_> {
         }
     }
 
+    /// Stores the document, in place of an earlier one of the same topic.
     fn finish(self) {
         let documents = &mut self.index.documents;
         match documents.iter_mut().find(|known| known.topic == self.document.topic) {

@@ -31,13 +31,14 @@ pub struct ListedStory {
 pub fn stories_of(card: &Card) -> &'static [ListedStory] {
     static LISTS: LazyLock<Vec<OnceLock<Vec<ListedStory>>>> =
         LazyLock::new(|| CARDS.iter().map(|_| OnceLock::new()).collect());
-    match (CARDS.iter().position(|it| it.id == card.id), card.entry()) {
+    match (CARDS.iter().position(|known| known.id == card.id), card.entry()) {
         (Some(index), Some(entry)) => LISTS[index].get_or_init(|| read(card.id, entry.info.doc)),
         _ => &[],
     }
 }
 
-/// Whether a query is the name or the id of a pattern, whose first story the search then finds whatever else is loaded.
+/// Whether a query is the name or the id of a pattern. The search then leads to that pattern's first story, whichever
+/// other patterns are loaded.
 pub fn is_name(query: &str) -> bool {
     let is = |name: &str| name.eq_ignore_ascii_case(query.trim());
     CARDS.iter().any(|card| (is(card.name) || is(card.id)) && !is_named_after_problem(card.id))
@@ -51,17 +52,19 @@ pub(crate) fn is_named_after_problem(pattern: &str) -> bool {
 /// The numbers of the stories that a card shows: the main ones, or the first three if none has a role.
 pub fn main_stories(stories: &[ListedStory]) -> Vec<usize> {
     let roles = [StoryRole::Works, StoryRole::Breaks, StoryRole::Fixed];
-    let with = |role| stories.iter().position(|it| it.role == Some(role));
+    let with = |role| stories.iter().position(|story| story.role == Some(role));
     let main: Vec<usize> = roles.into_iter().filter_map(with).collect();
     if main.is_empty() { (0..stories.len().min(roles.len())).collect() } else { main }
 }
 
+/// Lists the stories in a pattern's `doc.md`. It only scans their lines, and does not parse them as scenarios.
 pub(crate) fn read(pattern: &str, document: &'static str) -> Vec<ListedStory> {
     let symptoms: Vec<Phrase> = phrases::of(phrases::SYMPTOMS, pattern).collect();
     let pieces = stories::pieces(document);
-    let texts = pieces.iter().filter(|it| it.is_story()).map(|it| &it.text);
+    let texts = pieces.iter().filter(|piece| piece.is_story()).map(|piece| &piece.text);
     let listed = |(text, attributes): (&String, stories::Attributes<'static>)| {
-        let title = text.lines().find_map(|it| it.strip_prefix("title ")).unwrap_or("Untitled");
+        let title = text.lines().find_map(|line| line.strip_prefix("title ")).unwrap_or("Untitled");
+        // A story without a role shows a failure if it has a fix, runs flawed code, lacks a safeguard or has a symptom.
         let shows_failure = match attributes.role {
             Some(role) => role == StoryRole::Breaks,
             None => {
@@ -78,7 +81,10 @@ pub(crate) fn read(pattern: &str, document: &'static str) -> Vec<ListedStory> {
             is_listing: attributes.is_listing,
             shows_failure,
             title: title.into(),
-            notes: text.lines().filter_map(|it| Some(it.split_once(" note ")?.1.into())).collect(),
+            notes: text
+                .lines()
+                .filter_map(|line| Some(line.split_once(" note ")?.1.into()))
+                .collect(),
         }
     };
     texts.zip(stories::attributes(document)).map(listed).collect()

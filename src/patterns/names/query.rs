@@ -1,7 +1,9 @@
 //! Turns a query into weighted terms.
 //!
-//! The fewer documents have a word, the more it weighs. Rarity alone would overrate a word that one text uses in passing, so a word
-//! that is prominent nowhere weighs less. A word that occurs nowhere is taken for a typo, or else for a subject that we lack.
+//! Each word of the query becomes a `Term`, with a *fit* from 0 to 1 for every word of the index. The fewer documents
+//! have a word, the more it weighs. Rarity alone would overrate a word that one text uses in passing, so a word weighs
+//! less if it is nowhere *prominent*: in a name, keyword, heading or summary. A word that occurs nowhere is taken for a
+//! typo, or else for a subject that no pattern covers.
 
 use crate::index::{Field, Index, Passage};
 use crate::words::{self, Word};
@@ -16,7 +18,7 @@ pub const PREFIX: f64 = 0.5;
 const MENTION: f64 = 0.3;
 /// The share of its weight that a word keeps if it is prominent nowhere.
 const IN_PASSING: f64 = 0.5;
-/// The least weight of a word that is a pattern's whole id. Most texts mention timeouts, but a heading that does is about them.
+/// The least weight of a word that is a pattern's whole id: “timeout” is in most texts, but still names a subject.
 const ID: f64 = 2.5;
 /// The weight of a word that any heading could have. One that every document has weighs about 1.
 const FRAMING: f64 = 0.3;
@@ -30,6 +32,7 @@ pub struct Term {
     pub weight: f64,
     /// Whether it only matches as a typo or as the beginning of a word.
     pub is_guess: bool,
+    /// Whether a heading on any topic could have it, such as “introduction”.
     pub is_framing: bool,
 }
 
@@ -53,7 +56,7 @@ impl Query {
             }
         }
         if significant.is_empty() {
-            // It may be the beginning of a word.
+            // The query has only fillers, but the last one may be the beginning of a word that is still being typed.
             significant.extend(all.last());
         }
 
@@ -79,12 +82,14 @@ impl Term {
     /// The term for one of the words of a query; `None` if nothing matches it.
     fn read(word: &Word, all: &[Word], index: &Index) -> Option<Term> {
         let synonyms = word.synonyms();
+        // Joined with a neighbour, “back” also matches “backoff”.
         let pairs = all.windows(2).filter(|pair| pair.contains(word));
         let compounds: Vec<String> = pairs.map(|pair| pair[0].join(&pair[1]).stem).collect();
         let is_long = word.text.len() > 4;
         let is_last = all.last() == Some(word);
         let is_framing = word.is_framing();
 
+        // Only if the word matches nothing as it is, a second attempt guesses that it is misspelled or unfinished.
         let attempt = |is_guess: bool| {
             let fit = |known: &Word| {
                 if word.is_form_of(known) || compounds.contains(&known.stem) {
@@ -93,7 +98,7 @@ impl Term {
                     TYPO
                 } else if synonyms.contains(&known.stem) {
                     SYNONYM
-                } else if (is_long || is_last && is_guess) && known.text.starts_with(&word.text) {
+                } else if (is_long || (is_last && is_guess)) && known.text.starts_with(&word.text) {
                     PREFIX
                 } else {
                     0.0
@@ -101,7 +106,8 @@ impl Term {
             };
             let fits = index.vocabulary.iter().map(fit).collect();
             let term = Term { fits, weight: FRAMING, is_guess, is_framing };
-            let weight = term.rarity(index)?.max(if term.is_id(index) { ID } else { 0.0 });
+            let rarity = term.rarity(index)?;
+            let weight = if term.is_id(index) { rarity.max(ID) } else { rarity };
             Some(if is_framing { term } else { Term { weight, ..term } })
         };
         attempt(false).or_else(|| attempt(true))
@@ -114,7 +120,7 @@ impl Term {
         })
     }
 
-    /// Its inverse document frequency; `None` if no document has it.
+    /// The term's inverse document frequency; `None` if no document has it, or if it is a guess and nowhere prominent.
     fn rarity(&self, index: &Index) -> Option<f64> {
         let mut prominent = 0.0;
         let mut mentions = 0.0;
@@ -136,6 +142,7 @@ impl Term {
         }
     }
 
+    /// The best fit of any word or compound of a passage. A compound only counts if it fits exactly.
     pub fn fit_in(&self, passage: &Passage) -> f64 {
         let is_compound = passage.compounds.iter().any(|word| self.fits[*word] == 1.0);
         if is_compound { 1.0 } else { greatest(passage.words.iter().map(|word| self.fits[*word])) }

@@ -94,7 +94,7 @@ const TROUBLE: &str = "not never no cannot won doesn don isn didn still wrong ba
     lose loss missing gone vanish disappear dropped twice double duplicate stale outdated stuck hang hung freeze slow \
     crash died dead kill corrupt overload exhausted starve inconsistent overwritten";
 
-/// Endings, each before those that it ends with.
+/// The endings that stemming removes. The first that fits is taken, so “ation” comes before “ion”.
 const ENDINGS: [&str; 15] = [
     "ation", "ating", "ated", "ate", "ency", "ence", "ement", "ment", "ent", "ing", "ion", "ed",
     "er", "ly", "e",
@@ -136,7 +136,7 @@ impl Word {
         own.flat_map(|(_, meanings)| meanings.split(' ').map(stem)).collect()
     }
 
-    /// Whether both are forms of one word. The stem of “heartbeating” loses too much, like that of “replicating”.
+    /// Whether both are forms of one word. Stems alone miss “heartbeating”, which loses “ating” like “replicating”.
     pub fn is_form_of(&self, other: &Word) -> bool {
         self.stem == other.stem
             || other.text.len() > STEM && self.text.strip_suffix("ing") == Some(&other.text)

@@ -6,8 +6,11 @@ pub type Ballot = u32;
 
 /// The lowest ballot of a proposer that is higher than `last`. Proposers are numbered from 0.
 pub fn next(last: Ballot, proposer: u16, proposers: u16) -> Ballot {
-    let (first, proposers) = (u32::from(proposer) + 1, u32::from(proposers));
-    first + (last + proposers - first) / proposers * proposers
+    // A proposer's ballots are `first`, `first + step`, and so on. It skips those that are not above `last`.
+    let first = u32::from(proposer) + 1;
+    let step = u32::from(proposers);
+    let skipped = (last + step - first) / step;
+    first + skipped * step
 }
 
 /// The proposer whose ballot it is.

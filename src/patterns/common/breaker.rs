@@ -247,6 +247,7 @@ impl BreakerExt for Breaker {
     fn ask_with(&mut self, config: &Config, tuning: &Tuning, now: Time) -> Result<Permit, Refusal> {
         let state = self.state(config, now);
         let Counts { requests, successes, failures, .. } = self.counts;
+        // With a success threshold, only the probes in flight count towards the limit.
         let probes = requests.saturating_sub(tuning.successes.map_or(0, |_| successes + failures));
         match state {
             State::Open => return Err(Refusal::Open),
@@ -322,8 +323,9 @@ impl BreakerExt for Breaker {
     }
 
     fn rate(&self) -> (u64, Ppm) {
+        // Results go into only one of the two windows, so the other is empty.
         let [successes, slow, failures] = [Outcome::Success, Outcome::Slow, Outcome::Failure]
-            .map(|it| (self.window.count(it) + self.recent.count(it)) as u64);
+            .map(|outcome| (self.window.count(outcome) + self.recent.count(outcome)) as u64);
         let calls = successes + slow + failures;
         (calls, Ppm((slow.max(failures) * u64::from(Ppm::ONE.0) / calls.max(1)) as u32))
     }

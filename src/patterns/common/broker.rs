@@ -1,4 +1,4 @@
-//! The topic of a message broker: messages in partitions, and how far groups of consumers have come.
+//! The topic of a message broker: messages in partitions, and the committed offsets of consumer groups.
 //!
 //! Every group gets each message, and the messages of a partition one after the other. What was delivered
 //! stays hidden from the group until it is acknowledged, or until its visibility timeout expires. Then it is
@@ -23,7 +23,7 @@ pub struct Subscription {
     pub partition: u16,
 }
 
-/// How far a group has come in a partition.
+/// A group's committed offset in a partition, and its delivery in flight.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Progress {
     /// The offset of the first message that is not acknowledged.
@@ -85,26 +85,30 @@ impl<M: Clone> Topic<M> {
     /// A limited batch of messages for a consumer of a group. They come from the partition with the group's
     /// lowest offset, and are invisible to other consumers from then on.
     pub fn deliver(&mut self, group: u16, most: usize) -> Option<Delivery<M>> {
-        let visible = |(of, it): &&(Subscription, Progress)| {
-            of.group == group && it.hidden == 0 && it.offset < self.end(of.partition)
+        let visible = |(of, progress): &&(Subscription, Progress)| {
+            of.group == group && progress.hidden == 0 && progress.offset < self.end(of.partition)
         };
-        let (of, _) = *self.progress.iter().filter(visible).min_by_key(|(_, it)| it.offset)?;
+        let (of, _) =
+            *self.progress.iter().filter(visible).min_by_key(|(_, progress)| progress.offset)?;
         self.deliver_from(of, most)
     }
 
-    /// The same from one partition, unless its earlier messages are invisible.
+    /// A batch of at most `most` messages from one partition, unless an earlier batch from it is still in flight.
     pub fn deliver_from(&mut self, of: Subscription, most: usize) -> Option<Delivery<M>> {
         let rest = self.unacknowledged(of);
         let messages = rest[..most.min(rest.len())].to_vec();
-        let it = self.progress.get_mut(&of).filter(|it| it.hidden == 0 && !messages.is_empty())?;
-        it.hidden = messages.len() as u32;
-        it.deliveries = it.deliveries.saturating_add(1);
-        Some(Delivery { of, offset: it.offset, messages })
+        let progress = self.progress.get_mut(&of)?;
+        if progress.hidden > 0 || messages.is_empty() {
+            return None;
+        }
+        progress.hidden = messages.len() as u32;
+        progress.deliveries = progress.deliveries.saturating_add(1);
+        Some(Delivery { of, offset: progress.offset, messages })
     }
 
     /// The messages of a partition that a group has not acknowledged.
     pub fn unacknowledged(&self, of: Subscription) -> &[M] {
-        let offset = self.progress.get(&of).map_or(0, |it| it.offset);
+        let offset = self.progress.get(&of).map_or(0, |progress| progress.offset);
         self.from(of.partition, offset)
     }
 
@@ -140,24 +144,26 @@ impl<M: Clone> Topic<M> {
     /// end is ignored: it is for messages that were lost with a disk.
     pub fn acknowledge(&mut self, of: Subscription, offset: u32) -> bool {
         let end = self.end(of.partition);
-        let progress = self.progress.get_mut(&of).filter(|it| offset > it.offset && offset <= end);
-        progress.is_some_and(|it| {
-            *it = Progress { offset, ..Progress::default() };
-            true
-        })
+        let Some(progress) = self.progress.get_mut(&of) else { return false };
+        let is_new = offset > progress.offset && offset <= end;
+        if is_new {
+            *progress = Progress { offset, ..Progress::default() };
+        }
+        is_new
     }
 
     /// A visibility timeout expires: the messages can be delivered again. If `most` is given, the first one
     /// becomes a dead letter after this many deliveries, and is returned.
     pub fn expire(&mut self, of: Subscription, most: Option<u16>) -> Option<M> {
-        let it = self.progress.get_mut(&of)?;
-        it.hidden = 0;
-        if most.is_none_or(|most| it.deliveries < most) {
+        let progress = self.progress.get_mut(&of)?;
+        progress.hidden = 0;
+        if most.is_none_or(|most| progress.deliveries < most) {
             return None;
         }
         let index = usize::from(of.partition);
-        let dead = self.partitions[index].get((it.offset - self.starts[index]) as usize)?;
-        (it.offset, it.deliveries) = (it.offset + 1, 0);
+        let dead = self.partitions[index].get((progress.offset - self.starts[index]) as usize)?;
+        progress.offset += 1;
+        progress.deliveries = 0;
         self.dead.push((of.group, dead.clone()));
         Some(dead.clone())
     }
@@ -182,7 +188,7 @@ impl<M: Clone> Topic<M> {
         &self.dead
     }
 
-    /// How far each group has come in a partition.
+    /// The progress of each group in a partition.
     fn readers(&self, partition: u16) -> impl Iterator<Item = Progress> {
         let readers = self.progress.iter().filter(move |(of, _)| of.partition == partition);
         readers.map(|(_, progress)| *progress)
@@ -190,7 +196,7 @@ impl<M: Clone> Topic<M> {
 
     /// The first offset of a partition that some group has not acknowledged.
     fn first(&self, partition: u16) -> u32 {
-        self.readers(partition).map(|it| it.offset).min().unwrap_or_default()
+        self.readers(partition).map(|progress| progress.offset).min().unwrap_or_default()
     }
 
     /// How many messages some group has not acknowledged.
@@ -199,14 +205,17 @@ impl<M: Clone> Topic<M> {
         partitions.map(|index| self.end(index) - self.first(index)).sum()
     }
 
-    /// These messages, partition after partition. With each comes how often it was delivered to the group that
-    /// has tried most.
+    /// The messages that some group has not acknowledged, partition after partition. Each comes with the highest
+    /// number of deliveries among the groups that have it in flight, or 0.
     pub fn waiting(&self) -> impl Iterator<Item = (u16, &M)> {
         (0..self.partitions.len() as u16).flat_map(move |partition| {
             let first = self.first(partition);
             (first..).zip(self.from(partition, first)).map(move |(offset, message)| {
-                let has = |it: &Progress| (it.offset..it.offset + it.hidden).contains(&offset);
-                let tries = self.readers(partition).filter(has).map(|it| it.deliveries).max();
+                let has_in_flight = |group: &Progress| {
+                    (group.offset..group.offset + group.hidden).contains(&offset)
+                };
+                let in_flight = self.readers(partition).filter(has_in_flight);
+                let tries = in_flight.map(|group| group.deliveries).max();
                 (tries.unwrap_or_default(), message)
             })
         })

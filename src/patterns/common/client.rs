@@ -43,7 +43,7 @@ impl<R, W> Requests<R, W> {
         self.waiting.as_ref()
     }
 
-    /// The same, to be changed.
+    /// The request that waits for its answer, to be changed.
     pub fn waiting_mut(&mut self) -> Option<&mut W> {
         self.waiting.as_mut()
     }

@@ -89,7 +89,7 @@ impl File {
 
     /// The first write with this damage.
     pub fn first(&self, damage: Damage) -> Option<u64> {
-        self.damage.iter().find(|it| it.1 == damage).map(|it| it.0)
+        self.damage.iter().find(|(_, found)| *found == damage).map(|(write, _)| *write)
     }
 
     /// Starts an fsync of all writes up to `last`; false if one is running already.
@@ -118,7 +118,7 @@ impl File {
     /// Loses the page cache, and returns the last write that is left. A running fsync has written all its writes
     /// but the last, which is torn or missing; on a stalled drive it has written none.
     pub fn lose_power(&mut self, drive: &Drive) -> u64 {
-        if let Some(last) = self.syncing.take().filter(|it| *it > self.synced)
+        if let Some(last) = self.syncing.take().filter(|last| *last > self.synced)
             && drive.stall.is_none()
         {
             self.synced = last - u64::from(drive.is_atomic);
@@ -138,7 +138,7 @@ impl File {
         is_durable
     }
 
-    /// What the disk returns for a value in a write.
+    /// What the disk returns for a value in a write. A torn write garbles several arbitrary bits, and a flip one.
     pub fn read(&self, write: u64, value: u32) -> u32 {
         match self.damage.get(&write) {
             None => value,
@@ -151,7 +151,7 @@ impl File {
     /// Removes the writes after `last`. Later ones take their numbers.
     pub fn truncate(&mut self, last: u64) {
         self.synced = self.synced.min(last);
-        self.syncing = self.syncing.map(|it| it.min(last));
+        self.syncing = self.syncing.map(|covered| covered.min(last));
         self.damage.retain(|write, _| *write <= last);
     }
 

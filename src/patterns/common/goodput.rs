@@ -1,4 +1,5 @@
-//! For properties about goodput: how much load workers can take.
+//! For liveness properties about goodput, the rate of successful requests: whether a pool of workers keeps up with its
+//! load, and how long it needs for a backlog. Fractions of requests and of workers are counted in millionths.
 
 use kernel::action::Ppm;
 use kernel::time::Duration;
@@ -6,8 +7,8 @@ use pattern::scope::Network;
 
 const ONE: u64 = Ppm::ONE.0 as u64;
 
-/// The part of an allowance that keeps a property from being pending just because the next success is not due yet.
-/// Work is pending after an eighth of its allowance.
+/// The time that a liveness property allows for a success that is due once per `period`. A property is shown as pending
+/// after an eighth of its allowed time, so with eight periods it is not pending before the next success is due.
 pub fn idle(period: Duration) -> Duration {
     period * 8
 }
@@ -26,17 +27,17 @@ impl Load {
         Load { requests: u64::from(clients) * ONE, every }
     }
 
-    /// A share of it.
+    /// This share of the load.
     pub fn times(self, share: Ppm) -> Load {
         Load { requests: self.requests * u64::from(share.0) / ONE, ..self }
     }
 
-    /// It with a share more.
+    /// The load increased by this share.
     pub fn plus(self, share: Ppm) -> Load {
         self.times(Ppm(Ppm::ONE.0 + share.0))
     }
 
-    /// What becomes of it on a link, which may duplicate requests.
+    /// The load after it has passed a link, which may duplicate requests.
     pub fn over(self, network: Network) -> Load {
         self.plus(network.settings().duplication)
     }
@@ -54,21 +55,23 @@ pub struct Capacity {
 }
 
 impl Capacity {
-    /// Assumes that the workers, which are called so, keep up with the load.
+    /// Checks the assumption that the workers keep up with the load. `workers` is their name in the error message.
     pub fn suffices(self, workers: &str) -> Result<(), String> {
-        self.spare().map(|_| ()).ok_or_else(|| {
-            let (needed, there) = (self.busy() / ONE + 1, self.workers);
-            format!("the load may take {needed} {workers}, and there are only {there}")
-        })
+        if self.spare().is_some() {
+            return Ok(());
+        }
+        let needed = self.busy() / ONE + 1;
+        Err(format!("the load may take {needed} {workers}, and there are only {}", self.workers))
     }
 
     /// How long it takes until the workers have finished what they work on and a backlog. Overloaded workers
     /// never do; they get the time that they would need without new requests.
     pub fn drain(self, backlog: u64) -> Duration {
         let work = self.service * (backlog + u64::from(self.workers));
-        Duration(
-            work.0.div_ceil(self.spare().unwrap_or(u64::from(self.workers) * ONE).div_ceil(1_000)),
-        ) * 1_000
+        let available = self.spare().unwrap_or(u64::from(self.workers) * ONE);
+        // Microseconds of work divided by thousandths of a worker give milliseconds.
+        let millis = work.0.div_ceil(available.div_ceil(1_000));
+        Duration(millis) * 1_000
     }
 
     /// How many workers the load keeps busy by Little's law, in millionths.
@@ -80,7 +83,7 @@ impl Capacity {
             .unwrap_or(0)
     }
 
-    /// How many it leaves idle, if any.
+    /// How many workers the load leaves idle, in millionths, if any.
     fn spare(self) -> Option<u64> {
         (u64::from(self.workers) * ONE).checked_sub(self.busy()).filter(|spare| *spare > 0)
     }

@@ -23,6 +23,7 @@ pub fn jump(mut hash: u64, shards: usize) -> usize {
     let (mut index, mut next) = (0, 0u64);
     while next < shards as u64 {
         index = next;
+        // The paper's linear congruential generator, whose upper 31 bits give the next index to jump to.
         hash = hash.wrapping_mul(2_862_933_555_777_941_757).wrapping_add(1);
         next = ((index + 1) << 31) / ((hash >> 33) + 1);
     }
@@ -42,6 +43,7 @@ pub fn position(hash: u64) -> Position {
 pub fn ring(shards: &[u16], virtual_nodes: u16) -> Vec<(Position, u16)> {
     let mut ring = Vec::new();
     for shard in shards {
+        // A virtual node is hashed as one number: its shard in the upper half, and its index in the lower.
         let name = (u64::from(*shard) + 1) << 32;
         for nth in 0..u64::from(virtual_nodes) {
             ring.push((position(hash(name | nth)), *shard));

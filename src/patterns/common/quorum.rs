@@ -11,7 +11,7 @@ pub const fn majority(nodes: u16) -> u16 {
     nodes / 2 + 1
 }
 
-/// A set of nodes with numbers below 64. Duplicated answers count once.
+/// A set of nodes with numbers below 64, with one bit for each. Duplicated answers count once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct NodeSet(u64);
 
@@ -64,6 +64,7 @@ impl NodeSet {
         let mut left = self.0;
         std::iter::from_fn(move || {
             let next = NodeId(left.trailing_zeros() as u16);
+            // This clears the lowest bit, and ends the iteration if there is none.
             left &= left.checked_sub(1)?;
             Some(next)
         })
@@ -78,6 +79,7 @@ pub trait NodeSetExt {
 
 impl NodeSetExt for NodeSet {
     fn subsets(self) -> impl Iterator<Item = NodeSet> {
+        // Counting down within the bits of the set visits each subset once.
         let next = move |set: &NodeSet| set.0.checked_sub(1).map(|bits| NodeSet(bits & self.0));
         std::iter::successors(Some(self), next).filter(|set| !set.is_empty())
     }
@@ -129,7 +131,7 @@ pub fn hubs<P: Pattern>(cluster: &Cluster<P>, servers: NodeSet) -> NodeSet {
     servers.iter().filter(|hub| reach(*hub) >= majority(servers.len()).into()).collect()
 }
 
-/// Names the obstacle if no server exchanges messages with a majority.
+/// Reports to the observer, which explains the harm to clients, if no majority is running or connected.
 pub fn testify_majority<P: Pattern>(
     cluster: &Cluster<P>,
     servers: NodeSet,

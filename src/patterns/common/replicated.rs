@@ -61,7 +61,9 @@ pub fn limitation<P: Pattern>(
 
 /// How often in a million heartbeats the leader of a bare majority steps down because messages are lost.
 pub fn step_downs(servers: u16, network: Network) -> u64 {
-    let (one, loss) = (u64::from(Ppm::ONE.0), u64::from(network.settings().loss.0));
+    let one = u64::from(Ppm::ONE.0);
+    let loss = u64::from(network.settings().loss.0);
+    // Chances are in millionths. A heartbeat is unanswered unless both it and its response arrive.
     let unanswered = one - (one - loss).pow(2) / one;
     let in_a_row = (0..UNANSWERED_MAX).fold(one, |chance, _| chance * unanswered / one);
     in_a_row * u64::from(majority(servers) - 1)
@@ -268,7 +270,7 @@ impl Replica {
         self.role == Role::Leader
     }
 
-    /// What it has waited for is due: the leader sends a heartbeat or steps down, and the others ask for
+    /// The server's timer has expired: the leader sends a heartbeat or steps down, and the others ask for
     /// pre-votes.
     pub fn on_due<C: Clone>(&mut self, disk: &mut Disk<C>, port: &mut impl Port<C>) {
         if !self.leads() {
@@ -296,7 +298,7 @@ impl Replica {
     ) {
         let term = message.term();
         if term < disk.term {
-            // This server could never follow a leader of an earlier term, so that has to step down.
+            // The response tells a leader of an earlier term to step down: this server could never follow it.
             if matches!(message, Message::Append { .. }) {
                 port.post(from, Message::Appended { term: disk.term, length: 0, round: 0 });
             }
@@ -367,7 +369,8 @@ impl Replica {
         self.round += 1;
         let (term, commit, round) = (disk.term, self.commit, self.round);
         for peer in self.others() {
-            let has_all = self.confirmed[peer.index()].0 == disk.length();
+            let (length, _) = self.confirmed[peer.index()];
+            let has_all = length == disk.length();
             let log = if has_all { Vec::new() } else { disk.log.clone() };
             port.post(peer, Message::Append { term, log, commit, round });
         }
@@ -377,7 +380,7 @@ impl Replica {
 
     /// The last round that a majority has answered.
     pub fn answered(&self) -> u32 {
-        self.reached(|it| it.1)
+        self.reached(|&(_, round)| round)
     }
 
     /// The next committed entry: its index, from 1, its command, and whether this server has appended
@@ -437,19 +440,19 @@ impl Replica {
     /// this term is always among them, because a server gets the whole log at once (5.4.2).
     fn confirm(&mut self, server: NodeId, length: u32, round: u32) {
         self.confirmed[server.index()] = (length, round);
-        self.commit = self.commit.max(self.reached(|it| it.0));
+        self.commit = self.commit.max(self.reached(|&(length, _)| length));
         self.active.0.insert(server);
         if self.is_majority(self.active.0) {
             self.active = (NodeSet::of(self.me), 0);
         }
     }
 
-    /// The highest number that a majority has reached.
+    /// The highest log length or round that a majority has confirmed. `number` selects which of the two.
     fn reached(&self, number: fn(&(u32, u32)) -> u32) -> u32 {
         let numbers = || self.confirmed.iter().map(number);
-        let by = |least: &u32| numbers().filter(|it| it >= least).count() as u16;
+        let servers_at = |least: u32| numbers().filter(|other| *other >= least).count() as u16;
         let needed = majority(self.confirmed.len() as u16);
-        numbers().filter(|it| by(it) >= needed).max().unwrap_or(0)
+        numbers().filter(|least| servers_at(*least) >= needed).max().unwrap_or(0)
     }
 }
 

@@ -40,17 +40,17 @@ impl<T: Copy + PartialEq, R: Rows> RowLocks<T, R> {
 
     /// Whether a transaction has rows or waits for them.
     pub fn has_asked(&self, transaction: T) -> bool {
-        self.asked.iter().any(|it| it.0 == transaction)
+        self.asked.iter().any(|(asker, _)| *asker == transaction)
     }
 
     /// A transaction has ended, or gives up waiting.
     pub fn release(&mut self, transaction: T) {
-        self.asked.retain(|it| it.0 != transaction);
+        self.asked.retain(|(asker, _)| *asker != transaction);
     }
 
     /// Removes the locks of all transactions for which the function returns true.
     pub fn release_all(&mut self, is_released: impl Fn(T) -> bool) {
-        self.asked.retain(|it| !is_released(it.0));
+        self.asked.retain(|(asker, _)| !is_released(*asker));
     }
 
     /// Whether nobody has rows or waits for them.
@@ -60,25 +60,26 @@ impl<T: Copy + PartialEq, R: Rows> RowLocks<T, R> {
 
     /// The transactions that one has to wait for.
     pub fn blockers(&self, transaction: T) -> impl Iterator<Item = T> {
-        let index = self.asked.iter().position(|it| it.0 == transaction).unwrap_or(0);
+        let index = self.asked.iter().position(|(asker, _)| *asker == transaction).unwrap_or(0);
         let before = self.asked[..index].iter();
-        before.filter(move |it| it.1.meets(self.asked[index].1)).map(|it| it.0)
+        before.filter(move |(_, rows)| rows.meets(self.asked[index].1)).map(|(asker, _)| *asker)
     }
 
     /// The transactions that have their rows.
     pub fn held(&self) -> impl Iterator<Item = (T, R)> {
-        self.all().filter_map(|(it, waits)| (!waits).then_some(it))
+        self.all().filter_map(|(request, waits)| (!waits).then_some(request))
     }
 
     /// The transactions that wait for their rows.
     pub fn waiting(&self) -> impl Iterator<Item = (T, R)> {
-        self.all().filter_map(|(it, waits)| waits.then_some(it))
+        self.all().filter_map(|(request, waits)| waits.then_some(request))
     }
 
-    /// All that have asked, and whether they wait.
+    /// Each transaction with its rows, and whether it waits because an earlier one has asked for any of them.
     fn all(&self) -> impl Iterator<Item = ((T, R), bool)> {
-        (0..).zip(&self.asked).map(|(index, it): (usize, _)| {
-            (*it, self.asked[..index].iter().any(|before| before.1.meets(it.1)))
+        self.asked.iter().enumerate().map(|(index, &(transaction, rows))| {
+            let waits = self.asked[..index].iter().any(|(_, earlier)| earlier.meets(rows));
+            ((transaction, rows), waits)
         })
     }
 }

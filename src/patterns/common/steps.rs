@@ -1,4 +1,5 @@
-//! What the figures of distributed transactions share: which transaction is shown, and their styles and words.
+//! What the figures of distributed transactions share. Such a figure shows the steps of one transaction at each node.
+//! [`Recent`] remembers the latest transactions and chooses that one. The functions style steps and write captions.
 
 use std::fmt::Display;
 
@@ -46,6 +47,7 @@ impl<K: Copy + PartialEq + Display, T: Default> Recent<K, T> {
     pub fn begin(&mut self, key: K, past: T, now: Time) {
         self.0.retain(|known| known.key != key);
         if self.0.len() == LATEST + LONGEST {
+            // Of the oldest that have ended, the shortest goes. If all are open, one from the middle goes.
             let ended = self.0.iter().enumerate().filter(|(_, known)| known.ended != Time::NEVER);
             let shortest =
                 ended.take(LONGEST + 1).min_by_key(|(_, known)| known.ended.since(known.began));
@@ -94,15 +96,15 @@ impl<K: Copy + PartialEq + Display, T: Default> Recent<K, T> {
         Figure::new(&format!("{title} {key}"), Content::Steps(picture.steps), sentence)
     }
 
-    /// The first violation, or else the oldest transaction that was open when the story's result came about, or else the
-    /// oldest that is open now, or else the latest.
+    /// The first violation, or else the oldest transaction that was open when the story's result came about, or else
+    /// the oldest that is open now, or else the latest.
     fn most_important(&self, pictures: &[Picture], subject: Option<Time>) -> Option<usize> {
         let broken = pictures.iter().position(|picture| picture.steps.remark.hue == Hue::Violation);
-        let told = subject.and_then(|at| {
+        let of_story = subject.and_then(|at| {
             self.0.iter().position(|known| (known.began..known.ended).contains(&at))
         });
         let open = pictures.iter().position(|picture| picture.is_open);
-        broken.or(told).or(open).or(pictures.len().checked_sub(1))
+        broken.or(of_story).or(open).or(pictures.len().checked_sub(1))
     }
 }
 
@@ -161,7 +163,7 @@ pub fn named<P: Pattern>(cluster: &Cluster<P>, nodes: impl IntoIterator<Item = N
     list_at_most(&collect(nodes.into_iter().map(|id| cluster.name(id))), LISTED)
 }
 
-/// The same with a verb in its form for one, or for several.
+/// Names followed by a verb that agrees with their number: the form `one` or the form `several`.
 pub fn subject(names: &[&str], one: &str, several: &str) -> String {
     format!("{} {}", list_at_most(names, LISTED), agree(names.len(), one, several))
 }

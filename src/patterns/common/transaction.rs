@@ -8,7 +8,7 @@ use std::fmt;
 pub struct Tid(pub u32);
 
 impl Tid {
-    /// A transaction of one of several coordinators; `number` counts its transactions from 0.
+    /// A transaction of one of several coordinators; `serial` counts its transactions from 0.
     pub fn of(coordinator: u16, coordinators: u16, serial: u32) -> Tid {
         Tid(serial * u32::from(coordinators) + u32::from(coordinator) + 1)
     }

@@ -47,7 +47,7 @@ pub fn interval_lane(node: NodeId) -> LaneId {
 /// For [`Pattern::excludes`]: why a fault can take the true time out of a node's interval, if it can.
 pub fn beyond_uncertainty(uncertainty: Duration, fault: &Action) -> Option<String> {
     let Action::Clock(_, change) = fault else { return None };
-    if change.drift.is_some_and(|it| it.0 != 0) {
+    if change.drift.is_some_and(|drift| drift.0 != 0) {
         return Some(format!(
             "a drifting clock is soon off by more than uncertainty={uncertainty}"
         ));

@@ -19,7 +19,7 @@ pub enum Outcome {
 /// The last results.
 #[derive(Clone, Debug, Hash)]
 pub struct Window {
-    /// The newest is before `next`.
+    /// A ring buffer, whose newest result is before `next`.
     results: Vec<Outcome>,
     next: usize,
     size: usize,
@@ -90,8 +90,8 @@ impl TimeWindow {
     /// Takes in a result, and forgets those from before the period.
     pub fn record(&mut self, outcome: Outcome, now: Time, period: Duration) {
         let bucket = now.0 / period.0.div_ceil(TimeWindow::BUCKETS);
-        self.buckets.retain(|it| it.0 + TimeWindow::BUCKETS > bucket);
-        if self.buckets.last().is_none_or(|it| it.0 != bucket) {
+        self.buckets.retain(|(number, _)| number + TimeWindow::BUCKETS > bucket);
+        if self.buckets.last().is_none_or(|(number, _)| *number != bucket) {
             self.buckets.push((bucket, [0; 3]));
         }
         let last = self.buckets.len() - 1;
@@ -100,7 +100,7 @@ impl TimeWindow {
 
     /// How many results had this outcome when the last one came.
     pub fn count(&self, outcome: Outcome) -> usize {
-        self.buckets.iter().map(|it| it.1[outcome as usize] as usize).sum()
+        self.buckets.iter().map(|(_, counts)| counts[outcome as usize] as usize).sum()
     }
 }
 

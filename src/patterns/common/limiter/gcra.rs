@@ -46,6 +46,7 @@ impl Gcra {
         let at = rate.units_in(Duration(now.0));
         let increment = rate.units(weight);
         let tolerance = rate.units(quota.limit);
+        // The request moves the theoretical arrival time ahead, and passes if that stays within the tolerance.
         let from = if quota.capped { self.tat.max(at) } else { self.tat };
         let next = from + increment;
         let early = next - tolerance - at;

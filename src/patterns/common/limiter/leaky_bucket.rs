@@ -38,13 +38,14 @@ impl LeakyBucket {
         self.take_after(leak.rate.units_in(leak.rate.interval()), leak, now)
     }
 
-    /// The same with an interval in the units of [`Rate`].
+    /// Like [`LeakyBucket::take`], with the interval between requests given in the units of [`Rate`].
     fn take_after(&mut self, interval: i64, leak: &Leak, now: Time) -> Option<Time> {
         let rate = &leak.rate;
         let Some(last) = self.last else {
             self.last = Some(now);
             return Some(now);
         };
+        // How far the last departure is in the future. It is negative if that departure is in the past.
         let ahead = rate.units_in(last.since(now)) - rate.units_in(now.since(last));
         // How long it is until the next request is due. Saved time reduces that, and unused time is saved.
         let due = ahead - self.rounding + interval - self.slack;
@@ -67,7 +68,7 @@ impl LeakyBucket {
 
 /// The methods of [`LeakyBucket`] that the library does not export.
 pub trait LeakyBucketExt {
-    /// The same at the exact rate.
+    /// Like [`LeakyBucket::take`], but at the exact rate: the interval is not rounded down.
     fn take_exact(&mut self, leak: &Leak, now: Time) -> Option<Time>;
 }
 

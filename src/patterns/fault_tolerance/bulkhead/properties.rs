@@ -53,16 +53,17 @@ properties! {
         .also_under_faults_if(users_connected);
 }
 
-/// The shop, if this event is its own.
+/// The shop, which is the service with the bulkheads, if the current event has happened there.
 fn shop<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Service> {
     if id == FIRST { Service::of(cluster, id) } else { None }
 }
 
 fn compartments_kept(params: &Bulkhead, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(shop) = shop(cluster, id) else { return Ok(()) };
-    let over =
-        (0..).zip(params.threads()).find(|&(kind, share)| shop.busy_with(kind) > share.into());
-    cluster.violation_if(over, |(kind, share)| {
+    // Each kind of request calls its own dependency, and has its own share of the threads.
+    let mut shares = (0..).zip(params.threads());
+    let exceeded = shares.find(|&(kind, share)| shop.busy_with(kind) > share.into());
+    cluster.violation_if(exceeded, |(kind, share)| {
         let busy = shop.busy_with(kind);
         let [name, dependency] = [id, dependency(kind)].map(|id| cluster.name(id));
         format!("{busy} threads of {name} are busy with {dependency}, whose share is {share}")

@@ -1,4 +1,5 @@
-//! What the three safeguards guarantee, one property each, and that requests are served while their services work.
+//! The properties of a chain of three services: one for each safeguard (bulkhead, circuit breaker, timeout), and that
+//! requests are served while their services work. The shop serves pages itself, and passes orders down the chain.
 
 use super::CascadingFailure as Params;
 use super::protocol::{ORDER, PAGE, THE_SHOP};
@@ -59,6 +60,7 @@ pub struct Audit {
 
 #[derive(Clone, Debug, Default, Hash)]
 struct Caller {
+    /// Whether its circuit has to reject calls. Without the safeguard `breaker`, the circuit opens but is ignored.
     open: OpenPeriod,
     /// How many of its threads wait for the next service.
     calls: usize,
@@ -83,11 +85,13 @@ fn left_alone(params: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId)
     let now = cluster.monotonic(id);
     caller.open.observe(service.circuit(), params.reset, now);
 
+    // The service has made a call in this event if more of its threads wait than before.
     let calls_before = caller.calls;
     caller.calls = service.running().filter(|job| job.is_calling).count();
     if caller.calls <= calls_before || !caller.open.lasts(now) {
         return Ok(());
     }
+    // The ids of the services are in the order of the chain.
     let [name, next] = [id, NodeId(id.0 + 1)].map(|id| cluster.name(id));
     cluster.violation(match params.breaker {
         true => format!("{name} calls {next} through an open circuit"),

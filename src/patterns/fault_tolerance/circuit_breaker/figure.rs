@@ -1,7 +1,8 @@
 //! The figure of a circuit breaker. A timeline shows the state of the circuit, the calls that it lets through or stops,
 //! and the health of the dependency. Below it are the caller's threads, which the breaker protects.
 //!
-//! In a label, `|` separates shorter versions for when there is little room.
+//! `observe` records each step of the run in `Circuit`, and `figure` draws that record. The file has the recording,
+//! then the drawing, and last the caption. In a label, `|` separates shorter versions for narrow spaces.
 
 use super::caller::{Caller, Ending, Job};
 use super::dependency::{Dependency, Finished, Health, IdSet};
@@ -27,13 +28,16 @@ const FAILED: usize = 1;
 const FAILED_FAST: usize = 2;
 const UNPROTECTED: usize = 3;
 
+/// The class of a thread that is blocked by the dependency. It follows those of pages and orders in the legend.
+const BLOCKED: u8 = 2;
+
 // The caller's lanes, besides that of the circuit.
 const CALLS: LaneId = LaneId(THE_CALLER, 1);
 const REPORTED: LaneId = LaneId(THE_CALLER, 2);
 const DECLINED: LaneId = LaneId(THE_CALLER, 3);
 const FALLBACK: LaneId = LaneId(THE_CALLER, 4);
 
-/// Further lanes take the room of the threads.
+/// If the timeline has more lanes than this, the threads are not shown.
 const MAX_LANES_ABOVE_THREADS: usize = 3;
 
 #[derive(Clone, Default)]
@@ -67,7 +71,8 @@ impl Illustrator<Params> for Circuit {
         let now = cluster.now;
         match cluster.node(step.node) {
             Some(Node::Caller(caller)) => {
-                // The step has no event for an added message or timer, but the caller counts those too.
+                // Messages and timers that only the options add have no `step.event`. The caller counts all its events,
+                // so its counter reveals those too.
                 if step.event.is_some() || caller.events.0 != self.seen_events {
                     self.seen_events = caller.events.0;
                     self.observe_responses(cluster, step);
@@ -184,6 +189,7 @@ impl Circuit {
         // After a lost disk the calls are numbered anew, even if the generation has the same number.
         self.earlier_calls = self.earlier_calls.min(last_call);
 
+        // A new call is unprotected if it passes an open circuit, or a half-open one that has used up its probes.
         let has_limit = params.breaker && params.probe_limit;
         for call in self.seen_calls + 1..=last_call {
             let is_unprotected = match caller.breaker.last_state() {
@@ -260,8 +266,9 @@ impl Circuit {
         let body = |job: &Job| {
             let is_blocked = (job.call.is_some() && has_fault) || is_stuck(params, cluster, job);
             Body {
+                // The user and its number for the request identify a job.
                 key: u64::from(job.user.0) << 32 | u64::from(job.number),
-                class: if is_blocked { 2 } else { job.is_order.into() },
+                class: if is_blocked { BLOCKED } else { job.is_order.into() },
                 letter: if job.is_order { "O" } else { "P" },
             }
         };

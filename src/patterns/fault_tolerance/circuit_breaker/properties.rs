@@ -1,7 +1,9 @@
 //! What a circuit breaker guarantees: an open circuit lets no call pass, a half-open one only its probes, and a result
 //! does not count after a change of state. Every call ends, and orders are served again after an outage.
 //!
-//! The safety checks come first, then what the liveness properties wait for, and last their assumptions and bounds.
+//! A *probe* is a call through a half-open circuit, and a *generation* is the time between two changes of state. After
+//! each event, `Audit::observe` notes what the caller has done, and the safety checks judge that. They come first, then
+//! what the liveness properties wait for, and last the assumptions and time bounds of those.
 
 use super::caller::Caller;
 use super::dependency::{Finished, Health, IdSet};
@@ -130,10 +132,11 @@ struct Event {
     has_closed: bool,
     /// Whether a call of an earlier generation has ended.
     has_stale_result: bool,
-    /// Such a call, if it has affected the breaker.
+    /// The number of that call, if its result has affected the breaker.
     counted_stale: Option<u32>,
     /// A call that was declined, and has affected the breaker.
     counted_error: Option<u32>,
+    /// A probe that has got an error or timed out.
     failed_probe: Option<u32>,
 }
 
@@ -143,6 +146,7 @@ impl Audit {
         if id != THE_CALLER {
             return;
         }
+        // Calls are numbered in order, so the number of the last one counts them.
         let calls = cluster.disk(id).counter;
         let Some(caller) = caller(cluster) else {
             // The crash has erased the breaker.
@@ -156,6 +160,7 @@ impl Audit {
         self.event.0.has_called = calls > self.calls;
         self.event.0.has_closed = self.state == Some(State::HalfOpen) && state == State::Closed;
         if let Some(call) = caller.last_event.ended {
+            // The breaker has counted the result if its state or its counts have changed.
             let is_counted = match (self.state, state) {
                 // This change is due to the reset timeout, not to the result.
                 (Some(State::Open), State::HalfOpen) => results > 0,
@@ -280,13 +285,15 @@ fn orders_once(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> 
     Ok(())
 }
 
-/// The order that a worker of the dependency has finished in this event.
+/// The order that a worker of the dependency has finished in this event. `Service(0)` matches any worker's timer.
 fn finished(cluster: &Cluster, id: NodeId) -> Option<Finished> {
     match cluster.node(id)? {
         Node::Dependency(dependency) if cluster.expired(Timer::Service(0)) => dependency.finished.0,
         _ => None,
     }
 }
+
+// What the liveness properties wait for. Each `*_awaited` function describes such a wait in a report.
 
 /// The calls that threads wait for.
 fn open_calls(_: &Params, _: &Audit, cluster: &Cluster) -> Vec<u32> {
@@ -298,7 +305,7 @@ fn call_awaited(_: &Params, cluster: &Cluster, call: u32) -> String {
     format!("a thread of {} waits for call {call}", cluster.name(THE_CALLER))
 }
 
-/// The state of a circuit that should be closed, and the number of its successful probes.
+/// The state of the circuit and the number of its successful probes, if it is not closed despite a healthy dependency.
 fn open_circuit(_: &Params, _: &Audit, cluster: &Cluster) -> Option<(State, u32)> {
     let breaker = &caller(cluster)?.breaker;
     let state = breaker.last_state();
@@ -340,6 +347,8 @@ fn replay_awaited(_: &Params, cluster: &Cluster, _: u32) -> String {
     format!("a queued order waits at {}", cluster.name(THE_CALLER))
 }
 
+// The assumptions and time bounds of the liveness properties.
+
 fn caller_capacity(params: &Params, network: Network) -> Capacity {
     let load = Load::of(params.users, params.every).over(network);
     Capacity { workers: params.threads, service: call_time(params, network).max(params.page), load }
@@ -352,7 +361,8 @@ fn dependency_capacity(params: &Params, network: Network) -> Capacity {
 
 /// How long a call may take behind the other probes.
 fn call_time(params: &Params, network: Network) -> Duration {
-    network.round_trip() + params.service.1 * params.probes.div_ceil(params.workers).into()
+    let (_, longest_service) = params.service;
+    network.round_trip() + longest_service * params.probes.div_ceil(params.workers).into()
 }
 
 /// The liveness properties assume that a round of probes has at least this chance of losing no message.

@@ -1,5 +1,8 @@
-//! Counts the queued orders that were lost with the caller's disk before their first call. Whether the other orders
-//! were executed is unknown, so a count of zero is not reported.
+//! Reports to the observer, which counts the harm that a run does to clients, how many queued orders were lost.
+//!
+//! With `fallback=queued`, the caller stores the orders that it cannot deliver on its disk. An order is certainly lost
+//! if that disk is lost before the order's first call. Whether the other orders were executed is unknown, so a count of
+//! zero is not reported. The caller notes the two events below in the run's journal, which survives the disk.
 
 use super::CircuitBreaker as Params;
 use super::options::Substitute;
@@ -20,6 +23,8 @@ pub(super) fn give(_: &Params, evidence: &Evidence<Params>, testimony: &mut Test
     let [queued, sent] = [QUEUED_UNSENT, FIRST_SENT].map(|key| evidence.journal.effects(key).len());
     let orders = &evidence.cluster.disk(THE_CALLER).deferred.orders;
     let kept = orders.iter().filter(|first_call| first_call.is_none()).count();
+
+    // An order that was neither sent nor kept is lost. Only their count matters, so they get arbitrary numbers.
     let due = collect((sent + kept..queued).map(|number| (QUEUED_UNSENT, number as u32)));
     count_as_loss(testimony.count("queued order", Rule::Skipped { due, done: Vec::new() }, &[]));
 }

@@ -1,5 +1,8 @@
 //! The figure of a load balancer: the workers and the queue of each server with its share of the traffic, and a
 //! histogram of the latency that clients see. In a label, `|` separates shorter versions for when there is little room.
+//!
+//! `Servers` follows the requests that the balancer forwards, and draws the rows and the caption. `Latencies`, at the
+//! end, follows the requests of clients for the histogram.
 
 use std::collections::VecDeque;
 
@@ -29,8 +32,15 @@ pub(super) struct Servers {
     /// The server of each request that the balancer waits for.
     open: VecMap<u32, NodeId>,
     /// What has happened to the latest requests, when, and at which server.
-    events: VecDeque<(Time, NodeId, Event)>,
+    events: VecDeque<Observation>,
     latencies: Latencies,
+}
+
+#[derive(Clone)]
+struct Observation {
+    at: Time,
+    server: NodeId,
+    event: Event,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -53,7 +63,7 @@ impl Illustrator<Params> for Servers {
         for (to, message) in step.sent() {
             if let Message::Forward(id) = *message {
                 self.open.insert(id, to);
-                self.events.push_back((now, to, Event::Forwarded));
+                self.events.push_back(Observation { at: now, server: to, event: Event::Forwarded });
             }
         }
         self.events.drain(..self.events.len().saturating_sub(EVENTS));
@@ -64,7 +74,7 @@ impl Illustrator<Params> for Servers {
             _ => return,
         };
         let Some(server) = self.open.remove(&id) else { return };
-        self.events.extend(event.map(|event| (now, server, event)));
+        self.events.extend(event.map(|event| Observation { at: now, server, event }));
     }
 
     fn figure(&self, params: &Params, cluster: &Cluster) -> Figure {
@@ -85,9 +95,9 @@ impl Illustrator<Params> for Servers {
 impl Servers {
     /// How often something has happened lately, at a server or at any.
     fn count(&self, wanted: Event, server: Option<NodeId>, now: Time) -> usize {
-        let recent = self.events.iter().rev().take_while(|(at, ..)| now < *at + RECENT);
-        let events = recent.filter(|(.., event)| *event == wanted);
-        events.filter(|(_, id, _)| server.is_none_or(|server| server == *id)).count()
+        let recent = self.events.iter().rev().take_while(|seen| now < seen.at + RECENT);
+        let events = recent.filter(|seen| seen.event == wanted);
+        events.filter(|seen| server.is_none_or(|server| server == seen.server)).count()
     }
 
     /// A server's share of the recent traffic, rounded to percent.
@@ -99,14 +109,16 @@ impl Servers {
     /// Whether a server is slow, and gets some traffic but less than 70 % of an equal share.
     fn is_spared(&self, params: &Params, id: NodeId, now: Time) -> bool {
         let [own, all] = [Some(id), None].map(|server| self.count(Event::Forwarded, server, now));
-        params.is_slow(id.0 - 1) && own > 0 && own * usize::from(params.servers) * 10 < all * 7
+        let is_slow = params.is_slow(server_index(id));
+        is_slow && own > 0 && own * usize::from(params.servers) * 10 < all * 7
     }
 
     fn row(&self, params: &Params, cluster: &Cluster, id: NodeId) -> Row {
         let mut row = self.requests(params, cluster, id);
         let share = self.share(id, cluster.now);
         row.status = if is_weighted(params) {
-            let weight = params.weight(cluster.options(), cluster.disk(THE_BALANCER), id.0 - 1);
+            let weight =
+                params.weight(cluster.options(), cluster.disk(THE_BALANCER), server_index(id));
             format!("weight {weight}, {share}% of the traffic|weight {weight}: {share}%|{share}%")
         } else {
             let queued = row.queue.as_ref().map_or(0, |(_, length)| *length);
@@ -221,13 +233,18 @@ fn state(params: &Params, cluster: &Cluster, id: NodeId) -> Option<Chip> {
         Some(server) if server.is_failing => solid("failing", Hue::Bad),
         _ if params.slow_start && in_slow_start => solid("slow start|cold", Hue::Trying),
         Some(server) if server.is_cold => solid("cold", Hue::Trying),
-        _ if !params.is_slow(id.0 - 1) => return None,
+        _ if !params.is_slow(server_index(id)) => return None,
         _ => solid(format!("{}× slower|slow", params.factor), Hue::Trying),
     })
 }
 
 fn backend<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Backend> {
-    Some(&balancer(cluster)?.backends[id.index() - 1])
+    Some(&balancer(cluster)?.backends[usize::from(server_index(id))])
+}
+
+/// The position of a server among the servers, whose ids follow that of the balancer.
+fn server_index(id: NodeId) -> u16 {
+    id.0 - 1
 }
 
 fn is_weighted(params: &Params) -> bool {
@@ -281,11 +298,12 @@ impl Latencies {
             }
         }
 
+        // A response repeats the time at which its request was sent, which identifies the request.
         if let Some((_, message @ (Message::Response(sent) | Message::Error(sent)))) =
             step.received()
         {
-            let is_meant = |request: &Waiting| (request.client, request.sent) == (client, sent.0);
-            if let Some(index) = self.waiting.iter().rposition(is_meant) {
+            let is_match = |request: &Waiting| (request.client, request.sent) == (client, sent.0);
+            if let Some(index) = self.waiting.iter().rposition(is_match) {
                 self.waiting.remove(index);
             } else if sent.0 > self.forgotten_until {
                 // The request has ended before, by another response or with its client.

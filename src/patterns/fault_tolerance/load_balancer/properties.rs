@@ -1,4 +1,8 @@
 //! The properties of a load balancer: what it must not do, whichever server it chooses, and that it keeps serving.
+//!
+//! The balancer *ejects* a server that misses a health check, and *readmits* it when it passes one. The nodes are the
+//! balancer, the servers, and then the clients. After each event, `Audit::observe` notes what the balancer has done.
+//! The safety checks follow it, and last come the waits, assumptions and time bounds of the liveness properties.
 
 use super::protocol::{Balancer, THE_BALANCER, server_id};
 use super::{Balancing, LoadBalancer as Params, Node, Server};
@@ -39,7 +43,7 @@ properties! {
 
     /// A server that works again is readmitted
     "back-again" from "Bourke 2001, chapter 3":
-        each(outstanding: left_out, sentence: awaited, within: |_| secs(1), backlog: readmitted_within)
+        each(outstanding: ejected, sentence: readmission_awaited, within: |_| secs(1), backlog: readmitted_within)
         .exercised_when(|_, audit, _, id| {
             id == THE_BALANCER && audit.servers.iter().any(|server| server.readmitted.is_some())
         })
@@ -159,8 +163,10 @@ fn works(cluster: &Cluster, id: NodeId) -> bool {
 }
 
 fn dead_left_alone(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let to_dead = choice(cluster, id).filter(|(_, chosen)| audit.servers[*chosen].is_dead());
-    let Some((_, chosen)) = to_dead else { return Ok(()) };
+    let Some((_, chosen)) = choice(cluster, id) else { return Ok(()) };
+    if !audit.servers[chosen].is_dead() {
+        return Ok(());
+    }
     let [name, dead] = [id, server_id(chosen)].map(|id| cluster.name(id));
     let reason = format!("{name} sends a request to {dead}, which has missed two health checks");
     cluster.violation_since(reason, audit.servers[chosen].first_unanswered)
@@ -174,28 +180,37 @@ fn shares_by_weight(params: &Params, audit: &mut Audit, cluster: &Cluster, id: N
     let requests: i64 = admitted().map(|(_, server)| i64::from(server.given)).sum();
 
     let given = i64::from(audit.servers[chosen].given);
+    // The server's part of the requests, in proportion to its weight and rounded up.
     let share = (requests * weight(chosen) + weights - 1) / weights.max(1);
     cluster.violation_if((given > share).then_some(server_id(chosen)), |id| {
         format!("{} got {given} of {requests} requests, but its share is {share}", cluster.name(id))
     })
 }
 
-/// The server that has got a request in its slow start while a warm one was available, with its open requests
-/// and the event of its readmission.
-fn newcomer(audit: &Audit, cluster: &Cluster, id: NodeId) -> Option<(NodeId, u32, RecordId)> {
+/// A server in its slow start.
+struct Newcomer {
+    server: NodeId,
+    open: u32,
+    readmission: RecordId,
+}
+
+/// The server that has just got a request, if it is in its slow start and a warm one was available.
+fn newcomer(audit: &Audit, cluster: &Cluster, id: NodeId) -> Option<Newcomer> {
     let (Balancer { backends, .. }, chosen) = choice(cluster, id)?;
     let (readmission, warm_at) = audit.servers[chosen].readmitted?;
     let is_warm = |index: usize| backends[index].is_admitted && !backends[index].in_slow_start;
     let has_warm_other = || (0..backends.len()).any(|index| index != chosen && is_warm(index));
     let is_newcomer = cluster.monotonic(id) < warm_at && has_warm_other();
-    is_newcomer.then_some((server_id(chosen), backends[chosen].open, readmission))
+    let server = server_id(chosen);
+    is_newcomer.then_some(Newcomer { server, open: backends[chosen].open, readmission })
 }
 
 fn newcomers_spared(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some((server, open @ 2.., since)) = newcomer(audit, cluster, id) else { return Ok(()) };
+    let overloaded = newcomer(audit, cluster, id).filter(|newcomer| newcomer.open > 1);
+    let Some(Newcomer { server, open, readmission }) = overloaded else { return Ok(()) };
     let name = cluster.name(server);
     let reason = format!("{name} has just been readmitted, and already has {open} open requests");
-    cluster.violation_since(reason, Some(since))
+    cluster.violation_since(reason, Some(readmission))
 }
 
 fn loads_bounded(params: &Params, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
@@ -206,6 +221,7 @@ fn loads_bounded(params: &Params, _: &mut Audit, cluster: &Cluster, id: NodeId) 
     let servers = admitted().count().max(1) as u64;
 
     let open = u64::from(backends[chosen].open);
+    // The average number of open requests plus the allowed excess, rounded up. `excess` is in millionths.
     let bound = (all * (ONE + u64::from(params.excess.0))).div_ceil(ONE * servers);
     cluster.violation_if((open > bound).then_some(server_id(chosen)), |server| {
         format!("{} has {open} of {all} open requests; its bound is {bound}", cluster.name(server))
@@ -213,13 +229,13 @@ fn loads_bounded(params: &Params, _: &mut Audit, cluster: &Cluster, id: NodeId) 
 }
 
 /// The ejected servers that work. Each comes with its last readmission, so that another ejection is a new wait.
-fn left_out(_: &Params, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Option<Readmission>)> {
+fn ejected(_: &Params, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Option<Readmission>)> {
     let servers = (0..).map(server_id).zip(&audit.servers);
     let left_out = servers.filter(|(id, server)| server.is_ejected && works(cluster, *id));
     collect(left_out.map(|(id, server)| (id, server.readmitted)))
 }
 
-fn awaited<T>(_: &Params, cluster: &Cluster, (server, _): (NodeId, T)) -> String {
+fn readmission_awaited<T>(_: &Params, cluster: &Cluster, (server, _): (NodeId, T)) -> String {
     format!("{} is healthy, but gets no requests", cluster.name(server))
 }
 
@@ -245,14 +261,14 @@ fn served(cluster: &Cluster, id: NodeId) -> u32 {
 }
 
 /// The longest service time of the slowest warm server.
-fn service(params: &Params) -> Duration {
+fn longest_service(params: &Params) -> Duration {
     params.service.1 * if params.slow > 0 { params.factor.into() } else { 1 }
 }
 
 /// Whether a server works through its full queue within the timeout.
 fn is_queue_short(params: &Params, network: Network) -> bool {
     let rounds = 1 + u64::from(params.queue.div_ceil(params.workers));
-    network.round_trip() + service(params) * rounds < params.timeout
+    network.round_trip() + longest_service(params) * rounds < params.timeout
 }
 
 /// All workers together. A request may be duplicated on both of its links.
@@ -260,7 +276,7 @@ fn capacity(params: &Params, network: Network) -> Capacity {
     let load = Load::of(params.clients, params.every).over(network).over(network);
     Capacity {
         workers: params.workers.saturating_mul(params.servers),
-        service: service(params),
+        service: longest_service(params),
         load,
     }
 }
@@ -271,7 +287,7 @@ fn can_serve(params: &Params, network: Network) -> Result<(), String> {
         "timeout",
         params.timeout,
         "a request may take",
-        network.round_trip() + service(params),
+        network.round_trip() + longest_service(params),
     )?;
     if is_queue_short(params, network) {
         Ok(())

@@ -1,7 +1,9 @@
 //! The figure of rate limiters. A timeline shows one of them, with its requests and its tokens or windows: the first
 //! that has recently admitted far too many, or else the first of all. Below it are the latest decisions of each.
 //!
-//! All gateways count as one limiter. In a label, `|` separates shorter versions for when there is little room.
+//! A limiter is identified by its `role`, which is its algorithm. All gateways count as one limiter. The file has what
+//! the figure remembers of each step, then the drawing, and last the sentences.
+//! In a label, `|` separates shorter versions for when there is little room.
 
 use std::collections::VecDeque;
 
@@ -71,6 +73,7 @@ struct Spike {
 impl Illustrator<Params> for Decisions {
     fn observe(&mut self, params: &Params, cluster: &Cluster, step: &Step<Params>) {
         let now = cluster.now;
+        // The id of a limiter is its role. The gateways, the store and the clients come after the limiters.
         let role = if step.node < params.first_gateway() { step.node.0 as u8 } else { GATEWAY };
         if role == TOKEN_BUCKET {
             refill(params, &mut self.tokens, self.level, now);
@@ -112,7 +115,7 @@ impl Illustrator<Params> for Decisions {
         let rate = format!("{} per {}", params.limit, period(params));
         let caption = match spike {
             Some(spike @ Spike { count, .. }) => {
-                let took = spike.took();
+                let took = spike.duration_in_words();
                 format!("The {name} admitted {count} requests {took}, although the limit is {rate}")
             }
             None => history.caption(params, cluster, role),
@@ -126,7 +129,7 @@ impl Illustrator<Params> for Decisions {
 
 // What the figure remembers.
 impl History {
-    /// Counts a request that a node has admitted in its window.
+    /// Adds a request that node `id` has admitted to the count of its window. Windows begin by the keeper's clock.
     fn count_in_window(&mut self, params: &Params, cluster: &Cluster, role: u8, id: NodeId) {
         let clock = cluster.clock(keeper(params, role));
         let mut start = cluster.now - Duration(clock.0 % params.window.0);
@@ -165,16 +168,19 @@ impl History {
         let spike = Spike { from: self.admitted[0], to: now, count: self.admitted.len() };
         let refilled =
             (now.since(spike.from).0 * u64::from(params.limit) / params.window.0) as usize;
+        // What the algorithm allows in that time, and how much more is still not a spike.
         let (allowed, tolerated) = match role {
             TOKEN_BUCKET | LEAKY_BUCKET | GCRA => (burst + refilled, 0),
             SLIDING_LOG => (limit, 0),
-            // These are inexact by design, so up to 40 % more is no spike.
+            // Fixed windows and the sliding counter are inexact by design, so they may admit 40 % more.
             _ => (limit, limit * 2 / 5),
         };
         if spike.count <= allowed + tolerated {
             return ADMITTED;
         }
         self.spike = Some(spike);
+
+        // The earlier admissions beyond the allowed number turn out to be excess too.
         let earlier = self.latest.iter_mut().rev().filter(|class| **class != REJECTED);
         earlier.take(spike.count - allowed - 1).for_each(|class| *class = EXCESS);
         EXCESS
@@ -234,7 +240,7 @@ impl Decisions {
 
         // The band of a spike covers whole bars of the chart.
         if let Some(spike @ Spike { from, to, count }) = spike {
-            let text = format!("{count} admitted {0}|{count} {0}", spike.took());
+            let text = format!("{count} admitted {0}|{count} {0}", spike.duration_in_words());
             let chip = Chip::new(text, Hue::Violation, Fill::Light);
             let bar = window.0 / BARS;
             let [from, to] = [from.0, to.0 + bar].map(|time| Time(time - time % bar));
@@ -266,8 +272,9 @@ impl Decisions {
     fn row(&self, role: u8, node: NodeId) -> Row {
         let History { latest, decided, .. } = &self.limiters[usize::from(role)];
         let body = |(key, &class)| Body { key, class, letter: ["", "×", "!"][usize::from(class)] };
-        let mut workers =
-            collect((decided - latest.len() as u64..).zip(latest).map(body).map(Some));
+        // A decision's key is its number. Empty places fill up the last line.
+        let first_key = decided - latest.len() as u64;
+        let mut workers = collect((first_key..).zip(latest).map(body).map(Some));
         workers.resize(workers.len().next_multiple_of(LINE).max(LINE), None);
 
         let admitted = latest.iter().filter(|class| **class != REJECTED).count();
@@ -347,7 +354,7 @@ impl History {
 }
 
 impl Spike {
-    fn took(self) -> String {
+    fn duration_in_words(self) -> String {
         match self.to.since(self.from).0 / 1_000 {
             0 => "at once".into(),
             millis => format!("in {}", ms(millis)),

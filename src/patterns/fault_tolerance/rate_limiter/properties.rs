@@ -1,6 +1,9 @@
 //! The properties of the limiters, from both sides: they admit neither too much nor too little. They are
 //! checked with other formulas than those of the algorithms: a meter that drains at the rate for the buckets,
 //! the times of admitted requests for the windows, and a count for all gateways together.
+//!
+//! With `algorithms=all`, the first six nodes are *limiters*, one for each algorithm. The *gateways* after them share
+//! one count in a store. After each event, `Audit::observe` records a limiter's admissions, and the checks judge those.
 
 use super::gateway::Admission;
 use super::limiter::Limiter;
@@ -75,7 +78,7 @@ properties! {
     "requests-admitted" from "Turner 1986":
         each(
             outstanding: next_admissions,
-            sentence: awaited,
+            sentence: admission_awaited,
             within: |params: &Params| idle(params.every.max(params.window)),
             backlog: admits_within,
         )
@@ -180,7 +183,7 @@ impl Admissions {
     }
 
     /// If this many requests were admitted in the last `length`: how long ago the first of them was.
-    fn within(&self, requests: u16, length: Duration, now: Time) -> Option<Duration> {
+    fn oldest_of_last(&self, requests: u16, length: Duration, now: Time) -> Option<Duration> {
         let first = self.times.get(self.times.len().checked_sub(requests.into())?)?;
         Some(now.since(*first)).filter(|ago| *ago < length)
     }
@@ -189,7 +192,9 @@ impl Admissions {
     fn exceeded(&self, params: &Params, cluster: &Cluster, id: NodeId) -> Option<u16> {
         let rate = params.rate();
         let limit = params.limit;
-        let above = |most: u16, length| self.within(most + 1, length, cluster.now).map(|_| most);
+        // `Some(most)` if more than `most` requests were admitted in the last `length`.
+        let above =
+            |most: u16, length| self.oldest_of_last(most + 1, length, cluster.now).map(|_| most);
         let in_current_window = || above(limit, window_so_far(params, cluster, id));
         match role(id) {
             FIXED_WINDOW => in_current_window(),
@@ -199,6 +204,7 @@ impl Admissions {
             SLIDING_COUNTER => in_current_window().or_else(|| above(limit * 2 - 1, params.window)),
             // Its output has no burst, but requests leave the bucket at whole microseconds.
             LEAKY_BUCKET => (self.meter >= rate.units(1) + rate.units_in(Duration(1))).then_some(1),
+            // The token bucket and GCRA allow a burst.
             _ => (self.meter > rate.units(params.burst.into())).then_some(params.burst),
         }
     }
@@ -236,7 +242,8 @@ fn windows_bound(params: &Params, audit: &mut Audit, cluster: &Cluster, id: Node
     keeps_bound(params, &audit.since_start[id.index()], cluster, id)
 }
 
-/// What exceeds the bound even since the last start is left to the other checks.
+/// Checks the admissions of the whole run. If those since the last start exceed the bound by themselves, the restart is
+/// not the cause, and the other checks report it.
 fn restart_bound(params: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let is_reported = || audit.since_start[id.index()].exceeded(params, cluster, id).is_some();
     if !audit.event.0.has_admitted || is_reported() {
@@ -252,7 +259,7 @@ fn any_window(params: &Params, audit: &Audit, cluster: &Cluster, id: NodeId, of:
     }
     let Params { limit, window, .. } = *params;
     let requests = limit + 1;
-    let since_first = audit.since_start[id.index()].within(requests, window, cluster.now);
+    let since_first = audit.since_start[id.index()].oldest_of_last(requests, window, cluster.now);
     cluster.violation_if(since_first, |ago| {
         let name = cluster.name(id);
         let [ago, window] = [ago, window].map(exact_duration);
@@ -269,10 +276,11 @@ fn rejects_excess(params: &Params, audit: &mut Audit, cluster: &Cluster, id: Nod
     Ok(())
 }
 
+/// Whether the limiter may reject a request now.
 fn is_at_limit(params: &Params, audit: &Audit, cluster: &Cluster, id: NodeId) -> bool {
     let Params { limit, burst, window, .. } = *params;
     let admissions = &audit.since_start[id.index()];
-    let is_full = |length| admissions.within(limit, length, cluster.now).is_some();
+    let is_full = |length| admissions.oldest_of_last(limit, length, cluster.now).is_some();
     match role(id) {
         FIXED_WINDOW => is_full(window_so_far(params, cluster, id)),
         SLIDING_LOG => is_full(window),
@@ -281,6 +289,7 @@ fn is_at_limit(params: &Params, audit: &Audit, cluster: &Cluster, id: NodeId) ->
         LEAKY_BUCKET => {
             limiter(cluster, id).is_some_and(|leaky| leaky.waiting.len() >= burst.into())
         }
+        // The token bucket and GCRA: one more request would exceed the burst.
         _ => admissions.meter_at(params, cluster.now) > params.rate().units(u32::from(burst) - 1),
     }
 }
@@ -290,6 +299,7 @@ fn shared_limit(params: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeI
     let window = match gateway.admission {
         None => return Ok(()),
         Some(Admission::CountedIn(window)) => window,
+        // The gateway has failed open, without the store. The request counts in the store's current window.
         Some(Admission::Uncounted) => params.window_at(cluster.clock(params.store())),
     };
     if audit.shared.len() > WINDOWS
@@ -321,7 +331,7 @@ fn next_admissions(params: &Params, _: &Audit, cluster: &Cluster) -> Vec<(NodeId
     counts
 }
 
-fn awaited(params: &Params, cluster: &Cluster, (id, _): (NodeId, u32)) -> String {
+fn admission_awaited(params: &Params, cluster: &Cluster, (id, _): (NodeId, u32)) -> String {
     let who = if id == params.first_gateway() { "the gateways" } else { cluster.name(id) };
     format!("clients wait for {who} to admit a request")
 }

@@ -1,7 +1,9 @@
 //! The figure of timeouts. A waterfall shows one request on its way through the services, against its user's deadline:
 //! a bar for each node, in which time after the deadline is wasted. Below it are the threads of the services.
 //!
-//! The figure follows several requests at a time, and shows the one in which there is most to see.
+//! The figure follows several requests at a time, and shows the one in which there is most to see. A `Trace` is
+//! one request, and has a `Stay` for each node that it has reached. `Deadlines` updates the traces at each step and
+//! chooses one, and `waterfall` draws it.
 
 use super::Timeout;
 use super::properties::begun;
@@ -138,17 +140,20 @@ impl Deadlines {
 
     /// A stay at a service ends when the service responds. A user's ends when a response arrives or it times out.
     fn observe_ends(&mut self, cluster: &Cluster, step: &Step<Timeout>) {
+        // Ends the matching stays at the node of this step.
         let mut end = |is_meant: &dyn Fn(&Stay) -> bool, end| {
             let stays = self.traces.iter_mut().flat_map(|trace| &mut trace.stays);
             for stay in stays.filter(|stay| stay.node == step.node && is_meant(stay)) {
                 stay.finish(end, cluster.now);
             }
         };
+        // An error that a service sends because its timer has expired counts as a timeout.
         let mut failure = End::Failed;
         if let Some(Timer::Timeout(id)) = step.expired() {
             failure = End::TimedOut;
             end(&|stay| stay.is_of(step.node, id), failure);
         }
+        // A response names its request by the caller's number, and the caller is its receiver.
         let received = step.received().map(|(_, message)| (step.node, message));
         for (caller, message) in step.sent().chain(received) {
             match *message {
@@ -198,6 +203,7 @@ impl Deadlines {
 
     /// Shows the oldest of the most interesting requests. One that has ended lingers for a while.
     fn choose(&mut self, params: &Timeout, now: Time) {
+        // Another request has to be more interesting than the shown one, unless that has lingered long enough.
         let mut best = self.shown().and_then(|trace| {
             let interest = trace.interest(now);
             let linger = if interest > Interest::Slow {
@@ -240,6 +246,10 @@ impl Stay {
         self.caller == caller && self.id == id
     }
 
+    fn is_at_user(&self) -> bool {
+        self.caller == self.node
+    }
+
     /// Only the first end counts.
     fn finish(&mut self, end: End, now: Time) {
         self.ended.get_or_insert(now);
@@ -259,7 +269,7 @@ impl Trace {
 
     /// Whether a service holds the request after the deadline, or has held it.
     fn is_overdue(&self, stay: &Stay, now: Time) -> bool {
-        stay.caller != stay.node && stay.until(now) > self.deadline + self.slack
+        !stay.is_at_user() && stay.until(now) > self.deadline + self.slack
     }
 
     /// A request is slow once it has taken a quarter of the user's timeout.
@@ -293,7 +303,7 @@ impl Trace {
 
     /// The note beside that bar.
     fn note(&self, stay: &Stay, now: Time) -> Chip {
-        let is_user = stay.caller == stay.node;
+        let is_user = stay.is_at_user();
         let is_overdue = self.is_overdue(stay, now);
         let took = rounded(stay.until(now).since(stay.arrived));
         match stay.end {
@@ -335,6 +345,7 @@ fn waterfall(params: &Timeout, trace: Option<&Trace>, cluster: &Cluster) -> Cont
         Chip::new("queued", Hue::Trying, Fill::Light),
         solid("wasted", Hue::Violation),
     ];
+    // The axis is half as long again as the user's timeout, so that work after the deadline is visible.
     let length = Duration(params.patience.0 / 2 * 3);
     let mut waterfall = Waterfall { spans: Vec::new(), from: now, length, deadline: None, legend };
     let mut add = |node, parts, note| {

@@ -49,6 +49,7 @@ properties! {
 
 const NO_DEADLINE: &str = "no request has timed out";
 
+/// Whether the current event is the timeout of any request: `expired` compares only the kind of timer.
 fn has_timed_out(_: &Timeout, _: &Audit, cluster: &Cluster, _: NodeId) -> bool {
     cluster.expired(Timer::Timeout(0))
 }

@@ -73,6 +73,7 @@ fn outage(policy: Policy, cluster: &Cluster) -> Option<String> {
         (false, _) => "without a timeout, clients keep waiting",
     };
 
+    // A node is silent even to itself if it is down or paused.
     if let Some(reason) = silence(cluster, THE_SERVER, THE_SERVER) {
         return Some(format!("{name} {reason}: {result}"));
     }
@@ -93,6 +94,7 @@ fn outage(policy: Policy, cluster: &Cluster) -> Option<String> {
         return Some(format!("{caller} is cut off from {callee}: {result}"));
     }
 
+    // Layer 0 is the clients, and each further layer is a service between them and the server.
     let mut services = cluster.ids().filter(|id| policy.layer(*id) > 0);
     let (id, reason) = services.find_map(|id| Some((id, silence(cluster, id, id)?)))?;
     Some(format!("{} {reason}, so no new call reaches {name}", cluster.name(id)))

@@ -50,7 +50,7 @@ pub(super) struct Attempts {
     seen: Vec<observe::Counters>,
     /// The attempts of each layer, if there are several.
     layers: [Arrivals; 4],
-    /// The latest calls behind services.
+    /// With services: the latest calls of clients, each with the requests that it has caused at the server.
     origins: Vec<Origin>,
     /// The longest wait in a lane.
     longest_wait: Duration,
@@ -115,7 +115,8 @@ impl Attempts {
             lanes.push(Lane::new(BACKOFFS, "back-off"));
         }
 
-        // In a long run the axis has room for all waits that double up to the longest.
+        // Waits that double add up to less than twice the longest. In a long run the axis has room for 2.5 times that
+        // wait, so that all of them fit.
         let span = axis(cluster.now);
         let all_waits = Duration(self.longest_wait.0 / 2 * 5);
         timeline.show(lanes, if span == AXIS_MAX { span.max(all_waits) } else { span })
@@ -161,6 +162,7 @@ impl Attempts {
         let span = axis(cluster.now);
         let mut lanes = vec![Lane::new(THE_SERVER, cluster.name(THE_SERVER))];
         for layer in (0..options.hops).rev() {
+            // Layer 0 is all clients. Each further layer is one service, and their ids follow those of the clients.
             let id = if layer == 0 { FIRST_CLIENT } else { NodeId(params.clients + layer) };
             let name = if layer == 0 && params.clients > 1 { "clients" } else { cluster.name(id) };
             let attempts = &self.layers[usize::from(layer)];

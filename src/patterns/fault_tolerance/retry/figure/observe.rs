@@ -1,4 +1,7 @@
 //! What the figure remembers of each event: bars and marks in the timelines, and the counts for the charts.
+//!
+//! `Timeline::hold` sets the bar that a lane shows from now on, or ends it with `None`. `mark` adds a point in time,
+//! and `band` highlights a period across all lanes. Services are clients too: they call the next layer.
 
 use super::*;
 use crate::retry::client::{Client, Decision};
@@ -118,6 +121,7 @@ impl Attempts {
             _ => {}
         }
 
+        // A chain has a chart for each layer. Otherwise the first clients, whose ids start at 1, have a lane each.
         if options.hops > 1 {
             for _ in before.attempts..after.attempts {
                 self.layers[usize::from(layer)].count(now, 0, BIN);
@@ -138,6 +142,7 @@ impl Attempts {
             let text = format!("more than {} attempts|too many attempts", params.max_attempts);
             self.clients.band(now, is_over.then_some((&text, Hue::Violation)));
 
+            // A single client has one lane for attempts and one for back-offs. The bar in the other lane ends.
             let backs_off = oldest.is_some_and(|call| call.stage == Stage::BackingOff);
             self.clients.hold(if backs_off { lane } else { BACKOFFS }, now, None, None);
             lane = if backs_off { BACKOFFS } else { lane };

@@ -28,6 +28,7 @@ impl Cohort {
         if self.first.is_none_or(|(began, _)| now.since(began) > length) {
             *self = Cohort { first: Some((now, event)), ..Cohort::default() };
         }
+        // A bin is a 32nd of the highest power of two in the wait, and at least a microsecond.
         let width = 1 << wait.0.max(1).ilog2().saturating_sub(BIN_BITS);
         let together = self.bins.get_or_insert_with(wait.0 - wait.0 % width, || 0);
         *together += 1;
@@ -60,7 +61,8 @@ pub(super) fn check(params: &Retry, audit: &mut Audit, cluster: &Cluster, id: No
     // Failures within a tenth of the base delay count as simultaneous.
     let length = Duration(params.base.0 / 10).max(grain);
     for (decision, backoff) in backoffs(cluster, id) {
-        // Additive jitter does not grow with the wait, so it is compared with the base instead.
+        // Additive jitter does not grow with the wait, but bins do. So its random part is binned as if it had been
+        // added to a wait that is no longer than the base.
         let jitter = match policy.spread() {
             Duration::ZERO => backoff.0,
             spread => {

@@ -1,4 +1,5 @@
-//! That every call ends, and that calls keep succeeding: what these properties wait for, and for how long.
+//! The parts of the two liveness properties, that every call ends and that calls keep succeeding: what each waits for,
+//! how a report describes that wait, what it assumes, and how long it may take.
 
 use super::*;
 use crate::retry::Contention;
@@ -11,6 +12,7 @@ pub(super) fn open_calls<'a>(
     audit: &Audit,
     cluster: &'a Cluster,
 ) -> impl Iterator<Item = (NodeId, u32)> + use<'a> {
+    // Before the first call no node is visited, or the boot of each client would have to look at all others.
     let ids = cluster.ids().take(if audit.has_calls.0 { usize::MAX } else { 0 });
     ids.flat_map(move |id| calls(cluster, id).iter().map(move |call| (id, call.attempt.call)))
 }

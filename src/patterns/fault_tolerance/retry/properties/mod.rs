@@ -3,6 +3,9 @@
 //!
 //! Most checks read only what the node has decided in the current event, so they are cheap. `herd.rs` checks that
 //! retries are spread out, and `liveness.rs` that calls end and succeed.
+//!
+//! Node 0 is the server, and nodes 1 to `clients` are the clients. With several `hops`, the nodes after those are
+//! services, which form a chain between the clients and the server, and retry like clients.
 
 mod herd;
 mod liveness;
@@ -143,7 +146,8 @@ struct BudgetUse {
     debt: u64,
 }
 
-/// A *debt* is the retries that later calls have not made up for. It is counted in millionths, so a retry adds this.
+/// The checks track a retry budget as a *debt*: each retry adds one token, and each call pays back a share of one. The
+/// debt is counted in millionths of a token.
 const TOKEN: u64 = Ppm::ONE.0 as u64;
 
 fn exceeds(debt: u64, reserve: u16) -> bool {
@@ -153,7 +157,7 @@ fn exceeds(debt: u64, reserve: u16) -> bool {
 /// The calls of a client that the server has executed.
 #[derive(Clone, Debug, Default, Hash)]
 struct Executed {
-    /// A bit for each call.
+    /// A bit set of the numbers of the calls, 64 to a word.
     bits: Vec<u64>,
     /// The latest calls with the events of their execution, to which a violation points.
     latest: Unhashed<Queue<(u32, RecordId)>>,
@@ -259,6 +263,7 @@ fn retries_budgeted(params: &Retry, audit: &mut Audit, cluster: &Cluster, id: No
     }
     let Retry { reserve, share, .. } = *params;
     let used = audit.budgets.get_or_insert_with(id, BudgetUse::default);
+    // The calls since the last failure pay back debt before the new retries add to it.
     let calls = cluster.disk(id).counter;
     let earned = u64::from(calls - used.calls) * u64::from(share.0);
     let spent = waits(cluster, id).count() as u64 * TOKEN;
@@ -280,6 +285,7 @@ fn host_budgeted(params: &Retry, audit: &mut Audit, cluster: &Cluster, id: NodeI
     let Some(Node::Server(server)) = cluster.node(id) else { return Ok(()) };
     let reserve = cluster.options().host_reserve;
     let share = params.share;
+    // A first attempt that the host admits pays back a share of a token, and a retry adds a whole one.
     match server.admitted.0 {
         None => return Ok(()),
         Some(1) => audit.host_debt = audit.host_debt.saturating_sub(share.0.into()),
@@ -311,7 +317,7 @@ fn retry_after_honoured(_: &Retry, _: &mut Audit, cluster: &Cluster, id: NodeId)
 
 fn no_amplification(params: &Retry, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let most = params.max_attempts;
-    // A call whose retries are all its own is left to `attempts_limited`.
+    // `retries` includes those of the layers above. If these have made none, `attempts_limited` checks the call.
     let is_retried_above = |call: &Call| call.retries() >= call.attempt.nth;
     if !calls(cluster, id).iter().any(|call| is_retried_above(call) && call.retries() >= most) {
         return Ok(());

@@ -1,6 +1,8 @@
 //! The figure of blocking services. Each pool is a row of threads with its queue, in which a request has the colour of
 //! its kind, or is shown as blocked or timed out. Below the pools are the responses that users get.
 //!
+//! `observe` counts responses and rejections as the run goes. The rest draws the rows, their labels and the caption
+//! from those counts and from the current state. A `kind` of request is an index into [`Blocking::WANTED`].
 //! In a label, `|` separates shorter versions for when there is little room.
 
 use super::liveness::{path, services};
@@ -55,6 +57,7 @@ impl<P: Shown> Illustrator<P> for ThreadPools {
         let now = cluster.now;
         match cluster.node(step.node) {
             Some(Node::User(user)) => {
+                // The users follow the services, and the kinds of request are dealt out to them in turn.
                 let index = usize::from(step.node.0 - services(params));
                 self.ended.resize(self.ended.len().max(index + 1), 0);
                 if user.served + user.failed > self.ended[index] {
@@ -127,11 +130,12 @@ impl ThreadPools {
     fn notice<P: Shown>(&self, params: &P, cluster: &Cluster<P>, shown: &PoolRow) -> Option<Chip> {
         let PoolRow { id, pool, .. } = *shown;
         // Only the first service's rejections and responses are counted.
-        let kinds =
-            || shown.kinds.iter().take_while(|_| id == FIRST).map(|kind| usize::from(*kind));
+        let counted: &[u8] = if id == FIRST { &shown.kinds } else { &[] };
+        let kinds = || counted.iter().map(|kind| usize::from(*kind));
         let since = cluster.now - RECENT;
         let rejections = |kind: usize, class: usize| self.rejections[kind].since(since)[class];
         let running = || pool.busy().map(|(_, job)| job);
+        // A request that is still here although its caller has had a response has timed out without a cancellation.
         let timed_out = running().chain(pool.waiting()).filter(|job| job.is_answered).count();
         let stuck = running().filter(|job| is_stuck(params, cluster, id, job)).count();
         let has_wasted = self.wasted_at.is_some_and(|at| cluster.now < at + ms(500));

@@ -1,11 +1,16 @@
 //! The parts of two liveness properties: every blocked thread is released, and each kind of request is served while
 //! the services that it needs are healthy.
+//!
+//! For each property there is a function that lists what is outstanding, and one that describes it in a report. The
+//! second half of the file follows a request from hop to hop, to compute what `requests-served` assumes and how long it
+//! may wait. A `kind` of request is an index into [`Blocking::WANTED`].
 
 use super::*;
 use common::goodput::{Capacity, Load};
 
 /// The number of services, which come before the users.
 pub(super) fn services<P: Blocking>(params: &P) -> u16 {
+    // The topology has the number of nodes of each role, and the last role is the users.
     params.topology().iter().rev().skip(1).sum()
 }
 
@@ -35,7 +40,7 @@ pub(super) fn path<P: Blocking>(params: &P, first: NodeId, kind: u8) -> Vec<Node
     collect(std::iter::successors(Some(first), |id| params.terms(*id, kind).next))
 }
 
-/// The users who send a kind of request.
+/// The users who send a kind of request. The kinds are dealt out to the users in turn.
 fn users<P: Blocking>(params: &P, kind: u8) -> impl Iterator<Item = NodeId> + use<P> {
     let first = services(params) + u16::from(kind);
     (first..params.topology().iter().sum()).step_by(P::WANTED.len()).map(NodeId)
@@ -103,8 +108,8 @@ fn hops<P: Blocking>(params: &P, kind: u8, network: Network) -> Vec<Hop> {
     collect(path(params, FIRST, kind).into_iter().map(|service| {
         // A thread is held for its own work, and for the calls to all services behind it.
         let behind = path(params, service, kind).into_iter().skip(1);
-        let held = behind
-            .fold(longest_work(service), |sum, id| sum + network.round_trip() + longest_work(id));
+        let call_times = behind.map(|callee| network.round_trip() + longest_work(callee));
+        let held = call_times.fold(longest_work(service), |sum, call| sum + call);
         let policy = params.terms(service, kind);
         let (_, workers, queue) = params.pools(service)[policy.pool];
         // Each link may duplicate requests.
@@ -142,6 +147,7 @@ pub(crate) fn served_within<P: Blocking>(params: &P, cluster: &Cluster<P>) -> Du
         let hops = hops(params, kind, network);
         let mut backlog = Duration::ZERO;
         let mut longest_attempt = patience;
+        // Each hop has a request and a response that may be lost, and an open circuit costs one more attempt.
         let mut attempts = 1 + network.attempts(2 * hops.len() as u16);
         for Hop { policy, threads, queue, .. } in hops {
             let reset = policy.breaker.map(|(config, _)| config.reset);

@@ -1,6 +1,4 @@
-//! Planted bugs, which the properties must catch.
-//!
-//! Each `Bug` changes how nodes handle events, and names a scenario in which its property must then be violated.
+//! Planted bugs. Each changes how nodes handle events, and names a scenario in which its property must then break.
 
 use super::{Message, MultiPaxos, Node, Timer};
 use kernel::history::Call;

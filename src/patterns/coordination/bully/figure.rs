@@ -15,9 +15,15 @@ const TERMS: Terms = Terms { grant: "", holders: "leaders", first_client: 0 };
 
 #[derive(Clone, Default)]
 pub(super) struct Elections {
-    /// For each node, those that it asked in its last election, and those that answered.
-    asked: VecMap<NodeId, (NodeSet, NodeSet)>,
+    last_election: VecMap<NodeId, Election>,
     tenures: Tenures,
+}
+
+/// The higher nodes that a node has asked in an election, and those that have answered.
+#[derive(Clone, Copy, Default)]
+struct Election {
+    asked: NodeSet,
+    answered: NodeSet,
 }
 
 impl Illustrator<Bully> for Elections {
@@ -33,11 +39,11 @@ impl Illustrator<Bully> for Elections {
         let elections = step.sent().filter(|(_, message)| **message == Message::Election);
         let asked: NodeSet = elections.map(|(to, _)| to).collect();
         if !asked.is_empty() || cluster.node(step.node).is_none() {
-            self.asked.insert(step.node, (asked, NodeSet::default()));
+            self.last_election.insert(step.node, Election { asked, answered: NodeSet::default() });
         } else if let Some((from, Message::Answer)) = step.received()
-            && let Some((_, answered)) = self.asked.get_mut(&step.node)
+            && let Some(election) = self.last_election.get_mut(&step.node)
         {
-            answered.insert(from);
+            election.answered.insert(from);
         }
     }
 
@@ -64,14 +70,14 @@ impl Illustrator<Bully> for Elections {
             grid.outline(leader.0.into(), collect(rows.map(NodeId::index)), text, hue);
         }
         let tenures = self.tenures.show(cluster, cluster.ids(), axis(cluster.now));
-        Figure::new("Who leads", tenures, sentence(cluster, &leaders))
+        Figure::new("Who leads", tenures, caption(cluster, &leaders))
             .and("Whom each node asked and follows", Content::Grid(grid))
     }
 }
 
 impl Elections {
     fn row(&self, cluster: &Cluster<Bully>, id: NodeId) -> Row {
-        let (asked, answered) = self.asked.get(&id).copied().unwrap_or_default();
+        let Election { asked, answered } = self.last_election.get(&id).copied().unwrap_or_default();
         let cell = |other| {
             if other == id && leads(cluster, id) {
                 Some(Cell::new("leader|L", Hue::Leading, Fill::Solid))
@@ -97,8 +103,8 @@ fn follows(cluster: &Cluster<Bully>, id: NodeId) -> Option<NodeId> {
     cluster.node(id)?.leader
 }
 
-/// `leaders` begins with the highest.
-fn sentence(cluster: &Cluster<Bully>, leaders: &[NodeId]) -> String {
+/// The gravest of: two leaders, an election, a node that cannot reach its leader. `leaders` begins with the highest.
+fn caption(cluster: &Cluster<Bully>, leaders: &[NodeId]) -> String {
     let candidate = cluster
         .ids()
         .filter(|id| !cluster.is_paused(*id))

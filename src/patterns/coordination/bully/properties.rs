@@ -30,7 +30,7 @@ properties! {
 
     /// The highest running node leads, and the others follow it
     "highest-leads" from "Garcia-Molina 1982, section 3: Assertions 1 and 2":
-        eventually(unmet: stray, sentence: awaited, within: within)
+        eventually(unmet: stray, sentence: describe_stray, within: elected_within)
         .exercised_when(is_elected).until_then("no election has ended")
         .assumes(is_synchronous)
         .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes());
@@ -84,7 +84,11 @@ fn stray(_: &Bully, _: &Audit, cluster: &Cluster<Bully>) -> Option<(NodeId, Node
     Some((stray, highest))
 }
 
-fn awaited(_: &Bully, cluster: &Cluster<Bully>, (stray, highest): (NodeId, NodeId)) -> String {
+fn describe_stray(
+    _: &Bully,
+    cluster: &Cluster<Bully>,
+    (stray, highest): (NodeId, NodeId),
+) -> String {
     let (name, highest_name) = (cluster.name(stray), cluster.name(highest));
     if stray == highest {
         format!("{name} is the highest running node and does not lead")
@@ -95,7 +99,7 @@ fn awaited(_: &Bully, cluster: &Cluster<Bully>, (stray, highest): (NodeId, NodeI
 
 /// The highest running node may wait for its leader or for a new one first. Then it holds an election, and
 /// another if a lower node asks it late, and its next heartbeat reaches all.
-fn within(params: &Bully) -> Duration {
+fn elected_within(params: &Bully) -> Duration {
     params.leader_timeout
         + params.coordinator_timeout
         + params.answer_timeout * 2

@@ -2,8 +2,8 @@
 //! With workers, a grid shows who processes each partition. In a label, `|` separates a long and a short form.
 
 use super::properties::{
-    Ownership, describe, followed, leader_term, ownerships, running_job, valid_lease, worker,
-    workers,
+    Ownership, describe_ownership, followed, leader_term, ownerships, running_job, valid_lease,
+    worker, workers,
 };
 use super::protocol::{Job, Leader};
 use super::{Cluster, DbLockElection, Message, THE_DATABASE};
@@ -36,6 +36,7 @@ pub(super) struct LeaderRow {
 impl Illustrator<DbLockElection> for LeaderRow {
     fn observe(&mut self, params: &DbLockElection, cluster: &Cluster, step: &Step<DbLockElection>) {
         self.observe_lease(cluster);
+        // The ids are in this order: the database, the instances, the workers. Workers have no lane.
         if step.node == THE_DATABASE {
             self.observe_result(cluster, step);
         } else if step.node.0 <= params.instances {
@@ -114,6 +115,7 @@ impl LeaderRow {
         let term = leader_term(cluster, step.node);
         let text = term.map(|term| format!("leader, term {term}|term {term}"));
         self.tenures.believe(TERMS, here, text, None);
+        // It still leads, although the database has just said that its statement changed no row.
         if matches!(step.received(), Some((_, &Message::NoRow(denied))) if Some(denied) == term) {
             self.tenures.mark(here, "ignores 0 rows", Hue::Violation);
         }
@@ -192,7 +194,7 @@ fn shared_partition(params: &DbLockElection, cluster: &Cluster) -> Option<String
     let shared = ownerships(cluster).find(|ownership| ownership.owners.len() > 1)?;
     let first = followed(cluster, shared.owners[0])?.id;
     let second = followed(cluster, shared.owners[1])?.id;
-    let shared = describe(params, cluster, shared);
+    let shared = describe_ownership(params, cluster, shared);
     if first == second {
         return Some(format!("{shared}: one of them has not received the new assignment"));
     }

@@ -1,5 +1,8 @@
 //! What the election guarantees: leases do not overlap, one result of each job is stored, and workers never return to
 //! an old term. Two instances can still believe they lead, and run the same job.
+//!
+//! Instances compete for one database row, which holds a lease and a term. After the list of properties come the checks
+//! of the election and the jobs, those of the partitions that the leader assigns to workers, and last the accessors.
 
 use super::protocol::{Duty, Job, JobResult, Leader, NO_TERM, Term, Worker};
 use super::{Cluster, DbLockElection, Instance, Kind, Leading, Message, Node, THE_DATABASE};
@@ -76,13 +79,13 @@ properties! {
         .also_under_faults_if(is_served);
 
     /// A worker never returns to the assignment of an earlier term
-    "assignments-fenced" from "Kleppmann 2016, How to do distributed locking": always(is_fenced)
+    "assignments-fenced" from "Kleppmann 2016, How to do distributed locking": always(assignments_fenced)
         .only_with("only with workers", |_, options| options.workers > 0)
         .exercised_when(is_assigned).until_then("no partition has been assigned");
 
     /// Every partition ends up with exactly one worker
     "partitions-assigned" from "Gray and Cheriton 1989, section 2":
-        eventually(unmet: misassigned, sentence: describe, within: assigned_within, backlog: overhang)
+        eventually(unmet: misassigned, sentence: describe_ownership, within: assigned_within, backlog: overhang)
         .only_with("only with workers", |_, options| options.workers > 0)
         .exercised_when(is_assigned).until_then("no partition has been assigned")
         .assumes(keeps_its_lease)
@@ -97,7 +100,9 @@ properties! {
         until one_worker;
 }
 
-/// Leases expire by the clock of the database.
+// The election and the jobs.
+
+/// Fails if the row changes owner while the previous lease has time left by the database's clock.
 fn leases_disjoint(
     _: &DbLockElection,
     audit: &mut Audit,
@@ -209,6 +214,7 @@ fn overhang(params: &DbLockElection, cluster: &Cluster) -> Duration {
 }
 
 fn is_served(params: &DbLockElection, _: &Audit, cluster: &Cluster) -> bool {
+    // The database and the instances have the first ids. Workers do not use the database.
     serves_those_it_hears(cluster, THE_DATABASE, 1 + params.instances)
 }
 
@@ -217,7 +223,8 @@ fn due(params: &DbLockElection, _: &Audit, cluster: &Cluster) -> Option<Job> {
     let last = cluster.disk(THE_DATABASE).results.last().map_or(0, |result| result.job);
     let heard = params.instance_ids().filter(|id| !is_silent(cluster, *id, THE_DATABASE));
     let now = heard.map(|id| cluster.clock(id)).min().unwrap_or(cluster.now);
-    (now.0 / params.job_every.0 > last.into()).then_some(last)
+    let current_job = now.0 / params.job_every.0;
+    (current_job > last.into()).then_some(last)
 }
 
 fn no_result(_: &DbLockElection, cluster: &Cluster, _: Job) -> String {
@@ -241,7 +248,12 @@ fn keeps_its_lease(params: &DbLockElection, network: Network) -> Result<(), Stri
 
 // Partition assignment.
 
-fn is_fenced(_: &DbLockElection, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn assignments_fenced(
+    _: &DbLockElection,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
     let Some(Leader { id: from, term }) = followed(cluster, id) else { return Ok(()) };
     let (highest, since) = *audit.followed.get_or_insert_with(id, || (term, cluster.record));
     if term > highest {
@@ -282,10 +294,14 @@ fn misassigned(_: &DbLockElection, _: &Audit, cluster: &Cluster) -> Option<Owner
 
 fn one_worker(params: &DbLockElection, _: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     let shared = ownerships(cluster).find(|ownership| ownership.owners.len() > 1);
-    cluster.violation_if(shared, |shared| describe(params, cluster, shared))
+    cluster.violation_if(shared, |shared| describe_ownership(params, cluster, shared))
 }
 
-pub(super) fn describe(_: &DbLockElection, cluster: &Cluster, wrong: Ownership) -> String {
+pub(super) fn describe_ownership(
+    _: &DbLockElection,
+    cluster: &Cluster,
+    wrong: Ownership,
+) -> String {
     let Ownership { partition, owners } = wrong;
     if let [a, b, ..] = owners[..] {
         let (a, b) = (cluster.name(a), cluster.name(b));

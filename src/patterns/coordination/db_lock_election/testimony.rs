@@ -1,4 +1,7 @@
-//! For the observer, who counts the damage of a run: which jobs were skipped, and which were started twice.
+//! Tells the observer, which counts the harm to clients, how to find jobs that were skipped or started twice.
+//!
+//! The run's journal lists *effects*, which are pairs of a key below and a job. Each `count` names what is counted, the
+//! rule that finds the harm, and the properties that deny it.
 
 use super::DbLockElection;
 use super::properties::running_job;
@@ -21,7 +24,9 @@ pub(super) fn give(
 
     // A job is skipped only when the next one is due by all clocks, since an instance that is behind may still run it.
     let now = params.instance_ids().map(|id| cluster.clock(id)).fold(cluster.now, Ord::min);
-    let due = collect((1..(now.0 / params.job_every.0) as Job).map(|job| (FINISHED, job)));
+    let current_job = (now.0 / params.job_every.0) as Job;
+    let due = collect((1..current_job).map(|job| (FINISHED, job)));
+
     let running = params.instance_ids().filter_map(|id| running_job(cluster, id));
     let mut done = journal.effects(FINISHED);
     done.extend(running.map(|job| (FINISHED, job)));

@@ -36,6 +36,7 @@ struct PreviousKey {
 
 impl Illustrator<EtcdElection> for Election {
     fn observe(&mut self, params: &EtcdElection, cluster: &Cluster, step: &Step<EtcdElection>) {
+        // The servers have the first ids. The key is taken from the one that is furthest ahead in the log.
         if step.node.0 >= params.servers {
             self.observe_lease(cluster, step);
             self.observe_candidate(params, cluster, step.node);
@@ -66,6 +67,7 @@ impl Election {
         if let Some(key) = std::mem::replace(&mut self.key, store.owner)
             && Some(key.lease.client) != self.owner()
         {
+            // Both numbers are revisions: that of the last deletion, and that of the old key's creation.
             let was_deleted = store.deleted > key.created;
             let (fate, hue) =
                 if was_deleted { ("deleted", Hue::Bad) } else { ("overwritten", Hue::Violation) };

@@ -40,7 +40,7 @@ properties! {
         .exercised_when(has_changed_hands).until_then("the key has not changed hands");
 
     /// Some candidate leads
-    "leader-found" from "etcd API: Lease": eventually(unmet: vacant, sentence: awaited, within: within)
+    "leader-found" from "etcd API: Lease": eventually(unmet: vacant, sentence: describe_vacancy, within: elected_within)
         .exercised_when(|_, _, cluster, id| leads(cluster, id)).until_then("no candidate has led")
         .assumes_with(|params, options, network| renews_in_time(params, &options, network))
         .also_under_faults_if(|params, _, cluster| params.sessions().is_available(cluster))
@@ -53,6 +53,7 @@ properties! {
         until one_leader;
 }
 
+/// Fails if the key has changed owner, and its last deletion is older than the old owner's key. Both are revisions.
 fn one_owner(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     let key = &audit.key.state;
     match (audit.before.state.owner, key.owner) {
@@ -65,7 +66,7 @@ fn one_owner(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, _: NodeId) 
     }
 }
 
-/// Checks only the candidate that has just handled an event, because it could have looked at its clock.
+/// Checks only the candidate that has just handled an event: unlike a paused one, it could have checked its clock.
 fn stops_in_time(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     match owner(audit) {
         Some(owner) if leads(cluster, id) && owner != id => {
@@ -99,7 +100,7 @@ fn vacant(_: &EtcdElection, audit: &Audit, cluster: &Cluster) -> Option<Option<N
     if has_leader { None } else { Some(owner(audit)) }
 }
 
-fn awaited(params: &EtcdElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
+fn describe_vacancy(params: &EtcdElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
     match owner {
         Some(owner) => format!("{} has the key, but does not lead", cluster.name(owner)),
         None => {
@@ -110,7 +111,7 @@ fn awaited(params: &EtcdElection, cluster: &Cluster, owner: Option<NodeId>) -> S
 }
 
 /// The lease of a failed leader may nearly expire, and get its whole time again from a new leading server.
-fn within(params: &EtcdElection) -> Duration {
+fn elected_within(params: &EtcdElection) -> Duration {
     params.ttl * 2 + failover(params.heartbeat) + secs(1)
 }
 
@@ -120,7 +121,7 @@ fn renews_in_time(
     options: &Options,
     network: Network,
 ) -> Result<(), String> {
-    // This covers intervals up to the default.
+    // `suit` covers keep-alive intervals up to the default, a third of the TTL. A longer one is checked below.
     params.sessions().suit(["heartbeat", "ttl"], network)?;
     let ttl = params.ttl;
     let interval = params.keep_alive(options);

@@ -20,6 +20,7 @@ impl Audit {
     pub(super) fn observe(&mut self, params: &Fencing, cluster: &Cluster, id: NodeId) {
         self.holders.update(cluster, id, held_token(cluster, id).is_some());
 
+        // Only the storage's disk has writes. Each has its token, and its number within the update.
         let Some(&(token, number)) = cluster.disk(id).storage.latest.last() else { return };
         if self.newest.is_none_or(|(newest, _)| token > newest) {
             self.newest = Some((token, cluster.record));

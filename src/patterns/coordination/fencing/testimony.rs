@@ -1,13 +1,16 @@
-//! For the observer, who counts the damage of a run: updates that succeeded, although the storage lacks their writes.
+//! Tells the observer, which counts the harm to clients, how to find lost updates: those that were reported as
+//! successful, although the storage lacks their writes.
 
 use super::{Fencing, THE_STORAGE};
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::ledger;
 
 pub(super) fn give(params: &Fencing, evidence: &Evidence<Fencing>, testimony: &mut Testimony) {
-    // The count of writes can prove a loss, but cannot rule one out: a stale write is counted too.
+    // An update takes `params.writes` writes, so the storage has at most this many updates. That can prove a loss, but
+    // cannot rule one out, because stale writes are counted too. So nothing is reported unless a loss is certain.
     let stored = evidence.cluster.disk(THE_STORAGE).storage.count / u32::from(params.writes);
-    if ledger::of(testimony).outcomes().succeeded > stored.into() {
+    let succeeded = ledger::of(testimony).outcomes().succeeded;
+    if succeeded > stored.into() {
         testimony.count("update", Rule::LostIncrements(stored), &[]);
     }
 }

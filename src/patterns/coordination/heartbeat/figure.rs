@@ -1,5 +1,8 @@
 //! The figure: a timeline with each worker's heartbeats, its misses and a bar while it counts as dead, and a chart of
 //! the registry's load if that matters. In a label, `|` separates a long and a short form.
+//!
+//! A *miss* is a round in which the registry has not heard from a worker. The registry is node 0, and the workers
+//! follow it. Its queue of messages is called `line`, and `buried` means that it considers a worker dead.
 
 use super::properties::registry;
 use super::protocol::{Opinion, Registry};
@@ -52,6 +55,7 @@ impl Illustrator<Heartbeat> for Verdicts {
     fn figure(&self, params: &Heartbeat, cluster: &Cluster) -> Figure {
         let lane = |id| Lane::new(id, cluster.name(id));
         let mut lanes = vec![lane(THE_REGISTRY)];
+        // The load matters if there are many workers, or the registry is busy for over half of each interval.
         let work = (params.service + params.sending) * params.workers.into();
         if params.workers > MAX_LANES || work * 2 > params.interval {
             lanes.push(self.load_lane(params));
@@ -65,9 +69,9 @@ impl Illustrator<Heartbeat> for Verdicts {
 impl Verdicts {
     /// The workers that have a lane.
     fn shown(&self, params: &Heartbeat) -> impl Iterator<Item = NodeId> {
-        let always = if params.workers > MAX_LANES { 1 } else { params.workers };
-        let troubled = self.troubled.iter().copied().filter(move |id| id.0 > always);
-        (1..=always).map(NodeId).chain(troubled)
+        let fixed_lanes = if params.workers > MAX_LANES { 1 } else { params.workers };
+        let troubled = self.troubled.iter().copied().filter(move |id| id.0 > fixed_lanes);
+        (1..=fixed_lanes).map(NodeId).chain(troubled)
     }
 
     /// Adds a troubled worker. If it displaces another from its lane, that one's bar ends.
@@ -83,7 +87,7 @@ impl Verdicts {
         }
     }
 
-    /// A worker that was just declared dead does not displace one that still counts as dead.
+    /// Follows the workers that this round has declared dead. They do not displace one that still counts as dead.
     fn follow_the_dead(&mut self, params: &Heartbeat, cluster: &Cluster) {
         let Some(registry) = registry(cluster) else { return };
         let dead = registry.verdicts.iter().filter(|(_, opinion)| !opinion.alive);
@@ -103,7 +107,12 @@ impl Verdicts {
                 // The bar begins with the verdict, and keeps the label that it had then.
                 Some(opinion) if !opinion.alive => {
                     if is_round && verdicts.iter().any(|(judged, _)| *judged == worker) {
-                        self.timeline.hold(worker.into(), now, Some(death(cluster, worker)), None);
+                        self.timeline.hold(
+                            worker.into(),
+                            now,
+                            Some(death_chip(cluster, worker)),
+                            None,
+                        );
                     }
                 }
                 Some(&Opinion { misses: misses @ 1.., .. }) if is_round => {
@@ -199,7 +208,7 @@ fn trouble(cluster: &Cluster, registry: &Registry, worker: NodeId) -> Option<Str
     })
 }
 
-fn death(cluster: &Cluster, worker: NodeId) -> Chip {
+fn death_chip(cluster: &Cluster, worker: NodeId) -> Chip {
     match cluster.node(worker) {
         Some(_) => Chip::new("wrongly declared dead|wrongly dead", Hue::Violation, Fill::Solid),
         None => Chip::new("declared dead|dead", Hue::Bad, Fill::Solid),

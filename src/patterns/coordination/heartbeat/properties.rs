@@ -1,5 +1,9 @@
 //! What the registry's verdicts guarantee, and what they do not. With thousands of workers, a check may look at all of
 //! them once per round, but not after every message.
+//!
+//! In each *round*, the registry counts a *sign* of life or a *miss* for every worker. It declares a worker dead after
+//! `params.misses` (k) misses, and alive after `params.signs` (m) signs. Its queue of messages is called `line`.
+//! The registry is node 0, and the workers follow it.
 
 use super::protocol::Registry;
 use super::{Cluster, Heartbeat, Mode, Node, THE_REGISTRY, Timer};
@@ -12,7 +16,7 @@ use pattern::prelude::*;
 /// What the checks remember of the run.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// For each worker, since the registry started.
+    /// One for each worker, counted since the registry started.
     tallies: Vec<Tally>,
     /// The length of the registry's queue after its last event, and whose message was first in it.
     queue_length: usize,
@@ -52,8 +56,8 @@ properties! {
 
     /// Completeness and eventual accuracy: the registry learns which workers are down
     "accurate" from "Chandra and Toueg 1996, 2.2: completeness and eventual accuracy":
-        each(outstanding: misjudged, sentence: awaited, within: within)
-        .exercised_when(could_judge).until_then("too few rounds have passed for a verdict")
+        each(outstanding: misjudged, sentence: describe_misjudged, within: accurate_within)
+        .exercised_when(has_had_enough_rounds).until_then("too few rounds have passed for a verdict")
         .assumes(hears_all)
         .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes() && registry(cluster).is_some());
 
@@ -61,7 +65,7 @@ properties! {
     "no-false-death"
         from "Chandra and Toueg 1996, 2.2: strong accuracy; Fischer, Lynch and Paterson 1985":
         always(no_false_death)
-        .exercised_when(could_judge).until_then("too few rounds have passed for a verdict"),
+        .exercised_when(has_had_enough_rounds).until_then("too few rounds have passed for a verdict"),
         limitation "the registry cannot tell a worker whose heartbeats it misses from one that has crashed",
         until dead_are_down;
 
@@ -133,7 +137,8 @@ impl Tally {
             self.signs = if self.misses > 1 { 0 } else { self.signs };
         }
         let Tally { misses, signs, .. } = *self;
-        match (std::mem::replace(&mut self.is_dead, is_dead), is_dead) {
+        let was_dead = std::mem::replace(&mut self.is_dead, is_dead);
+        match (was_dead, is_dead) {
             (false, true) if misses < params.misses => {
                 Some(format!("dead after {misses} of {} misses", params.misses))
             }
@@ -159,7 +164,7 @@ fn dead_are_down(_: &Heartbeat, _: &mut Audit, cluster: &Cluster, id: NodeId) ->
     cluster.violation(format!("{} is running, but is declared dead", cluster.name(id)))
 }
 
-fn could_judge(params: &Heartbeat, _: &Audit, cluster: &Cluster, _: NodeId) -> bool {
+fn has_had_enough_rounds(params: &Heartbeat, _: &Audit, cluster: &Cluster, _: NodeId) -> bool {
     registry(cluster).is_some_and(|registry| registry.rounds > params.misses.into())
 }
 
@@ -171,12 +176,13 @@ fn found_in_time(params: &Heartbeat, audit: &mut Audit, cluster: &Cluster, id: N
         }
         return Ok(());
     }
-    // A worker that has not joined, or is declared dead already, cannot be found.
+    // There is nothing to detect if the worker runs, has not joined, or is declared dead already.
     if cluster.node(id).is_some() || registry(cluster).is_some_and(|registry| !registry.trusts(id))
     {
         audit.undetected.remove(&id);
         return Ok(());
     }
+    // This call is for the crash itself, unless it is the one that `check_at` below has asked for.
     if !cluster.is_deadline() {
         audit.undetected.get_or_insert_with(id, || (cluster.now, cluster.record));
     }
@@ -213,7 +219,7 @@ fn misjudged(params: &Heartbeat, _: &Audit, cluster: &Cluster) -> Vec<NodeId> {
     collect(cluster.ids().skip(1).filter(is_wrong))
 }
 
-fn awaited(_: &Heartbeat, cluster: &Cluster, worker: NodeId) -> String {
+fn describe_misjudged(_: &Heartbeat, cluster: &Cluster, worker: NodeId) -> String {
     match cluster.node(worker) {
         Some(_) => format!("{} is running, but is still declared dead", cluster.name(worker)),
         None => format!("{} is down, and not declared dead yet", cluster.name(worker)),
@@ -222,7 +228,7 @@ fn awaited(_: &Heartbeat, cluster: &Cluster, worker: NodeId) -> String {
 
 /// The queue has to drain. With jitter, a run of signs of life can break once, and then only every second
 /// round may have one.
-fn within(params: &Heartbeat) -> Duration {
+fn accurate_within(params: &Heartbeat) -> Duration {
     let rounds = params.misses.max(params.signs * 3) + 2;
     params.service * params.line.into() + params.interval * rounds.into() + secs(1)
 }

@@ -76,6 +76,7 @@ impl Validity {
             };
             self.tenures.arrow((THE_SERVER, step.sent_at), here, text, hue);
         } else if has_held && until.is_none() && is_granted && step.event.is_some() {
+            // The client has given the lease up while the server still counts it as the holder.
             self.tenures.mark(here, "stops in time|stops", Hue::Good);
             self.add_interval(cluster, client, "may have expired");
         }

@@ -24,8 +24,8 @@ properties! {
     "lease-granted" from "Gray and Cheriton 1989, on fault tolerance":
         eventually(
             unmet: vacant,
-            sentence: awaited,
-            within: within,
+            sentence: describe_vacancy,
+            within: granted_within,
             backlog: |_, cluster: &Cluster| cluster.options().longest_gap() * 2,
         )
         .exercised_when(is_held).until_then("no client has held the lease")
@@ -49,7 +49,7 @@ pub(super) fn held_until(cluster: &Cluster, id: NodeId) -> Option<Time> {
     }
 }
 
-/// What a node would know of the time if it read its clock now.
+/// What a node would know of the time if it read its clock now: the earliest and the latest that it can be.
 pub(super) fn now_at(cluster: &Cluster, id: NodeId) -> Interval {
     cluster.options().interval(cluster.monotonic(id), || cluster.clock(id))
 }
@@ -77,13 +77,13 @@ fn vacant(_: &Lease, _: &Holders, cluster: &Cluster) -> Option<()> {
     (!cluster.ids().any(|id| is_valid(cluster, id))).then_some(())
 }
 
-fn awaited(_: &Lease, cluster: &Cluster, (): ()) -> String {
+fn describe_vacancy(_: &Lease, cluster: &Cluster, (): ()) -> String {
     format!("no client has a valid lease from {}", cluster.name(THE_SERVER))
 }
 
 /// The last holder waits for a TTL, in which its lease expires at the server. A grant that is lost costs
 /// another. Clients that have just started ask one after the other.
-fn within(params: &Lease) -> Duration {
+fn granted_within(params: &Lease) -> Duration {
     params.ttl * 2 + params.request_every * (u64::from(params.clients) + 1) + secs(1)
 }
 

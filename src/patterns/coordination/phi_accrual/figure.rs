@@ -40,6 +40,7 @@ enum Judgement {
     Trusts,
     /// The node has been running all the time that it was suspected.
     FalsePositive,
+    /// The node has been down at some time during the suspicion.
     Suspects,
 }
 
@@ -58,13 +59,13 @@ impl Illustrator<PhiAccrual> for Suspicion {
             }
         }
 
-        let matters = |index: &usize| {
+        let is_in_trouble = |index: &usize| {
             let is_suspected =
                 watch(cluster, node_at(*index)).is_some_and(|watch| watch.suspected.by_either());
             is_suspected || silence(cluster, node_at(*index), THE_MONITOR).is_some()
         };
-        if !matters(&self.shown) {
-            self.shown = (0..self.nodes.len()).find(matters).unwrap_or(self.shown);
+        if !is_in_trouble(&self.shown) {
+            self.shown = (0..self.nodes.len()).find(is_in_trouble).unwrap_or(self.shown);
         }
     }
 
@@ -99,6 +100,7 @@ impl History {
 
         let has_returned = self.by_phi != Judgement::Trusts && !watch.suspected.by_phi;
         self.has_learned_outage |= has_returned && !params.skips_failures;
+        // A suspicion that was right once does not turn into a false positive when the node restarts.
         let judge = |before, suspects| match suspects {
             false => Judgement::Trusts,
             true if cluster.node(node).is_some() && before != Judgement::Suspects => {

@@ -1,4 +1,7 @@
 //! What the two detectors guarantee. Both find every crash, and both can suspect a running node.
+//!
+//! A monitor judges each node's heartbeats twice: by a fixed timeout and by φ. [`Audit`] keeps its opinions from
+//! before and after each event, so that a check can see a suspicion begin or end.
 
 use super::protocol::{Suspected, Watch};
 use super::{Cluster, Distribution, Kind, Node, PhiAccrual, THE_MONITOR};
@@ -10,7 +13,7 @@ use pattern::prelude::*;
 /// What the checks remember of the running monitor.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    /// For each node, before the last event and after it.
+    /// One entry for each watched node, before the last event and after it.
     before: Vec<Seen>,
     after: Vec<Seen>,
     crash: LatestCrash,
@@ -80,7 +83,7 @@ properties! {
     pub(super) const PROPERTIES: [Property<PhiAccrual>];
 
     /// φ suspects a node only if its heartbeat is late by the minimum deviation
-    "patient" from "Akka, min-std-deviation": always(patient)
+    "patient" from "Akka, min-std-deviation": always(suspects_only_late)
         .only_if("only with distribution=normal", |params| params.distribution == Distribution::Normal)
         .exercised_when(|_, audit, cluster, _| {
             audit.before.iter().any(|seen| lateness(cluster, seen) > Duration::ZERO)
@@ -95,7 +98,7 @@ properties! {
 
     /// Completeness and eventual accuracy: both detectors learn which nodes are down
     "accurate" from "Hayashibara et al. 2004, 2.2: completeness and eventual accuracy":
-        eventually(unmet: misjudged, sentence: awaited, within: within, backlog: learned_silence)
+        eventually(unmet: misjudged, sentence: describe_misjudged, within: accurate_within, backlog: learned_silence)
         .exercised_when(has_heard).until_then("no heartbeat has arrived")
         .assumes(|params, network| {
             longer("timeout", params.timeout, "interval plus the network's jitter", params.interval + jitter(network))
@@ -103,19 +106,24 @@ properties! {
         .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes() && cluster.node(THE_MONITOR).is_some());
 
     /// Strong accuracy: the fixed timeout suspects no running node
-    "right-timeout" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(right_timeout)
+    "right-timeout" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(timeout_is_accurate)
         .exercised_when(has_heard).until_then("no heartbeat has arrived"),
         limitation "a fixed timeout cannot tell a heartbeat that does not arrive in time from a crash",
-        until late_are_down;
+        until timeout_suspect_is_down;
 
     /// Strong accuracy: φ suspects no running node
-    "right-phi" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(right_phi)
+    "right-phi" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(phi_is_accurate)
         .exercised_when(has_heard).until_then("no heartbeat has arrived"),
         limitation "no detector can tell an unlikely silence from a crash",
-        until unlikely_are_down;
+        until phi_suspect_is_down;
 }
 
-fn patient(params: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+fn suspects_only_late(
+    params: &PhiAccrual,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    _: NodeId,
+) -> Verdict {
     let is_early = |seen: &&Seen| lateness(cluster, seen) < params.min_deviation;
     let Some(seen) = audit.newly_suspected(PHI).find(is_early) else { return Ok(()) };
     let late = whole_millis(lateness(cluster, seen));
@@ -145,11 +153,11 @@ fn forgets_outage(params: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: 
     cluster.violation_since(reason, Some(before.record))
 }
 
-fn right_timeout(_: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+fn timeout_is_accurate(_: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     suspects_rightly(audit, cluster, TIMEOUT, "the fixed timeout")
 }
 
-fn right_phi(_: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+fn phi_is_accurate(_: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     suspects_rightly(audit, cluster, PHI, "φ")
 }
 
@@ -161,14 +169,20 @@ fn suspects_rightly(audit: &Audit, cluster: &Cluster, by: Detector, label: &str)
     cluster.violation_since(reason, Some(seen.record))
 }
 
-fn late_are_down(_: &PhiAccrual, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn timeout_suspect_is_down(
+    _: &PhiAccrual,
+    _: &mut Audit,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
     down_if_suspected(cluster, id, TIMEOUT)
 }
 
-fn unlikely_are_down(_: &PhiAccrual, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn phi_suspect_is_down(_: &PhiAccrual, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     down_if_suspected(cluster, id, PHI)
 }
 
+/// The limitation is over for a running node when the detector trusts it again.
 fn down_if_suspected(cluster: &Cluster, id: NodeId, by: Detector) -> Verdict {
     if cluster.node(id).is_none() || !is_suspected(cluster, id, by) {
         return Ok(());
@@ -188,7 +202,7 @@ fn misjudged(_: &PhiAccrual, _: &Audit, cluster: &Cluster) -> Option<NodeId> {
     })
 }
 
-fn awaited(_: &PhiAccrual, cluster: &Cluster, node: NodeId) -> String {
+fn describe_misjudged(_: &PhiAccrual, cluster: &Cluster, node: NodeId) -> String {
     match cluster.node(node) {
         Some(_) => format!("{} is running, but a detector still suspects it", cluster.name(node)),
         None => format!("{} is down, and a detector does not suspect it yet", cluster.name(node)),
@@ -197,7 +211,7 @@ fn awaited(_: &PhiAccrual, cluster: &Cluster, node: NodeId) -> String {
 
 /// A running node is trusted with its next heartbeat, and stays so when a whole window has been learned
 /// again. One that is down is suspected after the timeout, and after [`learned_silence`].
-fn within(params: &PhiAccrual) -> Duration {
+fn accurate_within(params: &PhiAccrual) -> Duration {
     params.timeout + params.interval * params.window.into() + secs(1)
 }
 

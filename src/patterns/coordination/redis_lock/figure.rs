@@ -22,6 +22,7 @@ pub(super) struct Locks {
 
 impl Illustrator<RedisLock> for Locks {
     fn observe(&mut self, params: &RedisLock, cluster: &Cluster, step: &Step) {
+        // The ids are in this order: the lock servers, the storage, the workers.
         if step.node < params.storage() {
             self.observe_server(params, cluster, step);
         } else if step.node == params.storage() {
@@ -37,7 +38,8 @@ impl Illustrator<RedisLock> for Locks {
         // A lock without a TTL that is overdue is redrawn as a violation.
         if !params.expires && cluster.is_stuck(LOCK_FREED) {
             for bar in &mut tenures.timeline.open {
-                if matches!(bar.shape, Shape::Bar(lane) if lane.0 < storage) {
+                let is_servers_bar = matches!(bar.shape, Shape::Bar(lane) if lane.0 < storage);
+                if is_servers_bar {
                     let long_form = bar.chip.text.split('|').next().unwrap_or_default();
                     let text = format!("{long_form}, never expires|never expires");
                     bar.chip = Chip::new(text, Hue::Violation, Fill::Solid);
@@ -70,6 +72,7 @@ impl Locks {
 
         let is_deleted =
             step.sent().any(|(_, sent)| matches!(sent, Message::ReleaseResponse(_, true)));
+        // `former_holder` is the worker whose lock has ended in this step. The first arm that fits wins.
         match (step.received(), former_holder) {
             (Some((by, _)), Some(owner)) if is_deleted && by != owner => {
                 let text = "wrong lock deleted|wrong DEL";

@@ -1,5 +1,8 @@
 //! What the lock in Redis guarantees: the storage keeps the counter right, and workers make progress. The lock alone
 //! does not keep workers apart.
+//!
+//! Workers take the lock to increment a counter in a separate storage. A [`Token`] identifies one attempt to get the
+//! lock; a [`Fence`] is the fencing token that comes with a grant. A *watchdog* renews a lock while its holder works.
 
 use super::server::{Server, State};
 use super::worker::{Stage, Worker};
@@ -40,6 +43,7 @@ struct Acknowledgements {
 }
 
 impl Acknowledgements {
+    /// Updates and returns the total. Only increases count, because a lost disk lowers the sum.
     fn count(&mut self, cluster: &Cluster) -> u32 {
         let on_disks: u32 = cluster.ids().map(|id| cluster.disk(id).worker.done).sum();
         self.total += on_disks.saturating_sub(self.on_disks);
@@ -82,7 +86,7 @@ properties! {
 
     /// Deadlock freedom: a lock that no watchdog renews is released or expires
     "lock-freed" from "Redis: Distributed Locks, Liveness property A":
-        each(outstanding: held, sentence: not_freed, within: freed_within, backlog: overhang)
+        each(outstanding: unrenewed_locks, sentence: not_freed, within: freed_within, backlog: overhang)
         .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes());
 
     /// At most one worker believes it holds the lock
@@ -184,7 +188,7 @@ fn one_at_a_time(_: &RedisLock, audit: &mut Audit, cluster: &Cluster, id: NodeId
 }
 
 /// The locks that no watchdog renews, each with its fencing token.
-fn held(params: &RedisLock, _: &Audit, cluster: &Cluster) -> Vec<(Token, Fence)> {
+fn unrenewed_locks(params: &RedisLock, _: &Audit, cluster: &Cluster) -> Vec<(Token, Fence)> {
     let is_renewed = |token: Token| {
         let holds = |worker: &Worker| worker.token == token && worker.stage.is_inside();
         params.renew > Duration::ZERO && worker(cluster, token.client).is_some_and(holds)
@@ -230,12 +234,9 @@ fn not_stored(params: &RedisLock, cluster: &Cluster, stored: u32) -> String {
 /// After a failover, the lock of a failed worker has to expire, and one whose grant was lost. A worker that
 /// was rejected rests before it tries again.
 fn stored_within(params: &RedisLock) -> Duration {
+    let (_, longest_rest) = params.rest;
     let attempt = params.retry + params.work + params.request_timeout * 4;
-    params.failover * params.replicas.into()
-        + params.ttl * 2
-        + params.rest.1
-        + attempt * 2
-        + secs(1)
+    params.failover * params.replicas.into() + params.ttl * 2 + longest_rest + attempt * 2 + secs(1)
 }
 
 /// Assumes that a grant arrives in time and a lock outlasts the work, or each worker can be fenced off by the next.

@@ -17,6 +17,7 @@ pub(super) struct Keys {
 
 impl Illustrator<Redlock> for Keys {
     fn observe(&mut self, params: &Redlock, cluster: &Cluster, step: &Step<Redlock>) {
+        // The masters have the first ids.
         if step.node.0 < params.masters {
             self.observe_master(params, cluster, step);
         } else {
@@ -44,6 +45,7 @@ impl Keys {
             Clock::Wall => cluster.when(master, key.until),
             Clock::Monotonic => true_time(cluster, master, key.until),
         });
+        // A key without a holder stands for the wait after a restart, in which the master grants nothing.
         if key.is_some_and(|key| key.holder.is_none()) {
             let chip = Chip::new("delayed restart|silent", Hue::Trying, Fill::Light);
             return self.tenures.timeline.hold(master.into(), cluster.now, Some(chip), expiry);
@@ -71,7 +73,7 @@ impl Keys {
         self.acquiring = self.acquiring.without(NodeSet::of(client));
         match stage(cluster, client) {
             Some(Stage::Acquiring(..)) => self.acquiring.insert(client),
-            // An attempt that fails on an OK has had its majority, but no validity time.
+            // If the attempt fails when a master agrees, it had its majority, but no validity time was left.
             Some(Stage::Delayed) if was_acquiring => {
                 let is_late = matches!(step.received(), Some((_, Message::Agreed(_))));
                 let text = if is_late { "too late: gives up|too late" } else { "no majority" };

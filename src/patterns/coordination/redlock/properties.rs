@@ -1,4 +1,7 @@
 //! What Redlock guarantees, and which errors of clocks are outside its fault model.
+//!
+//! A client holds the lock when a majority of the masters have set its key, and only for the *validity time* that is
+//! left of the keys' TTL. The masters have the first ids. The fault model is at the end of the file.
 
 use super::{Clock, Cluster, Node, Redlock, Stage};
 use crate::shared::lock::Holders;
@@ -85,6 +88,7 @@ fn is_valid(cluster: &Cluster, id: NodeId) -> bool {
 }
 
 fn is_contended(params: &Redlock, audit: &Audit, cluster: &Cluster, _: NodeId) -> bool {
+    // A client's disk holds the number of its last attempt.
     let have_tried = params.client_ids().filter(|id| *cluster.disk(*id) > 0);
     !audit.holders.is_empty() && have_tried.count() > 1
 }
@@ -114,7 +118,8 @@ fn not_granted(_: &Redlock, cluster: &Cluster, client: NodeId) -> String {
 /// Masters may wait for a time to live after a crash, and keep what was set before that for another one;
 /// then clients may split the masters among them several times.
 fn granted_within(params: &Redlock) -> Duration {
-    params.ttl * 2 + (params.answer_timeout + params.retry.1) * 10 + secs(1)
+    let (_, longest_delay) = params.retry;
+    params.ttl * 2 + (params.answer_timeout + longest_delay) * 10 + secs(1)
 }
 
 /// How much work is finished, if more is overdue: a client is busy, or one has failed and more will come.
@@ -169,7 +174,9 @@ pub(super) fn testify(params: &Redlock, evidence: &Evidence<Redlock>, testimony:
     }
 }
 
-/// Why a fault is an error of a clock that Redlock does not survive, if it is.
+// The fault model.
+
+/// The reason, if a fault is a clock error that Redlock does not survive: a master's jump, or too much drift.
 pub(super) fn wrong_clock(params: &Redlock, fault: &Action) -> Option<String> {
     let Action::Clock(node, change) = fault else { return None };
     let jumps = change.offset.is_some_and(|offset| offset.0 != 0);

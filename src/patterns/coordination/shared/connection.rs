@@ -1,5 +1,7 @@
 //! A client of a [service](super::service) with sessions. It keeps its session alive, moves to the next server
 //! when its own does not respond, and repeats what got no response.
+//!
+//! In the generic types, `C` is a change of the service's store, `Q` a question (a read) and `R` a reply.
 
 use super::service::{Answer, Command, Message, Request, Session, SessionConfig, Timer};
 use kernel::action::Action;
@@ -17,10 +19,10 @@ pub struct Connection<C, Q> {
     terms: SessionConfig,
     /// The server that it asks.
     pub server: NodeId,
-    /// Whether that has answered.
+    /// Whether a response has arrived since the last keep-alive, or the last request to open the session.
     answered: bool,
     is_open: bool,
-    /// What it has asked for last, and when, until it has the answer.
+    /// The pending request, and when it was sent.
     request: Option<(Time, Request<C, Q>)>,
     /// When the session ends by the client's clock, unless it is renewed.
     pub until: Time,
@@ -50,8 +52,9 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
         let left = after + usable(terms.length);
         cx.set_timer(Timer::Request, after);
         cx.set_timer(Timer::Session, left);
-        let (answered, is_open, request, until) = (true, false, None, cx.monotonic() + left);
-        Connection { session, terms, server, answered, is_open, request, until }
+        let until = cx.monotonic() + left;
+        // `answered` starts as true, so that the first request goes to `server` and not to the next one.
+        Connection { session, terms, server, answered: true, is_open: false, request: None, until }
     }
 
     /// Whether the session is over by the client's clock. A client that was paused finds this out
@@ -71,7 +74,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
         cx.send(self.server, Message::Request(self.session, request));
     }
 
-    /// It has the answer to its request.
+    /// Stops repeating the pending request. Call it when the reply has arrived.
     pub fn settle(&mut self) {
         self.request = None;
     }
@@ -82,8 +85,8 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
         cx.send(self.server, Message::Request(self.session, close));
     }
 
-    /// Keeps the session alive, or asks for it: of the next server, if this one has not answered the
-    /// last time.
+    /// Sends a keep-alive, or asks to open the session. If the previous one got no response, the client moves to the
+    /// next server first.
     pub fn on_request_due<R, P: Pattern<Msg = Message<C, Q, R>, Timer = Timer>>(
         &mut self,
         cx: &mut Cx<P>,
@@ -94,6 +97,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
             self.server = NodeId((self.server.0 + 1) % self.terms.servers);
         }
         cx.send(self.server, Message::Request(self.session, request));
+        // Retry soon. A successful response replaces this timer with the longer keep-alive interval.
         cx.set_timer(Timer::Request, Duration(self.terms.length.0 / 12));
     }
 
@@ -108,7 +112,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
         self.on_answer_renewing(Duration(self.terms.length.0 / 3), from, session, answer, cx)
     }
 
-    /// The same for a client that sends its next keep-alive `after` another time than a third of the session.
+    /// Like [`Self::on_answer`], but the next keep-alive is sent `after` this time instead of a third of the session.
     pub(crate) fn on_answer_renewing<R, P: Pattern<Msg = Message<C, Q, R>, Timer = Timer>>(
         &mut self,
         after: Duration,
@@ -129,18 +133,21 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
                 let first = !std::mem::replace(&mut self.is_open, true);
                 first.then_some(SessionEvent::Opened)
             }
-            Answer::Alive(asked, waits) => {
-                // Its time counts from when it has asked: the answer may have been on its way for long.
+            Answer::Alive(asked, is_waiting) => {
+                // The renewal counts from when the keep-alive was sent, because the response may have been delayed.
                 self.until = self.until.max(asked + usable(self.terms.length));
                 cx.set_timer(Timer::Session, self.until.since(cx.monotonic()));
-                // The request was lost, or the server that knew of it leads no more.
-                let lost = |it: &(Time, _)| it.0 < asked && !waits;
-                if let Some((_, request)) = self.request.clone().filter(lost) {
+                // Repeat a request that is older than the keep-alive and is not waiting at the leader. It was
+                // lost, or the server that knew of it no longer leads.
+                if let Some((sent, request)) = self.request.clone()
+                    && sent < asked
+                    && !is_waiting
+                {
                     self.request(request, cx);
                 }
                 None
             }
-            // A client that has lost its disk uses the numbers of earlier sessions again.
+            // A reply before `Opened` is for an earlier session: a client that has lost its disk reuses numbers.
             Answer::Reply(reply) => self.is_open.then_some(SessionEvent::Reply(reply)),
             Answer::Expired => Some(SessionEvent::Expired),
             Answer::Redirect(leader) => {

@@ -1,5 +1,5 @@
-//! The φ accrual failure detector, a number that grows while a node is silent; what failure detectors
-//! assume of the network; and how long they take.
+//! Parts of failure detectors, in this order: the computation of φ, a number that grows while a node is silent; a
+//! record of when the latest crash was detected; and what the detectors' properties assume of the network.
 //!
 //! After N. Hayashibara, X. Défago, R. Yared and T. Katayama, *The φ Accrual Failure Detector* (SRDS
 //! 2004). φ is the negative decimal logarithm of the probability that a node that runs is silent for so
@@ -32,14 +32,14 @@ impl Intervals {
 
     /// Their mean.
     pub fn mean(&self) -> Duration {
-        let sum = self.0.iter().fold(Duration::ZERO, |sum, it| sum + *it);
+        let sum = self.0.iter().fold(Duration::ZERO, |sum, interval| sum + *interval);
         Duration(sum.0 / self.count())
     }
 
     /// Their standard deviation.
     pub fn deviation(&self) -> Duration {
         let mean = self.mean().0;
-        let squares = self.0.iter().map(|it| u128::from(it.0.abs_diff(mean)).pow(2));
+        let squares = self.0.iter().map(|interval| u128::from(interval.0.abs_diff(mean)).pow(2));
         Duration((squares.sum::<u128>() / u128::from(self.count())).isqrt() as u64)
     }
 
@@ -48,10 +48,10 @@ impl Intervals {
     }
 }
 
-/// One, in the numbers that φ is computed with.
+/// φ is computed in fixed point, in millionths. This is 1.0.
 const ONE: i64 = 1_000_000;
 
-/// 1 / ln 10.
+/// 1 / ln 10, which turns a natural logarithm into a decimal one.
 const LOG_E: i64 = 434_294;
 
 /// φ if the intervals have a normal distribution. Its cumulative function is replaced by a logistic
@@ -60,6 +60,7 @@ pub fn normal(silence: Duration, mean: Duration, deviation: Duration) -> Phi {
     let late = silence.0 as i64 - mean.0 as i64;
     // In standard deviations. Far out, φ is large or zero in any case.
     let late = (late.saturating_mul(ONE) / deviation.0.max(1) as i64).clamp(-100 * ONE, 100 * ONE);
+    // With y = `late`, the approximation is φ = log₁₀(1 + eˣ), where x = 1.5976 y + 0.070566 y³.
     let cube = late * late / ONE * late / ONE;
     let exponent = (1_597_600 * late + 70_566 * cube) / ONE;
     // ln(1 + eˣ) is max(x, 0) + ln(1 + e⁻|x|).
@@ -67,7 +68,7 @@ pub fn normal(silence: Duration, mean: Duration, deviation: Duration) -> Phi {
     (logarithm * LOG_E / ONE / 1_000) as Phi
 }
 
-/// φ if the intervals have an exponential distribution, as in Cassandra.
+/// φ if the intervals have an exponential distribution, as in Cassandra: silence / mean / ln 10.
 pub fn exponential(silence: Duration, mean: Duration) -> Phi {
     let phi = u128::from(silence.0) * LOG_E as u128 / 1_000 / u128::from(mean.0.max(1));
     Phi::try_from(phi).unwrap_or(Phi::MAX)
@@ -81,12 +82,14 @@ const REMAINDERS: [i64; 16] = [
 
 /// ln(1 + e⁻ˣ), interpolated. It is wrong by less than 0.01.
 fn remainder(x: i64) -> i64 {
-    let (step, within) = (x / (ONE / 2), x % (ONE / 2));
+    const SPACING: i64 = ONE / 2;
+    let step = x / SPACING;
+    let past_step = x % SPACING;
     let at = |step: i64| REMAINDERS.get(step as usize).copied().unwrap_or(0);
-    at(step) + (at(step + 1) - at(step)) * within / (ONE / 2)
+    at(step) + (at(step + 1) - at(step)) * past_step / SPACING
 }
 
-/// What has become of the latest crash. An audit keeps it, so that a headline can state the detection time.
+/// Whether and when the latest crash was detected. The checks keep it, so that a run's summary can state that time.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub(crate) enum LatestCrash {
     #[default]
@@ -99,16 +102,16 @@ impl LatestCrash {
     /// Follows an event of a node, or its crash. `has_verdict` says whether all that watch a node take it for dead.
     pub(crate) fn observe<P: Pattern>(
         &mut self,
-        all: &Cluster<P>,
+        cluster: &Cluster<P>,
         id: NodeId,
         has_verdict: impl Fn(NodeId) -> bool,
     ) {
-        *self = match (*self, all.node(id)) {
-            // A verdict that precedes the crash has detected nothing.
+        *self = match (*self, cluster.node(id)) {
+            // The node has crashed. If it already counts as dead, there is nothing left to detect.
             (_, None) if !has_verdict(id) => LatestCrash::Undetected(id),
             (LatestCrash::Undetected(crashed), Some(_)) if crashed == id => LatestCrash::None,
             (LatestCrash::Undetected(crashed), Some(_)) if has_verdict(crashed) => {
-                LatestCrash::Detected(crashed, all.now)
+                LatestCrash::Detected(crashed, cluster.now)
             }
             (unchanged, _) => unchanged,
         };

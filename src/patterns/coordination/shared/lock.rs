@@ -1,5 +1,5 @@
-//! Locks, as their clients and the storage behind them see them: attempts to get one, fencing tokens, and
-//! the check that two do not hold the same.
+//! Parts of the lock and election patterns, in this order: the id of an attempt to get a lock, a storage that checks
+//! fencing tokens, checks of mutual exclusion, and tests of whether the clients can reach their lock server.
 
 use common::queue::Queue;
 use common::steps::stopped;
@@ -31,7 +31,7 @@ impl Attempt {
 /// The fencing token: a number that comes with each grant of a lock and only grows.
 pub type Fence = u32;
 
-/// What a storage remembers that checks fencing tokens. `W` is a write.
+/// The state of a storage that checks fencing tokens. `W` is a write.
 #[derive(Clone, Debug, Hash)]
 pub struct Fenced<W> {
     /// The newest token that it has seen.
@@ -52,8 +52,8 @@ impl<W> Fenced<W> {
     /// How many writes it remembers.
     const SHOWN: usize = 4;
 
-    /// Whether it accepts a request with this token: it does not after one with a newer token, if it
-    /// `checks` that.
+    /// Notes the token of a request, and returns whether to accept the request. If `checks` is on, a token is rejected
+    /// once a newer one has been seen.
     pub fn admit(&mut self, token: Fence, checks: bool) -> bool {
         let stale = checks && token < self.newest;
         self.newest = self.newest.max(token);
@@ -69,7 +69,7 @@ impl<W> Fenced<W> {
         }
     }
 
-    /// The ledger of the latest writes, and below them their `balance`.
+    /// The latest writes as a list for display. `balance` is the line below them.
     pub fn ledger(
         &self,
         entry: impl Fn(&(Fence, W)) -> LedgerEntry,
@@ -81,8 +81,8 @@ impl<W> Fenced<W> {
     }
 }
 
-/// Refutes that at most one node does something, after an event of one that may. `what` says what both do:
-/// `believe they hold the lock`.
+/// Checks mutual exclusion after an event at node `id`: it fails if `does` is true of that node and of another.
+/// `what` ends the message "a and b both …", such as `believe they hold the lock`.
 pub fn one_at_most<P: Pattern>(
     cluster: &Cluster<P>,
     id: NodeId,
@@ -127,7 +127,7 @@ impl Holders {
         self.at_most_one_of(cluster, id, &|_| true, what)
     }
 
-    /// The same among the holders that meet a condition.
+    /// Like [`Self::at_most_one`], but ignores the holders for which `counts` is false.
     pub(crate) fn at_most_one_of<P: Pattern>(
         &self,
         cluster: &Cluster<P>,
@@ -156,7 +156,7 @@ pub(crate) fn serves_all_it_hears<P: Pattern>(cluster: &Cluster<P>, server: Node
     serves_those_it_hears(cluster, server, cluster.ids().count() as u16)
 }
 
-/// The same if only the first `nodes` nodes use the server.
+/// Like [`serves_all_it_hears`], if only the first `nodes` nodes use the server.
 pub(crate) fn serves_those_it_hears<P: Pattern>(
     cluster: &Cluster<P>,
     server: NodeId,
@@ -167,7 +167,8 @@ pub(crate) fn serves_those_it_hears<P: Pattern>(
     heard().next().is_some() && heard().all(|client| cluster.are_connected(server, client))
 }
 
-/// Like [`quorum_trouble`], but names a single server instead of speaking of a majority.
+/// The caption of a figure if a fault hinders a lock service or its clients. Like [`quorum_trouble`], but a single
+/// server is named. `owner` has the lock, and `session` is the pattern's word for what it has to renew.
 pub(crate) fn service_trouble<P: Pattern>(
     cluster: &Cluster<P>,
     servers: u16,
@@ -175,7 +176,9 @@ pub(crate) fn service_trouble<P: Pattern>(
     session: &str,
 ) -> Option<String> {
     let server = NodeId(0);
-    if let Some(state) = stopped(cluster, server).filter(|_| servers == 1) {
+    if servers == 1
+        && let Some(state) = stopped(cluster, server)
+    {
         let name = cluster.name(server);
         return Some(format!(
             "{name} {state}, so no {session} is renewed and nobody can take over"

@@ -11,6 +11,9 @@
 //! Before the leading server answers a question or a keep-alive, a majority has to confirm that it still
 //! leads. A question that has no answer yet waits until a change gives it one. This is a watch, which
 //! fires once.
+//!
+//! The file declares the messages, then the [`Store`] that each pattern supplies, and last the [`Server`]. In the
+//! generic types, `C` is a change of the store, `Q` a question (a read) and `R` a reply.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -48,16 +51,21 @@ pub struct SessionConfig {
 }
 
 impl SessionConfig {
-    /// What progress assumes of the parameters with these keys. A request takes three round trips if it is
-    /// forwarded, and two requests have to fit into the third of a session that is left to renew it.
+    /// Checks that the settings allow progress on this network. `heartbeat` and `length` are the names of the pattern's
+    /// parameters, for the error message.
     pub(crate) fn suit(
         self,
         [heartbeat, length]: [&str; 2],
         network: Network,
     ) -> Result<(), String> {
         replicated::can_elect(self.servers, heartbeat, self.heartbeat, network)?;
-        network.outlasts(length, self.length, if self.servers == 1 { 6 } else { 18 })?;
-        // At most one in four sessions sees the leading server change.
+
+        // Two requests have to fit into the third of a session that is left to renew it. A request takes one round
+        // trip with a single server, and three if it is forwarded.
+        let round_trips = if self.servers == 1 { 1 } else { 3 };
+        network.outlasts(length, self.length, 3 * 2 * round_trips)?;
+
+        // At most one in four sessions may see the leading server change. `step_downs` is per million heartbeats.
         let heartbeats = self.length.0 / self.heartbeat.0;
         if replicated::step_downs(self.servers, network) * heartbeats <= 250_000 {
             return Ok(());
@@ -74,7 +82,7 @@ impl SessionConfig {
     pub(crate) fn is_available<P: Pattern>(self, cluster: &Cluster<P>) -> bool {
         let servers: Vec<NodeId> = (0..self.servers).map(NodeId).collect();
         let mut clients = cluster.ids().skip(servers.len());
-        !cluster.has_gray_failure() && clients.any(|it| cluster.majority_reaches(&servers, &[it]))
+        !cluster.has_gray_failure() && clients.any(|id| cluster.majority_reaches(&servers, &[id]))
     }
 
     /// The known limitation, if some client reaches a server that could lead although the service is not available.
@@ -89,7 +97,7 @@ impl SessionConfig {
 pub enum Request<C, Q> {
     /// An entry of the log.
     Command(Command<C>),
-    /// Its session for longer. This is the time on the client's clock.
+    /// Renews its session. It carries the time of sending, by the client's clock.
     KeepAlive(Time),
     /// An answer, now or after a change.
     Question(Q),
@@ -111,7 +119,8 @@ pub enum Command<C> {
 pub enum Answer<R> {
     /// The session is open.
     Opened,
-    /// The keep-alive of this time has renewed the session. Does a question of it wait for an answer?
+    /// The keep-alive sent at this time has renewed the session. The flag says whether the leader has a question
+    /// of the session waiting.
     Alive(Time, bool),
     /// The result of a change, or the answer to a question.
     Reply(R),
@@ -187,6 +196,9 @@ pub type MessageOf<S> = Message<<S as Store>::Change, <S as Store>::Question, <S
 /// The log of a server with this store.
 pub type DiskOf<S> = replicated::Disk<(Session, Command<<S as Store>::Change>)>;
 
+/// The round of a question that needs no more confirmation. Real rounds count from 1.
+const CONFIRMED: u32 = 0;
+
 /// A running server.
 #[derive(Clone, Debug, Hash)]
 pub struct Server<S: Store> {
@@ -198,7 +210,7 @@ pub struct Server<S: Store> {
     /// The open sessions. Only the leader knows when they expire.
     pub sessions: Vec<Lease<Session>>,
     /// Leader: keep-alives and questions without an answer. Each has the round in which the others have
-    /// to confirm the leader first; 0 if that is done, and only a change can give the answer.
+    /// to confirm the leader first; [`CONFIRMED`] if that is done, and only a change can give the answer.
     waiting: Vec<(u32, Session, RequestOf<S>)>,
     /// Leader: the node from which it got the last request of each client. Responses take the same way back.
     routes: VecMap<NodeId, NodeId>,
@@ -236,12 +248,16 @@ impl<S: Store> Server<S> {
                 if let Request::Command(command) = request {
                     self.replica.propose(disk, (session, command), cx);
                 } else {
-                    // It replaces the last one of its kind.
+                    // A session has at most one keep-alive and one question waiting: the newer replaces the older.
                     let kind = discriminant(&request);
-                    self.waiting.retain(|it| it.1 != session || discriminant(&it.2) != kind);
-                    self.waiting.push((self.replica.ask_all(disk, cx), session, request));
+                    self.waiting.retain(|(_, owner, older)| {
+                        *owner != session || discriminant(older) != kind
+                    });
+                    let round = self.replica.ask_all(disk, cx);
+                    self.waiting.push((round, session, request));
                 }
             }
+            // A follower forwards a client's request, but only once: a forwarded one gets a redirect.
             Message::Request(session, _) => match self.replica.leader {
                 Some(leader) if from == session.client => cx.send(leader, message),
                 Some(leader) => cx.send(from, Message::Answer(session, Answer::Redirect(leader))),
@@ -260,7 +276,7 @@ impl<S: Store> Server<S> {
         cx: &mut Cx<P>,
     ) {
         let now = cx.monotonic();
-        for lease in self.sessions.iter_mut().filter(|it| it.is_over(now)) {
+        for lease in self.sessions.iter_mut().filter(|lease| lease.is_over(now)) {
             // It ends once, and cannot be renewed any more.
             lease.until = Time::NEVER;
             self.replica.propose(disk, (lease.holder, Command::Close), cx);
@@ -278,65 +294,69 @@ impl<S: Store> Server<S> {
         if !self.replica.leads() {
             self.waiting.clear();
             self.routes = VecMap::default();
-            self.sessions.iter_mut().for_each(|it| it.until = Time::NEVER);
+            self.sessions.iter_mut().for_each(|lease| lease.until = Time::NEVER);
         }
         self.notified = 0;
-        while let Some((index, command, own)) = self.replica.next(disk) {
-            let length = own.then_some(self.terms.length);
+        while let Some((index, command, is_own)) = self.replica.next(disk) {
+            // An entry is its own if this server has appended it as the present leader.
+            let length = is_own.then_some(self.terms.length);
             let begin = |session| Lease::new(session, cx.monotonic(), length);
             let Some((session, command)) = command else {
-                // The leader of this term gives each session its whole time.
-                self.sessions.iter_mut().for_each(|it| *it = begin(it.holder));
+                // An entry without a command begins a term, whose leader gives each session its whole time.
+                self.sessions.iter_mut().for_each(|lease| *lease = begin(lease.holder));
                 continue;
             };
             let answer = match command {
                 Command::Open => {
-                    self.sessions.retain(|it| it.holder != session);
+                    self.sessions.retain(|lease| lease.holder != session);
                     self.sessions.push(begin(session));
                     Answer::Opened
                 }
-                Command::Change(change) if self.sessions.iter().any(|it| it.holder == session) => {
+                Command::Change(change)
+                    if self.sessions.iter().any(|lease| lease.holder == session) =>
+                {
                     Answer::Reply(self.store.change(index, session, change))
                 }
                 Command::Change(_) => Answer::Expired,
                 Command::Close => {
-                    self.sessions.retain(|it| it.holder != session);
-                    self.waiting.retain(|it| it.1 != session);
+                    self.sessions.retain(|lease| lease.holder != session);
+                    self.waiting.retain(|(_, owner, _)| *owner != session);
                     self.store.close(index, session);
                     Answer::Expired
                 }
             };
-            if own {
+            if is_own {
                 cx.send(self.route(session), Message::Answer(session, answer));
             }
-            self.notified = self.notified.max(self.answer(0, cx));
+            self.notified = self.notified.max(self.answer_waiting(CONFIRMED, cx));
         }
-        self.answer(self.replica.answered(), cx);
+        self.answer_waiting(self.replica.answered(), cx);
     }
 
-    /// Leader: answers what waits for no later round than this one, and returns how many answers that
-    /// were.
-    fn answer<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
+    /// Leader: answers the requests whose round is at most `confirmed`. Returns how many answers it has sent.
+    fn answer_waiting<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
         &mut self,
         confirmed: u32,
         cx: &mut Cx<P>,
     ) -> u16 {
-        let (now, mut answers) = (cx.monotonic(), 0);
+        let now = cx.monotonic();
+        let mut answers = 0;
         for (round, session, request) in take(&mut self.waiting) {
             if round > confirmed {
                 self.waiting.push((round, session, request));
                 continue;
             }
-            let lease = self.sessions.iter_mut().find(|it| it.holder == session);
+            let lease = self.sessions.iter_mut().find(|lease| lease.holder == session);
             let answer = match (&request, lease) {
                 (Request::KeepAlive(asked), Some(lease)) if lease.left(now).is_some() => {
                     *lease = Lease::new(session, now, Some(self.terms.length));
-                    Answer::Alive(*asked, self.waiting.iter().any(|it| it.1 == session))
+                    let has_question = self.waiting.iter().any(|(_, owner, _)| *owner == session);
+                    Answer::Alive(*asked, has_question)
                 }
                 (Request::Question(question), Some(_)) => match self.store.answer(question) {
                     Some(reply) => Answer::Reply(reply),
                     None => {
-                        self.waiting.push((0, session, request));
+                        self.waiting.push((CONFIRMED, session, request));
                         continue;
                     }
                 },
@@ -348,7 +368,7 @@ impl<S: Store> Server<S> {
         answers
     }
 
-    /// Leader: where it sends what is for a session.
+    /// Leader: the next hop of a response, which is the client or the server that has forwarded its request.
     fn route(&self, session: Session) -> NodeId {
         self.routes.get(&session.client).copied().unwrap_or(session.client)
     }

@@ -87,7 +87,8 @@ impl Versions {
         if values.iter().all(|stored| stored.value != value) {
             values.push(Stored { value, nodes: NodeSet::default(), is_committed });
         }
-        // What a node had committed stays in sight when it learns of the other side's value.
+        // A node's row shows one value of each version. Once that is committed it is pinned, so that it stays in sight
+        // when the node learns of the other side's value.
         let is_pinned = committed(values).any(|stored| stored.nodes.contains(id));
         for stored in values {
             stored.is_committed |= is_committed && stored.value == value;
@@ -194,6 +195,7 @@ impl Versions {
         let mut cells = vec![hears.map(|text| Cell::new(text, hue, fill))];
         cells.extend(self.values.iter().map(|(_, values)| {
             let stored = values.iter().find(|stored| stored.nodes.contains(id))?;
+            // The last decimal digit of a value is the id of its writer.
             let writer = NodeId((stored.value % VALUE_STEP) as u16);
             let fill = if stored.is_committed { Fill::Light } else { Fill::Dashed };
             let cell = Cell::new(stored.value, Hue::of(writer), fill);

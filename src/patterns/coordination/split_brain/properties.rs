@@ -15,7 +15,7 @@ pub struct Audit {
     /// Which value each version was committed with.
     committed: VecMap<u32, Known>,
     primaries: Holders,
-    /// Since when each of them believes it is the primary.
+    /// Since when each of the `primaries` believes it is the primary.
     since: VecMap<NodeId, Time>,
 }
 
@@ -39,7 +39,7 @@ properties! {
     /// No version is committed with two values
     "one-side"
         from "Gifford 1979, section 2; Davidson, Garcia-Molina and Skeen 1985, section 2":
-        always(one_side)
+        always(one_value_per_version)
         .exercised_when(has_committed).until_then("no write has been committed");
 
     /// Every running node learns of the latest committed write
@@ -85,7 +85,12 @@ fn has_committed(_: &SplitBrain, _: &Audit, cluster: &Cluster, id: NodeId) -> bo
     cluster.disk(id).committed.version > 0
 }
 
-fn one_side(_: &SplitBrain, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn one_value_per_version(
+    _: &SplitBrain,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
     let Write { version, value } = cluster.disk(id).committed;
     if version == 0 {
         return Ok(());
@@ -111,7 +116,8 @@ fn always_writable(params: &SplitBrain, _: &mut Audit, cluster: &Cluster, id: No
     })
 }
 
-/// A short overlap is how one primary hands over to another: it takes that long to notice who can be heard.
+/// Fails if two nodes have both been the primary for longer than a handover. A shorter overlap is normal, because a
+/// node needs that long to notice whom it can hear.
 fn one_primary(params: &SplitBrain, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if !audit.primaries.contains(id) {
         audit.since.remove(&id);
@@ -154,7 +160,7 @@ fn not_learned(_: &SplitBrain, cluster: &Cluster, (id, _): (NodeId, Write)) -> S
 fn majority_side(params: &SplitBrain, cluster: &Cluster) -> Option<NodeSet> {
     let side_of = |member| cluster.ids().filter(|id| cluster.are_connected(member, *id)).collect();
     cluster.ids().map(side_of).find(|side: &NodeSet| {
-        let is_clean = |from, to| {
+        let is_as_required = |from, to| {
             if side.contains(from) {
                 cluster.carries(from, to)
             } else {
@@ -162,12 +168,13 @@ fn majority_side(params: &SplitBrain, cluster: &Cluster) -> Option<NodeSet> {
             }
         };
         side.len() >= majority(params.nodes)
-            && side.iter().all(|to| cluster.ids().all(|from| is_clean(from, to)))
+            && side.iter().all(|to| cluster.ids().all(|from| is_as_required(from, to)))
     })
 }
 
 /// The known limitation, if some nodes reach a majority and all of those are on standby.
 fn why_no_primary(params: &SplitBrain, _: &Audit, cluster: &Cluster) -> Option<&'static str> {
+    // A hub is a node that is connected with a majority, and so could commit.
     let hubs = hubs(cluster, first(params.nodes));
     let is_on_standby = |id| state(cluster, id) == Some(State::Standby);
     (!hubs.is_empty() && hubs.iter().all(is_on_standby)).then_some(

@@ -1,5 +1,8 @@
 //! The figure of SWIM. A grid shows what each member believes of each other one. A timeline follows one member, the
 //! *subject*: when it refutes, and how many others suspect it or consider it dead.
+//!
+//! [`Spread`] collects the timeline; [`Gossip`] adds the grid and the caption. In a label, `|` separates a long and a
+//! short form.
 
 use super::{Cluster, MemberState, Message, Status, Swim, Verb};
 use common::logs::talk;
@@ -67,6 +70,7 @@ impl Illustrator<Swim> for Gossip {
         }
         self.spread.observe(params, cluster, step.node);
 
+        // An ack that reaches the asker from another member than its target was relayed after a ping-req.
         if let Some((from, &Message { verb: Verb::Ack, asker, target, .. })) = step.received()
             && asker == step.node
             && from != target
@@ -232,6 +236,7 @@ impl Gossip {
             Status::Alive if self.relayed(cluster) == Some((by, about)) => {
                 ("relayed|ok", Hue::Good, Fill::Solid)
             }
+            // The direct ping got no ack, and the member has sent ping-reqs.
             Status::Alive if member.asks && member.awaited == Some(about) => {
                 ("no ack|!", Hue::Leading, Fill::Dashed)
             }

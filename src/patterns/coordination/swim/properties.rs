@@ -19,7 +19,7 @@ pub struct Audit {
 
 impl Audit {
     pub(super) fn observe(&mut self, _: &Swim, cluster: &Cluster, id: NodeId) {
-        self.crash.observe(cluster, id, |crashed| misjudging(cluster, crashed).is_none());
+        self.crash.observe(cluster, id, |crashed| find_mistaken_member(cluster, crashed).is_none());
     }
 }
 
@@ -40,7 +40,7 @@ properties! {
 
     /// Completeness and eventual accuracy: every running member learns which ones are down
     "agreement" from "Das, Gupta and Motivala 2002, 3.1: completeness; Chandra and Toueg 1996, 2.2":
-        each(outstanding: misjudged, sentence: awaited, within: within)
+        each(outstanding: misjudged, sentence: describe_misjudged, within: agreed_within)
         .exercised_when(has_doubts).until_then("no member has been suspected")
         .assumes(|params, network| network.outlasts("period", params.period, 1))
         .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes());
@@ -99,12 +99,12 @@ fn no_false_death(_: &Swim, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Ver
 
 /// The limitation is over for a running member when nobody considers it dead any more.
 fn dead_are_down(params: &Swim, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let wrong = cluster.node(id).and_then(|_| misjudging(cluster, id));
-    cluster.violation_if(wrong, |_| awaited(params, cluster, id))
+    let wrong = cluster.node(id).and_then(|_| find_mistaken_member(cluster, id));
+    cluster.violation_if(wrong, |_| describe_misjudged(params, cluster, id))
 }
 
 /// A running member that believes another is dead while it runs, or not dead while it is down.
-fn misjudging(cluster: &Cluster, about: NodeId) -> Option<NodeId> {
+fn find_mistaken_member(cluster: &Cluster, about: NodeId) -> Option<NodeId> {
     let is_down = cluster.node(about).is_none();
     let is_wrong = |member: &Member| (member.opinion(about).status == Status::Dead) != is_down;
     cluster.ids().find(|by| *by != about && cluster.node(*by).is_some_and(is_wrong))
@@ -119,16 +119,16 @@ fn believed_dead(cluster: &Cluster) -> Vec<bool> {
     is_dead
 }
 
-/// The members whose status a running member has wrong. Only those that are down or declared dead can be.
+/// The members whose status a running member has wrong. Only those that are down or declared dead need a look.
 fn misjudged(_: &Swim, _: &Audit, cluster: &Cluster) -> Vec<NodeId> {
     let is_dead = believed_dead(cluster);
     let doubtful = cluster.ids().filter(|id| is_dead[id.index()] || cluster.node(*id).is_none());
-    collect(doubtful.filter(|about| misjudging(cluster, *about).is_some()))
+    collect(doubtful.filter(|about| find_mistaken_member(cluster, *about).is_some()))
 }
 
-fn awaited(_: &Swim, cluster: &Cluster, about: NodeId) -> String {
+fn describe_misjudged(_: &Swim, cluster: &Cluster, about: NodeId) -> String {
     let name = cluster.name(about);
-    let by = misjudging(cluster, about).map_or("a member", |by| cluster.name(by));
+    let by = find_mistaken_member(cluster, about).map_or("a member", |by| cluster.name(by));
     match cluster.node(about) {
         Some(_) => format!("{name} is running, but {by} believes it is dead"),
         None => format!("{by} does not know that {name} is down"),
@@ -136,7 +136,7 @@ fn awaited(_: &Swim, cluster: &Cluster, about: NodeId) -> String {
 }
 
 /// Time for two rounds of pings, for a reconnect ping to every member, and for a suspicion.
-fn within(params: &Swim) -> Duration {
+fn agreed_within(params: &Swim) -> Duration {
     let periods = u64::from(params.members) * (2 + u64::from(params.reconnect));
     params.period * periods + params.suspicion_timeout() + secs(1)
 }

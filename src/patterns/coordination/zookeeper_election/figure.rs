@@ -30,30 +30,14 @@ pub(super) struct Election {
 
 impl Illustrator<Params> for Election {
     fn observe(&mut self, params: &Params, cluster: &Cluster, step: &Step<Params>) {
-        let terms = Terms { grant: "znode", holders: "leaders", first_client: params.servers };
-        let now = cluster.now;
+        // The servers have the first ids. The znodes are taken from the one that is furthest ahead in the log.
         if step.node.0 >= params.servers {
-            let here = (step.node, now);
-            if let Some((_, Message::Answer(_, Answer::Reply(Reply::Deleted(znode))))) =
-                step.received()
-                && self.woken.insert(step.node, *znode) != Some(*znode)
-            {
-                self.tenures.mark(here, "woken", wake_hue(self.woken_by(*znode) > 1));
-            }
-            let bar = leads(cluster, step.node).then(|| "leader".into());
-            self.tenures.believe(terms, here, bar, None);
+            self.observe_candidate(params, cluster, step);
         } else if let Some(Node::Server(server)) = cluster.node(step.node)
             && server.replica.applied > self.applied
         {
             self.applied = server.replica.applied;
-            let before = std::mem::replace(&mut self.znodes, server.store.list.clone());
-            let shown_until = now + params.session_timeout * 2;
-            for deleted in before.iter().filter(|znode| !self.znodes.contains(znode)) {
-                self.deleted.insert(deleted.session.client, (deleted.number, shown_until));
-            }
-            let lowest = self.znodes.first();
-            let chip = lowest.map(|znode| terms.chip(znode.session.client, path(znode.number)));
-            self.tenures.timeline.hold(LOWEST, now, chip, None);
+            self.observe_znodes(params, &server.store.list, cluster.now);
         }
     }
 
@@ -76,6 +60,29 @@ impl Illustrator<Params> for Election {
 }
 
 impl Election {
+    /// A candidate's lane has a mark when its watch fires, and a bar while it believes it is the leader.
+    fn observe_candidate(&mut self, params: &Params, cluster: &Cluster, step: &Step<Params>) {
+        let here = (step.node, cluster.now);
+        if let Some((_, Message::Answer(_, Answer::Reply(Reply::Deleted(znode))))) = step.received()
+            && self.woken.insert(step.node, *znode) != Some(*znode)
+        {
+            self.tenures.mark(here, "woken", wake_hue(self.woken_by(*znode) > 1));
+        }
+        let bar = leads(cluster, step.node).then(|| "leader".into());
+        self.tenures.believe(terms(params), here, bar, None);
+    }
+
+    fn observe_znodes(&mut self, params: &Params, znodes: &[Znode], now: Time) {
+        let before = std::mem::replace(&mut self.znodes, znodes.to_vec());
+        let shown_until = now + params.session_timeout * 2;
+        for deleted in before.iter().filter(|znode| !self.znodes.contains(znode)) {
+            self.deleted.insert(deleted.session.client, (deleted.number, shown_until));
+        }
+        let lowest = self.znodes.first();
+        let chip = lowest.map(|znode| terms(params).chip(znode.session.client, path(znode.number)));
+        self.tenures.timeline.hold(LOWEST, now, chip, None);
+    }
+
     /// The deleted znodes that are shown, with their owners: recent ones, and those whose owner still leads with them.
     fn shown_deleted(&self, cluster: &Cluster) -> Vec<(u32, NodeId)> {
         collect(self.deleted.iter().filter_map(|&(owner, (znode, until))| {
@@ -98,6 +105,7 @@ impl Election {
             _ => None,
         };
 
+        // A fired watch is drawn for as long as its deleted znode is shown. In a herd, it hides the pending watch.
         let mut watches = Vec::new();
         let mut in_herd = false;
         if owner.is_some()
@@ -150,10 +158,10 @@ impl Election {
     fn caption(&self, params: &Params, cluster: &Cluster) -> String {
         let name = |id| cluster.name(id);
         let owner = self.znodes.first().map(|lowest| lowest.session.client);
-        if let Some(zombie) = self.tenures.zombie(owner) {
+        if let Some(stale) = self.tenures.zombie(owner) {
             let truth = owner.map(|id| format!("{} has the lowest znode", name(id)));
             let truth = truth.as_deref().unwrap_or("its znode is gone");
-            return format!("{} believes it is the leader, but {truth}", name(zombie));
+            return format!("{} believes it is the leader, but {truth}", name(stale));
         }
         if let Some(trouble) = service_trouble(cluster, params.servers, owner, "session") {
             return trouble;
@@ -171,6 +179,10 @@ impl Election {
             None => "There is no znode, and the first to create one will lead".into(),
         }
     }
+}
+
+fn terms(params: &Params) -> Terms {
+    Terms { grant: "znode", holders: "leaders", first_client: params.servers }
 }
 
 fn path(znode: u32) -> String {

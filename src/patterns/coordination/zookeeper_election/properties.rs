@@ -1,4 +1,7 @@
 //! The properties of the election: only the candidate with the lowest znode leads, and there is no herd.
+//!
+//! Each candidate creates a numbered znode and watches the next lower one. A *herd* is several candidates that are all
+//! woken by the deletion of one znode.
 
 use super::{Candidate, Cluster, Electing, Node, Params};
 use crate::shared::lock::one_at_most;
@@ -24,7 +27,7 @@ properties! {
 
     /// Some candidate leads
     "leader-found" from "ZooKeeper Recipes, Leader Election":
-        eventually(unmet: vacant, sentence: awaited, within: within)
+        eventually(unmet: vacant, sentence: describe_vacancy, within: elected_within)
         .exercised_when(|_, _, cluster, id| leads(cluster, id)).until_then("no candidate has led")
         .assumes(|params, network| params.sessions().suit(["tick", "session_timeout"], network))
         .also_under_faults_if(|params, _, cluster| params.sessions().is_available(cluster))
@@ -48,7 +51,7 @@ pub struct Audit {
     watching: VecMap<NodeId, u32>,
     /// For each deleted znode, the first candidate that it woke, and when.
     woken: VecMap<u32, (NodeId, RecordId)>,
-    /// According to the server that has applied the most of the log.
+    /// The lowest znode at the server that has applied the most of the log.
     lowest: Committed<Lowest>,
 }
 
@@ -125,6 +128,7 @@ fn one_leader(_: &Params, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
 
 /// Judges only the candidate that has just handled an event: unlike a paused one, it could have checked its clock.
 fn stops_in_time(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    // Numbers only grow, so a znode below the lowest one has been deleted.
     let deleted = leads_with(cluster, id).filter(|own| *own < audit.lowest.state.number);
     let Some(own) = deleted else { return Ok(()) };
     let reason = format!("{} still leads, but its znode {own} is deleted", cluster.name(id));
@@ -142,7 +146,7 @@ fn vacant(_: &Params, audit: &Audit, cluster: &Cluster) -> Option<Option<NodeId>
     is_vacant.then_some(audit.lowest.state.owner)
 }
 
-fn awaited(params: &Params, cluster: &Cluster, owner: Option<NodeId>) -> String {
+fn describe_vacancy(params: &Params, cluster: &Cluster, owner: Option<NodeId>) -> String {
     match owner {
         Some(owner) => format!("{} has the lowest znode, but does not lead", cluster.name(owner)),
         None => {
@@ -153,6 +157,6 @@ fn awaited(params: &Params, cluster: &Cluster, owner: Option<NodeId>) -> String 
 }
 
 /// The znodes of failed candidates have to expire, at worst under a new leading server.
-fn within(params: &Params) -> Duration {
+fn elected_within(params: &Params) -> Duration {
     params.session_timeout * 3 + failover(params.tick) + secs(1)
 }

@@ -40,6 +40,7 @@ pub(super) fn node(params: &ZookeeperElection, node: &Node, disk: &Disk) -> Node
 
 pub(super) fn disk(_: &ZookeeperElection, disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
+    // Only a candidate has had sessions.
     if disk.sessions > 0 {
         view.field("sessions", disk.sessions);
     } else {

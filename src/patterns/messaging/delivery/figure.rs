@@ -51,6 +51,7 @@ impl Illustrator<Delivery> for Partitions {
             && disk.transactions.get(&from) == Some(&request)
             && self.handled.insert(from, request) != Some(request)
         {
+            // A database remembers the message that has just taken effect, and none if it has ignored this one.
             let is_applied =
                 matches!(cluster.node(step.node), Some(Node::Database(last)) if last.0.is_some());
             let (note, hue, fill) = match disk.effects.get(&item.number) {
@@ -67,13 +68,16 @@ impl Illustrator<Delivery> for Partitions {
     fn figure(&self, params: &Delivery, cluster: &Cluster) -> Figure {
         let partitions = 0..params.partitions;
         let mut rows = collect(partitions.map(|index| self.partition_row(params, cluster, index)));
-        let loss = rows.iter().find(|row| row.status.text == LOST).and_then(Row::violation).map(|(_, cell)| {
-            format!("The broker has the acknowledgement for {}, but it never took effect: it is lost", cell.name())
+        let row_with_loss = rows.iter().find(|row| row.status.text == LOST);
+        let loss = row_with_loss.and_then(Row::violation).map(|(_, cell)| {
+            let name = cell.name();
+            format!("The broker has the acknowledgement for {name}, but it never took effect: it is lost")
         });
         if params.dead_letters {
             rows.push(dead_letter_row(cluster));
         }
 
+        // A row of effects for each group. In the caption, a repeated effect outranks a duplicate that was ignored.
         let mut duplicate = None;
         for group in 0..params.groups {
             let row = self.effects.get(&group).cloned();
@@ -107,6 +111,7 @@ impl Partitions {
         let offset_of = |group| progress(cluster, Subscription { group, partition }).offset;
         let group = (0..params.groups).min_by_key(|group| offset_of(*group)).unwrap_or(0);
         let slowest = Subscription { group, partition };
+        // `hidden` counts the messages in flight: delivered, and not yet acknowledged or timed out.
         let Progress { offset, hidden, deliveries } = progress(cluster, slowest);
         let is_blocked = !params.dead_letters && deliveries > params.attempts;
 

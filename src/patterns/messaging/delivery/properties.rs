@@ -1,6 +1,9 @@
 //! What each mode guarantees, and what it does not.
 //!
 //! A message is *settled* for a group once it has taken effect in the group's database, or is one of its dead letters.
+//! `always` runs a check after every event. `each` lists what is `outstanding`, which must end `within` a time that
+//! the `backlog` extends. `exercised_when` says when a check was put to the test. The table comes first, then the
+//! [`Audit`] that the checks keep, the safety checks, the liveness checks, and their deadlines.
 
 use super::{Delivery, Item, Kind, Mode, Node, THE_BROKER, THE_PRODUCER};
 use common::allowance::{fails_over, is_stopped, milestones};
@@ -22,7 +25,7 @@ properties! {
     pub const PROPERTIES: [Property<Delivery>];
 
     /// No duplicates: no message takes effect twice
-    "never-twice" from "Apache Kafka: message delivery semantics": always(once)
+    "never-twice" from "Apache Kafka: message delivery semantics": always(takes_effect_once)
         .only_if("only with mode=at-most-once or effectively-once", |params| params.mode != Mode::AtLeastOnce)
         .exercised_when(has_effect).until_then(NO_EFFECT);
 
@@ -34,23 +37,23 @@ properties! {
 
     /// No loss: every message takes effect or becomes a dead letter
     "never-lost" from "Apache Kafka: message delivery semantics":
-        each(outstanding: missing, sentence: awaited, within: within, backlog: backlog)
+        each(outstanding: missing, sentence: describe, within: deadline, backlog: backlog)
         .only_if(NOT_AT_MOST_ONCE, |params| params.mode != Mode::AtMostOnce)
         .also_under_faults_if(a_consumer_works)
-        .lost_if(gone);
+        .lost_if(lost_for_good);
 
     /// At least once: no message takes effect twice
-    "at-least-once-repeats" from "Amazon SQS: at-least-once delivery": always(once)
+    "at-least-once-repeats" from "Amazon SQS: at-least-once delivery": always(takes_effect_once)
         .only_if("only with mode=at-least-once", |params| params.mode == Mode::AtLeastOnce)
         .exercised_when(has_effect).until_then(NO_EFFECT),
         limitation "a message can be delivered more than once, and the database does not recognise it";
 
     /// At most once: every message takes effect, or becomes a dead letter
     "at-most-once-loses" from "Apache Kafka: message delivery semantics":
-        each(outstanding: missing, sentence: awaited, within: within, backlog: backlog)
+        each(outstanding: missing, sentence: describe, within: deadline, backlog: backlog)
         .only_if("only with mode=at-most-once", |params| params.mode == Mode::AtMostOnce)
         .undecided(abandoned)
-        .lost_if(gone),
+        .lost_if(lost_for_good),
         limitation "a message is acknowledged before it is processed, and is never redelivered";
 
     /// Durability: the broker keeps a confirmed message until every group has dealt with it
@@ -60,7 +63,7 @@ properties! {
 
     /// While the producer publishes, messages keep taking effect in every group
     "progress" from "Apache Kafka: message delivery semantics":
-        each(outstanding: starved, sentence: awaited_effect, within: within, backlog: further_messages)
+        each(outstanding: starved, sentence: describe_starved, within: deadline, backlog: further_messages)
         .only_if("only with its own workload", |params| params.every > Duration::ZERO)
         .assumes(timeouts_suffice)
         .also_under_faults_if(a_consumer_works);
@@ -92,6 +95,7 @@ struct Group {
 }
 
 impl Audit {
+    /// After an event at a node: notes new confirmations and stored messages, and how far each group has settled them.
     pub(super) fn observe(&mut self, params: &Delivery, cluster: &Cluster, id: NodeId) {
         if id == THE_PRODUCER {
             let before = std::mem::replace(&mut self.publishing, publishing(cluster));
@@ -165,6 +169,7 @@ pub(super) fn is_with_consumer(
 
 pub(super) fn is_settled(params: &Delivery, cluster: &Cluster, group: u16, item: &Item) -> bool {
     let disk = cluster.disk(params.database(group));
+    // The number is not enough, because a producer that has lost its disk reuses numbers. The operation is unique.
     let has_effect = disk.effects.get(&item.number).and(disk.applied.0.get(&item.op.0)).is_some();
     has_effect
         || cluster.disk(THE_BROKER).topic.dead().iter().rev().any(|dead| *dead == (group, *item))
@@ -182,7 +187,7 @@ fn is_unacknowledged(params: &Delivery, cluster: &Cluster, group: u16, item: &It
 }
 
 /// The message that has just taken effect at a database had no effect there before.
-fn once(_: &Delivery, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn takes_effect_once(_: &Delivery, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(number) = effect(cluster, id) else { return Ok(()) };
     let times = cluster.disk(id).effects.get(&number).copied().unwrap_or_default();
     let earlier = audit.effects.insert((id, number), cluster.record);
@@ -218,7 +223,8 @@ fn durable(params: &Delivery, audit: &mut Audit, cluster: &Cluster, id: NodeId) 
     let is_needed =
         |item: &Item| (0..params.groups).any(|group| !is_settled(params, cluster, group, item));
     let lost = if id == THE_PRODUCER && cluster.received(Kind::Published) {
-        (is_missing(&last) && (!audit.stored.contains(&last) || is_needed(&last))).then_some(last)
+        let was_never_stored = || !audit.stored.contains(&last);
+        (is_missing(&last) && (was_never_stored() || is_needed(&last))).then_some(last)
     } else if id == THE_BROKER && cluster.node(id).is_none() {
         let mut unsettled = (0..params.groups).flat_map(|group| audit.unsettled(group)).copied();
         unsettled.find(|item| item.number <= last.number && is_missing(item) && is_needed(item))
@@ -231,22 +237,27 @@ fn durable(params: &Delivery, audit: &mut Audit, cluster: &Cluster, id: NodeId) 
     cluster.violation_since(reason, (id == THE_BROKER && item == last).then_some(record))
 }
 
-/// A message and the group for which it is not settled, or no group if the producer waits for its confirmation.
-type Missing = (Item, Option<u16>);
+#[derive(Hash)]
+struct Missing {
+    item: Item,
+    /// The group for which it is not settled, or `None` if the producer waits for its confirmation.
+    group: Option<u16>,
+}
 
+/// The outstanding messages. A group's backlog is only sampled: its oldest message, and some later ones.
 fn missing(params: &Delivery, audit: &Audit, cluster: &Cluster) -> Vec<Missing> {
     let mut missing = Vec::new();
     for group in 0..params.groups {
         let indexes = milestones(audit.group(group).settled..audit.stored.len() as u32);
         let items = indexes.map(|index| audit.stored[index as usize]);
         let unsettled = items.filter(|item| !is_settled(params, cluster, group, item));
-        missing.extend(unsettled.map(|item| (item, Some(group))));
+        missing.extend(unsettled.map(|item| Missing { item, group: Some(group) }));
     }
-    missing.extend(publishing(cluster).map(|item| (item, None)));
+    missing.extend(publishing(cluster).map(|item| Missing { item, group: None }));
     missing
 }
 
-fn awaited(params: &Delivery, cluster: &Cluster, (item, group): Missing) -> String {
+fn describe(params: &Delivery, cluster: &Cluster, Missing { item, group }: Missing) -> String {
     let broker = cluster.name(THE_BROKER);
     let Some(group) = group else { return format!("{item} is not confirmed by {broker}") };
     let database = cluster.name(params.database(group));
@@ -261,7 +272,7 @@ fn awaited(params: &Delivery, cluster: &Cluster, (item, group): Missing) -> Stri
 /// Keeps the property from passing while a message is dropped, however long the timeouts are.
 fn abandoned(params: &Delivery, audit: &Audit, cluster: &Cluster) -> Option<String> {
     let (item, group) = dropped(params, audit, cluster)?;
-    Some(awaited(params, cluster, (item, Some(group))))
+    Some(describe(params, cluster, Missing { item, group: Some(group) }))
 }
 
 /// A group's oldest unsettled message, and that group, if no node has the message to send it again.
@@ -276,7 +287,7 @@ fn dropped(params: &Delivery, audit: &Audit, cluster: &Cluster) -> Option<(Item,
 }
 
 /// Reports a loss without waiting for the deadline, as soon as the message can no longer arrive.
-fn gone(params: &Delivery, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+fn lost_for_good(params: &Delivery, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     // A producer that has lost its disk reuses numbers, so the broker mistakes its messages for retries.
     if let Some((item, record)) = audit.confirmed
         && record == cluster.record
@@ -288,6 +299,7 @@ fn gone(params: &Delivery, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> V
         return cluster.violation(format!("{broker} has confirmed {item} without storing it"));
     }
 
+    // Keep the time of the drop for as long as the same message stays dropped.
     let before = audit.dropped.0.take();
     let Some((item, group)) = dropped(params, audit, cluster) else { return Ok(()) };
     let since = match before {
@@ -304,33 +316,44 @@ fn gone(params: &Delivery, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> V
     if may_arrive {
         return Ok(());
     }
-    cluster.violation(awaited(params, cluster, (item, Some(group))))
+    cluster.violation(describe(params, cluster, Missing { item, group: Some(group) }))
 }
 
-/// A group without an effect since the producer's latest message: its index, its `served`, and its number of effects.
-type Starved = (u16, u32, usize);
+/// A group without an effect since the producer's latest message. Its wait ends when any of these fields changes.
+#[derive(Hash)]
+struct Starved {
+    group: u16,
+    /// See [`Group::served`].
+    served: u32,
+    /// How many messages have taken effect in its database.
+    effects: usize,
+}
 
 fn starved(params: &Delivery, audit: &Audit, cluster: &Cluster) -> Vec<Starved> {
     collect((0..params.groups).filter_map(|group| {
         let served = audit.group(group).served;
         let effects = cluster.disk(params.database(group)).effects.len();
-        (served < cluster.disk(THE_PRODUCER).serial).then_some((group, served, effects))
+        (served < cluster.disk(THE_PRODUCER).serial).then_some(Starved { group, served, effects })
     }))
 }
 
-fn awaited_effect(params: &Delivery, cluster: &Cluster, (group, served, _): Starved) -> String {
+fn describe_starved(params: &Delivery, cluster: &Cluster, starved: Starved) -> String {
+    let Starved { group, served, .. } = starved;
     let [database, producer] = [params.database(group), THE_PRODUCER].map(|id| cluster.name(id));
     format!("nothing has taken effect at {database} since {producer} sent message {}", served + 1)
 }
 
+/// How many network hops the deadlines allow for each message.
+const HOPS: u16 = 4;
+
 /// The time from one delivery of a message to the next.
-fn round(params: &Delivery) -> Duration {
+fn redelivery_period(params: &Delivery) -> Duration {
     params.visibility + params.processing
 }
 
 /// Allows for a poll, two retries and two redeliveries.
-fn within(params: &Delivery) -> Duration {
-    ms(100) + params.poll + params.timeout * 2 + round(params) * 2
+fn deadline(params: &Delivery) -> Duration {
+    ms(100) + params.poll + params.timeout * 2 + redelivery_period(params) * 2
 }
 
 /// Extra time for the work that has piled up, and for what delays it.
@@ -351,11 +374,13 @@ fn backlog(params: &Delivery, cluster: &Cluster) -> Duration {
     // A stopped consumer may get a delivery, and poison is delivered as often as possible.
     let stopped = consumers().filter(|id| is_stopped(cluster, *id)).count() as u64;
     let poison = topic.waiting().filter(|(_, item)| item.poison).count() as u64;
-    let wasted = round(params) * stopped + (params.visibility + per_message) * poison * attempts;
+    let wasted =
+        redelivery_period(params) * stopped + (params.visibility + per_message) * poison * attempts;
 
-    // Each message takes four hops, and each loss costs timeouts.
-    let lost = lag * 4 * u64::from(network.settings().loss.0) / u64::from(Ppm::ONE.0);
-    work + wasted + (params.poll + params.timeout + round(params)) * (lost + network.retries(4))
+    // Each hop may be lost, and each loss costs timeouts.
+    let lost = lag * u64::from(HOPS) * u64::from(network.settings().loss.0) / u64::from(Ppm::ONE.0);
+    let per_loss = params.poll + params.timeout + redelivery_period(params);
+    work + wasted + per_loss * (lost + network.retries(HOPS))
 }
 
 /// Extra time for an effect: the producer's queued messages may be poison, and later ones may be lost or given up too.
@@ -364,9 +389,9 @@ fn further_messages(params: &Delivery, cluster: &Cluster) -> Duration {
         Some(Node::Producer(producer)) => producer.queue().len() as u64 + 1,
         _ => 0,
     };
-    let messages = 1 + u64::from(params.consumers) + cluster.network().retries(4);
+    let messages = 1 + u64::from(params.consumers) + cluster.network().retries(HOPS);
     backlog(params, cluster)
-        + round(params) * u64::from(params.attempts) * queued
+        + redelivery_period(params) * u64::from(params.attempts) * queued
         + params.every * messages
 }
 

@@ -1,4 +1,6 @@
-//! What the observer needs to count lost, duplicated and dead-lettered messages. A dead letter is skipped, not lost.
+//! Tells the observer, which counts the harm to clients, how to find lost, duplicated and dead-lettered messages.
+//! Each `count` names a harm, the rule that finds it, and the properties that deny it.
+//! `allowed_by` names a setting that accepts the harm. A dead letter counts as skipped, not as lost.
 
 use std::iter::repeat_n;
 
@@ -45,6 +47,7 @@ pub(super) fn give(params: &Delivery, evidence: &Evidence<Delivery>, testimony: 
         .verb("left unprocessed in the dead-letter queue");
 }
 
+/// The messages as the observer's rules take them: one item for each copy.
 fn items(copies: &Copies) -> Vec<(Key, u32)> {
     collect(copies.iter().flat_map(|&(number, times)| repeat_n((TOPIC, number), times.into())))
 }

@@ -1,5 +1,6 @@
 //! The figure of idempotency: two tables. One has a row for each attempt, with its effect in the store and the response
 //! that its client got. The other has the stored keys, or the ledger. In a label, `|` separates ever shorter forms.
+//! [`Attempts`] fills in the first table as clients, servers and the store act. The second is read from the store.
 
 use super::client::Waiting;
 use super::message::*;
@@ -37,7 +38,8 @@ pub(super) struct Attempts {
     recognised: Option<Payment>,
 }
 
-/// Identifies the row of an attempt, by packing its client, the client's count of payments, and the attempt's number.
+/// Identifies the row of an attempt. A table's key is one integer, so this packs the client (8 bits), the client's
+/// count of payments (32 bits) and the attempt's number (24 bits).
 type RowKey = u64;
 
 fn row_key(client: NodeId, serial: u32, attempt: u32) -> RowKey {
@@ -69,6 +71,7 @@ impl Illustrator<Idempotency> for Attempts {
             Some(Node::Server(server)) => self.observe_server(server, cluster, step),
             Some(Node::Store(_)) => self.observe_store(cluster, step),
             None => {
+                // The node has crashed. If it is a client, its latest attempt will never get a response.
                 let Some(request) = self.latest.remove(&id) else { return };
                 let key = row_key(id, request.serial, request.attempt);
                 if self.shows(key, RESPONSE, |cell| *cell == waiting()) {
@@ -154,7 +157,8 @@ impl Attempts {
     /// Fills in the effect of a query.
     fn observe_store(&mut self, cluster: &Cluster, step: &Step<Idempotency>) {
         let ledger = &cluster.disk(step.node).books.ledger;
-        let has_charged = ledger.len() > std::mem::replace(&mut self.charges, ledger.len());
+        let has_charged = ledger.len() > self.charges;
+        self.charges = ledger.len();
         let Some((_, &Message::Query(query))) = step.received() else { return };
         let reply = step.sent().find_map(|(_, message)| match message {
             Message::Answer(Answer(_, reply)) => Some(*reply),
@@ -233,7 +237,8 @@ impl Attempts {
     fn caption(&self, params: &Idempotency, cluster: &Cluster) -> String {
         if let Some((_, caption)) = &self.problem {
             caption.clone()
-        } else if let Some(caption) = params.client_ids().find_map(|id| retry(params, cluster, id))
+        } else if let Some(caption) =
+            params.client_ids().find_map(|id| retrying(params, cluster, id))
         {
             caption
         } else if let Some(payment) = self.recognised {
@@ -287,8 +292,9 @@ fn status_cell(status: Status) -> Chip {
 }
 
 /// The caption for a client that is retrying, or will have to because a link is cut.
-fn retry(params: &Idempotency, cluster: &Cluster, id: NodeId) -> Option<String> {
+fn retrying(params: &Idempotency, cluster: &Cluster, id: NodeId) -> Option<String> {
     let &Waiting { payment, attempt, version, .. } = client(cluster, id)?.requests.waiting()?;
+    // As in the client: each begins at the server with its own index, and retries at the next one.
     let server_of = |attempt: u32| params.server(u32::from(id.0) + attempt - 1);
     let peers = [id, params.store()];
     let is_retry = attempt > 1 && version.is_none();

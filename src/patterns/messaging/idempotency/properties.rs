@@ -1,5 +1,8 @@
 //! What idempotency guarantees: each key has one effect, one response and one request. Its two known limitations are
 //! requests without a key, and keys that expire. Effects are checked in the ledger, and responses at the clients.
+//! `always` runs a check after every event. `each` lists what is `outstanding`, which must end `within` a time that
+//! the `backlog` extends. `exercised_when` says when a check was put to the test. The table comes first, then the
+//! [`Audit`] that the checks keep, the safety checks, and the liveness check.
 
 use super::client::{Client, Receipt};
 use super::message::{Amount, ChargeNumber, Kind, Payment, UNNUMBERED};
@@ -41,7 +44,7 @@ properties! {
 
     /// Every payment eventually gets a final response
     "payments-answered" from "Leach 2017: failures are safe to retry":
-        each(outstanding: unanswered, sentence: awaited, within: within, backlog: backlog)
+        each(outstanding: unanswered, sentence: describe, within: deadline, backlog: backlog)
         .assumes(timeouts_suffice)
         .also_under_faults_if(a_server_works);
 
@@ -110,6 +113,7 @@ struct Charged {
 }
 
 impl Audit {
+    /// After an event at a node: notes the store's new charges, or a client's amount and new receipt.
     pub(super) fn observe(&mut self, params: &Idempotency, cluster: &Cluster, id: NodeId) {
         (self.charged, self.receipt) = (None, None);
         if id == params.store() {
@@ -179,6 +183,7 @@ fn has_expired(_: &Idempotency, audit: &Audit, cluster: &Cluster, _: NodeId) -> 
     cluster.received(Kind::Charge) && audit.expiry.is_some_and(|expiry| audit.clock >= expiry)
 }
 
+/// No payment is charged again while its key is valid.
 fn charged_once(_: &Idempotency, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some((payment, previous)) = audit.repeated(false) else { return Ok(()) };
     cluster.blame(id);
@@ -251,6 +256,7 @@ fn receipt_for_charge(
     };
     let ledger = &cluster.disk(params.store()).books.ledger;
     let charges = audit.charges(payment);
+    // Charges are numbered from 1. After the loss of a disk, the same number may belong to another payment.
     let mut entries = charges.iter().filter_map(|charged| ledger.get(charged.number as usize - 1));
     if entries.any(|entry| entry.payment == payment) {
         return Ok(());
@@ -278,7 +284,7 @@ fn unanswered(params: &Idempotency, _: &Audit, cluster: &Cluster) -> Vec<Unanswe
     }))
 }
 
-fn awaited(params: &Idempotency, cluster: &Cluster, (id, payment, _): Unanswered) -> String {
+fn describe(params: &Idempotency, cluster: &Cluster, (id, payment, _): Unanswered) -> String {
     let waiting = client(cluster, id).and_then(|client| client.requests.waiting());
     let attempt = waiting.map_or(0, |waiting| waiting.attempt);
     let charged = cluster.disk(params.store()).books.charge(payment).is_some();
@@ -291,7 +297,7 @@ fn servers(params: &Idempotency) -> impl Iterator<Item = NodeId> {
 }
 
 /// The time from one attempt to the next.
-fn attempt(params: &Idempotency) -> Duration {
+fn retry_period(params: &Idempotency) -> Duration {
     params.request_timeout + params.retry_after + params.processing
 }
 
@@ -301,8 +307,8 @@ fn service_time(params: &Idempotency, network: Network) -> Duration {
 }
 
 /// Time for a claim to expire, and for a few attempts after that.
-fn within(params: &Idempotency) -> Duration {
-    (params.lock_timeout + params.store_timeout) * 2 + attempt(params) * 6
+fn deadline(params: &Idempotency) -> Duration {
+    (params.lock_timeout + params.store_timeout) * 2 + retry_period(params) * 6
 }
 
 /// Extra time for what delays a payment.
@@ -319,8 +325,9 @@ fn backlog(params: &Idempotency, cluster: &Cluster) -> Duration {
 
     // Some attempts go to stopped servers, and each lost message can leave a claim behind.
     let stopped = servers(params).filter(|id| is_stopped(cluster, *id)).count() as u64;
-    let per_loss = attempt(params) * (stopped + 1) + params.lock_timeout + params.store_timeout;
-    let retrying = attempt(params) * stopped * 6 + per_loss * cluster.network().retries(6);
+    let per_loss =
+        retry_period(params) * (stopped + 1) + params.lock_timeout + params.store_timeout;
+    let retrying = retry_period(params) * stopped * 6 + per_loss * cluster.network().retries(6);
 
     // A claim lasts longer if the store's clock was set back.
     let claims = cluster.disk(params.store()).books.claims();

@@ -1,4 +1,6 @@
-//! For the observer: the log of the partition's leader, and what consumers have made of it.
+//! Tells the observer, which counts the harm to clients, how to find records that were lost, duplicated or reordered in
+//! the leader's log, and those that consumers have repeated or skipped. Each `count` names a harm, the rule that finds
+//! it, and the properties that deny it. `allowed_by` names a setting that accepts the harm.
 
 use super::properties::{believes_it_leads, leadership, partition, replica};
 use super::protocol::log::{Replica, Topic, Value};
@@ -30,19 +32,20 @@ pub(super) fn give(params: &Kafka, evidence: &Evidence<Current>, testimony: &mut
 
     let leading = leading_replica(evidence);
     let log = leading.map(|replica| collect(items(replica)));
-    let mark = leading.map_or(0, |replica| replica.high_water_mark as usize);
-    let committed = collect(log.iter().flatten().copied().take(mark));
+    let high_water_mark = leading.map_or(0, |replica| replica.high_water_mark as usize);
+    let committed = collect(log.iter().flatten().copied().take(high_water_mark));
 
     // A record that is still on its way is not lost.
     let in_flight = evidence.in_flight.iter().filter_map(|packet| match packet.message {
         Message::Produce(record, _) if record.value.topic() == Topic::Input => Some(record.value),
         _ => None,
     });
-    let stored = log.or_else(|| remains(params, evidence));
-    let held = stored.map(|stored| collect(stored.into_iter().chain(in_flight.map(item))));
+    // Without a running leader, these can be `None`: the observer then cannot judge losses.
+    let stored = log.or_else(|| records_on_disks(params, evidence));
+    let surviving = stored.map(|stored| collect(stored.into_iter().chain(in_flight.map(item))));
 
     for (rule, properties) in [
-        (Rule::LostItems(held), &["durable", "weak-acks-lose"]),
+        (Rule::LostItems(surviving), &["durable", "weak-acks-lose"]),
         (Rule::Duplicated(vec![committed.clone()]), &["no-duplicates", "weak-acks-duplicate"]),
         (Rule::Reordered(vec![committed.clone()]), &["ordered", "weak-acks-reorder"]),
     ] {
@@ -66,6 +69,7 @@ fn obstacle(params: &Kafka, evidence: &Evidence<Current>) -> Option<&'static str
         .then_some("too few replicas are in sync")
 }
 
+/// Counts the records that were processed twice, and those of the committed `log` that the group has skipped.
 fn count_consumption(
     params: &Kafka,
     evidence: &Evidence<Current>,
@@ -105,7 +109,7 @@ fn count_consumption(
 }
 
 /// The records on all disks, if they prove a loss. They cannot prove the opposite, which depends on the next leader.
-fn remains(params: &Kafka, evidence: &Evidence<Current>) -> Option<Vec<Item>> {
+fn records_on_disks(params: &Kafka, evidence: &Evidence<Current>) -> Option<Vec<Item>> {
     let gone = (RECORDS, evidence.audit.gone.0?);
     let stored = collect(params.broker_ids().flat_map(|id| items(replica(evidence.cluster, id))));
     (!stored.contains(&gone)).then_some(stored)

@@ -1,5 +1,6 @@
 //! The panel of consumption: the input topic with the group's committed offset. Below it are the group's members or, in
 //! a pipeline, the output topic and the results that the reader has read.
+//! Of a text `long|short`, the first form that fits is drawn.
 
 use super::*;
 use crate::kafka::group::Group;
@@ -20,9 +21,9 @@ pub(super) struct Consumption {
     leader_epoch: Option<u32>,
     /// The highest committed offset in that epoch.
     highest: u32,
-    /// The last consumer whose commit or write was rejected since then, and why.
+    /// The last consumer whose commit or write was rejected since the offset last advanced, and why.
     rejected: Option<(NodeId, Error)>,
-    /// How many batches in a row have exceeded the poll interval since then.
+    /// How many batches in a row have exceeded the poll interval since the offset last advanced.
     overruns: u32,
 }
 
@@ -44,7 +45,7 @@ impl Consumption {
 
         let Some(consumer) = consumer(cluster, step.node) else { return };
         match step.received().and_then(released).map(|(_, message)| message) {
-            // Other records will have these offsets.
+            // The log was truncated at `end`, so other records will get the offsets from there on.
             Some(Message::DivergingEpoch(.., end)) => {
                 self.processed.retain(|offset, _| offset < end)
             }
@@ -57,7 +58,8 @@ impl Consumption {
             _ => {}
         }
         let current = consumer.current().map(|(offset, _)| offset);
-        match (step.expired(), self.current.insert(step.node, current).flatten()) {
+        let previous = self.current.insert(step.node, current).flatten();
+        match (step.expired(), previous) {
             (Some(Timer::Processing), Some(finished)) => {
                 *self.processed.get_or_insert_with(finished, || 0) += 1;
                 self.processed.retain(|offset, _| offset.abs_diff(finished) as usize <= REMEMBERED);
@@ -107,13 +109,14 @@ impl Consumption {
         (Panel { title: title.into(), content: Content::Offsets(Offsets { sample, rows }) }, news)
     }
 
-    /// Pauses make consumers exceed the poll interval too, but that ends with them.
+    /// Whether the group rebalances forever, because a batch takes longer than the poll interval. A paused consumer
+    /// exceeds the interval too, but only until it resumes.
     fn is_looping(&self, params: &Kafka) -> bool {
         self.overruns > 1 && self.rejected.is_some() && params.batch_time() >= params.max_poll
     }
 
     fn input_row(&self, params: &Kafka, cluster: &Cluster<impl Edition>) -> Row {
-        let (broker, replica) = newest(params, cluster, Topic::Input);
+        let (broker, replica) = newest_replica(params, cluster, Topic::Input);
         let &Group { generation, joined, owner, .. } = group(params, cluster);
         let committed = group(params, cluster).committed.end;
         let is_looping = self.is_looping(params);
@@ -174,7 +177,7 @@ impl Consumption {
     }
 
     fn output_row(&self, params: &Kafka, cluster: &Cluster<impl Edition>) -> Row {
-        let (broker, replica) = newest(params, cluster, Topic::Output);
+        let (broker, replica) = newest_replica(params, cluster, Topic::Output);
         let cell = |offset: u32| {
             let record = replica.log[offset as usize].record;
             let cell =
@@ -192,7 +195,7 @@ impl Consumption {
             row.say(&format!("{} fenced|fenced", cluster.name(id)), Hue::Good);
         } else if self.rejected.is_some() {
             row.say("commit rejected|rejected", Hue::Good);
-        } else if let Some((offset, _)) = blocking(params, cluster) {
+        } else if let Some((offset, _)) = blocking_transaction(params, cluster) {
             row.say(&format!("last stable offset {offset}|LSO {offset}"), Hue::Trying);
         }
         row
@@ -207,7 +210,8 @@ impl Consumption {
         let to_brokers = params.topics().find_map(|topic| to_leader(owner?, topic));
         let to_reader =
             params.topics().skip(1).find_map(|output| to_leader(params.reader(), output));
-        let abandoned = blocking(params, cluster).filter(|(_, producer)| Some(*producer) != owner);
+        let abandoned =
+            blocking_transaction(params, cluster).filter(|(_, producer)| Some(*producer) != owner);
 
         News::Trouble(if let Some(obstacle) = to_coordinator {
             format!("{obstacle}, so the group commits no offset until it recovers or rebalances")
@@ -264,7 +268,7 @@ fn results_row(params: &Kafka, results: &[Value]) -> Row {
 
 /// Why the reader has got a second result of a record.
 fn why_repeated(params: &Kafka, cluster: &Cluster<impl Edition>, result: Value) -> Option<String> {
-    let (_, output) = newest(params, cluster, Topic::Output);
+    let (_, output) = newest_replica(params, cluster, Topic::Output);
     let records = (0..).zip(output.log.iter().map(|entry| entry.record));
     let mut copies = records.filter(|(_, record)| record.value.number() == result.number());
     let (offset, first) = copies.next()?;
@@ -292,7 +296,7 @@ fn group<'a>(params: &Kafka, cluster: &'a Cluster<impl Edition>) -> &'a Group {
 }
 
 /// The broker with the highest high-water mark, preferably the leader, and its replica.
-fn newest<'a>(
+fn newest_replica<'a>(
     params: &Kafka,
     cluster: &'a Cluster<impl Edition>,
     topic: Topic,
@@ -305,9 +309,9 @@ fn newest<'a>(
 }
 
 /// The offset and the producer of the open transaction that the reader waits for.
-fn blocking(params: &Kafka, cluster: &Cluster<impl Edition>) -> Option<(u32, NodeId)> {
+fn blocking_transaction(params: &Kafka, cluster: &Cluster<impl Edition>) -> Option<(u32, NodeId)> {
     let offset = params.is_exactly_once().then(|| cluster.disk(params.reader()).read.offset)?;
-    let (_, output) = newest(params, cluster, Topic::Output);
+    let (_, output) = newest_replica(params, cluster, Topic::Output);
     let producer = output.log.get(offset as usize)?.record.producer;
     output.marker_after(offset).is_none().then_some((offset, producer))
 }

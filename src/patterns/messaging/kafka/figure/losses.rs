@@ -37,6 +37,7 @@ enum Loss {
 }
 
 impl Losses {
+    /// If a broker's log has shrunk in this step, notes which offsets it has dropped, and why.
     pub(super) fn observe<P: Edition>(
         &mut self,
         edition: &P,

@@ -1,5 +1,5 @@
 //! The figure of Kafka has two panels: the [`replicas`] of the input partition, and the [`consumption`] of its records.
-//! Each has some news, and the more urgent news is the caption.
+//! Each proposes a caption, its [`News`], and the more urgent one is shown.
 
 mod consumption;
 mod losses;
@@ -55,6 +55,7 @@ impl<P: Edition> Illustrator<P> for Topics {
         if !is_about_group {
             return logs_news.or(group_news).caption(vec![logs, group]);
         }
+        // The metadata's version stays at 1 until the controller first changes it.
         let is_calm = cluster.disk(THE_CONTROLLER).metadata.version <= 1
             && !matches!(logs_news, News::Violation(..));
         group_news.or(logs_news).caption(if is_calm { vec![group] } else { vec![group, logs] })

@@ -1,5 +1,7 @@
 //! The panel of the replicas: the logs of the input partition, aligned by offset, below the records that were
 //! acknowledged to the producer. It marks records that the leader has lost, duplicated or reordered.
+//! [`Replicas`] follows the producer and the leaders, and then draws. The ISR is the set of in-sync replicas. Of a text
+//! `long|short`, the first form that fits is drawn.
 
 use super::losses::{Acknowledged, Losses};
 use super::*;
@@ -9,6 +11,7 @@ use pattern::figure::grid::{Cell, Column, Grid, Row};
 
 /// The key of the column of epochs.
 const EPOCH: u64 = u64::MAX;
+const PRODUCER_ROW: usize = 0;
 
 #[derive(Clone, Default)]
 pub(super) struct Replicas {
@@ -87,7 +90,7 @@ impl Replicas {
             leader.and_then(|id| replica(cluster, id).high_water_mark.checked_sub(1));
         let first_lost = self.lost(cluster).first().map(|lost| lost.offset);
 
-        // The latest offsets are shown, and as many empty ones. These two stay in view.
+        // The latest offsets are shown, and as many empty ones. The first loss and the last commit stay in view.
         let end = params.broker_ids().map(|id| replica(cluster, id).end()).max().unwrap_or(0);
         let first = end.saturating_sub(REMEMBERED as u32);
         let mut offsets = collect(first..first + 2 * REMEMBERED as u32);
@@ -149,12 +152,12 @@ impl Replicas {
     ) -> Option<News> {
         let leader = self.leader(cluster)?;
         let lost = self.lost(cluster);
-        if let Some(records) = few(lost.iter().map(|lost| lost.record)) {
+        if let Some(records) = abbreviate(lost.iter().map(|lost| lost.record)) {
             // Only the first outline has a label.
             let labels =
                 [format!("acknowledged {records} lost|{records} lost|lost"), String::new()];
             for (lost, label) in lost.iter().zip(labels) {
-                grid.violation(lost.offset.into(), vec![0, row(leader)], label);
+                grid.violation(lost.offset.into(), vec![PRODUCER_ROW, row_index(leader)], label);
             }
             let name = cluster.name(leader);
             let sentence = format!("Acknowledged, but lost: {name} leads without {records}");
@@ -163,9 +166,9 @@ impl Replicas {
 
         let overdue =
             self.sent.iter().filter(|(due, _)| *due < cluster.now).map(|(_, record)| *record);
-        let records = few(overdue.filter(|record| lacks(cluster, Some(leader), *record)))?;
+        let records = abbreviate(overdue.filter(|record| lacks(cluster, Some(leader), *record)))?;
         let note = format!("{records} sent, but lost|records lost|lost");
-        grid.rows[0].note = Some((note, Hue::Violation));
+        grid.rows[PRODUCER_ROW].note = Some((note, Hue::Violation));
         let producer = cluster.name(THE_PRODUCER);
         Some(News::Violation(
             format!("The leader lacks {records}, and with acks=0 the producer never retries"),
@@ -187,7 +190,7 @@ impl Replicas {
         for offset in log.high_water_mark.saturating_sub(REMEMBERED as u32)..log.high_water_mark {
             let Some(record) = log.value(offset) else { break };
             let mut mark = |label: String, sentence| {
-                grid.violation(offset.into(), vec![row(leader)], label);
+                grid.violation(offset.into(), vec![row_index(leader)], label);
                 news = Some(News::Violation(sentence, Some(self.why_misplaced(params, record))));
             };
             if earlier.contains(&record) {
@@ -217,19 +220,19 @@ impl Replicas {
     }
 }
 
-/// Appends an item, and forgets the oldest one unless it is the only evidence.
+/// Appends a new item. A full list forgets its oldest item, or the second oldest if the oldest is evidence of a loss.
 fn remember<T: PartialEq>(list: &mut Vec<T>, item: T, is_evidence: impl Fn(&T) -> bool) {
     if !list.contains(&item) {
         list.push(item);
     }
     if list.len() > REMEMBERED {
-        let index = usize::from(is_evidence(&list[0]));
+        let index = if is_evidence(&list[0]) { 1 } else { 0 };
         kernel::order::remove(list, index);
     }
 }
 
 /// Some records in a few words.
-fn few(records: impl Iterator<Item = Value>) -> Option<String> {
+fn abbreviate(records: impl Iterator<Item = Value>) -> Option<String> {
     Some(match collect(records)[..] {
         [] => return None,
         [only] => only.to_string(),
@@ -243,7 +246,7 @@ fn lacks(cluster: &Cluster<impl Edition>, leader: Option<NodeId>, record: Value)
 }
 
 /// The brokers' rows follow that of the producer.
-fn row(broker: NodeId) -> usize {
+fn row_index(broker: NodeId) -> usize {
     1 + usize::from(broker.0 - crate::kafka::FIRST_BROKER)
 }
 

@@ -1,5 +1,8 @@
 //! What Kafka promises with which settings. The checks are about the partition's [`records`], the [`results`] of
 //! consuming them, and [`progress`].
+//! `always` runs a check after every event. `each` lists what is `outstanding`, which must end `within` a time that
+//! the `backlog` extends. `exercised_when` says when a check was put to the test. An `Edition` is either version of
+//! the pattern: the frozen `Kafka` type, or `Current`, which adds options.
 
 mod progress;
 mod records;
@@ -31,11 +34,11 @@ common::edition_properties! {
         .assumes(writes_are_synced)
         .only_if(ACKS_ALL, |params| params.acks == Acks::All)
         .exercised_when(acknowledges).until_then(NO_ACK)
-        .lost_if(gone);
+        .lost_if(lost_for_good);
 
     /// Replication: an acknowledged record is on at least min.insync.replicas brokers
     "replicated" from "Apache Kafka: replication":
-        always(|params, _, cluster, id| copies(params, cluster, id, params.min_isr))
+        always(|params, _, cluster, id| has_copies(params, cluster, id, params.min_isr))
         .assumes(writes_are_synced)
         .only_if(ACKS_ALL, |params| params.acks_of(Topic::Input) == Acks::All)
         .exercised_when(acknowledges).until_then(NO_ACK);
@@ -80,12 +83,12 @@ common::edition_properties! {
             outstanding: progress::unconsumed,
             sentence: progress::awaited_consumer,
             within: progress::rebalance,
-            backlog: progress::working,
+            backlog: progress::batch_messages,
         )
         .only_if(CONSUMERS, |params| params.consumers > 0)
         .assumes(progress::batches_fit)
         .also_under_faults_if(consumers_fail_over)
-        .undecided(progress::doubt);
+        .undecided(progress::skipped_or_lagging);
 
     /// With acks=0 or 1: the leader has every record that the producer is done with
     "weak-acks-lose" from "Apache Kafka: replication":
@@ -94,7 +97,7 @@ common::edition_properties! {
         .exercised_when(|_, audit, _, _| audit.leader.end > 0).until_then("no record has been stored")
         .undecided(overdue)
         .also_under_faults_if(brokers_fail_over)
-        .lost_if(gone),
+        .lost_if(lost_for_good),
         limitation "the producer does not wait until a record is replicated";
 
     /// With acks=0 or 1: the partition has each record once
@@ -104,7 +107,7 @@ common::edition_properties! {
         limitation "a producer is idempotent only with acks=all, so a request that arrives twice is appended twice";
 
     /// With min.insync.replicas=1: an acknowledged record is on at least two brokers
-    "single-copy" from "Jepsen: Kafka, 2013": always(|params, _, cluster, id| copies(params, cluster, id, 2))
+    "single-copy" from "Jepsen: Kafka, 2013": always(|params, _, cluster, id| has_copies(params, cluster, id, 2))
         .only_if("only with acks=all and min_isr=1", |params| {
             params.acks_of(Topic::Input) == Acks::All && params.min_isr == 1
         })
@@ -199,7 +202,7 @@ pub(super) fn consumer<'a>(cluster: &'a Cluster<impl Edition>, id: NodeId) -> Op
     Some(consumer)
 }
 
-/// Otherwise a record survives only while some in-sync replica keeps its power.
+/// Assumes that there is no page cache. With one, a record survives only while some in-sync replica keeps its power.
 fn writes_are_synced(edition: &impl Edition, _: Network) -> Result<(), String> {
     match edition.options().flush {
         Duration::ZERO => Ok(()),

@@ -1,4 +1,6 @@
 //! The liveness properties: what they wait for, for how long, and which settings and faults allow progress at all.
+//! The table in `mod.rs` combines them. "acknowledged" waits for [`unacknowledged`] for the time of a [`failover`], and
+//! "consumed" for [`unconsumed`] for a [`rebalance`]. [`catching_up`] and [`batch_messages`] extend these times.
 
 use super::*;
 use crate::kafka::protocol::leader::FETCH_MAX;
@@ -15,9 +17,11 @@ pub(super) fn awaited_ack<P: Edition>(_: &P, cluster: &Cluster<P>, number: u32) 
 /// Where records can be held up on their way to the reader.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) enum Stage {
+    /// The group has not committed all records below the high-water mark.
     Group,
-    /// Only without acks=all is the producer done with records above it.
+    /// Records are not replicated yet. That only counts with acks=0 or 1, where the producer does not wait for it.
     HighWaterMark,
+    /// The reader lacks results of records that the group has committed.
     Reader,
     /// A record below the committed offset that no consumer has processed.
     Skipped,
@@ -71,7 +75,7 @@ pub(super) fn awaited_consumer<P: Edition>(
 
 /// A skipped record is not ordinary lag, so it makes the property undecided immediately. So does a lag that the group
 /// would need longer to work off than it may take to recover from a fault.
-pub(super) fn doubt<P: Edition>(
+pub(super) fn skipped_or_lagging<P: Edition>(
     edition: &P,
     audit: &Audit,
     cluster: &Cluster<P>,
@@ -108,8 +112,8 @@ pub(super) fn rebalance(edition: &impl Edition) -> Duration {
     if params.has_transactions() { time + params.transaction_timeout } else { time }
 }
 
-/// Time for the messages of these two batches, and for their retries.
-pub(super) fn working<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
+/// Time for the messages of the two batches in [`rebalance`], and for their retries.
+pub(super) fn batch_messages<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
     let messages = cluster.network().round_trip() * round_trips(edition.params());
     let retries = (messages + edition.params().batch_time()) * cluster.network().retries(4);
     catching_up(edition, cluster) + retries + messages * 2
@@ -158,7 +162,7 @@ pub(super) fn brokers_fail_over<P: Edition>(edition: &P, _: &Audit, cluster: &Cl
         && fails_over(cluster, params.broker_ids(), &[THE_CONTROLLER, THE_PRODUCER])
 }
 
-/// In addition, some consumer works, and the others are crashed or paused.
+/// Beyond [`brokers_fail_over`], some consumer works, and the others are crashed or paused.
 pub(super) fn consumers_fail_over<P: Edition>(
     edition: &P,
     audit: &Audit,

@@ -1,6 +1,8 @@
 //! The checks of the input partition: the leader has each record that the producer is done with, once and in order.
 //!
 //! The producer is *done with* a record once that is acknowledged or, with acks=0, sent.
+//! Records are known by their numbers. After each event, the [`Audit`] updates the [`LeaderLog`] and what was [`Sent`].
+//! The checks at the end of the file compare the two.
 
 use super::*;
 use pattern::loss::under_way;
@@ -12,13 +14,13 @@ pub(crate) struct LeaderLog {
     pub(super) end: u32,
     /// The first offset of each record, by its number.
     offsets: VecMap<u32, u32>,
-    /// How many records it has with each number.
+    /// How many records the log has with each number.
     copies: Unhashed<VecMap<u32, usize>>,
-    /// It has all records up to this number.
+    /// The log has all records up to this number.
     complete: u32,
-    /// Its high-water mark.
+    /// The high-water mark.
     pub(super) committed: u32,
-    /// The highest number below that.
+    /// The highest number of a committed record.
     highest: u32,
     /// Consumers have processed the records below this offset.
     pub(super) processed: u32,
@@ -39,7 +41,10 @@ pub(super) struct Sent {
 
 impl Sent {
     fn observe(&mut self, acks: Acks, latest: u32, acknowledged: Option<u32>) {
-        self.lost_disks += u32::from(latest < self.latest);
+        // The producer's counter only goes back when it has lost its disk.
+        if latest < self.latest {
+            self.lost_disks += 1;
+        }
         self.latest = latest;
 
         let done = if acks == Acks::Nobody { Some(latest) } else { acknowledged };
@@ -76,6 +81,7 @@ impl LeaderLog {
             self.complete += 1;
         }
 
+        // A newly committed record is a duplicate unless this is its first offset.
         for offset in self.committed..replica.high_water_mark {
             let number = number(offset);
             if self.offsets.get(&number) != Some(&offset) {
@@ -101,6 +107,7 @@ impl Audit {
         let record = acknowledgement(cluster, id);
         if let Some(Record { value, epoch, .. }) = record {
             self.acknowledged.get_or_insert_with(value.number(), || cluster.record);
+            // The producer epoch counts its boots, so this record was sent since the last crash.
             if epoch == cluster.disk(id).boots {
                 self.confirmed.0.insert(value.number(), ());
             }
@@ -123,13 +130,13 @@ impl Audit {
     }
 
     /// How many records with this number the producer is done with.
-    fn due(&self, number: u32) -> usize {
+    fn expected(&self, number: u32) -> usize {
         self.sent.0.uses.get(&number).map_or(1, Vec::len)
     }
 
     /// Whether the leader has fewer records with this number than the producer is done with.
     fn lacks(&self, number: u32) -> bool {
-        self.leader.copies.0.get(&number).is_none_or(|copies| *copies < self.due(number))
+        self.leader.copies.0.get(&number).is_none_or(|copies| *copies < self.expected(number))
     }
 
     /// The first record that was sent, and that the leader lacks. Numbers are unique until the producer loses its disk.
@@ -181,7 +188,7 @@ fn led_without(cluster: &Cluster<impl Edition>, number: u32, leader: NodeId) -> 
 }
 
 /// The record that was just acknowledged is on at least this many disks.
-pub(super) fn copies(
+pub(super) fn has_copies(
     params: &Kafka,
     cluster: &Cluster<impl Edition>,
     id: NodeId,
@@ -242,7 +249,7 @@ pub(super) fn overdue<P: Edition>(
 }
 
 /// Finds a record that is lost for good: no request with it is under way, and no in-sync replica has it.
-pub(super) fn gone<P: Edition>(
+pub(super) fn lost_for_good<P: Edition>(
     edition: &P,
     audit: &mut Audit,
     cluster: &Cluster<P>,
@@ -255,8 +262,8 @@ pub(super) fn gone<P: Edition>(
     let Some(number) = wiped.or(missing) else { return Ok(()) };
 
     // The producer resends nothing that it is done with, so only earlier requests and duplicates can still bring it.
-    let due = audit.due(number);
-    let acknowledged = if due == 1 { audit.acknowledged.get(&number).copied() } else { None };
+    let expected = audit.expected(number);
+    let acknowledged = if expected == 1 { audit.acknowledged.get(&number).copied() } else { None };
     let sent_by = match audit.lacking.0 {
         Some((_, since)) if acks == Acks::Nobody => since,
         _ => cluster.now,
@@ -269,7 +276,7 @@ pub(super) fn gone<P: Edition>(
     });
     let has_record = |broker| {
         let log = replica(cluster, broker).log.iter();
-        log.filter(|entry| entry.record.value.number() == number).count() >= due
+        log.filter(|entry| entry.record.value.number() == number).count() >= expected
     };
     if may_arrive || partition(cluster, THE_CONTROLLER).isr.iter().any(has_record) {
         return Ok(());

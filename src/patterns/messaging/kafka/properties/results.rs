@@ -1,4 +1,5 @@
 //! The checks of consumption: the committed offset only advances, and each record has one result, in order.
+//! After each event, the [`Audit`] notes the first fault of each kind in [`Results`]. The checks below report them.
 
 use super::*;
 use common::checked::Checked;
@@ -7,7 +8,7 @@ use common::checked::Checked;
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Results {
     read: Checked,
-    /// The record that each consumer is processing, after its offset.
+    /// The offset and the record that each consumer is processing.
     current: VecMap<NodeId, Option<(u32, Value)>>,
     /// The numbers of the records that consumers have processed.
     processed: VecMap<u32, ()>,
@@ -55,6 +56,7 @@ impl Audit {
                 results.add(id, offset, result);
             }
         } else if let Some(consumer) = consumer(cluster, id) {
+            // When the processing timer expires, the consumer has finished the record that it had before this event.
             let before = results.current.insert(id, consumer.current()).flatten();
             if cluster.expired(Timer::Processing)
                 && let Some((offset, record)) = before
@@ -64,6 +66,7 @@ impl Audit {
                     results.add(id, offset, record);
                 }
             }
+            // A leader that lacks the consumer's last records sends it back to `end`.
             if let Some((_, &Message::DivergingEpoch(.., end))) =
                 cluster.message().and_then(released)
             {

@@ -112,6 +112,7 @@ impl Shards {
                 Cell::new(format!("get {0}|{0}?", key(*shard)), hue(group), Fill::Light)
             }
             Some(&(client, Command::Client { serial, shard, append: Some(value) })) => {
+                // Unless sessions move with the shard, the new owner executes a retry again.
                 let is_retry = self.observe_append(group, (client, serial), shard, value);
                 let is_repeated = is_retry && !params.sessions_move;
                 let (text, hue) =
@@ -358,6 +359,7 @@ fn contents_cell(group: Group, holding: &Holding) -> Option<Cell> {
     })
 }
 
+/// A step of a move in a log. Its short form is its first three letters.
 fn step_cell(step: &str, shard: Shard) -> Cell {
     let text = format!("{step}|{}.", &step[..3]);
     Cell::new(text, Hue::Trying, Fill::Light).with(key(shard).to_string())

@@ -1,5 +1,8 @@
 //! What the sharded store guarantees: the groups together behave like one list for each key, each shard has at most one
 //! owner, and moves and requests complete.
+//! `always` runs a check after every event. `each` lists what is `outstanding`, which must end `within` a time that
+//! the `backlog` extends. `exercised_when` says when a check was put to the test. A group's *witness* is the
+//! server that was first to serve the group's current shards.
 
 use super::{Disk, Group, Kind, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
 use check::online::registers;
@@ -22,15 +25,15 @@ properties! {
         .exercised_when(|_, _, cluster, _| cluster.received(Kind::Installed)).until_then("no shard has moved");
 
     /// Every shard arrives at its new owner
-    "moves-end" from "MIT 6.5840, Lab 5": each(outstanding: unfinished_moves, sentence: move_awaited, within: within)
+    "moves-end" from "MIT 6.5840, Lab 5": each(outstanding: unfinished_moves, sentence: move_awaited, within: deadline)
         .exercised_when(|_, _, cluster, id| cluster.disk(id).config.number > 1).until_then("no shard has moved")
-        .assumes(elects)
+        .assumes(can_elect_leaders)
         .also_under_faults_if(is_available)
         .limitation_if(why_no_move);
 
     /// Every request gets a response
-    "answered" from "MIT 6.5840, Lab 5": each(outstanding: open_requests, sentence: response_awaited, within: within)
-        .assumes(elects)
+    "answered" from "MIT 6.5840, Lab 5": each(outstanding: open_requests, sentence: response_awaited, within: deadline)
+        .assumes(can_elect_leaders)
         .also_under_faults_if(is_available)
         .limitation_if(why_no_response);
 }
@@ -45,6 +48,7 @@ pub struct Audit {
 }
 
 impl Audit {
+    /// After an event at a server: if it is ahead of its group, its shards become the group's.
     pub(super) fn observe(&mut self, params: &RaftKvShards, cluster: &Cluster, id: NodeId) {
         let Some(Node::Server(server)) = cluster.node(id) else { return };
         let group = usize::from(params.group_of(id));
@@ -80,6 +84,7 @@ fn unfinished_moves(_: &RaftKvShards, audit: &Audit, cluster: &Cluster) -> Vec<(
     let Disk { config, next, wanted, .. } = cluster.disk(THE_CONTROLLER);
     let has_arrived = |shard: Shard, owner: Group| {
         let (index, group) = (usize::from(shard), usize::from(owner));
+        // Without a witness nothing is known of the group, so it gets the benefit of the doubt.
         let is_served =
             audit.witnesses[group].is_none() || audit.serves[group].state.contains(&shard);
         next[index] == owner && wanted[index] == owner && is_served
@@ -116,7 +121,7 @@ fn response_awaited(_: &RaftKvShards, cluster: &Cluster, request: OpenRequest) -
     format!("{} waits for the response to {}", cluster.name(request.client), request.call)
 }
 
-fn elects(params: &RaftKvShards, network: Network) -> Result<(), String> {
+fn can_elect_leaders(params: &RaftKvShards, network: Network) -> Result<(), String> {
     can_elect(params.servers, "heartbeat", params.heartbeat, network)
 }
 
@@ -133,12 +138,14 @@ fn is_available(params: &RaftKvShards, _: &Audit, cluster: &Cluster) -> bool {
 /// Raft's limitation under partial connectivity, if it explains every group that keeps a move from finishing.
 fn why_no_move(params: &RaftKvShards, _: &Audit, cluster: &Cluster) -> Option<&'static str> {
     let disk = cluster.disk(THE_CONTROLLER);
-    disk.moving_shards()
-        .flat_map(|shard| [disk.config.owner(shard), disk.next[usize::from(shard)]])
+    let old_and_new_owners = disk
+        .moving_shards()
+        .flat_map(|shard| [disk.config.owner(shard), disk.next[usize::from(shard)]]);
+    let blocking_groups = old_and_new_owners
         .map(|group| params.members(group))
-        .filter(|members| !cluster.majority_reaches(&collect(members.iter()), &[THE_CONTROLLER]))
-        .map(|members| limitation(cluster, members, &[THE_CONTROLLER]))
-        .reduce(Option::and)?
+        .filter(|members| !cluster.majority_reaches(&collect(members.iter()), &[THE_CONTROLLER]));
+    let reasons = blocking_groups.map(|members| limitation(cluster, members, &[THE_CONTROLLER]));
+    reasons.reduce(Option::and)?
 }
 
 /// The same limitation, if it applies to the group that the oldest request waits for.
@@ -155,6 +162,6 @@ fn why_no_response(
 
 /// Time for a failover. Then each of the three steps of a move, and a request that waits for them, may have
 /// to try all servers of a group.
-fn within(params: &RaftKvShards) -> Duration {
+fn deadline(params: &RaftKvShards) -> Duration {
     failover(params.heartbeat) + params.request_timeout * (4 * u64::from(params.servers)) + secs(1)
 }

@@ -1,4 +1,5 @@
-//! For the observer: the appends that the groups hold or may still get, and why clients wait.
+//! Tells the observer, which counts the harm to clients, how to find lost and duplicated appends and stale reads, and
+//! why clients wait. Each `count` names a harm, the rule that finds it, and the properties that deny it.
 
 use super::protocol::controller::{Move, Step};
 use super::protocol::group::{Holding, execute, first_holdings};
@@ -17,7 +18,7 @@ pub(super) fn give(
     testimony: &mut Testimony,
 ) {
     // No property denies a loss: linearizability notices one only at the next read.
-    testimony.count("append", Rule::LostItems(Some(held(params, evidence))), &[]);
+    testimony.count("append", Rule::LostItems(Some(surviving_appends(params, evidence))), &[]);
     testimony
         .count("append", Rule::DuplicatedInReads, &["linearizable"])
         .verb("duplicated in a read");
@@ -28,19 +29,20 @@ pub(super) fn give(
     }
 }
 
-/// The appends in the groups, and in shards that are on their way.
-fn held(params: &RaftKvShards, evidence: &Evidence<RaftKvShards>) -> Vec<Item> {
+/// The appends that the groups have or may still get. An acknowledged append that is not among them is lost.
+fn surviving_appends(params: &RaftKvShards, evidence: &Evidence<RaftKvShards>) -> Vec<Item> {
     let cluster = evidence.cluster;
-    let mut held = Vec::new();
+    let mut appends = Vec::new();
     let mut add = |shard: Shard, contents: &Contents| {
-        held.extend(contents.list.iter().map(|value| (key(shard), *value)));
+        appends.extend(contents.list.iter().map(|value| (key(shard), *value)));
     };
 
-    for id in (0..params.groups).flat_map(|group| authorities(params, cluster, group)) {
+    for id in (0..params.groups).flat_map(|group| decisive_servers(params, cluster, group)) {
         for (shard, holding) in (0..).zip(holdings_after_log(params, cluster, id)) {
             holding.contents.iter().for_each(|contents| add(shard, contents));
         }
     }
+    // A moving shard may exist only at the controller, or in a message to or from it.
     if let Some(Node::Controller(controller)) = cluster.node(THE_CONTROLLER) {
         for Move { shard, step } in &controller.moves {
             if let Step::Install(contents) = step {
@@ -55,11 +57,11 @@ fn held(params: &RaftKvShards, evidence: &Evidence<RaftKvShards>) -> Vec<Item> {
             add(*shard, contents);
         }
     }
-    held
+    appends
 }
 
-/// The servers whose log can prevail in a group: the leader of its latest term, or else any.
-fn authorities(params: &RaftKvShards, cluster: &Cluster, group: Group) -> Vec<NodeId> {
+/// The servers whose log can prevail in a group: the leader of its latest term, or all if it has no such leader.
+fn decisive_servers(params: &RaftKvShards, cluster: &Cluster, group: Group) -> Vec<NodeId> {
     let servers = params.members(group);
     let term = |id: NodeId| cluster.disk(id).log.term;
     let latest = servers.iter().map(term).max();

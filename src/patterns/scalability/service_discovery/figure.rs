@@ -1,5 +1,6 @@
 //! The figure of service discovery: a timeline with a lane for the registry's list, for each copy of it, and for each
 //! instance. An arrow marks a call that is lost or out of turn. Of a text `long|short`, the first that fits is drawn.
+//! A *keeper* is a node with a list: the registry, or a proxy or client with a copy.
 
 use super::properties::{Imbalance, phase};
 use super::{Message, Node, Phase, ServiceDiscovery, THE_REGISTRY};
@@ -38,7 +39,7 @@ impl Illustrator<ServiceDiscovery> for Lists {
         }
         for (to, message) in step.sent() {
             if let Message::Request(_) = message
-                && to.0 <= params.instances
+                && params.is_instance(to)
                 && let Some(label) = bad_call(cluster, step.node, to)
             {
                 self.timeline.arrow((step.node.into(), now), (to.into(), now), label);
@@ -109,6 +110,7 @@ fn failing_calls(params: &ServiceDiscovery, cluster: &Cluster) -> Option<String>
     let name = |id| cluster.name(id);
     let runs = |id| stopped(cluster, id).is_none();
     for index in 0..params.clients {
+        // The ids are in this order: the registry, the instances, the proxies, the clients.
         let client = NodeId(1 + params.instances + params.proxies() + index);
         if let Some(proxy) = params.proxy_of(index)
             && runs(client)
@@ -175,7 +177,8 @@ fn status(params: &ServiceDiscovery, cluster: &Cluster) -> String {
 /// The registry, and the nodes that keep a copy of its list: the proxies, or else the clients.
 fn keepers(params: &ServiceDiscovery) -> impl Iterator<Item = NodeId> + use<> {
     let copies = if params.proxies() > 0 { params.proxies() } else { params.clients };
-    [THE_REGISTRY].into_iter().chain((1 + params.instances..).take(copies.into()).map(NodeId))
+    let first_after_instances = 1 + params.instances;
+    [THE_REGISTRY].into_iter().chain((first_after_instances..).take(copies.into()).map(NodeId))
 }
 
 /// A keeper's list. The registry's is on disk, but a copy is lost in a crash.

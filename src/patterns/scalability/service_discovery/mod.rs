@@ -238,6 +238,10 @@ impl ServiceDiscovery {
         (1..=self.instances).map(NodeId)
     }
 
+    fn is_instance(&self, id: NodeId) -> bool {
+        (1..=self.instances).contains(&id.0)
+    }
+
     fn proxies(&self) -> u16 {
         match self.mode {
             Mode::ClientSide | Mode::Dns => 0,

@@ -1,5 +1,8 @@
 //! What service discovery guarantees: nobody calls an instance that has stopped, or that crashed or left the list long
 //! ago; every serving instance is listed; and calls succeed, and are spread evenly.
+//! `always` runs a check after every event. `each` lists what is `outstanding`, which must end `within` a time that
+//! the `backlog` extends. `exercised_when` says when a check was put to the test. The table comes first, then the
+//! [`Audit`] that the checks keep, the safety checks, and the liveness checks.
 
 use super::protocol::directory::Directory;
 use super::{MAX_DRIFT, Mode, Node, Phase, ServiceDiscovery, THE_REGISTRY};
@@ -39,7 +42,7 @@ properties! {
 
     /// Every instance that serves is on the list
     "all-listed" from "Consul: anti-entropy":
-        each(outstanding: unlisted, sentence: awaited, within: |_| secs(1), backlog: listed_within)
+        each(outstanding: unlisted, sentence: not_listed, within: |_| secs(1), backlog: listed_within)
         .assumes(can_register)
         .also_under_faults_if(|_, _, cluster| cluster.is_healthy(THE_REGISTRY));
 
@@ -55,7 +58,7 @@ properties! {
     /// Calls succeed while the registry and an instance can be reached
     "calls-succeed" from "Richardson 2018, Microservices Patterns, 3.2.4":
         each(
-            outstanding: next_success,
+            outstanding: success_count,
             sentence: success_awaited,
             within: |params: &ServiceDiscovery| idle(params.every),
             backlog: succeeds_within,
@@ -86,6 +89,7 @@ pub struct Audit {
 type Since = VecMap<NodeId, (Time, RecordId)>;
 
 impl Audit {
+    /// After an event at a node: notes which instances have left or rejoined the list, and crashed or restarted.
     pub(super) fn observe(&mut self, params: &ServiceDiscovery, cluster: &Cluster, id: NodeId) {
         let track = |since: &mut Since, instance, is_in_condition| {
             if is_in_condition {
@@ -98,7 +102,7 @@ impl Audit {
             for instance in params.instance_ids() {
                 track(&mut self.unlisted, instance, !cluster.disk(id).listed.contains(instance));
             }
-        } else if id.0 <= params.instances {
+        } else if params.is_instance(id) {
             track(&mut self.crashed, id, cluster.node(id).is_none());
         }
     }
@@ -125,6 +129,8 @@ pub(super) fn phase(cluster: &Cluster, id: NodeId) -> Option<Phase> {
     }
 }
 
+// Safety: which instances a node may call.
+
 /// For how long a crashed instance may be called: until its next check has timed out, and the copies have expired.
 fn detection_time(params: &ServiceDiscovery) -> Duration {
     params.check_interval + params.check_timeout + params.staleness()
@@ -136,13 +142,14 @@ fn is_call_after(cluster: &Cluster, id: NodeId, since: &Since, span: Duration) -
         && since.iter().any(|(_, (at, _))| cluster.now.since(*at) > span)
 }
 
-/// Fails if a node has just called an instance that has been in the condition for longer than allowed.
-fn too_late(
+/// Fails if a node has just called an instance that has been in `since` (unlisted, or down) for longer than `allowed`.
+/// `what_happened` names that condition in the report.
+fn check_staleness(
     cluster: &Cluster,
     id: NodeId,
     since: &Since,
     allowed: Duration,
-    what: &str,
+    what_happened: &str,
 ) -> Verdict {
     for instance in called(cluster, id).iter() {
         let Some(&(at, record)) = since.get(&instance) else { continue };
@@ -151,10 +158,13 @@ fn too_late(
         // A clock that has drifted gets the benefit of the doubt: it may have run as slowly as the fault model allows.
         let has_drifted = [id, THE_REGISTRY].iter().any(|id| cluster.monotonic(*id) != cluster.now);
         let speed = if has_drifted { not(MAX_DRIFT) } else { Ppm::ONE };
-        if ago * speed.0.into() > allowed * Ppm::ONE.0.into() {
+        // This is `ago * speed > allowed`, with both sides in parts per million so that nothing is rounded.
+        let is_too_stale = ago * speed.0.into() > allowed * Ppm::ONE.0.into();
+        if is_too_stale {
             let (name, instance) = (cluster.name(id), cluster.name(instance));
-            let ago = exact_duration(ms(ago.0 / 1_000));
-            let reason = format!("{name} calls {instance}, which {what} {ago} ago");
+            let whole_millis = ago.0 / 1_000;
+            let ago = exact_duration(ms(whole_millis));
+            let reason = format!("{name} calls {instance}, which {what_happened} {ago} ago");
             return cluster.violation_since(reason, Some(record));
         }
     }
@@ -167,7 +177,7 @@ fn old_list(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    too_late(cluster, id, &audit.unlisted, params.staleness(), "left the list")
+    check_staleness(cluster, id, &audit.unlisted, params.staleness(), "left the list")
 }
 
 fn dead_instance(
@@ -176,7 +186,7 @@ fn dead_instance(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    too_late(cluster, id, &audit.crashed, detection_time(params), "crashed")
+    check_staleness(cluster, id, &audit.crashed, detection_time(params), "crashed")
 }
 
 fn stopped_instance(_: &ServiceDiscovery, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
@@ -219,25 +229,28 @@ impl Imbalance {
     }
 }
 
+// Liveness: serving instances get listed, and calls succeed.
+
 /// Whether an instance serves, and is connected with the registry.
 fn serves(cluster: &Cluster, instance: NodeId) -> bool {
     phase(cluster, instance) == Some(Phase::Serving)
         && cluster.are_connected(instance, THE_REGISTRY)
 }
 
-/// The instances that serve and are not on the list, each with the time since when.
+/// The instances that serve and are not on the list, each with the time at which its absence began.
 fn unlisted(_: &ServiceDiscovery, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Time)> {
     let serving = audit.unlisted.iter().filter(|(id, _)| serves(cluster, *id));
     collect(serving.map(|(id, (at, _))| (*id, *at)))
 }
 
-fn awaited(_: &ServiceDiscovery, cluster: &Cluster, (instance, _): (NodeId, Time)) -> String {
+fn not_listed(_: &ServiceDiscovery, cluster: &Cluster, (instance, _): (NodeId, Time)) -> String {
     format!("{} is serving, but the registry does not list it", cluster.name(instance))
 }
 
 /// An instance must notice that it was forgotten, and then get its registration, the check and the response through.
 fn listed_within(params: &ServiceDiscovery, cluster: &Cluster) -> Duration {
-    params.registration_period() * (1 + cluster.network().attempts(3))
+    let messages = 3;
+    params.registration_period() * (1 + cluster.network().attempts(messages))
 }
 
 /// Assumes that an instance can pass its first check before it is forgotten.
@@ -248,14 +261,16 @@ fn can_register(params: &ServiceDiscovery, network: Network) -> Result<(), Strin
 
 /// Whether some instance serves and is reachable, and the only faults are those of other instances.
 fn is_available(params: &ServiceDiscovery, _: &Audit, cluster: &Cluster) -> bool {
+    // The proxies and clients, whose ids follow those of the registry and the instances.
     let callers = || cluster.ids().skip(1 + usize::from(params.instances));
     let is_reached = |id| callers().all(|caller| cluster.are_connected(caller, id));
     callers().chain([THE_REGISTRY]).all(is_reached)
         && params.instance_ids().any(|id| serves(cluster, id) && is_reached(id))
 }
 
-/// The number of calls that have succeeded, which should grow unless all instances are stopped.
-fn next_success(params: &ServiceDiscovery, _: &Audit, cluster: &Cluster) -> Option<u32> {
+/// The number of calls that have succeeded. As outstanding work, it ends when the next success changes it. Nothing is
+/// outstanding while all instances are draining or stopped.
+fn success_count(params: &ServiceDiscovery, _: &Audit, cluster: &Cluster) -> Option<u32> {
     let is_stopped = |id| phase(cluster, id).is_some_and(|phase| phase != Phase::Serving);
     let successes = cluster.ids().map(|id| cluster.disk(id).successes.0);
     if params.instance_ids().all(is_stopped) { None } else { Some(successes.sum()) }

@@ -1,5 +1,8 @@
 //! What sharding guarantees: each key has one owner, no key is lost while it moves, operations are linearizable, scans
 //! are complete, and moves and requests end. Only some strategies keep keys from moving between shards that stay.
+//! `always` runs a check after every event. `each` lists what is `outstanding`, which must end `within` a time that
+//! the `backlog` extends. `exercised_when` says when a check was put to the test. A [`KeySet`] has a bit for each
+//! key, so `a & b` is an intersection, `a & !b` a difference, and 0 the empty set.
 
 use super::map::{Epoch, KeyId, KeySet, MAX_SHARDS, Map, Owned, ShardId, each, letter, moved, set};
 use super::message::Request;
@@ -92,8 +95,8 @@ impl Layout {
             return 0;
         }
         let stays = |shard: &ShardId| self.members.contains(shard) && next.members.contains(shard);
-        let others = (0..MAX_SHARDS as ShardId).filter(|shard| !stays(shard)).map(usize::from);
-        let needed = others.fold(0, |keys, shard| keys | self.owned[shard] | next.owned[shard]);
+        let changed = (0..MAX_SHARDS as ShardId).filter(|shard| !stays(shard)).map(usize::from);
+        let needed = changed.fold(0, |keys, shard| keys | self.owned[shard] | next.owned[shard]);
         moved(&self.owned, &next.owned) & !needed
     }
 }
@@ -134,11 +137,15 @@ fn no_key_lost(params: &Sharding, audit: &mut Audit, cluster: &Cluster, id: Node
         return Ok(());
     };
     let held = cluster.disk(id).keys();
-    let gained = held & !std::mem::replace(&mut audit.holding[shard], held);
-    audit.has_moved |= gained & audit.created != 0 && cluster.disk(id).map.epoch > 1;
+    let held_before = std::mem::replace(&mut audit.holding[shard], held);
+    let gained = held & !held_before;
+    // In the first epoch, shards only create their keys.
+    let gained_existing_key = gained & audit.created != 0;
+    audit.has_moved |= gained_existing_key && cluster.disk(id).map.epoch > 1;
     audit.created |= held;
 
-    let missing = audit.created & !audit.holding.iter().fold(0, |all, keys| all | keys);
+    let on_any_disk = audit.holding.iter().fold(0, |all, keys| all | keys);
+    let missing = audit.created & !on_any_disk;
     if missing == 0 {
         return Ok(());
     }

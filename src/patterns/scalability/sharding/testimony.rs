@@ -1,4 +1,5 @@
-//! For the observer: the values of each key on the shards, or else in transfers between them.
+//! Tells the observer, which counts the harm to clients, the value of every copy of each key, so that it can find lost
+//! writes and stale reads. Each `count` names a harm, the rule that finds it, and the properties that deny it.
 
 use super::Sharding;
 use super::map::{KeyId, letter};
@@ -11,11 +12,13 @@ pub(super) fn give(params: &Sharding, evidence: &Evidence<Sharding>, testimony: 
     for key in 0..params.keys as KeyId {
         held.extend(copies(evidence, key).into_iter().map(|value| (letter(key), value)));
     }
+    // An acknowledged write is lost if its key has an older value.
     testimony.count("write", Rule::LostWrites(held), &["no-key-lost", "one-owner", "linearizable"]);
+    // A read is stale if an acknowledged write had replaced its value before it began. There are no deletes.
     testimony.count("read", Rule::StaleValues { tombstone: None }, &["linearizable"]);
 }
 
-/// The value of each copy of a key.
+/// The value of each copy of a key: on the shards' disks, or else in transfers. `None` is the value before any write.
 fn copies(evidence: &Evidence<Sharding>, key: KeyId) -> Vec<Option<u32>> {
     let cluster = evidence.cluster;
     let mut values =

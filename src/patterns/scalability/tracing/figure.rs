@@ -1,5 +1,6 @@
 //! The figure of tracing: a request as a waterfall of spans, with the times that its machines have recorded. It shows
 //! the first request whose trace is broken, or a recent one. Of a text `long|short`, the first that fits is drawn.
+//! [`Traces`] follows the calls of the latest requests. The drawing comes after it, and then the flaws and captions.
 
 use super::service::{self, Attributes};
 use super::{CLIENT, GATEWAY, Message, Node, Request, TraceContext, Tracing, Work, properties};
@@ -160,7 +161,8 @@ impl Trace {
 }
 
 impl Traces {
-    /// The calls of the most interesting recent request; none before the first.
+    /// The calls of the most interesting recent request: a slow one, else a failed one, a sampled one, or the last that
+    /// has ended. `calls[0]` is the root span.
     fn recent(&self, cluster: &Cluster) -> &[Call] {
         let newest_first = || self.latest.iter().rev().map(|trace| &trace.calls[..]);
         let ended = || newest_first().filter(|calls| calls[0].ended.is_some());
@@ -197,6 +199,10 @@ impl Call {
         self.context.is_some_and(|context| context.sampled)
     }
 
+    fn has_left_trace_of(&self, parent: &Call) -> bool {
+        self.context.zip(parent.context).is_some_and(|(own, parent)| own.trace != parent.trace)
+    }
+
     fn until(&self, cluster: &Cluster) -> Time {
         self.ended.unwrap_or(cluster.clock(self.callee))
     }
@@ -228,10 +234,9 @@ fn waterfall(params: &Tracing, cluster: &Cluster, calls: &[Call]) -> Content {
     let mut spans: Vec<Span> = Vec::new();
     for call in calls {
         // A span that has started a separate trace is not indented below its caller.
-        let depth = match call.parent.map(|index| (index, calls[index].context, call.context)) {
-            Some((_, Some(parent), Some(own))) if parent.trace != own.trace => 0,
-            Some((index, ..)) => spans[index].depth + 1,
-            None => 0,
+        let depth = match call.parent {
+            Some(parent) if !call.has_left_trace_of(&calls[parent]) => spans[parent].depth + 1,
+            _ => 0,
         };
         let flaw = flaw(call, calls, cluster).map(|flaw| flaw.note);
         let parts = bar(call, calls, flaw.as_ref().map(|note| note.hue), cluster);

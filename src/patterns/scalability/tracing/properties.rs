@@ -1,5 +1,9 @@
 //! What tracing guarantees about the spans of a request: they form one trace with one root, children end before their
 //! parents, and all of them are recorded or none. Most checks look at the job that a service has just started.
+//! A *job* is a service's handling of one call. It has a span if it is sampled.
+//! `always` runs a check after every event. `each` lists what is `outstanding`, which must end `within` a time that
+//! the `backlog` extends. `exercised_when` says when a check was put to the test. The table comes first, then the
+//! [`Audit`] that the checks keep, the checks of spans, and the liveness checks.
 
 use super::client::{Client, REQUEST_TIMEOUT};
 use super::service::{Job, Service, Step, steps};
@@ -40,7 +44,7 @@ properties! {
 
     /// Every request gets a response or times out
     "answered" from "Nygard 2018, Timeouts: every call ends":
-        each(outstanding: waiting, sentence: awaited, within: |_| REQUEST_TIMEOUT + secs(1))
+        each(outstanding: waiting, sentence: response_awaited, within: |_| REQUEST_TIMEOUT + secs(1))
         .also_under_faults_if(has_healthy_clients);
 
     /// No clock skew: by the machines' own clocks, no child span starts before its parent
@@ -53,14 +57,14 @@ properties! {
     /// Requests succeed while all services are healthy
     "requests-succeed" from "Nygard 2018, chapter 5: Timeouts":
         each(
-            outstanding: next_success,
+            outstanding: success_count,
             sentence: success_awaited,
             within: |params: &Tracing| idle(params.every),
             backlog: succeeds_within,
         )
         .only_if("only if clients keep sending requests", |params| params.every > Duration::ZERO)
         .exercised_when(|_, _, cluster, id| successes(cluster, id) > 0).until_then("no request has succeeded")
-        .assumes(has_time);
+        .assumes(timeouts_suffice);
 }
 
 const WITH_SAMPLES: &str = "only if requests are sampled";
@@ -70,6 +74,7 @@ fn has_samples(params: &Tracing) -> bool {
     params.sample > Ppm(0)
 }
 
+/// Whether a service behind the gateway has just opened a span.
 fn has_child(_: &Tracing, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
     new_inner_job(cluster, id).is_some_and(|job| job.span.is_some())
 }
@@ -93,7 +98,8 @@ struct Root {
 const REMEMBERED: usize = 32;
 
 impl Audit {
-    /// The root of a job's request, if it is known. The gateway's job for a new request is remembered as its root.
+    /// The root of a job's request, if it is known. The gateway's job for a new request is remembered as its root;
+    /// there is nothing to compare that job with, so the result is `None`.
     fn root_of(&mut self, id: NodeId, job: &Job) -> Option<&Root> {
         let index = self.roots.iter().position(|root| root.request == job.request);
         if index.is_none() && id == Tracing::service(GATEWAY) {
@@ -126,6 +132,7 @@ fn one_root(_: &Tracing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdic
     cluster.violation(format!("span {number}, “{work}” at {name}, has no parent"))
 }
 
+/// No node has an open child of a span that has just succeeded at this service.
 fn nested(_: &Tracing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(service) = service(cluster, id) else { return Ok(()) };
     for &parent in &service.succeeded {
@@ -210,7 +217,7 @@ fn waiting(_: &Tracing, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
     collect(cluster.ids().filter_map(|id| Some((id, client(cluster, id)?.waiting?.0))))
 }
 
-fn awaited(_: &Tracing, cluster: &Cluster, (id, number): (NodeId, u32)) -> String {
+fn response_awaited(_: &Tracing, cluster: &Cluster, (id, number): (NodeId, u32)) -> String {
     format!("{} waits for the response to request {number}", cluster.name(id))
 }
 
@@ -223,8 +230,8 @@ fn successes(cluster: &Cluster, id: NodeId) -> u32 {
     client(cluster, id).map_or(0, |client| client.successes.0)
 }
 
-/// The number of requests that have succeeded, which should grow.
-fn next_success(_: &Tracing, _: &Audit, cluster: &Cluster) -> Option<u32> {
+/// The number of requests that have succeeded. As outstanding work, it ends when the next success changes it.
+fn success_count(_: &Tracing, _: &Audit, cluster: &Cluster) -> Option<u32> {
     Some(cluster.ids().map(|id| successes(cluster, id)).sum())
 }
 
@@ -244,7 +251,7 @@ fn call_time(params: &Tracing, role: u8, network: Network) -> Duration {
 }
 
 /// Assumes that healthy services respond within all timeouts.
-fn has_time(params: &Tracing, network: Network) -> Result<(), String> {
+fn timeouts_suffice(params: &Tracing, network: Network) -> Result<(), String> {
     let [request, user, auth] = [GATEWAY, USER, AUTH].map(|role| call_time(params, role, network));
     longer("timeout", params.timeout, "a call may take", user.max(auth))?;
     if request < REQUEST_TIMEOUT {
@@ -253,7 +260,10 @@ fn has_time(params: &Tracing, network: Network) -> Result<(), String> {
     Err(format!("clients time out after {REQUEST_TIMEOUT}, and a request may take {request}"))
 }
 
-/// Time for the request that a fault has struck, and for those that lose one of their twelve messages.
+/// A call and a response for each of the six services.
+const MESSAGES_PER_REQUEST: u16 = 12;
+
+/// Time for the request that a fault has struck, and for those that lose one of their messages.
 fn succeeds_within(params: &Tracing, cluster: &Cluster) -> Duration {
-    (REQUEST_TIMEOUT + params.every) * (1 + cluster.network().attempts(12))
+    (REQUEST_TIMEOUT + params.every) * (1 + cluster.network().attempts(MESSAGES_PER_REQUEST))
 }

@@ -1,4 +1,5 @@
 //! The words of the figure: the gravest *finding*, which is a label below the keys and a caption, and its cause.
+//! Violations come first, then trouble, then ordinary events. Sets of keys are bit sets, in which 0 means no keys.
 
 use super::*;
 
@@ -121,7 +122,9 @@ impl Scene<'_> {
             let mut routers = (0..params.routers).map(|index| params.router_node(index));
             routers.any(|router| linked(client, router) && linked(router, params.shard_node(shard)))
         };
+        // The clients' ids follow those of the controller, the routers and the shards.
         let clients = cluster.ids().skip((1 + params.routers + params.all_shards()).into());
+        // A node is linked with itself unless it is stopped.
         let running = collect(clients.filter(|id| linked(*id, *id)));
         let first = running.iter().copied().find(|id| !reaches(*id))?;
         Some(if running.into_iter().any(reaches) { cluster.name(first) } else { "every client" })

@@ -1,4 +1,5 @@
 //! The parts of the picture: the virtual nodes of the ring, the keys, and the bar charts.
+//! Sets of keys are bit sets, in which 0 means no keys. Of a text `long|short`, the first form that fits is drawn.
 
 use super::*;
 
@@ -9,6 +10,7 @@ impl Scene<'_> {
             [&self.run.old_map, &self.run.map].map(|map| map.virtual_nodes(self.params));
         let gone = old.iter().filter(|(_, shard)| !self.run.map.members.contains(shard));
         let mut points = collect(new.iter().chain(gone).map(|&(at, shard)| {
+            // A position belongs to the next virtual node clockwise, which is another shard's if this one is gone.
             let owner = successor(&new, at).unwrap_or(shard);
             let has_moved = successor(&old, at) != Some(owner);
             VirtualNode { at, owner: owner.into(), has_moved, is_gone: owner != shard }
@@ -64,7 +66,8 @@ impl Scene<'_> {
             charts.push(("Share of requests|Requests".into(), collect(load)));
         }
         if self.moved != 0 {
-            charts.insert(usize::from(hot.is_some()), ("Keys moved".into(), self.moved_bars()));
+            let index = if hot.is_some() { 1 } else { 0 };
+            charts.insert(index, ("Keys moved".into(), self.moved_bars()));
         }
         if charts.len() < 2 {
             let bar = |shard| self.bar(&name(shard), self.stored_at(shard), hue(shard));
@@ -90,6 +93,7 @@ impl Scene<'_> {
         bars
     }
 
+    /// The keys that another strategy would have moved when the last shard joined or left, if that can be known.
     fn moved_by(&self, strategy: Strategy) -> Option<KeySet> {
         let change = self.run.change()?;
         let params = Sharding { strategy, ..*self.params };
@@ -105,7 +109,8 @@ impl Scene<'_> {
 
     /// A bar for the share of all keys, rounded to the nearest percent.
     fn bar(&self, label: &str, keys: KeySet, hue: Hue) -> Bar {
-        let percent = (keys.count_ones() * 200 / u32::from(self.params.keys)).div_ceil(2);
+        let half_percents = keys.count_ones() * 200 / u32::from(self.params.keys);
+        let percent = half_percents.div_ceil(2);
         Bar { label: label.into(), percent, hue }
     }
 }

@@ -3,6 +3,7 @@
 //!
 //! [`Placement`] remembers the run. A [`Scene`] is one moment of it, from which the [`drawing`] and the [`caption`]
 //! are made. In a text such as `long|short`, the first alternative that fits is drawn.
+//! A [`KeySet`] has a bit for each key, so `a & b` is an intersection, `a & !b` a difference, and 0 the empty set.
 
 mod caption;
 mod drawing;
@@ -45,7 +46,7 @@ pub(super) struct Placement {
     serials: VecMap<NodeId, u32>,
     values: VecMap<KeyId, u32>,
     overwritten: Option<Overwrite>,
-    /// The last one since the map changed.
+    /// The last redirect since the map changed.
     redirect: Option<Redirect>,
 }
 
@@ -71,6 +72,7 @@ impl Illustrator<Sharding> for Placement {
         if step.node == THE_CONTROLLER && disk.map.epoch != self.map.epoch && disk.map.epoch > 0 {
             self.observe_map(params, &disk.map, cluster.now);
         }
+        // Keys first appear on disks at the start, which is a step without an event.
         if step.event.is_none() {
             self.created |= disk.keys();
         }
@@ -112,6 +114,7 @@ impl Illustrator<Sharding> for Placement {
 }
 
 impl Placement {
+    /// Takes the controller's new map. A quick series of moves of single keys keeps the `old_map` of its first move.
     fn observe_map(&mut self, params: &Sharding, map: &Map, now: Time) {
         let last = std::mem::replace(&mut self.map, map.clone());
         let is_series = self.old_map.members == last.members && last.members == map.members;

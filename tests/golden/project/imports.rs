@@ -161,7 +161,7 @@ fn the_page_has_no_circle_of_imports() {
 
 #[test]
 fn the_command_line_has_no_circle_of_imports() {
-    let graph = with_children(graph(&modules("src/cli", &["operations", "server", "site"])));
+    let graph = with_children(graph(&modules("src/cli", &["operations", "open", "site"])));
     assert!(graph["commands::check"].contains("context"), "{graph:?}");
     assert_eq!(in_circles(&graph), Vec::<String>::new());
 }

@@ -7,6 +7,8 @@ use std::fmt;
 pub const ALIAS: &str = "= ";
 /// Begins the fact that a type implements a plain trait. These share a line.
 pub const IMPLEMENTS: &str = "is ";
+/// Begins the fact that lists the rules of a macro.
+const MACRO: &str = "macro_rules! ";
 /// Begins the name of a type that has no public path.
 pub const UNNAMED: char = '~';
 
@@ -55,6 +57,21 @@ impl Listing {
             rest.add(path, facts - other.0.get(path).unwrap_or(&BTreeSet::new()));
         }
         rest
+    }
+
+    /// The facts that no longer hold in a later listing. A macro may gain rules after its last one: the first rule that
+    /// matches applies, so they cannot affect a call that has compiled.
+    pub fn broken_in(&self, later: &Listing) -> Listing {
+        let mut broken = Listing::default();
+        for (path, facts) in self.without(later).0 {
+            let is_extended = |fact: &str| {
+                let Some(rules) = fact.strip_suffix('}') else { return false };
+                let mut later_facts = later.0.get(&path).into_iter().flatten();
+                fact.starts_with(MACRO) && later_facts.any(|later| later.starts_with(rules))
+            };
+            broken.add(&path, facts.into_iter().filter(|fact| !is_extended(fact)));
+        }
+        broken
     }
 }
 

@@ -96,7 +96,7 @@ fn additions(crates: &Crates, listings: &Path) -> Result<Listing> {
     let released = Listing::parse(&released);
 
     let current = surface::list(crates, &released)?;
-    let broken = released.without(&current);
+    let broken = released.broken_in(&current);
     if broken != Listing::default() {
         return Err(format!("This was released, and is removed or changed:\n{broken}").into());
     }

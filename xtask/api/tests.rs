@@ -203,3 +203,20 @@ fn internals_change_freely() {
         project.check().unwrap_or_else(|error| panic!("{new}: {error}"));
     }
 }
+
+#[test]
+fn a_macro_may_gain_rules_only_after_its_last() {
+    let with_rules = |matchers: &[&str]| {
+        let rules: String =
+            matchers.iter().map(|rule| format!("({rule}) => {{ ... }}; ")).collect();
+        Listing::parse(&format!("table!\n  macro_rules! table {{ {rules}}}"))
+    };
+    let is_break = |matchers: &[&str]| {
+        with_rules(&["a", "b"]).broken_in(&with_rules(matchers)) != Listing::default()
+    };
+
+    assert!(!is_break(&["a", "b", "c"]));
+    assert!(is_break(&["c", "a", "b"]));
+    assert!(is_break(&["a", "b c"]));
+    assert!(is_break(&["a"]));
+}

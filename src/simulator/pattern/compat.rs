@@ -25,7 +25,7 @@ pub fn joined(values: impl IntoIterator<Item = impl Display>, between: &str) -> 
     crate::view::join(values, between)
 }
 
-impl<P: Pattern> Cx<'_, P> {
+impl<'a, P: Pattern> Cx<'a, P> {
     /// Like [`Cx::note`], but the digest gets the text `released`.
     #[doc(hidden)]
     pub fn note_reworded(&mut self, text: impl Display, released: impl Display) {

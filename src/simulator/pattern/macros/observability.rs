@@ -155,7 +155,7 @@ macro_rules! properties {
         $vis:vis const $list:ident: [Property<$pattern:ty>];
         $(
             $(#[doc = $name:literal])+
-            $id:literal from $source:literal: $check:ident $parts:tt
+            $id:literal from $source:literal: $check:ident($($part:expr),+)
                 $(.$clause:ident($($argument:expr),* $(,)?))*
                 $(, limitation $limitation:literal $(, until $until:expr)?)?;
         )+
@@ -170,7 +170,7 @@ macro_rules! properties {
                     limit: $crate::properties!(@optional $($limitation)?),
                 },
                 until: $crate::properties!(@optional $($($until)?)?),
-                check: $crate::properties!(@parts [@$check] $parts),
+                check: $crate::properties!(@$check $($part),+),
             },
         )+];
 
@@ -178,16 +178,10 @@ macro_rules! properties {
             /// The scopes of the properties.
             #[allow(dead_code)]
             pub(crate) const SCOPES: &'static [$crate::macros::support::Scope<$pattern>] = &[$(
-                $crate::properties!(@parts [@scope $pattern, $check] $parts)$(.$clause($($argument),*))*,
+                $crate::properties!(@scope $pattern, $check $($part),+)$(.$clause($($argument),*))*,
             )+];
         }
     };
-    // The labels of a check's parts are only for readers.
-    (
-        @parts [$($rule:tt)+]
-        ($label:ident: $open:expr, sentence: $sentence:expr, within: $within:expr $(, backlog: $backlog:expr)? $(,)?)
-    ) => { $crate::properties!($($rule)+ $open, $sentence, $within $(, $backlog)?) };
-    (@parts [$($rule:tt)+] ($($part:expr),+)) => { $crate::properties!($($rule)+ $($part),+) };
     (@scope $pattern:ty, each $work:expr, $awaited:expr, $($within:expr),+) => {
         $crate::macros::support::Scope::<$pattern>::ALL.work(
             |pattern, audit, cluster| $crate::macros::keys($work(pattern, audit, cluster)),
@@ -219,6 +213,40 @@ macro_rules! properties {
                 None => String::new(),
             },
             within: |pattern, cluster| $crate::macros::patience(pattern, cluster, $within, $backlog),
+        }
+    };
+    // A table whose parts have labels becomes one without them, for the first rule.
+    (
+        $vis:vis const $list:ident: [Property<$pattern:ty>];
+        $(
+            $(#[doc = $name:literal])+
+            $id:literal from $source:literal:
+                $(always($check:expr))?
+                $(history($checker:expr))?
+                $(eventually(
+                    unmet: $unmet:expr, sentence: $unmet_sentence:expr, within: $met_within:expr
+                    $(, backlog: $unmet_backlog:expr)? $(,)?
+                ))?
+                $(each(
+                    outstanding: $work:expr, sentence: $work_sentence:expr, within: $done_within:expr
+                    $(, backlog: $work_backlog:expr)? $(,)?
+                ))?
+                $(.$clause:ident($($argument:expr),* $(,)?))*
+                $(, limitation $limitation:literal $(, until $until:expr)?)?;
+        )+
+    ) => {
+        $crate::properties! {
+            $vis const $list: [Property<$pattern>];
+            $(
+                $(#[doc = $name])+
+                $id from $source:
+                    $(always($check))?
+                    $(history($checker))?
+                    $(eventually($unmet, $unmet_sentence, $met_within $(, $unmet_backlog)?))?
+                    $(each($work, $work_sentence, $done_within $(, $work_backlog)?))?
+                    $(.$clause($($argument),*))*
+                    $(, limitation $limitation $(, until $until)?)?;
+            )+
         }
     };
 }

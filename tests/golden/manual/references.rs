@@ -38,8 +38,9 @@ fn relative_links_lead_to_files_and_headings_that_exist() {
             };
             let exists = target.exists() && (heading.is_empty() || has_anchor(read(&target)));
 
-            // The book is published with the patterns' texts, but without the rest of the repository.
-            let leaves_the_book = file.starts_with("../../") && !is_pattern;
+            // The book is published with the patterns' texts and protocols, but without the rest of the repository.
+            let is_protocol = file.ends_with("/protocol.rs") || file.ends_with("/protocol/mod.rs");
+            let leaves_the_book = file.starts_with("../../") && !is_pattern && !is_protocol;
             if !exists || leaves_the_book {
                 broken.push(format!("{}: {link}", page.display()));
             }

@@ -100,6 +100,15 @@ pub struct Failure {
     pub at: u64,
 }
 
+/// Why the promise may break even with the right cure, so that it cannot show a cure to be wrong.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Shortfall {
+    /// The fault outlasts the deadline.
+    DeadlineLost,
+    /// The fault of a zone or region also strikes other blocks, which a cure for one does not protect.
+    OtherBlocks,
+}
+
 /// What `why` and the table of cures say about a failing run.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Diagnosis {
@@ -109,8 +118,7 @@ pub struct Diagnosis {
     pub is_tested: bool,
     /// Whether the cause is that a block has only one node, zone or region.
     pub is_single_point: bool,
-    /// Whether no cure of the cause can keep the deadline under this fault.
-    pub is_deadline_lost: bool,
+    pub shortfall: Option<Shortfall>,
     /// The retries with which the promise has held, as a clause.
     pub persistence: Option<String>,
     /// The tested cause first.

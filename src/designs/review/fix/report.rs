@@ -8,6 +8,7 @@ use scenario::Scenario;
 use super::candidate::Candidate;
 use super::case::Faults;
 use super::hunt::Goal;
+use super::job::Shortfall;
 use super::price::{Figures, Load, Measurement};
 use super::range::Range;
 use super::repair::Repair;
@@ -64,8 +65,7 @@ pub struct Report {
     pub(super) next_cure: Option<Cure>,
     /// The retries with which the promise has held in an experiment of `why`.
     pub(super) persistence: Option<String>,
-    /// Whether the fault outlasts the deadline, so that a cure cannot be judged by the promise.
-    pub(super) is_deadline_lost: bool,
+    pub(super) shortfall: Option<Shortfall>,
 }
 
 /// A violation of the design as it is.
@@ -222,7 +222,7 @@ impl Report {
         let has_helped = checked.held() > 0 || results.measurement.relief(baseline, goal).is_some();
         if still_breaks
             && !has_helped
-            && !self.is_deadline_lost
+            && self.shortfall.is_none()
             && self.cure.as_ref() == Some(&candidate.cure)
         {
             self.cure = next.cloned().or_else(|| self.next_cure.take());
@@ -248,6 +248,9 @@ impl Report {
             }
             _ => match results.measurement.relief(baseline, goal) {
                 Some(relief) => format!("{relief}, but that is not enough for the promise"),
+                None if self.shortfall == Some(Shortfall::OtherBlocks) => {
+                    "the promise still breaks, but the fault also strikes other blocks".into()
+                }
                 None => "the promise still breaks".into(),
             },
         };

@@ -379,22 +379,15 @@ impl Search {
     }
 
     fn after_diagnosis(&mut self) {
-        let Diagnosis {
-            cause,
-            is_single_point,
-            troubles,
-            cures,
-            persistence,
-            is_deadline_lost,
-            ..
-        } = take(&mut self.diagnosis);
+        let Diagnosis { cause, is_single_point, troubles, cures, persistence, shortfall, .. } =
+            take(&mut self.diagnosis);
         self.baseline = take(&mut self.current.results.measurement);
         let mut others = self.goal().judged.clone();
         others.retain(|other| self.baseline.broken.contains(other) && !self.goal().is_aim(*other));
 
         self.report.cause = cause;
         self.report.persistence = persistence;
-        self.report.is_deadline_lost = is_deadline_lost;
+        self.report.shortfall = shortfall;
         self.report.also_broken = others.iter().map(|other| self.property(*other)).collect();
         self.report.calm = self.baseline.calm.clone();
         self.report.faulty = self.baseline.faulty.clone();

@@ -15,7 +15,7 @@ use search::violation::{find_violations, up_to};
 
 use super::case::{Case, faults, targets, without_faults};
 use super::hunt::{Goal, repairs};
-use super::job::{Checked, Diagnosis, Failure, Finding, Job, Order, Outcome};
+use super::job::{Checked, Diagnosis, Failure, Finding, Job, Order, Outcome, Shortfall};
 use super::price::{Figures, Measurement};
 use super::side_effects::Seeds;
 use crate::faults::{Fault, Options, Plan};
@@ -311,12 +311,17 @@ impl Worker<'_> {
             ))
         );
         let cures = (adviser.cures)(&lines, &troubles, &evidence);
+        let shortfall = if causes.is_deadline_lost {
+            Some(Shortfall::DeadlineLost)
+        } else {
+            causes.is_one_of_several.then_some(Shortfall::OtherBlocks)
+        };
         let cause = (causes.is_tested || !troubles.is_empty()).then_some(causes.headline);
         Ok(Diagnosis {
             cause,
             is_tested: causes.is_tested,
             is_single_point,
-            is_deadline_lost: causes.is_deadline_lost,
+            shortfall,
             persistence: causes.persistence,
             troubles,
             cures,

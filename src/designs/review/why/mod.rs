@@ -147,6 +147,8 @@ pub(crate) struct Causes {
     pub has_fault: bool,
     /// Whether the fault outlasts the deadline, so that without the cause an effect is late instead of lost.
     pub is_deadline_lost: bool,
+    /// Whether the cause was confirmed with the fault confined to its block, although the fault strikes others too.
+    pub is_one_of_several: bool,
     /// The retries with which the promise has held, as a clause: `if api → db keeps retrying with an idempotency key`.
     pub persistence: Option<String>,
     /// All evidence on the path of the harmed requests, the best supported first.
@@ -183,6 +185,9 @@ pub(crate) fn causes(scenario: &Scenario, property: usize) -> Result<Option<Caus
             .experiments
             .iter()
             .any(|run| matches!(run.outcome, Outcome::OnlyLate(_))),
+        is_one_of_several: diagnosis.experiments.iter().any(|run| {
+            run.only.is_some() && diagnosis.cause == diagnosis::Cause::Finding(run.finding)
+        }),
         persistence: persistence.map(|run| writer.change(run).to_string()),
         has_fault: !case.causes.is_empty(),
         is_tested: matches!(diagnosis.cause, diagnosis::Cause::Finding(_)),

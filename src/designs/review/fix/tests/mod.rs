@@ -195,6 +195,20 @@ fn what_cannot_be_repaired_gets_no_repair() {
     assert_eq!(changes(&report), [""; 0]);
 }
 
+/// Neither service is worse than the other, so an edit for one leaves the shop as broken as it was.
+#[test]
+fn a_cure_stays_if_the_lost_zone_also_has_replicas_of_another_service() {
+    let lines = "region us zones=2\nload buyers open 40/s\n  do shop.view\nservice shop zone=us-a\n  \
+                 on view: prices.get; stock.get\nservice prices replicas=2\n  on get: work 5ms\n\
+                 service stock replicas=2\n  on get: work 5ms\n\
+                 edge buyers -> shop timeout=2s\npromise buyers answered within 1s for 95%\n\
+                 at 1s crash zone us-b\nuntil 8s";
+    let report = search(&design(lines), BRIEF, false);
+    assert_eq!(changes(&report), [""; 0]);
+    assert!(report.advice()[0].starts_with("Take dead replicas of prices out"), "{report:?}");
+    assert!(report.unhelpful[0].reason.ends_with("also strikes other blocks"), "{report:?}");
+}
+
 /// The incidents and the designs above. Each repair is confirmed with 2,000 further runs.
 #[test]
 #[ignore = "takes minutes, so the soak runs it"]

@@ -306,5 +306,6 @@ test("Back returns to the gallery where it was left", async ({ page }) => {
   await card(page, "outbox").click();
   await expect(gallery(page)).toBeHidden();
   await page.goBack();
-  await expect.poll(async () => (await card(page, "outbox").boundingBox())?.y).toBe(before.y);
+  // Within 50 px, because a card above it can gain a line of text while its run is computed.
+  await expect.poll(async () => (await card(page, "outbox").boundingBox())?.y).toBeCloseTo(before.y, -2);
 });

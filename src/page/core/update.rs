@@ -363,13 +363,15 @@ impl Model {
     pub fn replace_scenario(&mut self, startup: Startup) {
         self.leave();
         self.panels.forget_views();
-        if let Some(closed) = self.close_other_pane() {
-            self.history.forget(closed.pane.id());
-        }
+        let closed = self.close_other_pane();
         let pane = self.panes.active_mut();
+        let left_document = pane.session.document_id();
         let before = pane.take(startup.session, startup.selection, startup.stamp);
         let change = before.map(|it| (pane.id(), it)).into_iter().collect();
         self.history.record(change);
+        if closed.is_some() || startup.beside.is_some() {
+            self.set_aside(left_document, closed);
+        }
         startup.beside.into_iter().for_each(|it| self.add_second_pane(it));
         self.notices = Notices::new(startup.notices);
         self.sharing.set_linked(startup.linked);

@@ -12,6 +12,7 @@ pub mod names;
 mod preview;
 #[cfg(test)]
 mod preview_tests;
+mod set_aside;
 pub mod table;
 pub mod update;
 
@@ -42,6 +43,7 @@ pub struct Comparison {
     before: Option<Box<Before>>,
     /// The pane that was closed last.
     closed: Option<Box<ClosedPane>>,
+    aside: Option<Box<SetAside>>,
     /// The result of comparing the shown branch with another.
     of_branches: Option<Rc<Compared>>,
 }
@@ -115,6 +117,17 @@ pub struct ClosedPane {
     pub side: Side,
     /// What the two panes shared.
     pub pair: Pair,
+}
+
+/// The last opening of a scenario that has ended or begun a comparison. Earlier ones are not kept, since a pane holds its run.
+struct SetAside {
+    /// The pane that has taken the new scenario.
+    pane: u32,
+    /// The document that it has on this side of the opening, and on the other.
+    shown_document: u32,
+    hidden_document: u32,
+    /// The second pane that belongs to the hidden document.
+    beside: Option<ClosedPane>,
 }
 
 /// The second pane of an opened comparison.

@@ -245,17 +245,21 @@ impl Model {
         }
     }
 
-    /// Reopens the closed pane on its side.
     fn return_to_both(&mut self) {
         self.notices.withdraw(|notice| notice.offers(&back()));
         let Some(closed) = self.comparison.closed.take() else { return };
+        self.reopen(*closed);
+        self.save_work();
+        self.show_address();
+    }
+
+    /// Reopens a closed pane on its side.
+    pub(super) fn reopen(&mut self, closed: ClosedPane) {
         self.panes.open_beside(closed.pane, closed.side);
         self.comparison.pair = Some(closed.pair);
         self.panels.turn_to(Tab::Compare);
         self.follow_clock();
         self.align_ends();
-        self.save_work();
-        self.show_address();
         self.emit(Effect::Frame);
     }
 

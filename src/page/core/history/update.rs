@@ -29,6 +29,7 @@ impl Model {
         let mut sessions: Vec<(u32, &mut Session)> =
             self.panes.iter_mut().map(|pane| (pane.id(), &mut pane.session)).collect();
         let result = self.history.step(redo, &mut sessions);
+        self.follow_opening();
         self.panes.iter_mut().for_each(Pane::follow);
         match result {
             Ok(()) => self.changed(),

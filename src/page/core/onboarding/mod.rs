@@ -30,7 +30,7 @@ pub struct Hint {
 const HINTS: [Hint; 4] = [
     Hint {
         step: OnboardingStep::Partitioned,
-        text: "Drag a node away, or press Cut and draw a line, to partition the network.",
+        text: "Drag a node away to partition the network.",
         points_at: None,
     },
     Hint {

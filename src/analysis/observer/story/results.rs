@@ -425,8 +425,8 @@ impl Evidence<'_> {
     fn breaker(&self) -> Option<Declared> {
         Some(Declared {
             trigger: Trigger::Breaker(self.parts.iter().rposition(has_opened_breaker)?),
-            present: "the circuit breaker on {edge} opens".into(),
-            past: "the circuit breaker on {edge} opened".into(),
+            present: "The circuit breaker on {edge} opens".into(),
+            past: "The circuit breaker on {edge} opened".into(),
         })
     }
 }

@@ -49,6 +49,7 @@ fn is_short(line: &str) -> bool {
     line.split(' ').count() <= WORDS_MAX
 }
 
+/// Our own first words have their capitals here: later, “it” could be taken for a block of that name.
 fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<String> {
     let Attribution { faults, cause, harmless, is_exact, masked } = &story.attribution;
     // “n0 was down” cannot be both the cause and harmless, so faults that look alike get their times.
@@ -64,21 +65,21 @@ fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<Strin
     let mut sentences = vec![match (cause, blamed.len()) {
         (Cause::Unknown, _) => clause(faults),
         (Cause::NoFault, _) => {
-            format!("this happens without the {} too", prose::noun(faults.len(), "fault"))
+            format!("This happens without the {} too", prose::noun(faults.len(), "fault"))
         }
         (Cause::AnyOf(_), 2) => format!("{}; either alone is enough", clause(blamed)),
         (Cause::AnyOf(_), count @ 3..) => {
             format!("{}; any of the {count} is enough", clause(blamed))
         }
         _ => format!(
-            "because {}{}",
+            "Because {}{}",
             clause(blamed),
             obstacle.map(|obstacle| format!(", {obstacle}")).unwrap_or_default()
         ),
     }];
     if !masked.is_empty() {
         sentences
-            .push(format!("without that, there would still be harm because {}", clause(masked)));
+            .push(format!("Without that, there would still be harm because {}", clause(masked)));
     }
 
     let fits = |sentences: &[String], next: &str| {
@@ -88,12 +89,12 @@ fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<Strin
         let lasts = harmless.iter().any(|fault| fault.until.is_none());
         let makes = if lasts { "makes" } else { "made" };
         let amount = if *is_exact { "no" } else { "little" };
-        let named = format!("it {makes} {amount} difference to this that {}", clause(harmless));
+        let named = format!("It {makes} {amount} difference to this that {}", clause(harmless));
         let are_all_others = blamed.len() + masked.len() + harmless.len() == faults.len();
         sentences.push(match fits(&sentences, &named) || !are_all_others {
             true => named,
             false => format!(
-                "the other {} made {amount} difference to this",
+                "The other {} made {amount} difference to this",
                 prose::noun(harmless.len(), "fault")
             ),
         });
@@ -103,7 +104,7 @@ fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<Strin
     let mut rest = faults.clone();
     rest.retain(|fault| ![blamed, masked, harmless].iter().any(|told| told.contains(fault)));
     if !rest.is_empty() && *cause != Cause::NoFault {
-        sentences.push(format!("meanwhile {}, but that is not the cause", clause(&rest)));
+        sentences.push(format!("Meanwhile {}, but that is not the cause", clause(&rest)));
     }
 
     // What the state of the run adds: how its violation came about, or that a leader does not know that it was replaced.

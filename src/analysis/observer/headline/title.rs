@@ -305,7 +305,7 @@ impl Writer<'_> {
 
         match (&outcome.fact, story.durability) {
             // What users got comes before work that they do not wait for. The lag of a dead replica only repeats the fault.
-            (Fact::Backlog(_, true), _) if story.is_withstood => {
+            _ if story.hides_backlog() => {
                 successes(&story.service) + &self.price().unwrap_or_default()
             }
             (Fact::Backlog(..) | Fact::Lag(_), _)

@@ -178,6 +178,13 @@ impl Story {
         [first].into_iter().chain(second).collect()
     }
 
+    /// Whether the title states only what users got, because the gravest outcome is work that waits for a dead node.
+    pub(crate) fn hides_backlog(&self) -> bool {
+        self.result.is_none()
+            && self.is_withstood
+            && matches!(self.stated()[..], [Outcome { fact: Fact::Backlog(_, true), .. }])
+    }
+
     /// The gravest harm to users that the title has no room for.
     pub(crate) fn unstated(&self) -> Option<&Outcome> {
         let stated = self.stated();

@@ -17,7 +17,7 @@ use run::faults::injected::{self, Fault};
 
 use super::outcomes::{OUTAGE_MIN, stall_of};
 use super::results::has_opened_breaker;
-use super::{Breaches, Fact, Kind, Outcome, Story, Trigger, report_of};
+use super::{Breaches, Fact, Kind, Outcome, Story, Tone, Trigger, report_of};
 
 /// The most records in all reruns that an answer may need. It bounds the work that the page does for one sentence.
 const RECORDS_MAX: u32 = 240_000;
@@ -75,6 +75,8 @@ struct Sizes {
     all: Vec<u64>,
     /// The run's own result, and the kinds of its own outcomes.
     kinds: (Option<Trigger>, Vec<Kind>),
+    /// Whether its own story is green.
+    is_good: bool,
 }
 
 impl Story {
@@ -83,7 +85,8 @@ impl Story {
         let testimony = sim.testimony();
         let ledger = ledger::of(&testimony);
         let size = |outcome: &Outcome| self.size_of(outcome, other, sim, ledger);
-        let harms = self.stated().into_iter().filter(|outcome| outcome.kind < Kind::Undecided);
+        let is_harm = |outcome: &&Outcome| outcome.kind < Kind::Undecided && !self.hides_backlog();
+        let harms = self.stated().into_iter().filter(is_harm);
         Sizes {
             stated: self.result_in(other, sim, ledger).into_iter().chain(harms.map(size)).collect(),
             all: self.outcomes.iter().map(size).chain([longest_stall(ledger)]).collect(),
@@ -91,6 +94,7 @@ impl Story {
                 other.result.as_ref().map(|result| result.declared.trigger.clone()),
                 other.outcomes.iter().map(|outcome| outcome.kind).collect(),
             ),
+            is_good: other.tone == Tone::Good,
         }
     }
 
@@ -107,7 +111,14 @@ impl Story {
             Trigger::Backlog => size(|fact| matches!(fact, Fact::Backlog(..) | Fact::Stall { .. })),
             Trigger::Breaker(edge) => Some(has_opened_breaker(&other.parts[*edge]).into()),
             Trigger::Without(_) | Trigger::Limited => None,
-            trigger => Some((!trigger.records(sim, &[result.since]).is_empty()).into()),
+            trigger => {
+                // Without any fault, the same event can have come before the first one.
+                let is_routine = other.attribution.faults.is_empty()
+                    && other.result.as_ref().is_some_and(|found| {
+                        found.declared.trigger == *trigger && found.nodes == result.nodes
+                    });
+                Some((is_routine || !trigger.records(sim, &[result.since]).is_empty()).into())
+            }
         }
     }
 
@@ -264,13 +275,18 @@ impl<'a> Trials<'a> {
             if is_milder(&calm, &self.own) {
                 let sufficient = self.sufficient(&all)?;
                 (Cause::AnyOf(owned(&sufficient)), sufficient)
-            } else if are_alike(&self.own.stated, &calm.stated) {
+            } else if are_alike(&self.own.stated, &calm.stated)
+                && (self.own.is_good || !calm.is_good)
+            {
                 (Cause::NoFault, Vec::new())
             } else {
                 return None;
             }
-        } else {
+        } else if is_milder(&self.without(&needed)?, &self.own) {
             (Cause::Needs(owned(&needed)), needed)
+        } else {
+            // Each fault only shifts the run, since the harm is back without all of them.
+            return None;
         };
         idle.retain(|fault| !blamed.contains(fault));
 

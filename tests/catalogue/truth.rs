@@ -172,7 +172,9 @@ impl Told {
                 .map(|blamed| (self.record(blamed.index()).node, violation.record.index()));
             return blamed.chain([at(violation.record.index())]).collect();
         }
+        let is_state = self.story.result.is_none() && self.unserved() == 0;
         match step.kind {
+            StepKind::Change(_) if is_state => Vec::new(),
             StepKind::Change(record) | StepKind::Result(record) => vec![at(record.index())],
             StepKind::FirstFailure(failures) => {
                 vec![(failures.first_client, last), (failures.first_event.node, last)]
@@ -244,7 +246,14 @@ impl Told {
     fn misplaced_mark(&self) -> Option<String> {
         let is_named = |event: &Event, node: &NodeId| {
             let sentence = event.sentence.to_lowercase();
-            sentence.contains(&self.sim.labels().of(*node).to_lowercase())
+            let label = self.sim.labels().of(*node).to_lowercase();
+            // “Servers 0, 1 and 2” names Server 1.
+            let is_listed = label.rsplit_once(' ').is_some_and(|(role, number)| {
+                let list = sentence.split_once(&format!("{role}s ")).map_or("", |(_, list)| list);
+                list.split([' ', ',', '.']).any(|word| word == number)
+            });
+            sentence.contains(&label)
+                || is_listed
                 || sentence.contains(" others")
                 || sentence.contains(" more")
         };
@@ -253,9 +262,13 @@ impl Told {
             Place::Arrows(arrows) => arrows
                 .iter()
                 .all(|arrow| is_named(event, &arrow.id.from) || is_named(event, &arrow.id.to)),
-            Place::Block { block, .. } => {
+            Place::Block { block, node, .. } => {
                 let design = self.scenario.architecture().unwrap();
+                let region = node.and_then(|node| design.region_of(node));
                 event.sentence.contains(&design.blocks[*block].label)
+                    || region.is_some_and(|region| {
+                        event.sentence.contains(&design.regions[region].whole.name)
+                    })
             }
             Place::Partition | Place::Nowhere => true,
         };

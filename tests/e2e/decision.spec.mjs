@@ -85,7 +85,8 @@ test("the keyboard opens, renames and removes, and a reload keeps the table", as
   await expect(cell).toHaveAttribute("aria-current", "true");
   await expect(cell).toBeFocused();
 
-  await names(page, "question").first().fill("Renamed");
+  await names(page, "question").first().press("ControlOrMeta+A");
+  await page.keyboard.type("Renamed");
   await page.keyboard.press("Tab");
   await expect(page.locator(":focus")).toHaveAccessibleName("Remove Renamed");
   await page.keyboard.press("Enter");

@@ -6,8 +6,8 @@ import { stories } from "./scenarios.mjs";
 
 test.use({ unfolded: true });
 
-/** In pixels. A design's diagram shrinks a little before it drops details (`LEGIBLE` in `src/render/view/architecture`). */
-const SMALLEST = { cluster: 12, design: 10 };
+/** In pixels. A design has 11, unless it must be scaled down to be wholly in view, as the largest ones are on the small stage. */
+const SMALLEST = { cluster: 12, design: 9 };
 
 /** The first story of each pattern, with the time of its last note. */
 async function firstStories() {

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use language::edit::{Edit, uses};
 use language::keys;
 
+use super::sequence;
 use super::survey::{Handler, Link, Part, Survey};
 use crate::text::tree::{Act, Kind, Request, Step};
 
@@ -28,9 +29,23 @@ impl<'a> Survey<'a> {
             .all(|effect| effect.to.is(Kind::External) && !states_facts(effect.to))
     }
 
+    /// Whether a call of an edge can fail after a `fact` step. No key helps then: that of a failed attempt is released.
+    pub fn can_fail_after_fact(&self, link: &Link<'a>) -> bool {
+        let (_, handlers) = self.reach(link);
+        handlers
+            .into_iter()
+            .any(|handler| sequence::can_fail_after_fact(&sequence::of(self, handler)))
+    }
+
     /// The edges on which the calls of this one write, publish, state a fact, or may have an effect at a third party.
     fn effects(&self, link: &Link<'a>) -> Vec<&Link<'a>> {
+        self.reach(link).0
+    }
+
+    /// Those edges, and the operations that the calls run.
+    fn reach(&self, link: &Link<'a>) -> (Vec<&Link<'a>>, Vec<Handler<'a>>) {
         let mut edges = BTreeSet::new();
+        let mut handlers = Vec::new();
         let mut open: Vec<(Part, Handler)> = Vec::new();
         let mut seen = BTreeSet::new();
 
@@ -45,6 +60,7 @@ impl<'a> Survey<'a> {
             if !seen.insert((caller.name(), handler.part.name(), &handler.operation.name.text)) {
                 continue;
             }
+            handlers.push(handler);
             for step in handler.operation.all_steps() {
                 if matches!(step.act, Act::Fact(_)) {
                     // Behind a balancer, the last edge is the balancer's.
@@ -59,7 +75,7 @@ impl<'a> Survey<'a> {
 
         // In the design's order, so that renaming a block does not reorder a repair.
         let has_effect = |link: &&Link| edges.contains(&(link.from.name(), link.to.name()));
-        self.links.iter().filter(has_effect).collect()
+        (self.links.iter().filter(has_effect).collect(), handlers)
     }
 
     /// Notes the effects of a step's requests, to `only` that block if one is given, and the operations that they run.

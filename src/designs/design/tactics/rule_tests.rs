@@ -114,6 +114,13 @@ fn settings_fit_together() {
     }
 }
 
+#[test]
+fn no_retry_repeats_a_fact_step() {
+    let retry = ["edge users -> api | retries | 1", "edge users -> api | idempotent | on"];
+    assert_eq!(verdict("read a\nfact seen", &retry), Ok(()));
+    assert_eq!(verdict("fact seen\nread a", &retry), Err(Rule::SafeRetries));
+}
+
 /// The steps of which operations are made. Each effect states a fact of its own.
 const STEPS: [&str; 10] = [
     "x = read a",

@@ -211,12 +211,12 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
             .then(|| sources.iter().map(partitions).sum())
     }
 
-    /// Whether each effect behind a call that is repeated more often than before has an idempotency key.
+    /// Whether each effect behind a call that is repeated more often than before has an idempotency key that covers it.
     fn has_safe_retries(&self) -> bool {
         self.links().filter(|(_, new)| !new.is_delivery()).all(|(old, new)| {
             let repeats_more =
                 new.retries() > old.retries() || new.has(keys::HEDGE) && !old.has(keys::HEDGE);
-            !repeats_more || self.after.keys(new).is_empty()
+            !repeats_more || self.after.keys(new).is_empty() && !self.after.can_fail_after_fact(new)
         })
     }
 

@@ -109,6 +109,19 @@ pub fn waits_in_transactions(events: &[Event]) -> usize {
     events.iter().filter(|event| event.is_nested || is_call(event) && event.is_under_lock).count()
 }
 
+/// Whether a request to another block follows a `fact` step, and so can fail the operation after the fact is stated.
+pub fn can_fail_after_fact(events: &[Event]) -> bool {
+    let is_fact_step =
+        |event: &&Event| matches!(event.action, Action::Fact(_)) && event.cannot_fail;
+    let is_request = |event: &Event| match event.action {
+        Action::Read(_) | Action::Write(_) | Action::Call(..) => {
+            !event.cannot_fail && !event.is_in_outbox()
+        }
+        Action::Stored(_) | Action::Fact(_) | Action::Exit => false,
+    };
+    events.iter().skip_while(|event| !is_fact_step(event)).any(is_request)
+}
+
 impl Event<'_> {
     /// Whether their order makes no difference to what a failed request leaves behind.
     fn commutes_with(&self, other: &Event) -> bool {

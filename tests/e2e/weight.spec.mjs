@@ -11,7 +11,7 @@ import { DIST } from "./server.mjs";
 const FIRST = 560;
 
 /** All files that are fetched before the cluster can be dragged. */
-const DRAG = 705;
+const DRAG = 700;
 
 /** All files that are fetched before the page has all its buttons. */
 const INTERACTIVE = 1_780;

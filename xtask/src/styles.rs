@@ -38,6 +38,7 @@ pub fn bundle(dist: &Path, html: &str) -> Result<String> {
     let concatenate = |names: &[&str], stem: &str| -> Result<String> {
         let css: String =
             names.iter().map(|name| sh::read(&dist.join(name))).collect::<Result<_>>()?;
+        let css = without_comments(&css);
         let file = format!("{stem}-{}.css", hash(css.as_bytes()));
         sh::write(&dist.join(&file), css)?;
         Ok(file)
@@ -50,6 +51,31 @@ pub fn bundle(dist: &Path, html: &str) -> Result<String> {
     let link = format!("<link rel=\"stylesheet\" href=\"./{first}\"/>");
     let script = format!(" data-styles=\"./{later}\" data-wasm=");
     Ok(page.replacen(PLACEHOLDER, &link, 1).replacen(" data-wasm=", &script, 1))
+}
+
+/// Comments would be a fifth of a bundle's download.
+fn without_comments(css: &str) -> String {
+    let mut kept = String::new();
+    let mut open_quote = None;
+    let mut rest = css.chars();
+    while let Some(character) = rest.next() {
+        if open_quote.is_none()
+            && character == '/'
+            && let Some(comment) = rest.as_str().strip_prefix('*')
+        {
+            rest = comment.split_once("*/").map_or("", |(_, after)| after).chars();
+            continue;
+        }
+
+        kept.push(character);
+        match character {
+            '\\' => kept.extend(rest.next()),
+            '"' | '\'' if open_quote.is_none() => open_quote = Some(character),
+            _ if open_quote == Some(character) => open_quote = None,
+            _ => {}
+        }
+    }
+    kept
 }
 
 /// The style sheets that a built page links to, in the order that they have in the bundles.
@@ -108,6 +134,12 @@ mod tests {
         let expected =
             "<head>\n  <link rel=\"icon\" href=\"./i.svg\"/>\n  <!-- styles -->\n</head>";
         assert_eq!(page, expected);
+    }
+
+    #[test]
+    fn comments_are_removed_and_strings_stay() {
+        let rule = r#"a { content: "/* it's \" */"; aspect-ratio: 1/2; }"#;
+        assert_eq!(without_comments(&format!("/* A node's mark. */{rule}/* \" */")), rule);
     }
 
     #[test]

@@ -51,7 +51,8 @@ impl MemoView for Offer {
         let toggle = if self.stage.is_design() { "Changes" } else { "What if" };
         html! {
             <div class={classes!("offer", sentence.map(|_| "made"))} role="group" aria-label="Next step">
-                <div role="status">{ for sentence }</div>
+                // A long sentence scrolls, and Safari gives a scrolling element no focus by itself.
+                <div role="status" tabindex={sentence.map(|_| "0")}>{ for sentence }</div>
                 if self.step == Some(NextStep::Done { can_undo: true }) {
                     <button type="button" class="button plain" title="Return to your own run" onclick={press(Command::Undo)}>{ "Back" }</button>
                 }

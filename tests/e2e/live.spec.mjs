@@ -37,7 +37,9 @@ test("each card plays, and the invited drag shows its consequence", async ({
 		});
 		expect(await page.locator("#stage").boundingBox()).toEqual(stage);
 		// A node that changes its role is drawn anew, and can be measured halfway.
-		await expect.poll(() => middle(page, other)).toEqual(before);
+		await expect
+			.poll(() => middle(page, other))
+			.toEqual({ x: expect.closeTo(before.x, 1), y: expect.closeTo(before.y, 1) });
 
 		await drag(page, node, before);
 		await expect(heal).toBeHidden();

@@ -28,6 +28,7 @@ test("a dropped broker stays until it is dragged back", async ({ page, context }
   await page.getByRole("button", { name: "Share this moment" }).click();
   const recipient = await context.newPage();
   await recipient.goto(await page.locator("#link").inputValue());
+  await running(recipient);
   await expect(recipient.locator(".fault-pill")).toBeVisible();
   await expect.poll(() => heightOnStage(recipient)).toBeCloseTo(await heightOnStage(page), 1);
   await recipient.close();

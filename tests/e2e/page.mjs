@@ -30,9 +30,10 @@ export async function seek(page, seconds) {
   await expect.poll(async () => Math.abs((await moment(page)).now / 1e6 - seconds)).toBeLessThan(tolerance);
 }
 
-/** The middle of a node's figure. */
+/** The middle of a node's figure. It has no box while the page replaces the stage. */
 export async function middle(page, node) {
-  const box = await page.locator(`[data-node="${node}"] .body`).boundingBox();
+  let box;
+  await expect.poll(async () => (box = await page.locator(`[data-node="${node}"] .body`).boundingBox())).not.toBeNull();
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
 }
 

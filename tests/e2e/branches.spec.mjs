@@ -1,6 +1,6 @@
 // Actions in the past create a branch; the watched run is kept, and can be selected again.
 
-import { test, expect, open } from "./fixtures.mjs";
+import { test, expect, open, running } from "./fixtures.mjs";
 import { actions, menu, moment, RAFT, seek, written } from "./page.mjs";
 
 test.use({ unfolded: true });
@@ -73,6 +73,7 @@ test("a link and a later visit show the same branch", { tag: "@main" }, async ({
   expect(link).toContain("&b=1&");
   await page.goto("about:blank");
   await page.goto(link);
+  await running(page);
   await expect(chosen(page).locator("option:checked")).toHaveText(/^What if n1/);
   expect(await moment(page)).toEqual(here);
   // Without the link, the saved scenario opens.

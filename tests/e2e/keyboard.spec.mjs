@@ -1,6 +1,6 @@
 // The same story without a mouse: by keys, and with the list of faults.
 
-import { test, expect, open } from "./fixtures.mjs";
+import { test, expect, open, running } from "./fixtures.mjs";
 import { actions, log, moment, RAFT, servers, show, written } from "./page.mjs";
 
 test.use({ unfolded: true });
@@ -110,6 +110,7 @@ test("single-letter keys can be switched off, and stay off", async ({ page }) =>
   await page.keyboard.press("x");
   await expect(page.getByRole("button", { name: "Stop cutting" })).toBeHidden();
   await page.reload();
+  await running(page);
   await page.keyboard.press("x");
   await expect(page.getByRole("button", { name: "Stop cutting" })).toBeHidden();
 });

@@ -29,12 +29,14 @@ impl<'a> Survey<'a> {
             .all(|effect| effect.to.is(Kind::External) && !states_facts(effect.to))
     }
 
-    /// Whether a call of an edge can fail after a `fact` step. No key helps then: that of a failed attempt is released.
-    pub fn can_fail_after_fact(&self, link: &Link<'a>) -> bool {
-        let (_, handlers) = self.reach(link);
-        handlers
-            .into_iter()
-            .any(|handler| sequence::can_fail_after_fact(&sequence::of(self, handler)))
+    /// Whether a repeated call of an edge repeats no effect.
+    pub fn is_safe_to_repeat(&self, link: &Link<'a>) -> bool {
+        let (effects, handlers) = self.reach(link);
+        let has_key = |effect: &Link| effect.set(keys::IDEMPOTENT, "on").is_none();
+        // No key helps then, because that of a failed attempt is released.
+        let can_fail_after_fact =
+            |handler| sequence::can_fail_after_fact(&sequence::of(self, handler));
+        effects.into_iter().all(has_key) && !handlers.into_iter().any(can_fail_after_fact)
     }
 
     /// The edges on which the calls of this one write, publish, state a fact, or may have an effect at a third party.

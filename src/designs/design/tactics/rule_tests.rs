@@ -117,8 +117,19 @@ fn settings_fit_together() {
 #[test]
 fn no_retry_repeats_a_fact_step() {
     let retry = ["edge users -> api | retries | 1", "edge users -> api | idempotent | on"];
-    assert_eq!(verdict("read a\nfact seen", &retry), Ok(()));
-    assert_eq!(verdict("fact seen\nread a", &retry), Err(Rule::SafeRetries));
+    for (steps, expected) in [
+        ("read a\nfact seen", Ok(())),
+        ("fact seen\nread a", Err(Rule::SafeRetries)),
+        ("fail if 5%\nread a\nfact seen", Ok(())),
+        ("read a\nfact seen\nfail if 5%", Err(Rule::SafeRetries)),
+        ("read a\nfact seen\ncrash if 5%", Err(Rule::SafeRetries)),
+        ("read a\nfact seen\nreject if 5%", Ok(())),
+        ("repeat 2: read a; fact seen", Err(Rule::SafeRetries)),
+        ("repeat 2: read a\nfact seen", Ok(())),
+        ("read a\nrepeat 2: fact seen", Ok(())),
+    ] {
+        assert_eq!(verdict(steps, &retry), expected, "{steps}");
+    }
 }
 
 /// The steps of which operations are made. Each effect states a fact of its own.

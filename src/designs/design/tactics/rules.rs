@@ -216,7 +216,7 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
         self.links().filter(|(_, new)| !new.is_delivery()).all(|(old, new)| {
             let repeats_more =
                 new.retries() > old.retries() || new.has(keys::HEDGE) && !old.has(keys::HEDGE);
-            !repeats_more || self.after.keys(new).is_empty() && !self.after.can_fail_after_fact(new)
+            !repeats_more || self.after.is_safe_to_repeat(new)
         })
     }
 

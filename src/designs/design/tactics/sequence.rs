@@ -47,6 +47,10 @@ pub struct Event<'a> {
     is_conditional: bool,
     /// Whether it cannot end the request. That holds for a `fact` step, and for a call that nobody waits for.
     cannot_fail: bool,
+    /// Whether it is a `fail` or a `crash`, which callers retry, unlike a `reject`.
+    is_error: bool,
+    /// The index of the first event of the outermost loop around it.
+    loop_start: Option<usize>,
 }
 
 /// The events of an operation, in their order.
@@ -109,17 +113,20 @@ pub fn waits_in_transactions(events: &[Event]) -> usize {
     events.iter().filter(|event| event.is_nested || is_call(event) && event.is_under_lock).count()
 }
 
-/// Whether a request to another block follows a `fact` step, and so can fail the operation after the fact is stated.
+/// Whether an operation can end with an error after a `fact` step.
 pub fn can_fail_after_fact(events: &[Event]) -> bool {
-    let is_fact_step =
-        |event: &&Event| matches!(event.action, Action::Fact(_)) && event.cannot_fail;
-    let is_request = |event: &Event| match event.action {
+    let is_fact_step = |event: &Event| matches!(event.action, Action::Fact(_)) && event.cannot_fail;
+    let can_fail = |event: &Event| match event.action {
         Action::Read(_) | Action::Write(_) | Action::Call(..) => {
             !event.cannot_fail && !event.is_in_outbox()
         }
-        Action::Stored(_) | Action::Fact(_) | Action::Exit => false,
+        Action::Exit => event.is_error,
+        Action::Stored(_) | Action::Fact(_) => false,
     };
-    events.iter().skip_while(|event| !is_fact_step(event)).any(is_request)
+    let Some(fact) = events.iter().position(is_fact_step) else { return false };
+
+    // In a loop, the steps before the fact also run after it.
+    events[events[fact].loop_start.unwrap_or(fact)..].iter().any(can_fail)
 }
 
 impl Event<'_> {
@@ -176,6 +183,8 @@ impl<'a> Reader<'_, 'a> {
                 depth,
                 is_conditional: false,
                 cannot_fail: matches!(step.act, Act::Fact(_) | Act::Send(_)),
+                is_error: matches!(step.act, Act::Fail | Act::Crash),
+                loop_start: None,
             };
             match &step.act {
                 Act::Call { requests, .. } => {
@@ -196,6 +205,13 @@ impl<'a> Reader<'_, 'a> {
                 Act::Try(body, otherwise) => {
                     self.read(body, transaction, depth);
                     self.read(otherwise, transaction, depth + 1);
+                }
+                Act::Repeat(2.., body) => {
+                    let start = self.events.len();
+                    self.read(body, transaction, depth + 1);
+                    self.events[start..]
+                        .iter_mut()
+                        .for_each(|event| event.loop_start = Some(start));
                 }
                 act => act
                     .bodies()

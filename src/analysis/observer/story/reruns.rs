@@ -85,7 +85,8 @@ impl Story {
         let testimony = sim.testimony();
         let ledger = ledger::of(&testimony);
         let size = |outcome: &Outcome| self.size_of(outcome, other, sim, ledger);
-        let is_harm = |outcome: &&Outcome| outcome.kind < Kind::Undecided && !self.hides_backlog();
+        let hides_backlog = self.hides_backlog();
+        let is_harm = |outcome: &&Outcome| outcome.kind < Kind::Undecided && !hides_backlog;
         let harms = self.stated().into_iter().filter(is_harm);
         Sizes {
             stated: self.result_in(other, sim, ledger).into_iter().chain(harms.map(size)).collect(),

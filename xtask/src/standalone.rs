@@ -36,7 +36,7 @@ pub fn collect(page: &Path) -> Result<()> {
     let binary = between("data-wasm=\"./", "\"")?;
     let program = as_function(&read(between("data-js=\"./", "\"")?)?)?;
     let boot = read("static/boot.js")?;
-    let style: String = styles::in_order(&index)?.into_iter().map(read).collect::<Result<_>>()?;
+    let style = styles::all(page, &index)?;
 
     // A page that is built in one piece has no chunks.
     let chunks = between("data-parts=\"", "\"").unwrap_or_default().replace("./", "");

@@ -36,9 +36,7 @@ pub fn bundle(dist: &Path, html: &str) -> Result<String> {
     let (page, names) = without_links(html)?;
     let (later, first): (Vec<&str>, Vec<&str>) = names.iter().partition(|name| is_later(name));
     let concatenate = |names: &[&str], stem: &str| -> Result<String> {
-        let css: String =
-            names.iter().map(|name| sh::read(&dist.join(name))).collect::<Result<_>>()?;
-        let css = without_comments(&css);
+        let css = joined(dist, names)?;
         let file = format!("{stem}-{}.css", hash(css.as_bytes()));
         sh::write(&dist.join(&file), css)?;
         Ok(file)
@@ -53,7 +51,12 @@ pub fn bundle(dist: &Path, html: &str) -> Result<String> {
     Ok(page.replacen(PLACEHOLDER, &link, 1).replacen(" data-wasm=", &script, 1))
 }
 
-/// Comments would be a fifth of a bundle's download.
+fn joined(dist: &Path, names: &[&str]) -> Result<String> {
+    let css: String = names.iter().map(|name| sh::read(&dist.join(name))).collect::<Result<_>>()?;
+    Ok(without_comments(&css))
+}
+
+/// Comments would be a fifth of a bundle's download. Trunk's minifier is off; `Trunk.toml` says why.
 fn without_comments(css: &str) -> String {
     let mut kept = String::new();
     let mut open_quote = None;
@@ -78,11 +81,11 @@ fn without_comments(css: &str) -> String {
     kept
 }
 
-/// The style sheets that a built page links to, in the order that they have in the bundles.
-pub fn in_order(html: &str) -> Result<Vec<&str>> {
+/// All style sheets that a built page links to as one text, in the order that they have in the bundles.
+pub fn all(dist: &Path, html: &str) -> Result<String> {
     let (_, mut names) = without_links(html)?;
     names.sort_by_key(|name| is_later(name));
-    Ok(names)
+    joined(dist, &names)
 }
 
 fn is_later(name: &str) -> bool {

@@ -146,9 +146,13 @@ fn part(page: &str, anchor: &str) -> Result<Answer, Failure> {
 
 /// A section, followed by the tables of settings that it links to, which saves the assistant a call.
 fn with_settings(section: &str) -> Answer {
+    let is_needed = |anchor: &str| match anchor {
+        "settings-of-every-block" => section.contains("(design-settings.md#"),
+        _ => section.contains(&format!("(design-settings.md#{anchor})")),
+    };
     let page = PAGES.iter().filter(|(name, _)| *name == "design-settings");
     page.flat_map(|(_, text)| sections(text))
-        .filter(|(anchor, _)| section.contains(&format!("(design-settings.md#{anchor})")))
+        .filter(|(anchor, _)| is_needed(anchor))
         .fold(Answer::new(section), |answer, (_, table)| answer.line(format!("\n{table}")))
 }
 

@@ -14,6 +14,7 @@ use crate::text::upgrade::changes::{CHANGED_DEFAULTS, ChangedDefault};
 
 const START: &str = "<!-- settings: ";
 const END: &str = "<!-- end -->";
+const BLOCKS: &str = "load service external balancer store cache broker";
 
 fn row(spec: &Spec) -> String {
     let code = |words: &[&str]| {
@@ -62,15 +63,24 @@ fn old_defaults() -> String {
     format!("\n| statement | old default | flatters, by assuming that |\n|---|---|---|\n{rows}\n")
 }
 
+/// Whether every kind of block has a setting, with the same default and meaning.
+fn is_common(spec: &&Spec) -> bool {
+    let mut tables = BLOCKS.split(' ').filter_map(Kind::of).map(tables::of);
+    tables.all(|table| table.iter().any(|other| row(other) == row(spec)))
+}
+
 fn table(name: &str) -> String {
-    let specs = match name {
+    let rows: String = match name {
         "products" => return products(),
         "version 2" => return old_defaults(),
-        "operation" => tables::OPERATION,
-        "edge" => tables::EDGE,
-        _ => tables::of(Kind::of(name).unwrap_or_else(|| panic!("no table of {name}"))),
+        "operation" => tables::OPERATION.iter().map(row).collect(),
+        "edge" => tables::EDGE.iter().map(row).collect(),
+        "common" => tables::of(Kind::Load).iter().filter(is_common).map(row).collect(),
+        _ => {
+            let kind = Kind::of(name).unwrap_or_else(|| panic!("no table of {name}"));
+            tables::of(kind).iter().filter(|spec| !is_common(spec)).map(row).collect()
+        }
     };
-    let rows: String = specs.iter().map(row).collect();
     format!("\n| key | other keys | default | choices | meaning |\n|---|---|---|---|---|\n{rows}\n")
 }
 
@@ -79,7 +89,7 @@ fn the_reference_has_the_tables_of_settings() {
     check_tables("design-language", "products version 2");
     check_tables(
         "design-settings",
-        "load service external operation balancer store cache broker edge",
+        "common load service external operation balancer store cache broker edge",
     );
 }
 

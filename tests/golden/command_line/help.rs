@@ -37,6 +37,8 @@ fn the_overview_has_every_command() {
     assert_eq!(listed.join(", "), known);
 }
 
+const COMMON_OPTIONS: [&str; 5] = ["set", "threads", "page", "records", "without"];
+
 /// A command's help without `--help`, and without what an earlier command has said about a common option.
 /// `explained` has the first command for each explanation.
 fn without_repetitions(help: &str, name: &str, explained: &mut BTreeMap<String, String>) -> String {
@@ -44,7 +46,7 @@ fn without_repetitions(help: &str, name: &str, explained: &mut BTreeMap<String, 
     let mut kept = String::new();
     while let Some(line) = lines.next() {
         let mut entry = format!("{line}\n");
-        if ["      --set <", "      --threads <"].iter().any(|start| line.starts_with(start)) {
+        if COMMON_OPTIONS.iter().any(|option| line.starts_with(&format!("      --{option} <"))) {
             while let Some(rest) = lines.next_if(|next| next.starts_with("        ")) {
                 entry += &format!("{rest}\n");
             }
@@ -65,7 +67,7 @@ fn the_reference_is_the_help_of_all_commands() {
     let mut page = String::from(
         "# Command line\n\n\
          <!-- Generated from the definitions in src/cli by `UPDATE_GOLDEN=1 cargo test --test golden`. -->\n\n\
-         This page has the help of every command, as `faultline COMMAND --help` prints it, but explains `--set` and `--threads` once.\n\n\
+         This page has the help of every command, as `faultline COMMAND --help` prints it, but with summaries and common options only once.\n\n\
          | command | what it does |\n|---|---|\n",
     );
     for (name, summary) in commands() {
@@ -75,10 +77,11 @@ fn the_reference_is_the_help_of_all_commands() {
     let (_, notes) = overview.split_once("\n\nA scenario ").expect("notes below the commands");
     write!(page, "\n## All commands\n\nA scenario {notes}").expect("a string");
     let mut explained = BTreeMap::new();
-    for (name, _) in commands() {
+    for (name, summary) in commands() {
         let help = out(&[&name, "--help"], "");
-        assert!(help.contains(&format!("Usage: faultline {name}")), "{help}");
-        let help = without_repetitions(&help, &name, &mut explained);
+        let help = help.strip_prefix(&format!("{summary}\n\n")).expect("the table has the summary");
+        assert!(help.starts_with(&format!("Usage: faultline {name}")), "{help}");
+        let help = without_repetitions(help, &name, &mut explained);
         write!(page, "\n## {name}\n\n```text\n{help}```\n").expect("a string");
     }
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/cli.md");

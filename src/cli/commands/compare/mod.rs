@@ -83,8 +83,8 @@ and the fields after that are null if the option lacks a target of the question:
 
     {"type":"cell","option","question","text","tone","p99","link"}
 
-Any other scenario has a line for each change, after one for the run as it is. A change that shows no
-clear difference has no cells. Times are in microseconds, and one line may have an offer:
+Any other scenario has a line for each change, after one for the run as it is. A change without
+a clear difference has no cells. Times are in microseconds, and one line may have an offer:
 
     {"type":"change","label","cells":[{"column","text","value","differs"}],"offer","link"}"#;
 

@@ -15,7 +15,7 @@ const TESTS: [&str; 7] = [
 ];
 
 /// The filters of the sweeps.
-const SWEEPS: [&str; 7] = [
+const SWEEPS: [&str; 13] = [
     "every_story_begins_soon_and_comes_to_its_point",
     "a_users_note_covers_no_node_in_any_story",
     "the_guides_can_be_followed",
@@ -23,6 +23,12 @@ const SWEEPS: [&str; 7] = [
     "damaged_examples_are_refused_in_a_sentence_or_give_designs",
     "a_break_fails_and_cannot_be_recorded",
     "internals_change_freely",
+    "every_part_of_the_sample_designs_is_cut_off_alone",
+    "every_topic_of_every_release_opens",
+    "an_edited_story_of_every_pattern_says_the_same_everywhere",
+    "a_review_finds_what_the_rows_say",
+    "the_evidence_for_our_test_designs_is_true",
+    "a_run_with_more_spans_than_are_kept_has_its_chain",
 ];
 
 /// The programs that a Debian system may lack. Each is in the package of its name.

@@ -189,6 +189,7 @@ fn each_run_shows_its_harm_until_the_advice_is_followed() {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn a_review_finds_what_the_rows_say() {
     for item in ITEMS {
         let (ids, expected) = match item.review {

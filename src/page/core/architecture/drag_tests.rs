@@ -238,6 +238,7 @@ fn every_part_of_the_gallerys_designs_is_cut_off_alone() {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn every_part_of_the_sample_designs_is_cut_off_alone() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/designs");
     let files = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());

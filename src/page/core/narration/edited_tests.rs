@@ -133,6 +133,7 @@ fn compare_all_four(story: &Scenario, at: Time, change: Edit, kept: usize) {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn an_edited_story_of_every_pattern_says_the_same_everywhere() {
     for entry in catalogue::loaded() {
         // The story up to its second caption is enough, and much cheaper to run.

@@ -27,6 +27,7 @@ fn topics(list: &str) -> BTreeSet<String> {
 }
 
 #[tokio::test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 async fn every_topic_of_every_release_opens() {
     let session = Session::start(&[]).await;
     let open = async |topic: &str| session.report("reference", json!({"topic": topic})).await;

@@ -194,6 +194,7 @@ fn a_fault_is_not_blamed_for_what_the_load_does_alone() {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn a_run_with_more_spans_than_are_kept_has_its_chain() {
     let design = "load users open 4000/s
   do web.get

@@ -165,6 +165,7 @@ fn all_designs() -> Vec<(String, Scenario)> {
 }
 
 #[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn the_evidence_for_our_test_designs_is_true() {
     let mut audit = Audit::default();
     for design in designs() {

@@ -3,7 +3,6 @@
 //!
 //! It has few dependencies, because they are compiled before any command starts on a new machine.
 
-mod api;
 mod bench;
 mod book;
 mod browser;
@@ -57,8 +56,6 @@ Usage: cargo xtask <command>
                        --resume skips those that have passed on the same committed code
   javascript           lint the JavaScript files and check their types; part of `test`
   python               the same for the Python files
-  api [--record]       compare the library's API with tests/api, or list its additions there;
-                       part of `test`
   manual               rewrite the outputs, tables and pictures in the manual
   advisories           look up known vulnerabilities of the dependencies; needs the network
   bench [--record]     run the benchmarks, and compare them with benches/ratios.toml, or record
@@ -101,7 +98,6 @@ fn main() -> ExitCode {
     let words: Vec<&str> = args.iter().map(String::as_str).collect();
     let outcome = match words.as_slice() {
         args if split::is_shim() => split::split(args),
-        args if api::is_shim() => api::rustdoc(args),
         [command @ ("serve" | "build"), "--pattern", file, rest @ ..] => {
             own_pattern::build_with(file.as_ref(), &[&[*command], rest].concat())
         }
@@ -134,8 +130,6 @@ fn main() -> ExitCode {
         },
         ["javascript"] => javascript::lint().and_then(|()| javascript::check_types()),
         ["python"] => python::lint().and_then(|()| python::check_types()),
-        ["api" | "semver"] => api::check(&[]),
-        ["api", "--record"] => api::check(&["--record"]),
         ["manual"] => manual::regenerate(),
         ["advisories"] => deny::advisories(),
         ["bench"] => return bench::run(bench::Ratios::Compare),

@@ -1,14 +1,13 @@
 //! `cargo xtask release VERSION`: makes a commit and a tag for a release.
 //!
 //! It sets the version of the workspace, moves the unreleased entries of the changelog under the
-//! new version, freezes the additions to the API, and records a link that later versions must open.
+//! new version, and records a link that later versions must open.
 //! It never pushes.
 
 use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
-use crate::api;
 use crate::lock;
 use crate::sh::{self, Result};
 
@@ -65,9 +64,6 @@ fn release(
     let committed = committed.and_then(|()| {
         sh::run(sh::cargo().current_dir(root).args(["update", "--quiet", "--workspace"]))?;
         same_version(&read(LOCK)?, version)?;
-        if api::freeze(root, version)? {
-            git(root, &["add", api::LISTINGS])?;
-        }
         git(root, &["add", MANIFEST, LOCK, CHANGELOG, &recorded])?;
         git(root, &["commit", "--quiet", "--message", &format!("Release {version}")])
     });

@@ -4,7 +4,7 @@ use std::process::{Command, ExitCode};
 
 use crate::report::Report;
 use crate::sh::{self, Result};
-use crate::{api, book, browser, deny, javascript, packages, page, programs, python, rustup};
+use crate::{book, browser, deny, javascript, packages, page, programs, python, rustup};
 
 /// Whether browser tests run.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,7 +49,7 @@ pub fn test(extent: Extent) -> ExitCode {
     for (name, args) in LINTS {
         report.check(name, || lint(args));
     }
-    documentation(&mut report);
+    report.check("Documentation", documentation);
     report.check("Licences and sources", deny::check);
     report.tests("Tests", &mut native_tests(&[]));
     programs::test(&mut report);
@@ -105,16 +105,14 @@ fn lint(args: &[&str]) -> Result<()> {
     sh::run(&mut clippy)
 }
 
-/// Checks the documentation, and with the same run of rustdoc the library's API.
-fn documentation(report: &mut Report) {
+/// Checks the comments of all items. Warnings count as they do for [`lint`].
+fn documentation() -> Result<()> {
+    let mut doc = sh::cargo();
+    doc.args(["doc", "--workspace", "--no-deps", "--keep-going", "--document-private-items"]);
     if rustup::is_pinned() {
-        report.check("Documentation and API", || api::check(&[]));
-    } else {
-        report.check("Documentation", || {
-            sh::run(sh::cargo().args(["doc", "--workspace", "--no-deps"]))
-        });
-        report.skip(api::NEEDS_PINNED_RUST);
+        doc.env("RUSTDOCFLAGS", "--deny warnings");
     }
+    sh::run(&mut doc)
 }
 
 /// Builds the page; returns whether that worked.

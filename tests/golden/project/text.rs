@@ -45,16 +45,7 @@ fn files(places: &[&str], endings: &[&str]) -> Vec<File> {
 
 fn rust() -> Vec<File> {
     files(
-        &[
-            "src",
-            "xtask/src",
-            "xtask/api",
-            "xtask/bindgen",
-            "xtask/licences",
-            "tests",
-            "benches",
-            "fuzz",
-        ],
+        &["src", "xtask/src", "xtask/bindgen", "xtask/licences", "tests", "benches", "fuzz"],
         &[".rs"],
     )
 }
@@ -219,16 +210,6 @@ fn all_patterns_have_the_same_files() {
         }
     }
     none(complaints);
-}
-
-/// It doubles every declaration of a pattern, and exists only because it was released.
-#[test]
-fn the_extension_of_released_patterns_does_not_grow() {
-    let listings = files(&["tests/api"], &[".txt"]).into_iter();
-    let later = listings.filter(|file| file.path != "tests/api/0.3.0.txt");
-    let lines = later.map(|file| file.text.matches("pattern::extension").count());
-    // The one addition is `Extensible::INFO_WITH`, without which released types cannot read their stories.
-    assert_eq!(lines.sum::<usize>(), 1);
 }
 
 #[test]

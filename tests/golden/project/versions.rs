@@ -77,11 +77,6 @@ fn trunk_is_one_version() {
 fn rust_is_one_version() {
     let wanted = quoted(&read("Cargo.toml"), "\nrust-version = \"").to_string();
     assert!(read("README.md").contains(&format!("Rust {wanted}")), "README.md names another");
-    let condition = format!("not(stable({wanted}))");
-    assert!(
-        read("xtask/api/tests.rs").contains(&condition),
-        "the tests of `api` run under another"
-    );
 }
 
 #[test]

@@ -38,7 +38,7 @@
 /// The revision of the simulator. It must be increased whenever an existing scenario gives other
 /// records than before. Links contain it, so that the page can explain why the run of an old link
 /// differs.
-pub const REVISION: u32 = 8;
+pub const REVISION: u32 = 9;
 
 mod act;
 pub mod action;

@@ -17,7 +17,7 @@ use run::parser::Parser;
 /// The version with the present defaults, with which a new text begins.
 pub const CURRENT: u32 = 3;
 /// The newest version that can be read.
-pub const NEWEST: u32 = 6;
+pub const NEWEST: u32 = 7;
 
 /// The version in which a scenario is written.
 pub fn of(scenario: &Scenario) -> u32 {

@@ -17,10 +17,10 @@ fn the_first_line_names_the_version() {
         ("faultline one", 1, 11, "“one” is not a version"),
         ("faultline 0", 1, 11, "“0” is not a version"),
         (
-            "faultline 7\nanything",
+            "faultline 8\nanything",
             1,
             11,
-            "This scenario was made for a newer Faultline (version 7; this one reads up to 6)",
+            "This scenario was made for a newer Faultline (version 8; this one reads up to 7)",
         ),
         ("faultline 1", 1, 1, "The pattern is missing: add a line like pattern raft"),
     ] {

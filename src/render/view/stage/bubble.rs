@@ -343,7 +343,8 @@ pub fn width(text: &str) -> usize {
 fn columns_of(c: char) -> usize {
     match u32::from(c) {
         // Combining characters take no space.
-        0x300..=0x36f | 0x200d | 0xfe00..=0xfe0f | 0x1f3fb..=0x1f3ff => 0,
+        0x300..=0x36f | 0x1f3fb..=0x1f3ff => 0,
+        _ if run::syntax::joins(c) => 0,
         0x1100..=0x115f
         | 0x2600..=0x27bf
         | 0x2e80..=0xa4cf

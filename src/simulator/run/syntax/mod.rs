@@ -15,7 +15,9 @@ pub use fold::write_partition;
 pub use groups::Groups;
 pub use links::{NO_SETTING, parse_change, write_change};
 pub use regroup::Regrouping;
-pub use spelling::{nearest, plain, quoted, refused, shown, unknown, unknown_name_error, visible};
+pub use spelling::{
+    joins, nearest, plain, quoted, refused, shown, unknown, unknown_name_error, visible,
+};
 pub use tokens::{SyntaxError, Token, Tokens};
 
 use kernel::action::{Action, Link};

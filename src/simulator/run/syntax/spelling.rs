@@ -19,9 +19,15 @@ pub fn refused(c: char) -> bool {
     breaks || no_character || invisible && !joins(c)
 }
 
-/// Whether a character is invisible, but joins emoji to one or selects how they look.
-fn joins(c: char) -> bool {
-    matches!(c, '\u{200d}' | '\u{fe00}'..='\u{fe0f}')
+/// Whether a character is invisible, but needed to spell words or emoji: it joins or separates its neighbours, or selects
+/// their form.
+pub fn joins(c: char) -> bool {
+    // Tags spell the flags of England, Scotland and Wales. With all of them, a note could hide a whole text.
+    let tag = u32::from(c).checked_sub(0xe0000).and_then(char::from_u32);
+    tag.is_some_and(|letter| "gbengsctwls\x7f".contains(letter))
+        || matches!(c,
+            '\u{34f}' | '\u{180b}'..='\u{180f}' | '\u{200c}' | '\u{200d}' | '\u{fe00}'..='\u{fe0f}'
+            | '\u{e0100}'..='\u{e01ef}')
 }
 
 /// What is visible of an allowed text. Names that look alike are the same.

@@ -103,3 +103,23 @@ fn emoji_and_long_words_are_words() {
     scenario.write_note(BranchId::Trunk, note(100, None, words)).expect("there is room");
     assert_eq!(note_texts(&scenario, BranchId::Trunk)[0], words);
 }
+
+#[test]
+fn a_note_keeps_the_joiners_of_scripts_and_emoji() {
+    let persian = "\u{645}\u{6cc}\u{200c}\u{631}\u{648}\u{62f}";
+    let sinhala = "\u{dc1}\u{dca}\u{200d}\u{dbb}\u{dd3}";
+    let japanese = "\u{845b}\u{e0100}";
+    let engineer = "\u{1f469}\u{1f3fd}\u{200d}\u{1f4bb}";
+    let scotland = "\u{1f3f4}\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}";
+    let write = |text: &str| {
+        let mut scenario = read(TREE);
+        scenario.write_note(BranchId::Trunk, note(0, None, text)).map(|_| scenario)
+    };
+
+    for text in [persian, sinhala, japanese, engineer, scotland] {
+        assert_eq!(note_texts(&write(text).expect(text), BranchId::Trunk)[0], text);
+    }
+    for hidden in ["a\u{e0068}\u{e0069}", "a\u{202e}b"] {
+        assert!(write(hidden).is_err(), "{hidden:?}");
+    }
+}

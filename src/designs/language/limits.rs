@@ -16,8 +16,9 @@ pub const REPETITIONS: u16 = 1_000;
 pub const COUNT: u16 = 10_000;
 /// The maximum number of keys of a load, and of entries of a cache's node.
 pub const KEYS: u32 = 1_000_000;
-/// The maximum number of replicas of a store.
-pub const REPLICAS: u16 = 9;
+/// The maximum number of replicas of a store's shard or a broker: that of MongoDB, which allows the most.
+pub const REPLICAS: u16 = 50;
+const _: () = assert!(REPLICAS <= common::quorum::NodeSet::MAX, "votes are counted in a NodeSet");
 /// The maximum number of regions.
 pub const REGIONS: usize = 16;
 /// The maximum number of zones of a region.

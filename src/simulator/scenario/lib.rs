@@ -174,8 +174,8 @@ pub mod limits {
     pub const TEXT_BYTES: usize = 256 * 1024;
     /// The maximum length of a title in characters.
     pub const TITLE_CHARS: usize = 120;
-    /// The maximum length of a node's name in characters. It has to fit into pictures.
-    pub const NODE_CHARS: usize = 24;
+    /// The maximum length of a node's name in characters: that of a DNS label. Pictures shorten it.
+    pub const NODE_CHARS: usize = 63;
     /// The maximum number of actions. Those that branches share with the trunk count once.
     pub const ACTIONS: usize = 5_000;
     /// The maximum number of nodes that actions name, with repetitions, because a short range can

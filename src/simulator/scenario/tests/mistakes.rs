@@ -63,9 +63,9 @@ fn every_statement_says_what_it_expected() {
         ("name n7 orders", 6, "There is no node “n7”; there are n0 to n2 and c0"),
         ("name n0", 8, "Expected the name of the node here"),
         (
-            "name n0 the service that takes orders",
+            "name n0 the service that takes orders from all shops of the northern region",
             9,
-            "This text has 29 characters; the limit is 24",
+            "This text has 67 characters; the limit is 63",
         ),
         ("name n0 n1", 9, "“n1” is another node"),
         ("title “é” \u{202e}evil", 11, "The invisible character U+202E is not allowed"),

@@ -85,7 +85,7 @@ pub fn join_units(text: &str) -> String {
         !last.is_empty() && is_decimal && !is_name
     };
     let (mut joined, mut spaces, mut before) = (String::new(), 0, "");
-    for word in text.split(' ') {
+    for word in text.split(char::is_whitespace) {
         let unit = word.split(['.', '~']).next().unwrap_or(word);
         let is_unit = UNITS.contains(&unit) && is_number(before);
         if !word.is_empty() {

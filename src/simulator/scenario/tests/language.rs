@@ -141,6 +141,9 @@ fn a_unit_may_follow_a_space() {
     let expected = "network latency=1..2ms\nseed 0\nat 0.1s slow api-v2-0 by 5ms\n\
                     at 1s clock db0 offset=-1.5s\nat 1s note - Took 5 ms\nuntil 120s\n";
     assert!(read(text).to_text().ends_with(expected), "{}", read(text));
+    for no_break_space in ["\u{a0}", "\u{202f}"] {
+        assert_eq!(read(&text.replace(' ', no_break_space)), read(text));
+    }
     assert!(error("faultline 3\npattern shop\nat 1 s crash x").starts_with("Line 3, column 14"));
     assert!(parse("faultline 3\npattern shop\nat 1      s.noteééé note - x").is_err());
     assert_eq!(crate::line::join_units("crash api-v2-0 s db1 h"), "crash api-v2-0 s db1 h");

@@ -2,6 +2,7 @@
 
 use kernel::action::Ppm;
 use kernel::dist::Latency;
+use kernel::quantity::{check_point, has_thousands};
 use kernel::time::Duration;
 
 use super::scan::{Cursor, Read};
@@ -49,6 +50,32 @@ fn number(cursor: &mut Cursor) -> Option<u128> {
     Some(digits.fold(0, append).saturating_mul(scale))
 }
 
+/// The digits and points that are next, without the points of a range.
+fn numeral<'a>(cursor: &Cursor<'a>) -> &'a str {
+    let rest = cursor.rest().split("..").next().unwrap_or_default();
+    rest.split(|c: char| !c.is_ascii_digit() && c != '.').next().unwrap_or_default()
+}
+
+/// Checks that the number at `start` can be read in only one way. Its unit ends at `end`.
+fn unambiguous(start: Cursor, end: &Cursor) -> Read<()> {
+    let written = &start.rest()[..start.rest().len() - end.rest().len()];
+    let numeral = numeral(&start);
+    let unit = written.get(numeral.len()..).unwrap_or_default().trim_end();
+    check_point(numeral, unit).map_err(|sentence| start.error(sentence))
+}
+
+/// Takes `1.000` as a thousand, in billionths. That is what it means where there can be no decimals.
+fn thousands(cursor: &mut Cursor) -> Option<u128> {
+    cursor.attempt(|ahead| {
+        let numeral = ahead.advance(numeral(ahead).len());
+        let has_factor = ahead.touches() && ahead.is_at(&['k', 'K', 'M']);
+        if !has_thousands(numeral) || has_factor {
+            return None;
+        }
+        numeral.replace('.', "").parse::<u128>().ok()?.checked_mul(ONE)
+    })
+}
+
 /// Takes a number that may end with `k` or `M`, in billionths.
 fn amount(cursor: &mut Cursor) -> Option<u128> {
     let number = number(cursor)?;
@@ -72,7 +99,7 @@ fn unit(cursor: &mut Cursor) -> Option<u64> {
 pub fn integer(cursor: &mut Cursor, least: i64, most: i64) -> Read<i64> {
     let found = cursor.attempt(|it| {
         let negative = !it.eat("+") && it.eat_any(&["-", "−"]);
-        let size = amount(it).filter(|it| it.is_multiple_of(ONE))?;
+        let size = thousands(it).or_else(|| amount(it)).filter(|it| it.is_multiple_of(ONE))?;
         let size = i64::try_from(size / ONE).ok()?;
         let goes_on =
             it.touches() && it.rest().starts_with(|c: char| c.is_alphanumeric() || c == '%');
@@ -119,6 +146,7 @@ pub fn multiplier(cursor: &mut Cursor) -> Read<Multiplier> {
 /// Reads `512MB` or `1.5GiB`.
 pub fn size(cursor: &mut Cursor) -> Read<Size> {
     const MOST: u128 = 1 << 50;
+    let start = *cursor;
     let size = cursor.attempt(|ahead| {
         let number = number(ahead)?;
         let word = ahead.take(char::is_alphabetic);
@@ -127,7 +155,9 @@ pub fn size(cursor: &mut Cursor) -> Read<Size> {
         let bytes = number.saturating_mul(u128::from(*unit)) / ONE;
         (1..=MOST).contains(&bytes).then_some(Size(bytes as u64))
     });
-    size.ok_or_else(|| cursor.expected("a size like 512MB or 2GiB"))
+    let size = size.ok_or_else(|| cursor.expected("a size like 512MB or 2GiB"))?;
+    unambiguous(start, cursor)?;
+    Ok(size)
 }
 
 /// Reads a time within bounds. Without a unit it has the `implied` one.
@@ -141,9 +171,13 @@ fn time(
         let is_zero = number == 0
             && !cursor.rest().starts_with(|c: char| cursor.touches() && c.is_alphabetic());
         let unit = unit(cursor).or(implied).or(is_zero.then_some(1))?;
-        Some(number.saturating_mul(unit.into()))
+        Some((number.saturating_mul(unit.into()), unit))
     });
-    let time = time.ok_or_else(|| start.expected("a time like 800ms, 2s or 5min"))?;
+    let (time, unit) = time.ok_or_else(|| start.expected("a time like 800ms, 2s or 5min"))?;
+    // Three decimals of a second are milliseconds, and people do write them.
+    if unit < Duration::secs(1).0 {
+        unambiguous(start, cursor)?;
+    }
     if !(u128::from(least.0) * ONE..=u128::from(most.0) * ONE).contains(&time) {
         return Err(start.expected(&format!("a time from {} to {}", Span(least), Span(most))));
     }
@@ -193,6 +227,7 @@ pub fn rate(cursor: &mut Cursor) -> Read<Rate> {
         (seconds > 0).then_some((events, seconds))
     });
     let (events, seconds) = found.ok_or_else(|| start.expected("a rate like 80/s"))?;
+    unambiguous(start, cursor)?;
     let thousandths = u64::try_from(events / 1_000_000).unwrap_or(u64::MAX);
     let rate = Rate::per(thousandths, seconds);
     if rate.0 == 0 || rate > Rate::MAX {

@@ -6,22 +6,65 @@ use super::tree::{Comments, Position};
 /// A line that is neither empty nor only a comment.
 #[derive(Debug)]
 pub struct Line<'a> {
-    /// The column of its first word, with a tab stop at each fourth.
-    pub indent: usize,
+    pub indent: Indent,
     pub code: Cursor<'a>,
     pub comments: Comments,
+}
+
+/// The column of a line's first word, under each of the usual widths of a tab.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Indent([usize; 3]);
+
+impl Indent {
+    /// The first width decides where they disagree and nothing depends on it.
+    const TAB_WIDTHS: [usize; 3] = [4, 2, 8];
+
+    fn of(line: &str) -> Indent {
+        Indent(Indent::TAB_WIDTHS.map(|width| {
+            let margin = line.chars().take_while(|c| c.is_whitespace());
+            margin.fold(0, |column, c| match c {
+                '\t' => column / width * width + width,
+                _ => column + 1,
+            })
+        }))
+    }
+
+    pub fn column(self) -> usize {
+        self.0[0]
+    }
+
+    /// Whether it is deeper than the other one in some editors, but not in all.
+    pub fn depends_on_tabs(self, other: Indent) -> bool {
+        let is_deeper = |width: usize| self.0[width] > other.0[width];
+        (1..Indent::TAB_WIDTHS.len()).any(|width| is_deeper(width) != is_deeper(0))
+    }
+}
+
+/// The marks that can close a quotation, if this character opens one. Word processors put in the curly ones.
+pub fn closing_marks(opening: char) -> Option<&'static [char]> {
+    match opening {
+        '"' => Some(&['"']),
+        '“' => Some(&['”']),
+        '„' => Some(&['“', '”']),
+        _ => None,
+    }
 }
 
 /// The offset of a line's comment, or its length. A comment begins with `#` at the start or after white space,
 /// outside quotation marks.
 pub fn comment_start(line: &str) -> usize {
-    let (mut quoted, mut spaced) = (false, true);
-    let begins = |(_, c): &(usize, char)| {
-        let begins = *c == '#' && spaced && !quoted;
-        (quoted, spaced) = (quoted != (*c == '"'), c.is_whitespace());
-        begins
-    };
-    line.char_indices().find(begins).map_or(line.len(), |it| it.0)
+    let mut awaited: Option<&[char]> = None;
+    let mut is_spaced = true;
+    for (at, c) in line.char_indices() {
+        match awaited {
+            Some(marks) if marks.contains(&c) => awaited = None,
+            Some(_) => {}
+            None if c == '#' && is_spaced => return at,
+            None => awaited = closing_marks(c),
+        }
+        is_spaced = c.is_whitespace();
+    }
+    line.len()
 }
 
 /// The lines of code, and the comments below the last one.
@@ -32,9 +75,7 @@ pub fn split<'a>(text: &[&'a str]) -> (Vec<Line<'a>>, Vec<String>) {
         let after = comment
             .strip_prefix('#')
             .map(|it| it.strip_prefix(' ').unwrap_or(it).trim_end().into());
-        let spaces = code.chars().take_while(|c| c.is_whitespace());
-        let indent =
-            spaces.fold(0, |column, c| if c == '\t' { column / 4 * 4 + 4 } else { column + 1 });
+        let indent = Indent::of(code);
         let code = Cursor::new(code, Position { line, at: 0 });
         if code.is_empty() {
             above.extend(after);

@@ -6,7 +6,7 @@ use std::vec;
 use kernel::time::Duration;
 use run::diagnostic::{Located, Message};
 
-use super::lines::{self, Line};
+use super::lines::{self, Indent, Line};
 use super::options::{Repeated, is_key};
 use super::scan::{ARROWS, Cursor, Read};
 use super::settings::Settings;
@@ -65,6 +65,8 @@ pub struct Reader<'a> {
     lost_block: bool,
     /// The number of steps of the current operation.
     pub step_count: usize,
+    /// The indentation of each list of steps that is being read, from the outermost.
+    pub levels: Vec<Indent>,
 }
 
 /// Reads all statements.
@@ -81,6 +83,7 @@ pub fn read<'a>(text: &[&'a str], keywords: &[&str]) -> Reader<'a> {
         lines: lines.into_iter().peekable(),
         lost_block: false,
         step_count: 0,
+        levels: Vec::new(),
     };
     while let Some(line) = reader.lines.next() {
         let statement = reader.statement(line, keywords);
@@ -114,9 +117,15 @@ impl<'a> Reader<'a> {
         self.errors.last().is_some_and(|it| it.statement >= cursor.position().line)
     }
 
+    /// The next line, unless it is a statement.
+    pub fn next_steps(&mut self) -> Option<&Line<'a>> {
+        self.lines.peek().filter(|line| line.code.peek(keyword).is_none())
+    }
+
     /// Takes the next line if it is indented deeper, and no statement.
-    pub fn line_below(&mut self, indent: usize) -> Option<Line<'a>> {
-        self.lines.next_if(|it| it.indent > indent && it.code.peek(keyword).is_none())
+    pub fn line_below(&mut self, indent: Indent) -> Option<Line<'a>> {
+        let is_deeper = self.next_steps()?.indent.column() > indent.column();
+        self.lines.next_if(|_| is_deeper)
     }
 
     /// Skips up to the first of these marks, and notes the facts and operations on the way as unread.
@@ -136,7 +145,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Skips the rest of a line, and the lines that belong to it.
-    pub fn skip_all(&mut self, cursor: &mut Cursor, indent: usize) {
+    pub fn skip_all(&mut self, cursor: &mut Cursor, indent: Indent) {
         self.skip_to(cursor, &[]);
         while let Some(mut line) = self.line_below(indent) {
             self.skip_to(&mut line.code, &[]);
@@ -204,7 +213,7 @@ impl<'a> Reader<'a> {
         } else if word.is_empty() {
             start.expected("a statement like service api")
         } else {
-            match block.filter(|_| indent > 0) {
+            match block.filter(|_| indent.column() > 0) {
                 Some(block) if block.kind.is_load() => {
                     self.tree.unread.push(block.name.text.clone())
                 }

@@ -4,7 +4,7 @@ use kernel::action::Ppm;
 use run::diagnostic::Message;
 use run::syntax::nearest;
 
-use super::lines::Line;
+use super::lines::{Indent, Line};
 use super::reader::Reader;
 use super::requests::{self, condition, expression, optional_expression, request};
 use super::scan::{Cursor, Read};
@@ -43,7 +43,7 @@ fn first_words() -> impl Iterator<Item = &'static str> {
 /// The line that is being read.
 struct Place<'a> {
     cursor: Cursor<'a>,
-    indent: usize,
+    indent: Indent,
     /// Whether it is the line of `on` or `do`. The lines below it belong to the operation.
     is_head: bool,
 }
@@ -72,7 +72,7 @@ enum Extent {
 
 impl<'a> Reader<'a> {
     /// Reads the steps of an operation: the rest of its line, and the lines below it.
-    pub fn steps(&mut self, cursor: Cursor<'a>, indent: usize) -> Vec<Step> {
+    pub fn steps(&mut self, cursor: Cursor<'a>, indent: Indent) -> Vec<Step> {
         let mut steps = Vec::new();
         self.step_count = 0;
         self.sequence(&mut Place { cursor, indent, is_head: true }, &mut steps, 0, Extent::Line);
@@ -80,8 +80,17 @@ impl<'a> Reader<'a> {
         steps
     }
 
-    fn lines_below(&mut self, indent: usize, steps: &mut Vec<Step>, depth: usize) {
-        while let Some(Line { indent, code, comments }) = self.line_below(indent) {
+    fn lines_below(&mut self, parent: Indent, steps: &mut Vec<Step>, depth: usize) {
+        let outer = self.levels.len();
+        loop {
+            // A line that is only in the operation belongs to it, however it is indented.
+            if depth > 0 {
+                self.check_next_indent(parent, outer, steps.is_empty());
+            }
+            let Some(Line { indent, code, comments }) = self.line_below(parent) else { break };
+            if self.levels.len() == outer {
+                self.levels.push(indent);
+            }
             let (mut place, first) = (Place { cursor: code, indent, is_head: false }, steps.len());
             // The comments of a line with `else` go to its steps.
             let path = place.is_at_else().then(|| open_else(steps).map(|it| it.1)).flatten();
@@ -90,6 +99,28 @@ impl<'a> Reader<'a> {
                 Some(levels) => attach(else_steps(&mut steps[..first], levels), code, comments),
                 None => attach(&mut steps[first..], code, comments),
             }
+        }
+        self.levels.truncate(outer);
+    }
+
+    /// Reports the next line if a reader cannot tell whether it is in the body of the step at `parent`. The first
+    /// `outer` levels are those around that body.
+    fn check_next_indent(&mut self, parent: Indent, outer: usize, needs_body: bool) {
+        let Some(&Line { indent, code, .. }) = self.next_steps() else { return };
+        let (around, own) = self.levels.split_at(outer);
+        let is_inside = indent.column() > parent.column();
+        let is_between = own.first().is_some_and(|level| indent.column() < level.column());
+        let is_settled = self.levels.contains(&indent) || (is_inside && needs_body);
+
+        let sentence = if indent.depends_on_tabs(parent) && !is_settled {
+            "Tabs and spaces are mixed, so it is unclear whether this line is inside the step above: indent with only one of them"
+        } else if is_inside && (is_between || around.contains(&indent)) {
+            "The indentation leaves it unclear whether this line is inside the step above: line up the steps of each level"
+        } else {
+            return;
+        };
+        if !self.has_error_from(code) {
+            self.errors.push(code.error(sentence));
         }
     }
 

@@ -261,7 +261,8 @@ pub fn assign(settings: &mut Settings, key: &str, text: &str) -> Done {
     if text.is_empty() {
         return Ok(());
     }
-    let needs_quotes = spec.syntax == Syntax::Label && !text.starts_with(['"', '“']);
+    let is_quoted = text.starts_with(|c| crate::text::closing_marks(c).is_some());
+    let needs_quotes = spec.syntax == Syntax::Label && !is_quoted;
     let text = if needs_quotes { format!("\"{text}\"") } else { text.into() };
     let value = spec.parse(&text).map_err(|error| error.message.to_string())?;
     let setting = settings::Setting { spec, value, position: Position::default() };

@@ -2,6 +2,7 @@
 
 use run::diagnostic::Message;
 
+use super::lines::closing_marks;
 use super::scan::{Cursor, Read};
 use super::tree::{Comments, DecisionLine, Position, Tree};
 use crate::decisions::{Decision, DecisionEdit, DecisionKind, FindingId, one_line};
@@ -11,22 +12,26 @@ const ID: &str = "the id of a finding, like single-node/db/users";
 /// Reads what follows the keyword.
 pub fn read(kind: DecisionKind, cursor: &mut Cursor) -> Read<Decision> {
     let mut ids = vec![id(cursor)?];
-    if !cursor.rest().contains('"') {
+    if !cursor.rest().contains(|c| closing_marks(c).is_some()) {
         return Err(cursor.error("End this line with a reason or a note in \"quotation marks\""));
     }
-    while !cursor.is_at(&['"']) {
+    let (start, closing) = loop {
+        let start = *cursor;
+        if let Some(closing) = cursor.opening_mark() {
+            break (start, closing);
+        }
         cursor.eat(",");
         ids.push(id(cursor)?);
-    }
+    };
 
-    let inner = cursor.rest()[1..].strip_suffix('"');
+    let inner = cursor.rest().strip_suffix(closing);
     let Some(inner) = inner.filter(|inner| !inner.replace("\"\"", "").contains('"')) else {
-        return Err(cursor.error(Message::with_advice(
-            "This text has to end the line, with a quotation mark",
+        return Err(start.error(Message::with_advice(
+            format!("This text has to end the line, with the quotation mark {}", closing[0]),
             "write \"\" for a quotation mark inside it",
         )));
     };
-    let text = one_line(&inner.replace("\"\"", "\"")).map_err(|sentence| cursor.error(sentence))?;
+    let text = one_line(&inner.replace("\"\"", "\"")).map_err(|sentence| start.error(sentence))?;
     Ok(Decision { kind, ids, text })
 }
 

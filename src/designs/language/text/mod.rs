@@ -29,7 +29,7 @@ pub mod walk;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use lines::comment_start;
+pub(crate) use lines::{closing_marks, comment_start};
 pub(crate) use normalise::normalise;
 pub use print::print;
 pub(crate) use reader::keyword_of;

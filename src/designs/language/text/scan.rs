@@ -3,6 +3,7 @@
 use run::diagnostic::{Located, Message};
 use run::syntax::quoted;
 
+use super::lines::closing_marks;
 use super::tree::{Comparison, Name, Position};
 use crate::limits;
 
@@ -112,6 +113,14 @@ impl<'a> Cursor<'a> {
     /// Takes the first of these symbols that is next.
     pub fn eat_any(&mut self, symbols: &[&str]) -> bool {
         symbols.iter().any(|symbol| self.eat(symbol))
+    }
+
+    /// Takes a quotation mark if one is next, and returns those that can close it.
+    pub fn opening_mark(&mut self) -> Option<&'static [char]> {
+        let mark = self.rest().chars().next()?;
+        let closing = closing_marks(mark)?;
+        self.advance(mark.len_utf8());
+        Some(closing)
     }
 
     /// Reads something, and stays where it is if there is nothing.

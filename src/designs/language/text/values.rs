@@ -195,20 +195,15 @@ fn products(
 
 fn label(cursor: &mut Cursor) -> Read<String> {
     let start = *cursor;
-    let closing = match cursor.rest().chars().next() {
-        Some('"') => Some('"'),
-        Some('“') => Some('”'),
-        _ => None,
-    };
-    let text = match closing {
+    let text = match cursor.opening_mark() {
         None => cursor.take(|c| !c.is_whitespace() && !matches!(c, ',' | ';')),
-        Some(mark) => {
-            cursor.advance(mark.len_utf8());
-            let text = cursor.take(|c| c != mark && (mark == '"' || c != '“')).trim_end();
-            if !cursor.eat(&mark.to_string()) {
+        Some(closing) => {
+            // Within curly marks, a second opening one shows that the first was not closed.
+            let text = cursor.take(|c| !closing.contains(&c) && (closing == ['"'] || c != '“'));
+            if !closing.iter().any(|mark| cursor.eat(&mark.to_string())) {
                 return Err(start.error("Close this label with a quotation mark"));
             }
-            text
+            text.trim_end()
         }
     };
     if !(1..=limits::NAME).contains(&text.chars().count())

@@ -120,6 +120,45 @@ fn steps() {
 }
 
 #[test]
+fn a_line_that_may_or_may_not_be_in_a_body() {
+    refused(
+        "service s\n  on go:\n",
+        "
+        ⏎    if 5%:⏎        work 1ms⏎     ‸fact mailed ⟹ The indentation leaves it unclear
+        ⏎    try:⏎      if 5%:⏎          a.b⏎        ‸a.c⏎    else: skip ⟹ The indentation leaves it unclear
+        ⏎    if 5%:⏎        if 6%: a.b⏎      ‸else: a.c ⟹ The indentation leaves it unclear
+        ⏎    fact placed⏎   if 5%: a.b⏎    ‸fact mailed ⟹ The indentation leaves it unclear
+        ⏎    if 5%:⏎        work 1ms⏎\t‸fact mailed ⟹ Tabs and spaces are mixed
+        ⏎\tif 5%:⏎\t\twork 1ms⏎        ‸fact mailed ⟹ Tabs and spaces are mixed
+    ",
+    );
+}
+
+#[test]
+fn a_point_that_may_separate_thousands() {
+    refused(
+        "",
+        "
+        load u open ‸2.500/s ⟹ “2.500/s” is ambiguous: write 2500/s or 2.5/s
+        edge a -> b timeout=‸30.000 ms ⟹ “30.000 ms” is ambiguous: write 30000 ms or 30 ms
+        external e latency=‸1.000..2000ms ⟹ “1.000” is ambiguous: write 1000 or 1
+        service s workers=‸20.000 ⟹ Expected a whole number from 1 to 10000, not “20.000”
+    ",
+    );
+}
+
+#[test]
+fn a_reason_ends_with_the_mark_that_fits_its_first() {
+    refused(
+        "accept single-node/db ",
+        "
+        ‸“Fine\" ⟹ This text has to end the line, with the quotation mark ”
+        ‸\"Fine” ⟹ This text has to end the line, with the quotation mark \"
+    ",
+    );
+}
+
+#[test]
 fn limits_are_reached_and_not_exceeded() {
     for (part, most, last, sentence) in [
         ("skip;", 64, "‸skip; skip", "An operation has at most 64 steps"),

@@ -310,6 +310,17 @@ impl Verdicts {
         put(&mut self.waiting, index, !keys.is_empty());
     }
 
+    /// Whether this poll has to list what a liveness property waits for. Most polls skip a long backlog.
+    #[doc(hidden)]
+    pub fn is_listing_due(&self, index: usize) -> bool {
+        self.waits[index].next_listing <= self.polled
+    }
+
+    /// Makes the next poll list all work, even a long backlog.
+    pub(crate) fn make_listings_due(&mut self) {
+        self.waits.iter_mut().for_each(|waits| waits.next_listing = Time::ZERO);
+    }
+
     /// What a liveness property waited for at the last poll.
     pub fn waits(&self, index: usize) -> &[Wait] {
         self.waits[index].all()

@@ -300,6 +300,7 @@ impl World {
         self.now = at;
         // An action ends all waits. Poll first, so that work that has completed since the last poll still exercises its property.
         if self.verdicts.awaited_set() & !self.verdicts.exercised() != 0 {
+            self.verdicts.make_listings_due();
             self.poll(env);
         }
         self.count_step(env);

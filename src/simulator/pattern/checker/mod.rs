@@ -15,7 +15,8 @@
 //! was checked after every event of the wait, it was unmet all that time, and not just at each poll.
 //!
 //! A liveness property can also be about *work*, such as requests. Each piece has a key and its own wait, and ends when
-//! a poll no longer lists its key. A plain condition is work with a single key.
+//! a poll no longer lists its key. A plain condition is work with a single key. A long backlog of overdue work is
+//! listed less often.
 //!
 //! A property is *exercised* once something has happened on which its check could have failed: its *subject*, or else
 //! the completion of some work. Until then it is reported as *not exercised*.

@@ -35,6 +35,11 @@ pub(crate) fn poll(
         // A fault excuses a property, unless enough is left to meet it: in the whole cluster, or on the larger side of a
         // partition.
         let is_judged = has_no_fault || conditions.is_due_despite_faults(property, at);
+        if is_judged == world.verdicts.awaits(property) && !world.verdicts.is_listing_due(property)
+        {
+            continue;
+        }
+
         let among_survivors = if !is_judged && cut_off.contains(&true) {
             conditions.outstanding_among_survivors(property, at, &cut_off)
         } else {

@@ -20,8 +20,8 @@ use crate::queue::{Owner, Rank};
 use crate::time::{Duration, Time};
 use crate::world::{Env, World};
 
-/// A node with this many unfinished requests evidently enters all that it queues in the ledger.
-const LONG_QUEUE: u32 = 16;
+/// A node that has entered a request in the ledger this many times in a row evidently does so whenever it takes it.
+const LONG_STREAK: u32 = 16;
 
 /// What a protocol knows of the users' requests. A user is identified by the node and the time of arrival.
 pub trait RequestLedger {
@@ -31,6 +31,8 @@ pub trait RequestLedger {
     fn arrive(&mut self, node: NodeId, now: Time);
     /// The next input of the node is the request of the user who has waited longest.
     fn begin_turn(&mut self);
+    /// Whether the handler of that input has entered the request.
+    fn has_entered_request(&self) -> bool;
     /// The node has handled that input. False if it has ignored it, so that the user waits on.
     fn end_turn(&mut self, node: NodeId, has_effect: bool) -> bool;
     /// Fails the request of a user at the deadline. False if it has an outcome already.
@@ -59,8 +61,8 @@ struct Source {
     waiting: usize,
     /// How many requests the node has taken, or ignored until their deadline.
     taken: usize,
-    /// The indexes of the demand's requests that have lengthened the node's queue before.
-    queueing: Vec<usize>,
+    /// For each of the demand's requests, how many times in a row the node has entered it in the ledger.
+    streaks: Vec<u32>,
     /// When the node has ignored the request of the first waiting user. It is asked again once that changes, or when a
     /// user arrives.
     ignored_in: Option<Condition>,
@@ -117,7 +119,7 @@ impl World {
                 arrivals: VecDeque::new(),
                 waiting: 0,
                 taken: 0,
-                queueing: Vec::new(),
+                streaks: Vec::new(),
                 ignored_in: None,
                 entry: None,
             });
@@ -125,7 +127,7 @@ impl World {
         });
         let source = &mut self.users.sources[index];
         (source.demand, source.next_arrival) = (demand, self.now + phase);
-        source.queueing.clear();
+        source.streaks = vec![0; source.demand.requests.len()];
         self.schedule_users(env, index);
     }
 
@@ -207,10 +209,9 @@ impl World {
         let counter = self.users.counter + u32::from(template.contains(COUNTER));
         let request = template.replace(COUNTER, &counter.to_string());
 
-        // Hashing a long queue for each user would take quadratic time, and the ledger shows whether the queue grows.
-        let unfinished = self.condition(env, node).unfinished;
-        let is_queueing = self.users.sources[index].queueing.contains(&request_index);
-        let footprint = |world: &World, env: &Env| match is_queueing && unfinished >= LONG_QUEUE {
+        // Hashing a growing state for each user would take quadratic time, and the ledger shows that a request is taken.
+        let is_usually_entered = self.users.sources[index].streaks[request_index] >= LONG_STREAK;
+        let footprint = |world: &World, env: &Env| match is_usually_entered {
             true => Some(world.outward_footprint()),
             false => world.footprint(env, node),
         };
@@ -222,13 +223,13 @@ impl World {
             ledger.begin_turn();
         }
         self.call(env, node, record, &Call::Input(&request));
-        let has_effect = before != footprint(self, env);
+        let is_entered = env.protocol.ledger().is_some_and(|ledger| ledger.has_entered_request());
+        let has_effect = is_entered || before != footprint(self, env);
 
         let condition = self.condition(env, node);
         let source = &mut self.users.sources[index];
-        if !is_queueing && condition.unfinished > unfinished {
-            source.queueing.push(request_index);
-        }
+        let streak = &mut source.streaks[request_index];
+        *streak = if is_entered { streak.saturating_add(1) } else { 0 };
         if env.protocol.ledger().is_none_or(|ledger| ledger.end_turn(node, has_effect)) {
             source.waiting -= 1;
             source.taken += 1;

@@ -27,6 +27,10 @@ impl RequestLedger for Ledger {
         self.is_turn = true;
     }
 
+    fn has_entered_request(&self) -> bool {
+        !self.is_turn
+    }
+
     fn end_turn(&mut self, node: NodeId, has_effect: bool) -> bool {
         let has_begun = !std::mem::take(&mut self.is_turn);
         // An input that makes no request, such as a checkpoint, is done once it has been handled.

@@ -23,6 +23,7 @@
 //! | [`voting`] | Raft's rules for votes and pre-votes |
 //! | [`allowance`] | for checks: how many retries to allow for, and when replicas fail over |
 //! | [`replicated`] | a replicated log, for services on several servers |
+//! | [`shared_log`] | a log that messages carry without copying it |
 //! | [`logs`] | the figure of replicated logs, aligned by index |
 //! | [`disk`] | a disk behind a page cache: fsync, power failures, torn writes, stalls and bit flips |
 //! | [`row_locks`] | the row locks of a database, and who waits for them |
@@ -59,6 +60,7 @@ pub mod quorum;
 pub mod released_doc;
 pub mod replicated;
 pub mod row_locks;
+pub mod shared_log;
 pub mod spans;
 pub mod steps;
 pub mod tenure;

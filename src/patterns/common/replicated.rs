@@ -2,13 +2,16 @@
 //!
 //! After D. Ongaro, J. Ousterhout: *In Search of an Understandable Consensus Algorithm*, 2014, sections
 //! 5.1 to 5.4 and 8. The leader sends its whole log to each follower that lacks something, so nobody has
-//! to find out where two logs differ. This suits logs of some hundred entries. There are no snapshots and
-//! no changes of members: the pattern `raft` has them.
+//! to find out where two logs differ. There are no snapshots and no
+//! changes of members: the pattern `raft` has them.
 //!
 //! PreVote and CheckQuorum (Ongaro's dissertation, 9.6 and 6.2) are always on, as in etcd. With both, a
 //! connected majority gets a leader and keeps it, whichever links of the other servers are cut.
 
+use std::hash::Hash;
+
 use super::quorum::{NodeSet, hubs, majority};
+use super::shared_log::SharedLog;
 use super::voting::{Candidacy, Voter};
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
@@ -82,12 +85,12 @@ pub struct Disk<C> {
     /// The latest term that it has heard of.
     pub term: Term,
     vote: Option<NodeId>,
-    log: Vec<Entry<C>>,
+    log: SharedLog<Entry<C>>,
 }
 
 impl<C> Default for Disk<C> {
     fn default() -> Disk<C> {
-        Disk { term: 0, vote: None, log: Vec::new() }
+        Disk { term: 0, vote: None, log: SharedLog::default() }
     }
 }
 
@@ -120,7 +123,7 @@ fn candidacy(candidate: NodeId, term: Term, end: (Term, u32)) -> Candidacy {
 }
 
 /// The term of the last entry, and the length.
-fn end<C>(log: &[Entry<C>]) -> (Term, u32) {
+fn end<C>(log: &SharedLog<Entry<C>>) -> (Term, u32) {
     (log.last().map_or(0, |entry| entry.term), log.len() as u32)
 }
 
@@ -132,7 +135,7 @@ pub enum Message<C> {
     /// A server votes for a candidate.
     Vote { term: Term },
     /// The leader sends its log, or nothing if the follower has it all.
-    Append { term: Term, log: Vec<Entry<C>>, commit: u32, round: u32 },
+    Append { term: Term, log: SharedLog<Entry<C>>, commit: u32, round: u32 },
     /// A follower has this much of the leader's log.
     Appended { term: Term, length: u32, round: u32 },
     /// A server that hears no leader asks whether it could win the next term, and says how its log ends.
@@ -238,7 +241,7 @@ pub struct Replica {
 impl Replica {
     /// A server boots. The first server starts an election immediately at the very first start, and a
     /// single one always.
-    pub fn boot<C: Clone>(
+    pub fn boot<C: Clone + Hash>(
         me: NodeId,
         servers: u16,
         heartbeat: Duration,
@@ -272,7 +275,7 @@ impl Replica {
 
     /// The server's timer has expired: the leader sends a heartbeat or steps down, and the others ask for
     /// pre-votes.
-    pub fn on_due<C: Clone>(&mut self, disk: &mut Disk<C>, port: &mut impl Port<C>) {
+    pub fn on_due<C: Clone + Hash>(&mut self, disk: &mut Disk<C>, port: &mut impl Port<C>) {
         if !self.leads() {
             self.follow(None, port);
             self.votes = NodeSet::of(self.me);
@@ -289,7 +292,7 @@ impl Replica {
     }
 
     /// A message of another server arrives.
-    pub fn on_message<C: Clone>(
+    pub fn on_message<C: Clone + Hash>(
         &mut self,
         disk: &mut Disk<C>,
         from: NodeId,
@@ -357,7 +360,12 @@ impl Replica {
     }
 
     /// The leader appends a command. It is committed when [`Replica::next`] returns it.
-    pub fn propose<C: Clone>(&mut self, disk: &mut Disk<C>, command: C, port: &mut impl Port<C>) {
+    pub fn propose<C: Clone + Hash>(
+        &mut self,
+        disk: &mut Disk<C>,
+        command: C,
+        port: &mut impl Port<C>,
+    ) {
         disk.log.push(Entry { term: disk.term, command: Some(command) });
         self.ask_all(disk, port);
     }
@@ -371,7 +379,7 @@ impl Replica {
         for peer in self.others() {
             let (length, _) = self.confirmed[peer.index()];
             let has_all = length == disk.length();
-            let log = if has_all { Vec::new() } else { disk.log.clone() };
+            let log = if has_all { SharedLog::default() } else { disk.log.clone() };
             port.post(peer, Message::Append { term, log, commit, round });
         }
         self.confirm(self.me, disk.length(), round);
@@ -413,7 +421,7 @@ impl Replica {
         port.wait(Timeout::Election, self.heartbeat);
     }
 
-    fn become_candidate<C: Clone>(&mut self, disk: &mut Disk<C>, port: &mut impl Port<C>) {
+    fn become_candidate<C: Clone + Hash>(&mut self, disk: &mut Disk<C>, port: &mut impl Port<C>) {
         disk.term += 1;
         disk.vote = Some(self.me);
         (self.role, self.leader, self.votes) = (Role::Candidate, None, NodeSet::of(self.me));
@@ -425,7 +433,7 @@ impl Replica {
 
     /// A candidate with the votes of a majority leads. Its first entry has no command: with it, the
     /// entries of earlier terms are committed.
-    fn lead_if_elected<C: Clone>(&mut self, disk: &mut Disk<C>, port: &mut impl Port<C>) {
+    fn lead_if_elected<C: Clone + Hash>(&mut self, disk: &mut Disk<C>, port: &mut impl Port<C>) {
         if self.is_majority(self.votes) {
             (self.role, self.leader) = (Role::Leader, Some(self.me));
             self.confirmed.fill((0, 0));

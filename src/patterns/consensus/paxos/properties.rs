@@ -6,11 +6,27 @@
 
 use super::protocol::{Value, own_value};
 use super::{Edition, Node, Paxos, Proposal, Proposing};
+use common::ballot::Ballot;
 use common::quorum::{NodeSet, majority};
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
-/// All proposals, each with the acceptors that have ever accepted it. An acceptor only remembers its last one.
-pub type Audit = Vec<(Proposal, NodeSet)>;
+/// What the checks remember. They run after every event, so they search the proposals only to describe a violation.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Audit {
+    /// All proposals, each with the acceptors that have ever accepted it. An acceptor only remembers its last one.
+    proposals: Vec<(Proposal, NodeSet)>,
+    highest_ballot: Ballot,
+    values: VecMap<Value, ValueStatus>,
+}
+
+/// What has happened to a value in any of its proposals.
+#[derive(Clone, Copy, Debug, Default, Hash)]
+struct ValueStatus {
+    /// An acceptor has accepted it from the proposer that wants it. Only then can others adopt it.
+    is_proposed: bool,
+    is_chosen: bool,
+}
 
 // `always` declares safety and `each` liveness, which must also hold during the faults that
 // `also_under_faults_if` admits. `exercised_when` says when a run has tested a property. See `Scope` for all clauses.
@@ -40,25 +56,42 @@ common::edition_properties! {
 }
 
 /// Records the proposal that the node of the current event has accepted.
-fn observe(audit: &mut Audit, cluster: &Cluster<impl Edition>, id: NodeId) {
+fn observe(params: &Paxos, audit: &mut Audit, cluster: &Cluster<impl Edition>, id: NodeId) {
     let Some(accepted) = cluster.disk(id).accepted else { return };
-    match audit.iter_mut().find(|(proposal, _)| *proposal == accepted) {
-        Some((_, acceptors)) => acceptors.insert(id),
-        None => audit.push((accepted, NodeSet::of(id))),
+    let known = if accepted.ballot > audit.highest_ballot {
+        None
+    } else {
+        audit.proposals.iter().rposition(|(proposal, _)| *proposal == accepted)
+    };
+    let index = known.unwrap_or(audit.proposals.len());
+    if known.is_none() {
+        audit.proposals.push((accepted, NodeSet::of(id)));
+        audit.highest_ballot = audit.highest_ballot.max(accepted.ballot);
     }
+    let (_, acceptors) = &mut audit.proposals[index];
+    acceptors.insert(id);
+
+    let status = audit.values.get_or_insert_with(accepted.value, ValueStatus::default);
+    status.is_proposed |= own_value(params.proposer_of(accepted.ballot)) == accepted.value;
+    status.is_chosen |= acceptors.len() >= majority(params.acceptors);
+}
+
+fn chosen_values(audit: &Audit) -> impl Iterator<Item = (Value, ValueStatus)> {
+    audit.values.iter().copied().filter(|(_, status)| status.is_chosen)
 }
 
 /// The proposals that a majority has accepted.
 fn chosen(params: &Paxos, audit: &Audit) -> impl Iterator<Item = Proposal> {
     let quorum = majority(params.acceptors);
     audit
+        .proposals
         .iter()
         .filter(move |(_, acceptors)| acceptors.len() >= quorum)
         .map(|(proposal, _)| *proposal)
 }
 
-fn has_chosen<P: Edition>(edition: &P, audit: &Audit, _: &Cluster<P>, _: NodeId) -> bool {
-    chosen(edition.params(), audit).next().is_some()
+fn has_chosen<P: Edition>(_: &P, audit: &Audit, _: &Cluster<P>, _: NodeId) -> bool {
+    chosen_values(audit).next().is_some()
 }
 
 fn one_value<P: Edition>(
@@ -68,7 +101,10 @@ fn one_value<P: Edition>(
     id: NodeId,
 ) -> Verdict {
     let params = edition.params();
-    observe(audit, cluster, id);
+    observe(params, audit, cluster, id);
+    if chosen_values(audit).count() <= 1 {
+        return Ok(());
+    }
 
     let mut chosen = chosen(params, audit);
     let Some(first) = chosen.next() else { return Ok(()) };
@@ -84,8 +120,8 @@ fn learned_is_chosen<P: Edition>(
     cluster: &Cluster<P>,
     id: NodeId,
 ) -> Verdict {
-    observe(audit, cluster, id);
-    let is_chosen = |value| chosen(edition.params(), audit).any(|proposal| proposal.value == value);
+    observe(edition.params(), audit, cluster, id);
+    let is_chosen = |value| audit.values.get(&value).is_some_and(|status| status.is_chosen);
     cluster.violation_if(learned(cluster, id).filter(|value| !is_chosen(*value)), |value| {
         format!("{} has learned {value}, which no majority has accepted", cluster.name(id))
     })
@@ -100,12 +136,12 @@ fn validity<P: Edition>(
     id: NodeId,
 ) -> Verdict {
     let params = edition.params();
-    observe(audit, cluster, id);
+    observe(params, audit, cluster, id);
+    if chosen_values(audit).all(|(_, status)| status.is_proposed) {
+        return Ok(());
+    }
 
-    let was_proposed = |value| {
-        let mut proposals = audit.iter().filter(|(proposal, _)| proposal.value == value);
-        proposals.any(|(proposal, _)| own_value(params.proposer_of(proposal.ballot)) == value)
-    };
+    let was_proposed = |value| audit.values.get(&value).is_some_and(|status| status.is_proposed);
     let invalid = chosen(params, audit).find(|proposal| !was_proposed(proposal.value));
     cluster.violation_if(invalid, |proposal| {
         let proposal = in_words(params, cluster, proposal);

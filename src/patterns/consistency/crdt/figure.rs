@@ -11,6 +11,9 @@ use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Crdt>;
 
+/// An event shows only the end of a longer text.
+const LETTERS_MAX: usize = 24;
+
 #[derive(Clone, Default)]
 pub(super) struct Merges {
     events: Causality,
@@ -56,6 +59,7 @@ impl Illustrator<Crdt> for Merges {
                 format!("[{}]", join(current.entries(params), ","))
             }
             Type::GCounter if sender.is_some() => format!("max = {0}|{0}", value(params, current)),
+            Type::Rga => end_of_text(current).unwrap_or_else(|| value(params, current)),
             _ => value(params, current),
         };
 
@@ -168,10 +172,9 @@ impl Merges {
 /// A replica that has the same changes as this one, but another value.
 fn rival(params: &Crdt, cluster: &Cluster, node: NodeId) -> Option<NodeId> {
     let own = &cluster.disk(node).contents;
-    let text = value(params, own);
     cluster.ids().find(|id| {
         let other = &cluster.disk(*id).contents;
-        other.known == own.known && value(params, other) != text
+        other.known == own.known && !other.has_value_of(own, params.data_type)
     })
 }
 
@@ -182,6 +185,14 @@ fn last_change(cluster: &Cluster, node: NodeId) -> String {
         Some(Input::Remove(item)) => format!("remove {item}|−{item}"),
         input => join(input, ""),
     }
+}
+
+/// The last letters of a text, if it is too long to show.
+fn end_of_text(contents: &Contents) -> Option<String> {
+    let mut letters = contents.text.letters().rev();
+    let end = collect(letters.by_ref().take(LETTERS_MAX));
+    letters.next()?;
+    Some(format!("…{}", join(end.iter().rev(), "")))
 }
 
 /// A value as it is usually written.

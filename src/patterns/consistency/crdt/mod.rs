@@ -6,6 +6,7 @@ mod figure;
 mod properties;
 mod protocol;
 mod testimony;
+mod text;
 mod view;
 
 pub use protocol::{Contents, Disk, Kind, Message, Node, State, Timer};

@@ -114,16 +114,17 @@ enum Divergence {
 }
 
 fn divergences(params: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
-    let merged_value = |own: NodeId, other: NodeId| {
+    let merged = |own: NodeId, other: NodeId| {
         let mut own = cluster.disk(own).contents.clone();
         let other = &cluster.disk(other).contents;
         if !own.known.covers(&other.known) {
             own.merge(other, params);
         }
-        own.value(params.data_type)
+        own
     };
     let pairs = cluster.ids().zip(cluster.ids().skip(1));
-    let diverged = pairs.filter(|(a, b)| merged_value(*a, *b) != merged_value(*b, *a));
+    let diverged =
+        pairs.filter(|(a, b)| !merged(*a, *b).has_value_of(&merged(*b, *a), params.data_type));
     collect(diverged.map(|(a, b)| Divergence::Diverged(a, b)).chain(audit.lacking()))
 }
 

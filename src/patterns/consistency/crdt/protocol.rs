@@ -16,10 +16,13 @@
 //!   its replica has seen, so a concurrent addition wins.
 //! * An **LWW-register** (last writer wins) keeps the value with the latest wall-clock time, and discards the others.
 //! * An **RGA** (replicated growable array) is a text. Each character names the one after which it was typed, and
-//!   logical timestamps order those that follow the same one.
+//!   logical timestamps order those that follow the same one. It is in `text.rs`.
 //!
 //! `doc.md` says where this differs from its sources.
 
+use std::sync::Arc;
+
+use super::text::Text;
 use super::{Context, Crdt, Input, Metric, Type, testimony};
 use crate::shared::gossip::{self, OperationId};
 use crate::shared::lag;
@@ -91,8 +94,8 @@ pub struct Contents {
     pub(super) items: VecMap<OperationId, char>,
     /// LWW-register: the latest write.
     written: Option<Write>,
-    /// RGA: all characters that were ever typed, in the order of their timestamps.
-    text: Vec<Character>,
+    /// RGA: all characters that were ever typed. Messages share them with their sender.
+    pub(super) text: Arc<Text>,
 }
 
 /// A write to the register. The node breaks ties, so that all replicas choose the same winner.
@@ -101,19 +104,6 @@ struct Write {
     at: Time,
     node: NodeId,
     letter: char,
-}
-
-/// The Lamport timestamp of a character: a counter above all that its replica had, and that replica. It is unique.
-type Stamp = (u32, NodeId);
-
-#[derive(Clone, Copy, Debug, Hash)]
-struct Character {
-    stamp: Stamp,
-    /// The character after which it was typed.
-    after: Option<Stamp>,
-    letter: char,
-    /// A deleted character stays as a tombstone, because others may have typed after it.
-    deleted: bool,
 }
 
 impl Node {
@@ -139,8 +129,8 @@ impl Node {
                 let now = cx.now();
                 cx.disk.contents.write(now, me, letter)
             }
-            (Type::Rga, Input::Type(letter)) => contents.type_letter(params, me, letter),
-            (Type::Rga, Input::Erase) => contents.erase(),
+            (Type::Rga, Input::Type(letter)) => contents.text_mut().type_letter(params, me, letter),
+            (Type::Rga, Input::Erase) => contents.text_mut().erase(params, me),
             (kind, input) => {
                 return cx.note(format_args!("cannot {input}: its data type is {}", kind.word()));
             }
@@ -224,7 +214,10 @@ impl Contents {
         self.subtracted.merge(&theirs.subtracted);
         self.written = self.written.max(theirs.written);
         self.merge_set(theirs, params);
-        self.merge_text(theirs, params);
+        // A text is copied when it is changed, and most states bring nothing new.
+        if !self.text.includes(&theirs.text) {
+            self.text_mut().merge(&theirs.text, params);
+        }
         // This comes last, because `merge_set` needs what each side knew before.
         self.known.merge(&theirs.known);
     }
@@ -235,7 +228,15 @@ impl Contents {
             Type::GCounter | Type::PnCounter => self.total().to_string(),
             Type::OrSet => sorted_set(self.items.iter().map(|(_, item)| *item)),
             Type::LwwRegister => self.written.iter().map(|write| write.letter).collect(),
-            Type::Rga => self.visible().map(|character| character.letter).collect(),
+            Type::Rga => self.text.letters().collect(),
+        }
+    }
+
+    /// Whether users see the same value in two states.
+    pub(super) fn has_value_of(&self, other: &Contents, kind: Type) -> bool {
+        match kind {
+            Type::Rga => self.text.reads_like(&other.text),
+            _ => self.value(kind) == other.value(kind),
         }
     }
 
@@ -292,63 +293,8 @@ impl Contents {
 
     // The RGA.
 
-    /// Types a letter at the end of the visible text.
-    fn type_letter(&mut self, params: &Crdt, node: NodeId, letter: char) {
-        let counters = self.text.iter().map(|character| character.stamp.0);
-        let stamp = (counters.max().unwrap_or_default() + 1, node);
-        let after = self.visible().last().map(|last| last.stamp);
-        self.insert(params, Character { stamp, after, letter, deleted: false });
-    }
-
-    /// Deletes the last visible letter.
-    fn erase(&mut self) {
-        let last = self.visible().last().map(|last| last.stamp);
-        for character in &mut self.text {
-            character.deleted |= Some(character.stamp) == last;
-        }
-    }
-
-    /// The union of the characters. One that either side has deleted stays deleted.
-    fn merge_text(&mut self, theirs: &Contents, params: &Crdt) {
-        let mut next = 0;
-        for character in &theirs.text {
-            match self.position(character.stamp, next) {
-                Some(index) => {
-                    self.text[index].deleted |= character.deleted;
-                    next = index + 1;
-                }
-                None => self.insert(params, *character),
-            }
-        }
-    }
-
-    /// The index of a character. The search spreads out from `near`, because two texts have much the same order.
-    fn position(&self, stamp: Stamp, near: usize) -> Option<usize> {
-        let mut around =
-            (0..self.text.len()).flat_map(|step| [near + step, near.wrapping_sub(step + 1)]);
-        around.find(|index| self.text.get(*index).is_some_and(|found| found.stamp == stamp))
-    }
-
-    /// Without the safeguard `stamps`, characters are in the order of their arrival, which differs between replicas.
-    fn insert(&mut self, params: &Crdt, character: Character) {
-        let sorted = self.text.partition_point(|other| other.stamp < character.stamp);
-        let index = if params.stamps { sorted } else { self.text.len() };
-        self.text.insert(index, character);
-    }
-
-    /// The text: each character follows the one after which it was typed. Of several, the latest comes first.
-    fn visible(&self) -> impl Iterator<Item = &Character> {
-        // `next` is a linked list of indexes into `text`. The extra index `head` is both its start and its end.
-        let head = self.text.len();
-        let mut next = vec![head; head + 1];
-        for (index, character) in self.text.iter().enumerate() {
-            let find = |stamp| self.text[..index].iter().rposition(|other| other.stamp == stamp);
-            let parent = character.after.and_then(find).unwrap_or(head);
-            next[index] = next[parent];
-            next[parent] = index;
-        }
-        let order = std::iter::successors(Some(next[head]), move |index| Some(next[*index]));
-        order.map_while(|index| self.text.get(index)).filter(|character| !character.deleted)
+    fn text_mut(&mut self) -> &mut Text {
+        Arc::make_mut(&mut self.text)
     }
 }
 
@@ -380,8 +326,8 @@ mod tests {
             2 => state.add(node, letter),
             3 => state.remove(letter),
             4 => state.write(Time(rng.below(9)), node, letter),
-            5 => state.type_letter(params, node, letter),
-            _ => state.erase(),
+            5 => state.text_mut().type_letter(params, node, letter),
+            _ => state.text_mut().erase(params, node),
         }
         state.known.increment(node);
     }

@@ -42,6 +42,11 @@ impl VersionVector {
         other.iter().all(|(node, theirs)| theirs <= self.get(node))
     }
 
+    /// How many events it counts that the other one does not.
+    pub(crate) fn count_beyond(&self, other: &VersionVector) -> usize {
+        self.iter().map(|(node, own)| own.saturating_sub(other.get(node)) as usize).sum()
+    }
+
     /// The nodes with their counters, in order.
     pub fn iter(&self) -> impl Iterator<Item = (NodeId, u32)> {
         self.0.iter().copied()

@@ -108,8 +108,15 @@ impl<T: Clone> Operations<T> {
 
     /// What another replica lacks, which has sent its vector.
     pub fn missing(&self, vector: &VersionVector) -> Vec<Operation<T>> {
-        let lacks = |own: &&Operation<T>| own.id.number > vector.get(own.id.node);
-        collect(self.all.iter().filter(lacks).cloned())
+        let lacks = |id: OperationId| id.number > vector.get(id.node);
+        let after_gap = self.after_gap.iter().filter(|(id, _)| lacks(*id)).count();
+        let count = self.vector.count_beyond(vector) + after_gap;
+
+        // They are mostly the latest ones, so the search begins at the end, and stops when it has them all.
+        let latest_first = self.all.iter().rev().filter(|own| lacks(own.id));
+        let mut missing = collect(latest_first.take(count).cloned());
+        missing.reverse();
+        missing
     }
 
     /// How many operations of each node it has without a gap.

@@ -15,6 +15,8 @@ use pattern::loss::under_way;
 
 /// The index of "reaches-replicas" in `ALL`.
 pub(super) const REACHES_REPLICAS: usize = 2;
+/// How many writes at the end of a backlog the audit examines after each write.
+const RECENT_WRITES: usize = 8;
 const NO_READ_AFTER_WRITE: &str = "no read has followed an acknowledged write";
 const NO_READ_AFTER_READ: &str = "no read has followed another that returned a value";
 
@@ -156,12 +158,7 @@ impl Audit {
             self.dropped = dropper.map(|node| ValueAt { node, key, value: version.value });
 
             remember(&mut self.written, key, witnessed(version.clone()));
-            // An earlier write stays while it is among the latest of its key, or a replica still needs it.
-            self.spreading.retain(|(key, old)| {
-                let is_lacked = !lacks(params, cluster, *key, old).is_empty();
-                self.written.get(key).into_iter().flatten().any(|latest| latest.version == *old)
-                    || (is_lacked && !self.deletes.is_purged(*key, old))
-            });
+            self.forget_spread_writes(params, cluster);
             self.spreading.push((key, version.clone()));
         } else {
             self.has_read_after_write |= !before.written.is_empty();
@@ -172,6 +169,25 @@ impl Audit {
             self.missed_read = before.read.into_iter().find(missed).map(|due| (key, due));
             found.0.iter().for_each(|new| remember(&mut self.read, key, witnessed(new.clone())));
         }
+    }
+
+    /// A write stays while it is among the latest of its key, or a replica still needs it.
+    fn forget_spread_writes(&mut self, params: &Quorum, cluster: &Cluster) {
+        let is_latest = |(key, write): &(Key, Version)| {
+            self.written.get(key).into_iter().flatten().any(|latest| latest.version == *write)
+        };
+        let is_needed = |(key, write): &(Key, Version)| {
+            !lacks(params, cluster, *key, write).is_empty() && !self.deletes.is_purged(*key, write)
+        };
+
+        // A backlog drains from its oldest write. Until that has arrived, looking at all of it would be in vain.
+        let has_backlog =
+            self.spreading.iter().find(|write| !is_latest(write)).is_some_and(is_needed);
+        let first =
+            if has_backlog { self.spreading.len().saturating_sub(RECENT_WRITES) } else { 0 };
+        let mut examined = self.spreading.split_off(first);
+        examined.retain(|write| is_latest(write) || is_needed(write));
+        self.spreading.append(&mut examined);
     }
 }
 

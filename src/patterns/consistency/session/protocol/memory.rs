@@ -81,7 +81,9 @@ pub(super) fn expire(key: Key, cx: &mut Context) {
 
 /// Inserts the missing values of another list by log position. The list's own values keep their order.
 fn merge(list: &mut Vec<Post>, other: &[Post]) {
-    for post in other {
+    // Long lists differ only near their ends.
+    let common = list.iter().zip(other).take_while(|(own, theirs)| own == theirs).count();
+    for post in &other[common..] {
         if !list.contains(post) {
             let index = list.iter().position(|later| later.lsn > post.lsn);
             list.insert(index.unwrap_or(list.len()), *post);

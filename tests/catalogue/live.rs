@@ -138,3 +138,42 @@ fn a_demand_that_was_written_by_hand_stays_as_it_is() {
     crdt.set_param("data_type", "rga").unwrap();
     assert_eq!(crdt.setup.actions, actions);
 }
+
+/// A live run in which a node is cut off from 2 s on.
+fn with_lasting_cut(id: &str, name: &str) -> Scenario {
+    let mut live = live_run(id);
+    let names = live.names().unwrap();
+    let (alone, others) = names.ids().partition(|node| names.of(*node) == name);
+    live.act(Time::ZERO + Duration::secs(2), Action::Partition(vec![alone, others])).unwrap();
+    live
+}
+
+#[test]
+fn a_long_backlog_is_blocked_since_the_cut_and_drains_after_it() {
+    let cuts =
+        [("quorum", "n0"), ("causal", "n1"), ("eventual", "n2"), ("crdt", "n0"), ("session", "r0")];
+    for (id, name) in cuts.into_iter().filter(|(id, _)| is_tested(pattern(id))) {
+        let mut live = with_lasting_cut(id, name);
+        live.until = Time::ZERO + Duration::secs(200);
+        live.act(Time::ZERO + Duration::secs(150), Action::Heal(Vec::new())).unwrap();
+
+        let mut sim = run_for(&live, 149);
+        let blocked_since = sim.assess().iter().filter_map(|result| result.blocked_since).min();
+        assert!(blocked_since.is_some_and(|since| since < Time::ZERO + Duration::secs(4)), "{id}");
+
+        sim.seek(live.until).unwrap();
+        for result in sim.assess() {
+            let is_waiting = result.is_stuck() || result.blocked_since.is_some();
+            assert!(!is_waiting, "{id}: {result:?}");
+        }
+    }
+}
+
+#[test]
+fn sagas_that_wait_for_a_service_do_not_multiply_the_retries() {
+    for name in ["s0", "s1", "s2"] {
+        let live = with_lasting_cut("saga-orchestration", name);
+        let [short, long] = [30, 300].map(|seconds| run_for(&live, seconds).position());
+        assert!(long <= 12 * short, "{name}: {short} records, and then {long}");
+    }
+}

@@ -3,8 +3,13 @@
 //! It requests the steps of each saga from their services, one at a time. If a step is rejected or keeps timing out, it
 //! **aborts** the saga: it requests the compensations of the steps that may have run, in reverse order. Once the pivot
 //! may have committed, it retries instead. It logs each result before it acts on it, and replays the log after a crash.
+//!
+//! Sagas pile up behind a service that stays down. Only one of them keeps retrying, and the others wait for a response.
 
 use super::*;
+
+/// After this many attempts beyond the limited retries, a saga takes a silent service to be down.
+const PATIENT_ATTEMPTS: u16 = 8;
 
 states! {
     pub enum State {
@@ -41,8 +46,19 @@ pub struct Orchestrator {
     pub(crate) open: VecMap<Saga, OpenSaga>,
     /// For each saga that has ended, whether it has completed.
     pub(crate) ended: VecMap<Saga, bool>,
+    /// The services that seem to be down, by their steps.
+    outages: VecMap<u8, Outage>,
     /// What the latest event did, for the checks.
     pub(super) reports: Unhashed<Vec<Step>>,
+}
+
+/// The sagas that wait for a service that seems to be down.
+#[derive(Clone, Debug, Hash)]
+struct Outage {
+    /// The one that keeps retrying.
+    probe: Saga,
+    /// The others, which have no timers.
+    parked: Vec<Saga>,
 }
 
 #[derive(Clone, Copy, Debug, Hash)]
@@ -70,7 +86,12 @@ pub(crate) enum Phase {
 
 impl Orchestrator {
     pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
-        match (message, cx.params().step_of(cx.options(), from)) {
+        let step = cx.params().step_of(cx.options(), from);
+        if let Some(step) = step {
+            self.end_outage(step, cx);
+        }
+
+        match (message, step) {
             (Message::Begin { saga, op }, _) => self.on_begin(from, saga, op, cx),
             (Message::Executed(saga), Some(step)) => self.on_executed(saga, step, cx),
             (Message::Refused(saga), Some(step)) => self.on_refused(saga, step, cx),
@@ -141,7 +162,33 @@ impl Orchestrator {
                 let steps = if params.timeouts { possibly_executed(step, params) } else { 0 };
                 self.abort(saga, steps, cx);
             }
+            _ if open.attempts > params.retries + PATIENT_ATTEMPTS => self.probe_or_park(saga, cx),
             _ => open.send_request(saga, cx),
+        }
+    }
+
+    /// The first saga that takes a service to be down keeps retrying for all of them.
+    fn probe_or_park(&mut self, saga: Saga, cx: &mut Context) {
+        let Some(open) = self.open.get_mut(&saga) else { return cx.bug("the saga is not open") };
+        let Some(step) = open.current_step(cx.params(), cx.options()) else {
+            return cx.bug("the saga has no step left");
+        };
+        let outage =
+            self.outages.get_or_insert_with(step, || Outage { probe: saga, parked: Vec::new() });
+        if outage.probe == saga {
+            return open.send_request(saga, cx);
+        }
+        outage.parked.push(saga);
+        let service = cx.params().name(cx.params().service(step));
+        cx.note(format_args!("{saga}: stops retrying until {service} responds"));
+    }
+
+    /// Any response shows that a service is back, so the sagas that wait for it retry.
+    fn end_outage(&mut self, step: u8, cx: &mut Context) {
+        let Some(outage) = self.outages.remove(&step) else { return };
+        for saga in outage.parked {
+            let Some(open) = self.open.get_mut(&saga) else { continue };
+            open.send_request(saga, cx);
         }
     }
 

@@ -2,7 +2,7 @@
 //! between them the snapshot and the rejected appends. The other has what each service has computed from them.
 //! In a label, `|` separates ever shorter forms.
 
-use super::properties::Balances;
+use super::properties::{Balances, RunningSums};
 use super::protocol::account::{Account, Event};
 use super::protocol::store::{BALANCE_SIZE, EVENT_SIZE};
 use super::{Change, Entry, EventSourcing, Message, Snapshot};
@@ -65,13 +65,15 @@ impl Illustrator<EventSourcing> for Stream {
         let account = self.account.unwrap_or(Key(b'a'));
         let version = cluster.disk(store).events.version(account);
         let (stream, anomaly) = self.table(cluster, store, account);
+        let mut sums = RunningSums::default();
+        sums.follow(params, cluster);
         let mut services = Ledger { is_of_nodes: true, ..Ledger::default() };
         for id in params.service_ids() {
-            services.add(self.service_row(params, cluster, id));
+            services.add(self.service_row(&sums, cluster, id));
         }
 
         // A wrong balance matters most, so it takes both the last line of the stream and the caption.
-        let (footer, caption) = match wrong_balance(params, cluster) {
+        let (footer, caption) = match wrong_balance(params, &sums, cluster) {
             Some((row, caption)) => (Some(row), Some(caption)),
             None => (footer(&stream, store, version), anomaly.or_else(|| outage(params, cluster))),
         };
@@ -138,9 +140,9 @@ impl Stream {
         (table, caption)
     }
 
-    fn service_row(&self, params: &EventSourcing, cluster: &Cluster, id: NodeId) -> Row {
+    fn service_row(&self, sums: &RunningSums, cluster: &Cluster, id: NodeId) -> Row {
         let mut cells = vec![plain(cluster.disk(id).release.to_string())];
-        if let Some(Balances { state, correct, .. }) = Balances::of(params, cluster, id) {
+        if let Some(Balances { state, correct, .. }) = Balances::of(sums, cluster, id) {
             let Account { version, balance } = state;
             cells.push(plain(match self.loaded.get(&id).copied().unwrap_or_default() {
                 (0, 1) => "1 event".into(),
@@ -193,9 +195,13 @@ fn label(event: Event) -> String {
 }
 
 /// A line below the stream and a caption, for the last service whose balance differs from its events.
-fn wrong_balance(params: &EventSourcing, cluster: &Cluster) -> Option<(Row, String)> {
+fn wrong_balance(
+    params: &EventSourcing,
+    sums: &RunningSums,
+    cluster: &Cluster,
+) -> Option<(Row, String)> {
     let balances =
-        params.service_ids().filter_map(|id| Some((id, Balances::of(params, cluster, id)?)));
+        params.service_ids().filter_map(|id| Some((id, Balances::of(sums, cluster, id)?)));
     let (id, Balances { state: Account { balance, .. }, correct, .. }) =
         balances.filter(|(_, balances)| balances.state.balance != balances.correct).last()?;
 

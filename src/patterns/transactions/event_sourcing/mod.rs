@@ -147,6 +147,7 @@ impl Pattern for EventSourcing {
         view: view::node,
         view_disk: view::disk,
         describe: view::message,
+        observe: Audit::observe,
         testify: testimony::give,
     }
 

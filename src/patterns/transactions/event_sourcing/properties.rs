@@ -8,6 +8,8 @@ use super::protocol::account::{Account, Command, Event, LATEST_RELEASE};
 use super::protocol::service::{Ended, Service};
 use super::{Entry, EventSourcing, Kind, Node};
 use common::allowance::fails_over;
+use common::unhashed::Unhashed;
+use kernel::blocks::Blocks;
 use kernel::history::Key;
 use kernel::ids::{OpId, RecordId};
 use kernel::vec_map::VecMap;
@@ -61,6 +63,13 @@ pub struct Audit {
     stored: VecMap<(NodeId, u32), u32>,
     /// The last command that has succeeded: its service, its id, and the record of its success.
     succeeded: Option<(NodeId, u32, RecordId)>,
+    sums: Unhashed<RunningSums>,
+}
+
+impl Audit {
+    pub(super) fn observe(&mut self, params: &EventSourcing, cluster: &Cluster, _: NodeId) {
+        self.sums.0.follow(params, cluster);
+    }
 }
 
 fn service<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Service> {
@@ -98,6 +107,46 @@ fn no_lost_update(_: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeI
     ))
 }
 
+/// What the stored events of each account add up to, at each of its versions.
+#[derive(Clone, Debug, Default)]
+pub(super) struct RunningSums {
+    /// How many events of the store they include.
+    position: u32,
+    accounts: VecMap<Key, Blocks<Sums>>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Sums {
+    correct: i64,
+    without_fees: i64,
+}
+
+impl RunningSums {
+    /// Takes in the store's new events. It has to see the store after each of its events, and so notices a lost disk.
+    pub(super) fn follow(&mut self, params: &EventSourcing, cluster: &Cluster) {
+        let events = &cluster.disk(params.store()).events;
+        if events.position() < self.position {
+            *self = RunningSums::default();
+        }
+        for stored in events.after(self.position) {
+            let event = stored.event.change.event;
+            let versions = self.accounts.get_or_insert_with(stored.stream, Blocks::default);
+            let mut sums = versions.last().copied().unwrap_or_default();
+            sums.correct += event.change();
+            if !matches!(event, Event::FeeCharged(_)) {
+                sums.without_fees += event.change();
+            }
+            versions.push(sums);
+        }
+        self.position = events.position();
+    }
+
+    /// The sums at a version, or at the last one that the store still has.
+    fn at(&self, account: Key, version: u32) -> Option<Sums> {
+        self.accounts.get(&account)?.range(0..version as usize).next_back().copied()
+    }
+}
+
 /// The state that a service has computed, beside what the stored events add up to at the same version.
 pub(super) struct Balances {
     account: Key,
@@ -107,17 +156,10 @@ pub(super) struct Balances {
 }
 
 impl Balances {
-    pub(super) fn of(params: &EventSourcing, cluster: &Cluster, id: NodeId) -> Option<Balances> {
+    pub(super) fn of(sums: &RunningSums, cluster: &Cluster, id: NodeId) -> Option<Balances> {
         let (account, state) = computed(cluster, id)?;
-        let mut balances = Balances { account, state, correct: 0, without_fees: 0 };
-        let stream = cluster.disk(params.store()).events.stream(account, 0);
-        for event in stream.take(state.version as usize).map(|stored| stored.event.change.event) {
-            balances.correct += event.change();
-            if !matches!(event, Event::FeeCharged(_)) {
-                balances.without_fees += event.change();
-            }
-        }
-        Some(balances)
+        let Sums { correct, without_fees } = sums.at(account, state.version).unwrap_or_default();
+        Some(Balances { account, state, correct, without_fees })
     }
 
     fn expect(&self, expected: i64, cluster: &Cluster, id: NodeId) -> Verdict {
@@ -137,19 +179,19 @@ fn ignores_fees(cluster: &Cluster, id: NodeId) -> bool {
 }
 
 /// A state that a service has just computed is right, except that old releases are known to ignore fees.
-fn fold(params: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn fold(_: &EventSourcing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if !cluster.received(Kind::Events) && !cluster.received(Kind::Appended) {
         return Ok(());
     }
-    let Some(balances) = Balances::of(params, cluster, id) else { return Ok(()) };
+    let Some(balances) = Balances::of(&audit.sums.0, cluster, id) else { return Ok(()) };
     let expected = if ignores_fees(cluster, id) { balances.without_fees } else { balances.correct };
     balances.expect(expected, cluster, id)
 }
 
 /// Reports the wrong balance of an old release, once an account has a fee.
-fn true_balance(params: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+fn true_balance(_: &EventSourcing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     if ignores_fees(cluster, id)
-        && let Some(balances) = Balances::of(params, cluster, id)
+        && let Some(balances) = Balances::of(&audit.sums.0, cluster, id)
         && balances.without_fees != balances.correct
     {
         return balances.expect(balances.correct, cluster, id);

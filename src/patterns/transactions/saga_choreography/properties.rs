@@ -83,9 +83,9 @@ impl Audit {
         let end = End { completed: completed.then_some(attempt), record: cluster.record };
         self.ended.insert(saga, end);
 
-        let mut effects = services(params).flat_map(|id| cluster.disk(id).effects.iter().rev());
-        let is_expected = completed
-            || (params.refusals.0 > 0 && effects.any(|(id, own)| id.saga == saga && own.refused));
+        let mut effects = services(params).flat_map(|id| cluster.disk(id).attempts(saga));
+        let is_expected =
+            completed || (params.refusals.0 > 0 && effects.any(|(_, own)| own.refused));
         self.cancelled = if is_expected { None } else { Some(saga) };
     }
 }

@@ -91,7 +91,10 @@ impl Audit {
     }
 
     fn sold_by(&self, id: NodeId) -> i32 {
-        self.sold.iter().filter(|((service, _), _)| *service == id).count() as i32
+        // The sales are sorted by service.
+        let sales = self.sold.iter().as_slice();
+        let first = sales.partition_point(|((service, _), _)| *service < id);
+        sales[first..].partition_point(|((service, _), _)| *service == id) as i32
     }
 }
 

@@ -166,6 +166,8 @@ pub struct Disk {
     pub(super) free: i32,
     /// At a service: what it has done for each transaction.
     pub(super) bookings: VecMap<Tid, Booking>,
+    /// At a service: an index of the bookings that are reservations, with the time at which each expires.
+    reserved: VecMap<Tid, Time>,
 }
 
 #[derive(Clone, Copy, Debug, Hash)]
@@ -193,10 +195,20 @@ impl Disk {
 
     /// The open reservations, and when they expire.
     pub(super) fn reservations(&self) -> impl Iterator<Item = (Tid, Time)> {
-        self.bookings.iter().filter_map(|(tid, booking)| match booking {
-            Booking::Reserved(until) => Some((*tid, *until)),
-            Booking::Booked | Booking::Cancelled | Booking::Expired => None,
-        })
+        self.reserved.iter().copied()
+    }
+
+    fn book(&mut self, tid: Tid, booking: Booking) {
+        self.bookings.insert(tid, booking);
+        match booking {
+            Booking::Reserved(until) => self.reserved.insert(tid, until),
+            Booking::Booked | Booking::Cancelled | Booking::Expired => self.reserved.remove(&tid),
+        };
+    }
+
+    fn forget(&mut self, tid: Tid) {
+        self.bookings.remove(&tid);
+        self.reserved.remove(&tid);
     }
 }
 
@@ -400,7 +412,7 @@ impl Service {
                 let hold = cx.params().hold;
                 let until = cx.now() + hold;
                 cx.disk.free -= 1;
-                cx.disk.bookings.insert(tid, Booking::Reserved(until));
+                cx.disk.book(tid, Booking::Reserved(until));
                 cx.set_timer(Timer::Hold(tid), hold);
                 Message::Reserved(tid)
             }
@@ -417,7 +429,7 @@ impl Service {
     fn on_confirm(tid: Tid, cx: &mut Context) -> Message {
         match cx.disk.booking(tid) {
             Some(Booking::Reserved(_)) => {
-                cx.disk.bookings.insert(tid, Booking::Booked);
+                cx.disk.book(tid, Booking::Booked);
                 witness_sale(tid, cx);
                 cx.cancel_timer(Timer::Hold(tid));
             }
@@ -446,16 +458,16 @@ impl Service {
 
         // Cancel can overtake its Try. Without this record, the late Try would reserve a unit that nobody cancels.
         if cx.params().remembers {
-            cx.disk.bookings.insert(tid, Booking::Cancelled);
+            cx.disk.book(tid, Booking::Cancelled);
         } else {
-            cx.disk.bookings.remove(&tid);
+            cx.disk.forget(tid);
         }
         Message::Cancelled(tid)
     }
 
     /// The service releases the unit on its own, although the coordinator may have decided to confirm.
     fn on_expiry(&mut self, tid: Tid, cx: &mut Context) {
-        cx.disk.bookings.insert(tid, Booking::Expired);
+        cx.disk.book(tid, Booking::Expired);
         cx.disk.free += 1;
         self.recount(tid, cx);
     }

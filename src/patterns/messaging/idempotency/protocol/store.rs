@@ -23,6 +23,12 @@ pub struct Books {
     pub(crate) ledger: Vec<Charge>,
     /// The record of each key.
     pub(crate) keys: VecMap<Payment, Record>,
+    /// An index of the keys that are in progress.
+    claimed: VecMap<Payment, ()>,
+    /// An index of the first charge for each payment.
+    first_charges: VecMap<Payment, (ChargeNumber, Amount)>,
+    /// The sum of all charges.
+    total: u32,
 }
 
 /// An entry of the ledger.
@@ -143,7 +149,7 @@ fn charge(query: Query, condition: Condition, cx: &mut Context) -> Reply {
     }
 
     let generation = cx.disk.books.generation(cx.params(), payment, now);
-    cx.disk.books.ledger.push(Charge { payment, amount, generation });
+    cx.disk.books.add_charge(Charge { payment, amount, generation });
     cx.note(match amount {
         0 => format!("cancels {payment}"),
         _ => format!("charges ${amount} for {payment}"),
@@ -160,9 +166,9 @@ fn save(query: Query, settled: Settled, cx: &mut Context) {
 }
 
 fn release(query: Query, cx: &mut Context) {
-    let record = cx.disk.books.keys.get_mut(&query.payment);
+    let record = cx.disk.books.keys.get(&query.payment).copied();
     if let Some(record) = record.filter(|record| record.is_owned_by(query.token)) {
-        record.progress = Progress::Released;
+        cx.disk.books.set_key(query.payment, Record { progress: Progress::Released, ..record });
     }
 }
 
@@ -171,7 +177,7 @@ fn put(query: Query, progress: Progress, cx: &mut Context) {
     let since = cx.now();
     let generation = cx.disk.books.generation(cx.params(), payment, since);
     let record = Record { amount, token, since, progress, generation };
-    cx.disk.books.keys.insert(payment, record);
+    cx.disk.books.set_key(payment, record);
 }
 
 /// The record of a key, unless it was released or has expired.
@@ -202,8 +208,23 @@ impl Books {
 
     /// The keys that are in progress.
     pub(crate) fn claims(&self) -> impl Iterator<Item = &Record> {
-        let records = self.keys.iter().map(|(_, record)| record);
-        records.filter(|record| record.progress == Progress::InProgress)
+        self.claimed.iter().filter_map(|(payment, ())| self.keys.get(payment))
+    }
+
+    fn set_key(&mut self, payment: Payment, record: Record) {
+        self.keys.insert(payment, record);
+        if record.progress == Progress::InProgress {
+            self.claimed.insert(payment, ());
+        } else {
+            self.claimed.remove(&payment);
+        }
+    }
+
+    fn add_charge(&mut self, charge: Charge) {
+        self.ledger.push(charge);
+        let number = self.version();
+        self.first_charges.get_or_insert_with(charge.payment, || (number, charge.amount));
+        self.total += u32::from(charge.amount);
     }
 
     /// The version of the account: how often it was charged.
@@ -213,14 +234,12 @@ impl Books {
 
     /// The sum of all charges, in dollars.
     pub fn total(&self) -> u32 {
-        self.ledger.iter().map(|charge| u32::from(charge.amount)).sum()
+        self.total
     }
 
     /// The first charge for a payment.
     pub fn charge(&self, payment: Payment) -> Option<(ChargeNumber, Amount)> {
-        let mut charges = (1..).zip(&self.ledger);
-        let found = charges.find(|(_, charge)| charge.payment == payment);
-        found.map(|(number, charge)| (number, charge.amount))
+        self.first_charges.get(&payment).copied()
     }
 
     /// How often a key has expired so far.

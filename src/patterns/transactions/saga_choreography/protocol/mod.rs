@@ -144,6 +144,8 @@ pub struct Disk {
     pub(super) outbox: Vec<Event>,
     /// At the first service: all sagas, by their numbers.
     pub(super) sagas: VecMap<u32, Saga>,
+    /// At the first service: an index of the sagas that have no outcome.
+    open: VecMap<u32, ()>,
     /// At the first service: the steps that it knows to be done, with one bit for each.
     pub(super) heard: VecMap<Id, u8>,
     /// At the bus: a partition for each service's events, and a consumer group for each service.

@@ -40,6 +40,15 @@ impl Effect {
     }
 }
 
+impl Disk {
+    /// What a service has done in each attempt at a saga, in order.
+    pub(crate) fn attempts(&self, saga: u32) -> &[(Id, Effect)] {
+        let all = self.effects.iter().as_slice();
+        let rest = &all[all.partition_point(|(id, _)| id.saga < saga)..];
+        &rest[..rest.partition_point(|(id, _)| id.saga == saga)]
+    }
+}
+
 /// The volatile state of a service.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Service {
@@ -106,6 +115,7 @@ impl Service {
         if let Some(completed) = known.outcome {
             return cx.send(client, Message::Ended { saga, completed });
         }
+        cx.disk.open.insert(saga, ());
         self.jobs.push(Job { id: Id { saga, attempt: 1 }, task: Task::Execute, trigger: None });
         self.start_next(cx);
     }
@@ -229,13 +239,14 @@ fn end(saga: u32, completed: bool, cx: &mut Context) {
     cx.send(*client, Message::Ended { saga, completed });
     // The event that ends a saga can arrive twice, but the saga counts once.
     if outcome.replace(completed).is_none() {
+        disk.open.remove(&saga);
         cx.measure(if completed { Metric::Completed } else { Metric::Cancelled }, 1);
     }
 }
 
 /// The steps of a saga's latest attempt that the first service knows to be done. Empty after it has compensated.
 fn progress(disk: &Disk, saga: u32) -> u8 {
-    match disk.effects.iter().rfind(|(id, _)| id.saga == saga) {
+    match disk.attempts(saga).last() {
         Some((id, effect)) if effect.is_visible() => *disk.heard.get(id).unwrap_or(&FIRST_STEP),
         _ => 0,
     }
@@ -247,7 +258,7 @@ fn skip_duplicate(id: Id, cx: &mut Context) {
 }
 
 fn measure_half_done(cx: &mut Context) {
-    let is_open = |id: &Id| cx.disk.sagas.get(&id.saga).is_some_and(|saga| saga.outcome.is_none());
-    let half_done = cx.disk.effects.iter().filter(|(id, own)| own.is_visible() && is_open(id));
+    let attempts = cx.disk.open.iter().flat_map(|(saga, ())| cx.disk.attempts(*saga));
+    let half_done = attempts.filter(|(_, effect)| effect.is_visible());
     cx.measure(Metric::HalfDone, half_done.count() as u32);
 }

@@ -6,7 +6,7 @@ use super::client::Waiting;
 use super::message::*;
 use super::properties::{PAYMENTS_ANSWERED, client};
 use super::server::{Server, Work};
-use super::store::{Charge, Progress, Settled};
+use super::store::{Books, Progress, Settled};
 use super::{Idempotency, Method, Node, Strategy, Timer};
 use common::steps::obstacle;
 use kernel::vec_map::VecMap;
@@ -165,7 +165,7 @@ impl Attempts {
             _ => None,
         });
         let effect = match reply {
-            _ if has_charged => self.on_charge(query, ledger),
+            _ if has_charged => self.on_charge(query, &cluster.disk(step.node).books),
             Some(reply) => self.on_reply(query, reply),
             None if query.ask == Ask::Release => plain("key released|released"),
             None => return,
@@ -180,8 +180,8 @@ impl Attempts {
     }
 
     /// The effect of a query that has made the last charge in the ledger.
-    fn on_charge(&mut self, Query { payment, amount, .. }: Query, ledger: &[Charge]) -> Chip {
-        if is_repetition(ledger, ledger.len() - 1, payment) {
+    fn on_charge(&mut self, Query { payment, amount, .. }: Query, books: &Books) -> Chip {
+        if is_repetition(books, books.ledger.len() - 1, payment) {
             let caption = format!(
                 "Payment {payment} was charged twice: the store did not recognise the second request"
             );
@@ -258,8 +258,9 @@ fn is_stuck(cluster: &Cluster) -> bool {
 }
 
 /// Whether a payment has a charge before this index of the ledger.
-fn is_repetition(ledger: &[Charge], index: usize, payment: Payment) -> bool {
-    ledger[..index].iter().rev().any(|earlier| earlier.payment == payment)
+fn is_repetition(books: &Books, index: usize, payment: Payment) -> bool {
+    // Charges are numbered from 1.
+    books.charge(payment).is_some_and(|(first, _)| first as usize <= index)
 }
 
 /// Whether a confirmed request should have its charge in the ledger, and does not.
@@ -318,10 +319,11 @@ fn retrying(params: &Idempotency, cluster: &Cluster, id: NodeId) -> Option<Strin
 
 /// The latest charges, for strategies that store no keys.
 fn charges(params: &Idempotency, cluster: &Cluster) -> Content {
-    let ledger = &cluster.disk(params.store()).books.ledger;
+    let books = &cluster.disk(params.store()).books;
+    let ledger = &books.ledger;
     let earlier = ledger.len().saturating_sub(ROWS_MAX);
     let rows = ledger.iter().enumerate().skip(earlier).map(|(index, charge)| {
-        let amount = match is_repetition(ledger, index, charge.payment) {
+        let amount = match is_repetition(books, index, charge.payment) {
             true => marked(format!("${}, duplicate", charge.amount), Hue::Violation),
             false => marked(format!("${}", charge.amount), Hue::Leading),
         };

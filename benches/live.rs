@@ -103,7 +103,7 @@ fn cases(entry: &Entry) -> Vec<Case> {
 fn check(scenario: &Scenario) {
     let source = Source::named("live", scenario.clone());
     let options = check::Options::default();
-    let requests = Request::for_branches(&source, None, options).unwrap_or_default();
+    let requests = Request::for_branches(&source, None, options).expect("it has a trunk");
     let report = check::run(&requests[0], &Progress::default().spinner("checking"));
     assert!(report.is_ok_and(|report| report.stopped.is_none()), "the run reaches its end");
 }

@@ -28,6 +28,8 @@ pub enum Exit {
     Passed,
     /// Exit status 1: a property is violated, or another check failed.
     Failed,
+    /// Exit status 1: nothing was found, but too little was checked for a pass.
+    Inconclusive,
 }
 
 /// An error that ends a command with exit status 2.

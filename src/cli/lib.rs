@@ -96,7 +96,7 @@ fn execute(catalogue: &Catalogue, progress: Option<Progress>, args: &[String], i
     let result = dispatch(args, cx).and_then(|exit| pipe::is_closed(cx.out).map(|_| exit));
     match result {
         Ok(Exit::Passed) => 0,
-        Ok(Exit::Failed) => 1,
+        Ok(Exit::Failed | Exit::Inconclusive) => 1,
         // A command without a verdict has stopped early, as in `faultline digest … | head`.
         Err(Failure::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => 0,
         Err(failure) => {

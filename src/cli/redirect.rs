@@ -124,7 +124,7 @@ impl Redirect {
         let notice = match result {
             // What precedes an error can matter, such as the scenario on which a search has crashed.
             Err(_) => return cx.out.write_all(&printed).map_err(Failure::from).and(result),
-            Ok(Exit::Passed) if self.product == Product::Finding => {
+            Ok(Exit::Passed | Exit::Inconclusive) if self.product == Product::Finding => {
                 cx.out.write_all(&printed)?;
                 Some(format!("Nothing was found, so {path} was not written."))
             }
@@ -149,7 +149,9 @@ impl Redirect {
             Exit::Failed if is_scenario(text) => format!(
                 "Wrote {path}. Its run breaks a property, so the exit status is 1.\n`faultline run {path}` shows how."
             ),
-            Exit::Failed => format!("Wrote {path}. It reports a failure, so the exit status is 1."),
+            Exit::Failed | Exit::Inconclusive => {
+                format!("Wrote {path}. It reports a failure, so the exit status is 1.")
+            }
         }
     }
 }

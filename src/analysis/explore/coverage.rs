@@ -1,6 +1,6 @@
 //! What an exploration has covered: which properties it checked, and whether time would have mattered.
 //!
-//! The result begins with `inconclusive` instead of `no violation` if no property was checked, or if the pattern
+//! An exploration is [inconclusive] if it checked no property, took no step or ran out of states, or if the pattern
 //! depends on time: a handler read a clock on an explored path, or a check behaved differently when it was repeated at
 //! a later time. Checks are repeated until a level ends with 5,000 states or more. A handler that reads its clock only
 //! to time a request counts too, so `inconclusive` errs on the side of caution.
@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use kernel::time::Time;
 use run::entry::Setup;
-use run::exploration::{Exploration, ExplorationOptions, Progress};
+use run::exploration::{Exploration, ExplorationEnd, ExplorationOptions, Progress};
 
 /// [`explore_with_coverage`](super::explore_with_coverage) for one pattern.
 pub type Explorer = fn(
@@ -52,6 +52,19 @@ impl Coverage {
     /// Whether a run in which time passes may violate a property that the exploration found to hold.
     pub fn depends_on_time(&self) -> bool {
         self.handlers_read_clocks || self.checks_read_time
+    }
+}
+
+/// Why an exploration without a violation is not a pass, if it is not.
+pub fn inconclusive(exploration: &Exploration, coverage: &Coverage) -> Option<&'static str> {
+    match exploration.verdict {
+        ExplorationEnd::Violated(_) => None,
+        _ if coverage.checked.is_empty() => Some("no property was checked"),
+        _ if coverage.depends_on_time() => Some("this pattern reads clocks, which did not advance"),
+        _ if exploration.progress.distinct <= 1 => Some("only the initial state was reached"),
+        // Depth and budget say which paths are meant. The number of states only guards the memory.
+        ExplorationEnd::StateLimit => Some("some paths were left unfinished"),
+        ExplorationEnd::StepLimit | ExplorationEnd::Exhausted => None,
     }
 }
 

@@ -109,12 +109,12 @@ variable FAULTLINE_PROGRESS gives other seconds, or off.
 
 `faultline show raft` lists the parameters; `faultline COMMAND --help` explains a command.
 
-Exit status: 0 success; 1 something was found: a property is violated, two runs differ, a
-history is invalid; 2 an error in the command or its input, or a bug in Faultline,
-reported in one sentence each. Commands that only show a run exit with 0 even if it violates a
-property: run, map, when, shrink, measure, digest, link, export and render. `run` exits with 1
-only if the condition that should end the run never comes true, and `fix` only if it finds no
-repair. To fail a build on a violation, use `check`.";
+Exit status: 0 success; 1 something was found (a property is violated, two runs differ, a history
+is invalid), or the result is inconclusive; 2 an error in the command or its input, or a bug in
+Faultline, reported in one sentence each. Commands that only show a run exit with 0 even if it
+violates a property: run, map, when, shrink, measure, digest, link, export and render. `run` exits
+with 1 only if the condition that should end the run never comes true, and `fix` only if it finds
+no repair. To fail a build on a violation, use `check`.";
 
 impl Command {
     /// `definition` makes that of the whole command line, for completions and man pages.

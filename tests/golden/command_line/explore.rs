@@ -50,6 +50,8 @@ fn the_result_without_violations_names_the_limits() {
 
     let output = explore(&["raft", "--states", "100"], "");
     assert!(text(&output.stdout).contains("where the state limit was reached"), "{output:?}");
+    assert_eq!(output.status.code(), Some(1));
+    assert_eq!(explore(&["raft", "--depth", "0"], "").status.code(), Some(1));
 
     let [one, two] = ["1", "2"].map(|threads| {
         let output = explore(&["isolation", "--states", "3000", "--threads", threads], "");
@@ -98,6 +100,7 @@ fn there_is_no_all_clear_where_clocks_matter() {
     let output = explore(&["-", "--timers", "3"], LATE_LEASE);
     let printed = text(&output.stdout);
     assert!(printed.starts_with("inconclusive: this pattern reads clocks"), "{printed}");
+    assert_eq!(output.status.code(), Some(1));
     for omitted in ["more than 3 expired timers", "the scenario's 2 actions other than inputs"] {
         assert!(printed.contains(omitted), "{printed}");
     }
@@ -118,6 +121,7 @@ fn a_property_that_cannot_be_explored_is_not_said_to_hold() {
         let output = explore(&["raft", "--depth", "2", "--property", id.expect(reason)], "");
         let printed = text(&output.stdout);
         assert!(printed.starts_with("inconclusive: no property was checked"), "{printed}");
+        assert_eq!(output.status.code(), Some(1));
     }
 }
 

@@ -31,7 +31,7 @@ pub struct Args {
     /// The largest number of steps from the start
     #[arg(long, value_name = "N", value_parser = flags::number)]
     depth: Option<u32>,
-    /// Stops after N distinct states; a million take about a gigabyte with Raft
+    /// Gives up after N distinct states; a million take about a gigabyte with Raft
     #[arg(long, value_name = "N", value_parser = flags::number, default_value = "1000000")]
     states: u32,
     /// Lets at most N timers expire on each path, so that the exploration can be complete
@@ -77,7 +77,8 @@ network.";
 
 const NOTES: &str = r#"
 States are counted as in TLC: distinct states, generated states, and levels from the start. The
-exit status is 1 if a property is violated, else 0. These examples take seconds:
+exit status is 1 if a property is violated, or if the result is inconclusive: the pattern reads
+clocks, nothing was checked, or the state limit was reached. These examples take seconds:
 
     faultline explore raft --depth 6 --crashes 1
     faultline explore raft --without up-to-date-check
@@ -180,7 +181,10 @@ fn report(
     } else {
         writeln!(cx.out, "{}", summary_without_violation(explored))?;
     }
-    Ok(if violation.is_some() { Exit::Failed } else { Exit::Passed })
+    Ok(match explored.inconclusive() {
+        Some(_) => Exit::Inconclusive,
+        None => Exit::failed_if(violation.is_some()),
+    })
 }
 
 fn counts(exploration: &Exploration) -> String {

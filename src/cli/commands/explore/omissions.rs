@@ -119,14 +119,6 @@ pub struct Explored {
 impl Explored {
     /// Why the absence of violations proves little, if that is so.
     pub fn inconclusive(&self) -> Option<&'static str> {
-        if matches!(self.exploration.verdict, ExplorationEnd::Violated(_)) {
-            None
-        } else if self.coverage.checked.is_empty() {
-            Some("no property was checked")
-        } else {
-            self.coverage
-                .depends_on_time()
-                .then_some("this pattern reads clocks, which did not advance")
-        }
+        explore::coverage::inconclusive(&self.exploration, &self.coverage)
     }
 }

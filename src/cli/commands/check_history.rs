@@ -28,7 +28,7 @@ pub struct Args {
     /// The workload: one of the models below
     #[arg(long, hide_possible_values = true, value_parser = flags::one_of(MODELS, |it| it.0))]
     model: &'static (&'static str, Checker),
-    /// The consistency models to check, separated by commas; default: serializable
+    /// The consistency models to check, separated by commas; default: strict-serializable
     #[arg(long, value_name = "LIST", value_parser = consistency_models)]
     consistency_models: Option<ConsistencyModels>,
     /// The sum of all accounts of a bank; default: that of the first read
@@ -43,8 +43,9 @@ pub struct Args {
 }
 
 const DESCRIPTION: &str = r"
-Reads Jepsen's events, in Clojure's notation or in JSON, and prints `valid` or `invalid`, how
-many operations were checked, and what is wrong, with the lines that show it. For example
+Reads Jepsen's events, in Clojure's notation or in JSON, and prints `valid`, `invalid` or
+`unknown`, how many operations were checked, and what is wrong, with the lines that show it.
+For example
 
     printf '%s\n' '{:process 0 :type :invoke :f :txn :value [[:r :x nil] [:append :y 1]]}' \
         '{:process 1 :type :invoke :f :txn :value [[:r :y nil] [:append :x 1]]}' \
@@ -77,7 +78,8 @@ With strong-session- before it, a model also respects the order of each process;
 real time. repeatable-read has no such variants, and strict-serializable is strong-serializable.
 What only a variant forbids is reported as a remark, and does not make the history invalid.
 
-The exit status is 1 if the history is invalid, or if that is unknown.
+The exit status is 1 if the history is invalid, or if that is unknown: no read succeeded, or the
+search for an order of the writes reached its limit.
 
 JSON output:
 
@@ -177,8 +179,12 @@ fn check_each_key(recorded: Vec<Recorded>, check: Check, bank: Bank) -> Result<R
         keys.entry(it.key.clone()).or_default().push(it);
     }
     let mut all = Report::default();
-    for recorded in keys.into_values() {
-        all.join(check(&recorded, bank)?);
+    for (key, recorded) in keys {
+        let mut report = check(&recorded, bank)?;
+        if key != Value::Nil {
+            report.unknown = report.unknown.map(|reason| format!("key {key}: {reason}"));
+        }
+        all.join(report);
     }
     Ok(all)
 }
@@ -225,15 +231,18 @@ impl AnomalyRow {
     }
 }
 
+fn verdict(has_anomaly: bool, is_inconclusive: bool) -> &'static str {
+    match (has_anomaly, is_inconclusive) {
+        (true, _) => "invalid",
+        (false, true) => "unknown",
+        (false, false) => "valid",
+    }
+}
+
 impl CheckSummary {
     fn from_report(report: Report) -> CheckSummary {
-        let verdict = match (report.anomalies.as_slice(), &report.unknown) {
-            ([], None) => "valid",
-            ([], Some(_)) => "unknown",
-            _ => "invalid",
-        };
         CheckSummary {
-            verdict,
+            verdict: verdict(!report.anomalies.is_empty(), report.unknown.is_some()),
             operations: report.judged,
             anomalies: report.anomalies.into_iter().map(AnomalyRow::of).collect(),
             notes: report.unknown.into_iter().chain(report.notes).collect(),
@@ -244,10 +253,10 @@ impl CheckSummary {
     fn from_analysis(analysis: Analysis, requested: &[ConsistencyModel]) -> CheckSummary {
         let rows = |all: Vec<Evidence>| all.into_iter().map(AnomalyRow::from_evidence).collect();
         CheckSummary {
-            verdict: if analysis.violated.is_empty() { "valid" } else { "invalid" },
+            verdict: verdict(!analysis.violated.is_empty(), analysis.unknown.is_some()),
             operations: analysis.judged,
             anomalies: rows(analysis.anomalies),
-            notes: analysis.notes,
+            notes: analysis.unknown.into_iter().chain(analysis.notes).collect(),
             models: Some(ModelResults {
                 consistency_models: names(requested),
                 violated: names(&analysis.violated),
@@ -267,7 +276,7 @@ impl fmt::Display for CheckSummary {
             for model in consistency_models {
                 let result = match (violated.contains(model), unproven.contains(model)) {
                     (true, _) => "violated",
-                    (_, true) => "no anomaly found, but the search for an order reached its limit",
+                    (_, true) => "unproven",
                     _ => "holds",
                 };
                 writeln!(f, "consistency model {model}: {result}")?;

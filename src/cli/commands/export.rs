@@ -66,7 +66,7 @@ Sequence diagrams are readable with up to a few dozen messages, so select a part
 In a history, keys that were never written have the value :absent:
 
     faultline export split-brain.faultline --as jepsen |
-        faultline linearizable - --model kv --format edn --initial absent";
+        faultline linearizable - --model kv --format edn";
 
 /// This format needs the built page as well as a run, so it is not among [`FORMATS`].
 const HTML: &str = "html";

@@ -70,22 +70,23 @@ Models:
 
 Formats:
 
-    edn, json   Jepsen's maps; a failed operation did not happen, a read of nil saw anything in a
-                register, registers begin with 0; keys of jepsen.independent are checked one by one
+    edn, json   Jepsen's maps; a failed operation did not happen; registers begin with nil, but a
+                read of nil saw anything, and one of :absent saw that nothing was written; keys of
+                jepsen.independent are checked one by one
     jepsen-log  lines of an early Jepsen's log; a failed compare-and-set saw another value, a read
                 of nil saw none, registers begin with none
     kv-log      Porcupine's maps with a :key; keys start as an empty string
 
 Events of the process :nemesis are skipped. Anything else that cannot be read is an error,
 reported with its line. The exit status is 1 if the history is not linearizable, or if that is
-unknown.
+unknown: no operation succeeded, or the search reached its limit.
 
 JSON output:
 
     {"verdict","operations","judged"}
     if it is not linearizable, also "culprit":OPERATION,"after":OPERATION or null,
                                     "prefix":[OPERATION]
-    if that is unknown, also "reached":{"steps","answers","explained"}
+    if the search gave up, also "reached":{"steps","answers","explained"}
     if there are any, also "notes":[SENTENCE]
     OPERATION: {"process","key","operation","invoked","returned"}
 
@@ -186,19 +187,25 @@ pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     }
     check_operations(model, &history).map_err(|reason| format!("{file}: {reason}"))?;
     let mut on_progress = |reached: &SearchProgress| task.detail(|| describe_progress(reached));
-    let verdict = (model.check)(&history, steps, &mut on_progress);
-    let notes = notes(&verdict, &history.operations);
+    // Every model explains operations that failed or never returned, so they give no verdict.
+    let has_response = history.operations.iter().any(|operation| {
+        matches!(operation.outcome, history::Outcome::Done(_) | history::Outcome::Refused)
+    });
+    let verdict = has_response.then(|| (model.check)(&history, steps, &mut on_progress));
+    let verdict = verdict.as_ref();
+    let notes = notes(verdict, &history.operations);
     if args.json {
-        let row = Row::of(&verdict, &history.operations, notes);
+        let row = Row::of(verdict, &history.operations, notes);
         serde_json::to_writer(&mut *cx.out, &row).map_err(std::io::Error::from)?;
         writeln!(cx.out)?;
     } else {
-        write!(cx.out, "{}", to_text(&verdict, &history.operations))?;
+        write!(cx.out, "{}", to_text(verdict, &history.operations))?;
         notes.iter().try_for_each(|note| writeln!(cx.out, "note: {note}"))?;
     }
     Ok(match verdict {
-        CheckResult::Linearizable => Exit::Passed,
-        CheckResult::NotLinearizable(_) | CheckResult::GaveUp(_) => Exit::Failed,
+        Some(CheckResult::Linearizable) => Exit::Passed,
+        Some(CheckResult::NotLinearizable(_)) => Exit::Failed,
+        Some(CheckResult::GaveUp(_)) | None => Exit::Inconclusive,
     })
 }
 
@@ -218,18 +225,20 @@ fn check_operations(model: &Model, history: &History) -> Result<(), String> {
 }
 
 /// Explanations that go with the verdict.
-fn notes(verdict: &CheckResult, history: &[Operation]) -> Vec<String> {
+fn notes(verdict: Option<&CheckResult>, history: &[Operation]) -> Vec<String> {
     let note = match verdict {
-        CheckResult::NotLinearizable(found) => match history[found.culprit].call {
+        Some(CheckResult::NotLinearizable(found)) => match history[found.culprit].call {
             Call::Dequeue => explain_dequeue(found, history),
             Call::Read => explain_set_read(found, history),
             _ => None,
         },
-        _ if history.is_empty() => Some("there is no operation of a client in the history".into()),
-        _ if count_checked(history) == 0 => Some(
+        None if history.is_empty() => {
+            Some("there is no operation of a client in the history".into())
+        }
+        None => Some(
             "no operation took effect or returned a value, so there was nothing to check".into(),
         ),
-        _ => None,
+        Some(_) => None,
     };
     note.into_iter().collect()
 }
@@ -315,19 +324,20 @@ fn describe_counts(history: &[Operation]) -> String {
 }
 
 /// The result as text.
-fn to_text(verdict: &CheckResult, history: &[Operation]) -> String {
+fn to_text(verdict: Option<&CheckResult>, history: &[Operation]) -> String {
     let found = match verdict {
-        CheckResult::Linearizable => {
+        None => return format!("unknown: {}\n", describe_counts(history)),
+        Some(CheckResult::Linearizable) => {
             return format!("linearizable: {}\n", describe_counts(history));
         }
-        CheckResult::GaveUp(reached) => {
+        Some(CheckResult::GaveUp(reached)) => {
             return format!(
                 "unknown after {}\n{}\n",
                 describe_progress(reached),
                 describe_counts(history)
             );
         }
-        CheckResult::NotLinearizable(found) => found,
+        Some(CheckResult::NotLinearizable(found)) => found,
     };
     let culprit = describe(&history[found.culprit]);
     let mut text = format!("not linearizable: first operation that cannot be placed: {culprit}\n");
@@ -396,7 +406,7 @@ struct OperationRow {
 }
 
 impl Row {
-    fn of(verdict: &CheckResult, history: &[Operation], notes: Vec<String>) -> Row {
+    fn of(verdict: Option<&CheckResult>, history: &[Operation], notes: Vec<String>) -> Row {
         let row = |index: usize| OperationRow::of(&history[index]);
         let found = |it: &Counterexample| CounterexampleRow {
             culprit: row(it.culprit),
@@ -404,15 +414,15 @@ impl Row {
             prefix: it.prefix.iter().copied().map(row).collect(),
         };
         let reached = match verdict {
-            CheckResult::GaveUp(SearchProgress { steps, returned, ordered, .. }) => {
+            Some(CheckResult::GaveUp(SearchProgress { steps, returned, ordered, .. })) => {
                 Some(ReachedRow { steps: *steps, answers: *returned, explained: *ordered })
             }
-            CheckResult::Linearizable | CheckResult::NotLinearizable(_) => None,
+            _ => None,
         };
         let (verdict, found) = match verdict {
-            CheckResult::Linearizable => ("linearizable", None),
-            CheckResult::NotLinearizable(it) => ("not linearizable", Some(found(it))),
-            CheckResult::GaveUp(_) => ("unknown", None),
+            Some(CheckResult::Linearizable) => ("linearizable", None),
+            Some(CheckResult::NotLinearizable(it)) => ("not linearizable", Some(found(it))),
+            Some(CheckResult::GaveUp(_)) | None => ("unknown", None),
         };
         Row {
             verdict,

@@ -21,10 +21,10 @@ const LISTS: [&str; 2] = ["--model", "list-append"];
 #[test]
 fn a_valid_history_is_called_so() {
     let right = SKEW.replace(":r :y []", ":r :y [1]");
-    let told = "valid: 2 operations checked\nconsistency model serializable: holds\n";
+    let told = "valid: 2 operations checked\nconsistency model strict-serializable: holds\n";
     assert_eq!(judged(&LISTS, &right), (Some(0), told.into(), String::new()));
     let (status, out, _) = judged(&[&LISTS[..], &["--json"]].concat(), &right);
-    let expected = r#"{"verdict":"valid","operations":2,"anomalies":[],"notes":[],"consistency_models":["serializable"],"violated":[],"unproven":[],"violated_variants":[],"remarks":[]}"#;
+    let expected = r#"{"verdict":"valid","operations":2,"anomalies":[],"notes":[],"consistency_models":["strict-serializable"],"violated":[],"unproven":[],"violated_variants":[],"remarks":[]}"#;
     assert_eq!((status, out.trim_end()), (Some(0), expected));
 }
 
@@ -33,7 +33,7 @@ fn of_an_invalid_one_the_cycle_is_told() {
     let (status, out, err) = judged(&LISTS, SKEW);
     let expected = "\
 invalid: 2 operations checked
-consistency model serializable: violated
+consistency model strict-serializable: violated
 G2-item: line 3 read x before line 4 appended 1 to it; line 4 read y before line 3 appended 1 to it: \
                     so each of them would come before itself
   this rules out repeatable-read and every stronger model
@@ -85,7 +85,11 @@ remark: the history is not strict-serializable
   G-single-realtime: line 4 read x before line 2 appended 7 to it; line 2 completed before line 4 \
                     began: so each of them would come before itself
 ";
-    assert_eq!(judged(&LISTS, STALE), (Some(0), expected.into(), String::new()));
+    let lax = [&LISTS[..], &["--consistency-models", "serializable"]].concat();
+    assert_eq!(judged(&lax, STALE), (Some(0), expected.into(), String::new()));
+    assert_eq!(judged(&LISTS, STALE).0, Some(1));
+    let register = STALE.replace(":append", ":w").replace(":x []", ":x nil");
+    assert_eq!(judged(&["--model", "rw-register"], &register).0, Some(1));
     let models = "strong-session-serializable,strict-serializable";
     let row = verdict("list-append", models, STALE);
     assert_eq!(row["violated"], json!(["strict-serializable"]));
@@ -112,12 +116,24 @@ fn transactions_need_no_process_no_invocation_and_no_line_of_their_own() {
 }
 
 #[test]
-fn a_history_that_tests_nothing_says_so() {
-    let (status, out, _) = judged(&LISTS, &SKEW.replace(":ok", ":fail"));
-    assert_eq!(status, Some(0));
-    assert!(
-        out.ends_with("no committed transaction read anything, so there was nothing to check\n")
-    );
+fn a_history_that_tests_nothing_is_unknown() {
+    let failed_read = "{:type :invoke :f :read} {:type :fail :f :read}";
+    let blind_write =
+        "{:type :invoke :f :txn :value [[:w :x 1]]} {:type :ok :f :txn :value [[:w :x 1]]}";
+    for (args, history) in [
+        (&["list-append"][..], &*SKEW.replace(":ok", ":fail")),
+        (&["list-append"], &SKEW.replace(":ok", ":info")),
+        (&["rw-register"], blind_write),
+        (&["long-fork"], blind_write),
+        (&["counter"], failed_read),
+        (&["bank"], failed_read),
+        (&["bank", "--total", "10"], failed_read),
+    ] {
+        let (status, out, _) = judged(&[&["--model"], args].concat(), history);
+        assert_eq!(status, Some(1), "{args:?}");
+        assert!(out.starts_with("unknown: ") && !out.contains("holds"), "{out}");
+        assert!(out.ends_with("so there was nothing to check\n"), "{out}");
+    }
     let expected =
         "unknown: 0 operations checked\nnote: there is no operation of a client in the history\n";
     assert_eq!(judged(&LISTS, "[]"), (Some(1), expected.into(), String::new()));

@@ -47,7 +47,11 @@ fn keys_in_values_are_told_apart() {
                  {:process 0, :type :ok, :f :write, :value [7 1]}\n";
     let args = ["-", "--model", "kv", "--format", "edn"];
     let right = [write, &read(7, 1), &read(8, 0)].concat();
-    assert_eq!(judged(&args, &right).1, "linearizable: 3 operations checked\n");
+    assert_eq!(judged(&args, &right).0, Some(1));
+    assert_eq!(
+        judged(&[&args[..], &["--initial", "0"]].concat(), &right).1,
+        "linearizable: 3 operations checked\n"
+    );
     let (status, out, _) = judged(&args, &[write, &read(7, 0)].concat());
     assert_eq!(status, Some(1));
     assert!(out.contains("cannot be placed: read 0 of key 7 by process 1"), "{out}");
@@ -117,6 +121,31 @@ fn registers_begin_with_what_one_says() {
 }
 
 #[test]
+fn only_an_object_that_was_never_written_is_absent() {
+    for (operations, status) in [
+        ("read 0,write 1", 1),
+        ("cas [0 1]", 1),
+        ("read :absent,write 1,read 1", 0),
+        ("write 1,read :absent", 1),
+        ("read :absent,write :absent", 1),
+        ("read :absent,append 1,read [1]", 0),
+        ("read [],append 1,read [1]", 0),
+        ("append 1,read :absent", 1),
+    ] {
+        let events = |operation: &str| {
+            let (f, value) = operation.split_once(' ').expect("a name and a value");
+            let argument = if f == "read" { "nil" } else { value };
+            format!(
+                "{{:type :invoke :f :{f} :value {argument}}} {{:type :ok :f :{f} :value {value}}}\n"
+            )
+        };
+        let history: String = operations.split(',').map(events).collect();
+        let args = ["-", "--model", "kv", "--format", "edn"];
+        assert_eq!(judged(&args, &history).0, Some(status), "{operations}");
+    }
+}
+
+#[test]
 fn every_model_judges_both_ways() {
     let op = |process: u32, f: &str, asked: &str, printed: &str| {
         format!(
@@ -127,7 +156,7 @@ fn every_model_judges_both_ways() {
     let write = op(0, "write", "1", "1");
     let cases = [
         ("register", [&write[..], &op(1, "read", "nil", "1")].concat(), op(1, "read", "nil", "2")),
-        ("cas-register", op(0, "cas", "[0 1]", "[0 1]"), op(1, "cas", "[0 2]", "[0 2]")),
+        ("cas-register", op(0, "cas", "[nil 1]", "[nil 1]"), op(1, "cas", "[0 2]", "[0 2]")),
         ("kv", op(0, "append", "1", "1"), op(1, "read", "nil", "[1 1]")),
         (
             "multi-register",
@@ -153,14 +182,15 @@ fn every_model_judges_both_ways() {
 }
 
 #[test]
-fn a_history_in_which_nothing_happened_is_linearizable_with_a_note() {
+fn a_history_in_which_nothing_happened_is_unknown() {
     for (history, note) in [
         (STALE.replace(":ok", ":fail"), "no operation took effect or returned a value"),
+        (STALE.replace(":ok", ":info"), "no operation took effect or returned a value"),
         ("{:process :nemesis, :type :info, :f :kill}".into(), "there is no operation of a client"),
     ] {
         let (status, out, _) = judged(&REGISTER, &history);
-        assert_eq!(status, Some(0));
-        assert!(out.starts_with("linearizable: 0 operations checked"), "{out}");
+        assert_eq!(status, Some(1));
+        assert!(out.starts_with("unknown: "), "{out}");
         assert!(out.contains(&format!("\nnote: {note}")), "{out}");
     }
 }

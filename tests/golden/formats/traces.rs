@@ -260,8 +260,7 @@ fn a_history_has_the_same_result_after_an_export() {
     let mut forgeries = 0;
     for seed in 0..6 {
         let mut played = Played::with_faults(seed, 12);
-        let mut history = edn::read(&played.export("jepsen", Time::ZERO)).expect("a history");
-        history.initial = "absent".into();
+        let history = edn::read(&played.export("jepsen", Time::ZERO)).expect("a history");
         assert_eq!(history.operations.len(), played.sim.history().len());
         let register = Register { initial: history.initial.clone() };
         let verdict = check_history(&register, &history.operations, u64::MAX);
@@ -273,8 +272,7 @@ fn a_history_has_the_same_result_after_an_export() {
         if let Some((before, _)) = read.and_then(|line| line.split_once(":value")) {
             let forged =
                 printed.replacen(read.expect("it is there"), &format!("{before}:value 77777}}"), 1);
-            let mut history = edn::read(&forged).expect("a history");
-            history.initial = "absent".into();
+            let history = edn::read(&forged).expect("a history");
             let verdict = check_history(&register, &history.operations, u64::MAX);
             assert!(matches!(verdict, CheckResult::NotLinearizable(_)), "seed {seed}");
             forgeries += 1;

@@ -236,7 +236,7 @@ fn compare_with_brute_force(lists: bool) {
             for evidence in analysis.anomalies.iter().chain(&analysis.remarks) {
                 assert!(!allowed.contains(&&evidence.rules_out), "{}", context());
             }
-            if *model == ConsistencyModel::default() && analysis.violated.is_empty() {
+            if model.name() == "serializable" && analysis.violated.is_empty() {
                 let variants = ["strong-session-serializable", "strict-serializable"];
                 let variants = variants.into_iter().filter_map(ConsistencyModel::named);
                 let variants: Vec<_> = variants.filter(|it| !allowed.contains(&it)).collect();

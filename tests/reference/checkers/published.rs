@@ -34,7 +34,10 @@ fn labelled() -> Vec<Labelled> {
 fn read(path: &str) -> History {
     let text = corpora::text(path);
     let read = match path.split('/').next() {
-        Some("knossos") => edn::read(&text),
+        // Knossos's own tests start these registers with 0.
+        Some("knossos") => {
+            edn::read(&text).map(|history| History { initial: 0u32.into(), ..history })
+        }
         Some("porcupine") if path.contains("/kv/") => kv_log::read(&text),
         _ => jepsen_log::read(&text),
     };

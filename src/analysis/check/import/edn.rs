@@ -4,7 +4,10 @@
 //!
 //! As in Knossos, a failed operation did not take effect, and a read of nil matches any value of a
 //! register. For a queue or a set, nil means empty. Events of the process `:nemesis` describe
-//! injected faults, and are only counted. Registers are initially 0.
+//! injected faults, and are only counted. Registers are initially nil.
+//!
+//! Since nil matches anything, Faultline's own exports write `:absent` for a read that found no value. A history with
+//! such reads starts from that value, and one that appends to lists starts from the empty list.
 
 use std::collections::BTreeMap;
 
@@ -39,7 +42,10 @@ pub(super) struct Dialect {
 }
 
 const KNOSSOS: Dialect =
-    Dialect { nil_says_nothing: true, missing: Value::Nil, initial: Value::Number(0) };
+    Dialect { nil_says_nothing: true, missing: Value::Nil, initial: Value::Nil };
+
+/// The result of a read that found no value.
+const ABSENT: &str = "absent";
 
 /// Reads the operations without interpreting their names.
 pub fn recorded(text: &str) -> Result<Vec<Recorded>, String> {
@@ -161,8 +167,42 @@ pub(super) fn read_as(recorded: Vec<Recorded>, dialect: &Dialect) -> Result<Hist
         let line = it.line;
         meaning(it, dialect, nil_means_empty).map_err(|reason| format!("line {line}: {reason}"))
     };
-    let operations = recorded.into_iter().map(operation).collect::<Result<_, _>>()?;
-    Ok(History { operations, lines, initial: dialect.initial.clone() })
+    let mut operations = recorded.into_iter().map(operation).collect::<Result<Vec<_>, _>>()?;
+    let initial = match &dialect.initial {
+        Value::Nil => no_value(&mut operations),
+        initial => initial.clone(),
+    };
+    Ok(History { operations, lines, initial })
+}
+
+/// How a history spells the value of an object that was never written. Reads that found no list or set become reads of
+/// the empty one, to which elements can be added.
+fn no_value(operations: &mut [Operation]) -> Value {
+    let absent = Value::from(ABSENT);
+    let found_nothing = Outcome::Done(absent.clone());
+    let calls = || operations.iter().map(|operation| &operation.call);
+    let is_ordinary = calls().any(|call| {
+        matches!(call, Call::Write(new) | Call::Append(new) | Call::CompareAndSet(_, new) if *new == absent)
+    });
+    let has_elements = calls().any(|call| match call {
+        Call::Append(value) => !matches!(value, Value::Text(_)),
+        call => matches!(call, Call::Add(_)),
+    });
+    let only_reads = calls().all(|call| *call == Call::Read);
+
+    let reads = operations.iter_mut().filter(|operation| operation.call == Call::Read);
+    let mut initial = Value::Nil;
+    for Operation { outcome, .. } in reads {
+        let is_absent = *outcome == found_nothing && !is_ordinary;
+        let is_empty = matches!(outcome, Outcome::Done(Value::List(seen)) if seen.is_empty());
+        if has_elements && is_absent || is_empty && (has_elements || only_reads) {
+            initial = Value::List(Vec::new());
+            *outcome = Outcome::Done(initial.clone());
+        } else if is_absent {
+            initial = absent.clone();
+        }
+    }
+    initial
 }
 
 fn meaning(

@@ -50,12 +50,10 @@ pub fn check(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
             });
         }
     }
-    match (expected, bank.total) {
-        (None, _) => report.notes.push("no read succeeded, so there was nothing to check".into()),
-        (Some(total), None) => {
-            report.notes.push(format!("the total is taken to be {total}, as in the first read"));
-        }
-        (Some(_), Some(_)) => {}
+    if reads(recorded).next().is_none() {
+        report.unknown = Some("no read succeeded, so there was nothing to check".into());
+    } else if let (Some(total), None) = (expected, bank.total) {
+        report.notes.push(format!("the total is taken to be {total}, as in the first read"));
     }
     Ok(report)
 }

@@ -56,7 +56,7 @@ pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
         }
     }
     if reads == 0 {
-        report.notes.push("no read succeeded, so there was nothing to check".into());
+        report.unknown = Some("no read succeeded, so there was nothing to check".into());
     }
     Ok(report)
 }

@@ -45,7 +45,7 @@ impl Kind {
     }
 }
 
-/// What a database promises of its transactions. The default is serializable.
+/// What a database promises of its transactions. The default is strict serializability, as in Elle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ConsistencyModel {
     name: &'static str,
@@ -63,7 +63,7 @@ impl ConsistencyModel {
             Self::new("read-committed", ReadCommitted, None),
             Self::new("snapshot-isolation", Snapshot, None),
             Self::new("repeatable-read", Serializable, None),
-            Self::SERIALIZABLE,
+            Self::new("serializable", Serializable, None),
             Self::new("strong-session-read-uncommitted", ReadUncommitted, Process),
             Self::new("strong-session-read-committed", ReadCommitted, Process),
             Self::new("strong-session-snapshot-isolation", Snapshot, Process),
@@ -71,13 +71,13 @@ impl ConsistencyModel {
             Self::new("strong-read-uncommitted", ReadUncommitted, Realtime),
             Self::new("strong-read-committed", ReadCommitted, Realtime),
             Self::new("strong-snapshot-isolation", Snapshot, Realtime),
-            Self::new("strict-serializable", Serializable, Realtime),
+            Self::STRICT_SERIALIZABLE,
             Self::new("strong-serializable", Serializable, Realtime),
         ]
     };
 
-    const SERIALIZABLE: Self =
-        Self::new("serializable", Isolation::Serializable, ClientOrder::None);
+    const STRICT_SERIALIZABLE: Self =
+        Self::new("strict-serializable", Isolation::Serializable, ClientOrder::Realtime);
 
     const fn new(name: &'static str, isolation: Isolation, order: ClientOrder) -> Self {
         ConsistencyModel { name, isolation, order }
@@ -101,7 +101,7 @@ impl ConsistencyModel {
 
 impl Default for ConsistencyModel {
     fn default() -> Self {
-        Self::SERIALIZABLE
+        Self::STRICT_SERIALIZABLE
     }
 }
 
@@ -131,9 +131,10 @@ pub struct Analysis {
     pub violated: Vec<ConsistencyModel>,
     /// The anomalies that violate them, one of each name.
     pub anomalies: Vec<Evidence>,
-    /// The requested models for which the search ended at its limit: it found neither an anomaly
-    /// nor an order that explains the history.
+    /// The requested models that are neither violated nor shown to hold.
     pub unproven: Vec<ConsistencyModel>,
+    /// Why they are unproven, if any is.
+    pub unknown: Option<String>,
     /// The session and real-time variants that are violated, although their requested model holds.
     pub violated_variants: Vec<ConsistencyModel>,
     /// The anomalies that violate these variants.
@@ -144,9 +145,9 @@ pub struct Analysis {
 
 impl From<Analysis> for Report {
     fn from(analysis: Analysis) -> Report {
-        let Analysis { judged, anomalies, notes, .. } = analysis;
+        let Analysis { judged, anomalies, unknown, notes, .. } = analysis;
         let anomalies = anomalies.into_iter().map(|it| it.anomaly).collect();
-        Report { judged, anomalies, unknown: None, notes }
+        Report { judged, anomalies, unknown, notes }
     }
 }
 
@@ -237,6 +238,10 @@ pub(super) fn analyze(
         objects.entry(&it.key).or_default().push(transaction);
     }
     let mut analysis = Analysis { judged: recorded.len(), ..Analysis::default() };
+    let has_read = objects.values().flatten().any(|transaction| {
+        transaction.end == End::Committed
+            && transaction.accesses.iter().any(|access| !access.writes)
+    });
     let (mut anomalies, mut remarks) = (Anomalies::default(), Anomalies::default());
     for model in models {
         let mut all = Checked::default();
@@ -255,8 +260,13 @@ pub(super) fn analyze(
             anomalies.merge(all.anomalies, usize::max);
             continue;
         }
-        if all.unproven {
+        if all.unproven || !has_read {
             push_new(&mut analysis.unproven, *model);
+            let reason = match has_read {
+                true => "the search for an order of the writes reached its limit",
+                false => "no committed transaction read anything, so there was nothing to check",
+            };
+            analysis.unknown = Some(reason.into());
         }
         for order in [ClientOrder::Process, ClientOrder::Realtime] {
             if all.remarks.0.iter().any(|it| it.rules_out.order <= order) {
@@ -287,10 +297,6 @@ fn caveats<'a>(
     let any = |test: fn(&Transaction) -> bool| committed.clone().any(test);
     let asks = |order| models.iter().any(|it| it.order == order);
     let caveats = [
-        (
-            !any(|it| it.accesses.iter().any(|access| !access.writes)),
-            "no committed transaction read anything, so there was nothing to check",
-        ),
         (
             asks(ClientOrder::Process) && any(|it| it.process == UNNUMBERED),
             "transactions without a :process belong to no session",

@@ -56,9 +56,8 @@ pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
         }
     }
     if groups.keys().all(|keys| keys.len() < 2) {
-        report
-            .notes
-            .push("no read of several keys succeeded, so there was nothing to check".into());
+        report.unknown =
+            Some("no read of several keys succeeded, so there was nothing to check".into());
     }
     Ok(report)
 }

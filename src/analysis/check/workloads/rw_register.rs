@@ -17,7 +17,7 @@ use crate::graph::Kind;
 use crate::history::Value;
 use crate::import::pairing::Recorded;
 
-/// Checks that a history is serializable.
+/// Checks that a history is strictly serializable.
 pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     analyze(recorded, &[ConsistencyModel::default()]).map(Report::from)
 }

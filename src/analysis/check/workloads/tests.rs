@@ -22,6 +22,18 @@ fn transactions(values: &[&str]) -> Vec<Recorded> {
     edn::recorded(&values.iter().map(both).collect::<String>()).expect("a history")
 }
 
+fn serializable() -> [ConsistencyModel; 1] {
+    [ConsistencyModel::named("serializable").expect("a model")]
+}
+
+fn check_lists(history: &[Recorded]) -> Result<Report, String> {
+    list_append::analyze(history, &serializable()).map(Report::from)
+}
+
+fn check_registers(history: &[Recorded]) -> Result<Report, String> {
+    rw_register::analyze(history, &serializable()).map(Report::from)
+}
+
 fn names(report: &Report) -> Vec<&str> {
     report.anomalies.iter().map(|it| it.name).collect()
 }
@@ -84,7 +96,7 @@ fn anomalies_of_transactions_have_the_names_of_the_literature() {
         (&["?[:w :x 1] [:w :y 1]", "[:r :x 1] [:r :y nil]"], &["G-single"]),
         (&["[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]", "[:r :x 1] [:r :y 2]"], &["G-single"]),
     ];
-    let cases: [(Checker, _); 2] = [(list_append::check, lists), (rw_register::check, registers)];
+    let cases: [(Checker, _); 2] = [(check_lists, lists), (check_registers, registers)];
     for (check, cases) in cases {
         for (history, expected) in cases {
             let report = check(&transactions(history)).expect("it can be checked");
@@ -93,13 +105,13 @@ fn anomalies_of_transactions_have_the_names_of_the_literature() {
     }
     let twice = transactions(&["[:append :x 1]", "[:append :x 1]"]);
     let sentence = "line 4 appends 1 to x, which duplicates line 2".to_string();
-    assert_eq!(list_append::check(&twice), Err(sentence));
+    assert_eq!(check_lists(&twice), Err(sentence));
 }
 
 #[test]
 fn a_cycle_is_told_step_by_step() {
     let history = transactions(&["[:append :x 1] [:append :y 1]", "[:r :x [1]] [:r :y []]"]);
-    let report = list_append::check(&history).expect("it can be checked");
+    let report = check_lists(&history).expect("it can be checked");
     let reason = "line 4 read y before line 2 appended 1 to it; line 4 read x with the 1 that line 2 \
                appended: so each of them would come before itself";
     assert_eq!(
@@ -111,7 +123,7 @@ fn a_cycle_is_told_step_by_step() {
 #[test]
 fn a_proof_by_cases_explains_each_case() {
     let history = ["[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]", "[:r :x 1] [:r :y 2]"];
-    let report = rw_register::check(&transactions(&history)).expect("it can be checked");
+    let report = check_registers(&transactions(&history)).expect("it can be checked");
     let reason = "every order of the writes has a cycle. \
                If line 2 wrote to x before line 4 did: line 6 read x before line 4 wrote 2 to it; \
                line 6 read y with the 2 that line 4 wrote. \
@@ -223,7 +235,7 @@ fn a_large_component_takes_little_time() {
     let one = |it: usize| format!("[:r {} []] [:append {it} 1]", (it + 1) % count);
     let history: Vec<String> = (0..count).map(one).collect();
     let history: Vec<&str> = history.iter().map(String::as_str).collect();
-    let report = list_append::check(&transactions(&history)).expect("it can be checked");
+    let report = check_lists(&transactions(&history)).expect("it can be checked");
     assert_eq!(names(&report), ["G2-item"]);
     assert_eq!(report.anomalies[0].lines.len(), count);
 }

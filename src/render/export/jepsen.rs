@@ -7,10 +7,13 @@
 //! are operations of the nemesis. Keys have their own field. A read without a result returns
 //! `:absent`, because checkers accept any value for nil.
 //!
+//! A lock that can expire is released at a time that no client knows. Jepsen's form for that is an operation of unknown
+//! outcome.
+//!
 //! Transactions are written as in Elle's rw-register workload, where nil is a row that does not exist. Their steps, and
 //! what consumers have processed, come from the journal of the run, since they have no records.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
 use super::{Excerpt, plain};
@@ -31,14 +34,32 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let range = excerpt.range();
     let testimony = excerpt.sim.testimony();
     let transactions = testimony.exports_transactions.then(|| testimony.journal.transactions());
-    if testimony.journal.is_full() && (transactions.is_some() || testimony.consumed_queue.is_some())
-    {
-        excerpt
-            .omit("The run is too long for its later statements or dequeues to be recorded".into());
+    let subtractions: BTreeSet<OpId> = testimony
+        .journal
+        .entries()
+        .iter()
+        .filter_map(|entry| match entry.sighting {
+            Sighting::Subtracts(op) => Some(op),
+            _ => None,
+        })
+        .collect();
+    let needs_journal =
+        transactions.is_some() || testimony.consumed_queue.is_some() || !subtractions.is_empty();
+    if testimony.journal.is_full() && needs_journal {
+        excerpt.omit(
+            "The run is too long for the details of its later operations to be recorded".into(),
+        );
     }
 
     let sim = &*excerpt.sim;
-    let mut history = History { out, index: 0, processes: Processes::default(), transactions };
+    let mut history = History {
+        out,
+        index: 0,
+        processes: Processes::default(),
+        transactions,
+        subtractions,
+        locks_expire: testimony.locks_expire,
+    };
     let mut entries =
         testimony.journal.entries().iter().skip_while(|entry| entry.at < excerpt.from).peekable();
     for id in range.clone() {
@@ -52,7 +73,10 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
                 let process = history.processes.begin(operation.client, OpId(op));
                 match history.steps(OpId(op), false) {
                     Some(steps) => history.transaction(record.at, process, "invoke", &steps)?,
-                    None => history.event(record.at, process, "invoke", &operation.call, None)?,
+                    None => {
+                        let amount = history.negative_amount(OpId(op), &operation.call);
+                        history.event(record.at, process, "invoke", &operation.call, amount)?;
+                    }
                 }
             }
             EventKind::Completed(op) => {
@@ -90,7 +114,12 @@ struct History<'a> {
     processes: Processes,
     /// The steps of each operation, if operations are transactions.
     transactions: Option<VecMap<OpId, Vec<Access>>>,
+    subtractions: BTreeSet<OpId>,
+    locks_expire: bool,
 }
+
+/// An operation that the run has no record of.
+const UNRECORDED: OpId = OpId(u32::MAX);
 
 impl History<'_> {
     fn complete(&mut self, id: RecordId, at: Time, op: OpId, asked: &Operation) -> io::Result<()> {
@@ -116,7 +145,30 @@ impl History<'_> {
         }
         let absent = kind == "ok" && matches!(asked.call, Call::Read(_));
         let seen = seen.or(absent.then(|| ABSENT.into()));
-        self.event(at, process, kind, &asked.call, seen)
+        let seen = if matches!(asked.call, Call::Add(..)) {
+            self.negative_amount(op, &asked.call)
+        } else {
+            seen
+        };
+        self.event(at, process, kind, &asked.call, seen)?;
+
+        if let Call::Acquire(key) = asked.call
+            && self.locks_expire
+            && kind == "ok"
+        {
+            let process = self.processes.begin(asked.client, UNRECORDED);
+            self.event(at, process, "invoke", &Call::Release(key), None)?;
+            self.event(at, process, "info", &Call::Release(key), None)?;
+            self.processes.end(UNRECORDED, false);
+        }
+        Ok(())
+    }
+
+    fn negative_amount(&self, op: OpId, call: &Call) -> Option<String> {
+        match call {
+            Call::Add(_, amount) if self.subtractions.contains(&op) => Some(format!("-{amount}")),
+            _ => None,
+        }
     }
 
     /// `[:r :x 1] [:w :y 2]`, if the operation is a transaction.
@@ -141,7 +193,6 @@ impl History<'_> {
 
     /// Writes a dequeue that takes no time, if the entry says that an item of the queue was processed.
     fn dequeue(&mut self, entry: &Entry, queue: Option<Key>) -> io::Result<()> {
-        const UNRECORDED: OpId = OpId(u32::MAX);
         if let Sighting::Effect(key, value) = entry.sighting
             && Some(key) == queue
         {
@@ -153,6 +204,7 @@ impl History<'_> {
         Ok(())
     }
 
+    /// `seen` is the result of a read or a dequeue, or replaces the amount of an addition.
     fn event(
         &mut self,
         at: Time,
@@ -170,7 +222,7 @@ impl History<'_> {
             Call::Release(key) => ("release", key, None),
             Call::Enqueue(key, value) => ("enqueue", key, Some(value.to_string())),
             Call::Dequeue(key) => ("dequeue", key, seen),
-            Call::Add(key, value) => ("add", key, Some(value.to_string())),
+            Call::Add(key, amount) => ("add", key, seen.or(Some(amount.to_string()))),
         };
         let value = value.as_deref().unwrap_or("nil");
         self.open(at)?;

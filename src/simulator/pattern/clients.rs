@@ -67,6 +67,8 @@ pub enum Sighting {
     /// A replica has this value of a register on its disk. With these, a later write cannot hide that all copies were
     /// wiped.
     Held(Key, u32),
+    /// This addition subtracts its amount, which a call cannot say.
+    Subtracts(OpId),
 }
 
 /// A row of a table, as a client knows it.
@@ -278,6 +280,8 @@ pub struct Testimony {
     pub exports_transactions: bool,
     /// The queue whose [`Sighting::Effect`]s an exported history has as dequeues.
     pub consumed_queue: Option<Key>,
+    /// Whether locks expire, so that an exported history has a release of unknown outcome after each acquisition.
+    pub locks_expire: bool,
     /// What a failure detector believes of the running nodes.
     #[doc(hidden)]
     pub detection: Option<Detection>,

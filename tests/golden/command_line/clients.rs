@@ -240,6 +240,26 @@ fn a_checker_finds_the_harm_in_the_exported_history() {
 }
 
 #[test]
+fn the_checkers_accept_the_export_of_a_sound_run_without_options() {
+    let linearizable = |model| vec!["linearizable", "-", "--format", "edn", "--model", model];
+    let workload = |model| vec!["check-history", "-", "--model", model];
+    for (scenario, checker) in [
+        (
+            "raft nodes=3 request_every=0ms\nat 1s input c0 get x\nat 2s input c0 put x=1",
+            linearizable("kv"),
+        ),
+        ("sharding", linearizable("kv")),
+        ("raft-kv-shards", linearizable("kv")),
+        ("fencing", linearizable("mutex")),
+        ("outbox", linearizable("set")),
+        ("cqrs read_models=0", workload("counter")),
+        ("isolation level=serializable", workload("rw-register")),
+    ] {
+        out(&checker, &history(&format!("{scenario}\nuntil 8s")));
+    }
+}
+
+#[test]
 fn the_history_of_kafka_has_what_consumers_processed() {
     let history = history("kafka every=0ms\nat 1s input p0 send\nat 2s input p0 send\nuntil 6s");
     assert_eq!(history.matches(":type :ok, :f :dequeue").count(), 2, "{history}");

@@ -4,6 +4,7 @@
 use super::*;
 use common::client::Requests;
 use kernel::history::{Call, Outcome};
+use pattern::clients::{Sighting, witness};
 use pattern::ledger::{self, Class};
 
 states! {
@@ -83,6 +84,9 @@ impl Client {
             None => Call::Read(product),
             Some(Event::Delivered(count) | Event::Sold(count)) => Call::Add(product, count),
         }));
+        if let Some(Event::Sold(_)) = event {
+            witness(cx, Sighting::Subtracts(op.0));
+        }
         let request = Request { id: cx.disk.sent + 1, product, event, op };
         self.requests.wait(InFlight { request, queued_at, attempts: 0 });
         self.send_request(cx);

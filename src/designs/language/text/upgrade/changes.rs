@@ -17,7 +17,7 @@ pub struct ChangedDefault {
 }
 
 /// A default that flatters only some designs has two rows, the flattering one first.
-pub const CHANGED_DEFAULTS: &[ChangedDefault] = &[
+pub static CHANGED_DEFAULTS: &[ChangedDefault] = &[
     // Calls.
     ChangedDefault {
         keyword: "edge",

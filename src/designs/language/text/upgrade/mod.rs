@@ -12,4 +12,4 @@ mod version_1;
 mod version_2;
 
 pub use version_1::from_version_1;
-pub use version_2::{from_version_2, warnings};
+pub use version_2::{from_version_2, old_defaults, warnings, without_old_defaults};

@@ -1,13 +1,13 @@
-//! Rewrites statements of version 2 for version 3, and warns of the old defaults that flatter a design.
+//! Rewrites statements of version 2 for version 3, and finds the old defaults that a design has kept.
 //!
 //! ```text
 //! edge api -> pay retries=2    ──►    edge api -> pay retries=2 late=accept  # defaults of version 2
 //! ```
 //!
-//! The comment distinguishes a default that was kept from a value that the author has chosen. So the warning survives
+//! The comment distinguishes a default that was kept from a value that the author has chosen. So the difference survives
 //! saving and sharing, and ends when either the setting or the comment is removed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use run::diagnostic::Located;
 use run::parser::UPGRADE_MARK;
@@ -17,8 +17,8 @@ use crate::editor::graph;
 use crate::limits;
 use crate::text::lines::comment_start;
 use crate::text::settings::Settings;
-use crate::text::tree::{Block, Comments, Tree};
-use crate::text::{normalise, print, reader};
+use crate::text::tree::{Block, Comments, Position, Tree};
+use crate::text::{normalise, parse, print, reader};
 
 /// A block or an edge of an old text.
 pub struct Subject<'a> {
@@ -74,13 +74,28 @@ impl Subject<'_> {
 
         let (code, comment) = line.split_at(line[..comment_start(line)].trim_end().len());
         let settings: String = kept.iter().flat_map(|change| [" ", change.old]).collect();
-        Some(format!("{code}{settings}{}  # {UPGRADE_MARK}", comment.trim_end()))
+
+        // The mark covers the whole line, so it exempts the old values that the author has chosen.
+        let chosen = CHANGED_DEFAULTS.iter().filter(|change| self.depends_on(change).is_some());
+        let exemptions: String = chosen.map(ChangedDefault::exemption).collect();
+        Some(format!("{code}{settings}{}  # {UPGRADE_MARK}{exemptions}", comment.trim_end()))
+    }
+
+    /// Where its statement has an old default that matters to it.
+    fn depends_on(&self, change: &ChangedDefault) -> Option<Position> {
+        let setting = self.settings.written(change.key())?;
+        let is_old = self.keyword() == change.keyword && print::setting(setting) == change.old;
+        (is_old && (change.matters)(self)).then_some(setting.position)
     }
 }
 
 impl ChangedDefault {
     fn key(&self) -> &'static str {
         self.old.split_once('=').map_or(self.old, |(key, _)| key)
+    }
+
+    fn exemption(&self) -> String {
+        format!(", except {}", self.key())
     }
 }
 
@@ -124,40 +139,84 @@ pub fn from_version_2(lines: &[&str], actions: &[&str]) -> Vec<String> {
     upgraded
 }
 
-/// One warning for each flattering default that an upgrade has kept, at the first statement that has it.
-pub fn warnings(tree: &Tree) -> Vec<Located> {
+/// An old default that an upgrade has added to a statement.
+struct Kept {
+    change: &'static ChangedDefault,
+    /// The name of the block or the edge.
+    subject: String,
+    position: Position,
+}
+
+/// In the order of [`CHANGED_DEFAULTS`].
+fn kept(tree: &Tree) -> Vec<Kept> {
     let edges = &graph::edges(tree);
     let subject =
         |settings, block, caller| Subject { tree, settings, block, caller, edges, actions: None };
 
     let mut marked = Vec::new();
-    for block in tree.blocks.iter().filter(|block| is_marked(&block.comments)) {
-        marked.push(subject(&block.settings, block, None));
+    for block in &tree.blocks {
+        marked.extend(mark(&block.comments).zip(Some(subject(&block.settings, block, None))));
     }
-    for edge in tree.edges.iter().filter(|edge| is_marked(&edge.comments)) {
+    for edge in &tree.edges {
+        let Some(mark) = mark(&edge.comments) else { continue };
         let ends = tree.block(&edge.from.text).zip(tree.block(&edge.to.text));
-        marked.extend(ends.map(|(caller, block)| subject(&edge.settings, block, Some(caller))));
+        marked.extend(
+            ends.map(|(caller, block)| (mark, subject(&edge.settings, block, Some(caller)))),
+        );
     }
 
-    let warning = |change: &ChangedDefault| {
+    let mut kept = Vec::new();
+    for change in CHANGED_DEFAULTS {
+        for (mark, subject) in &marked {
+            if let Some(position) = subject.depends_on(change)
+                && !mark.contains(&change.exemption())
+            {
+                kept.push(Kept { change, subject: subject.name(), position });
+            }
+        }
+    }
+    kept
+}
+
+fn mark(comments: &Comments) -> Option<&String> {
+    comments.above.iter().chain(&comments.after).find(|comment| comment.contains(UPGRADE_MARK))
+}
+
+/// One warning for each flattering default that an upgrade has kept, at the first statement that has it.
+pub fn warnings(tree: &Tree) -> Vec<Located> {
+    let warning = |keepers: &[Kept]| {
+        let Kept { change, subject, position } = &keepers[0];
         let (old, assumption) = (change.old, change.flatters?);
-        let mut keepers = marked.iter().filter_map(|subject| {
-            let setting = subject.settings.written(change.key())?;
-            let keeps = subject.keyword() == change.keyword && print::setting(setting) == old;
-            (keeps && (change.matters)(subject)).then(|| (subject.name(), setting.position))
-        });
-        let (name, position) = keepers.next()?;
-        let subject = match keepers.count() {
-            0 => format!("{name} keeps"),
-            others => format!("{name} and {others} more keep"),
+        let subject = match keepers.len() - 1 {
+            0 => format!("{subject} keeps"),
+            others => format!("{subject} and {others} more keep"),
         };
         Some(position.locate(format!(
             "{subject} “{old}”, the default before “faultline 3”, which assumes that {assumption}"
         )))
     };
-    CHANGED_DEFAULTS.iter().filter_map(warning).collect()
+    kept(tree).chunk_by(|a, b| std::ptr::eq(a.change, b.change)).filter_map(warning).collect()
 }
 
-fn is_marked(comments: &Comments) -> bool {
-    comments.above.iter().chain(&comments.after).any(|comment| comment.contains(UPGRADE_MARK))
+/// The old defaults that canonical statements have kept, each with the statements that have it, without their comments.
+pub fn old_defaults<'a>(lines: &[&'a str]) -> BTreeMap<&'static str, Vec<&'a str>> {
+    let mut defaults: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for Kept { change, position, .. } in kept(&parse(lines, &[]).0) {
+        let line = lines[position.line];
+        defaults.entry(change.old).or_default().push(line[..comment_start(line)].trim_end());
+    }
+    defaults
+}
+
+/// Canonical statements with the present defaults in place of some of their [`old_defaults`].
+pub fn without_old_defaults(lines: &[&str], removed: &[&str]) -> Vec<String> {
+    let (mut tree, _) = parse(lines, &[]);
+    let mut dropped = kept(&tree);
+    dropped.retain(|kept| removed.contains(&kept.change.old));
+
+    let blocks = tree.blocks.iter_mut().map(|block| &mut block.settings);
+    for settings in blocks.chain(tree.edges.iter_mut().map(|edge| &mut edge.settings)) {
+        settings.given.retain(|given| dropped.iter().all(|kept| kept.position != given.position));
+    }
+    print(&tree)
 }

@@ -24,15 +24,13 @@ pub struct Args {
     scenarios: Vec<String>,
     #[command(flatten)]
     set: Overrides,
-    /// Also fails if a liveness property is stuck: enough nodes and links work, and its time bound
-    /// has passed; or if the run does not end as the scenario expects. Without this flag, both are
-    /// only printed, unless the scenario itself promises that property
+    /// Also fails if any liveness property is stuck, even one that the scenario does not promise;
+    /// or if the run does not end as the scenario expects
     #[arg(long)]
     live: bool,
     /// Also fails if a property is broken outside the fault model or by a weak configuration; if a
     /// setting or an action has no effect, such as an input that a busy client drops;
-    /// or if a promise that the scenario itself declares is pending or not exercised. Without this
-    /// flag, they are only printed
+    /// or if any promise that the scenario itself declares is pending or not exercised
     #[arg(long)]
     strict: bool,
     /// Checks only this branch; the name of the scenario itself is trunk
@@ -63,12 +61,15 @@ In a Markdown document, it checks every faultline fence, or the one that FILE#NA
 with the attribute expect=violation or expect=ID,ID passes only if that violation occurs.";
 
 const NOTES: &str = r#"
-The exit status is 1 if a run fails, and 2 if a scenario cannot be run, or not to its end
-because of the record or memory limit. Such a run is checked up to that point.
+The exit status is 1 if a run fails: a property is violated, a promise is stuck, a design stays
+stuck after its faults have ended, no run of a scenario exercises any of its promises, or a design
+passes only with the defaults of an old header. It is 2 if a scenario cannot be run, or not to its
+end because of the record or memory limit. Such a run is checked up to that point.
 
 JSON output:
 
-    {"type":"check","file","branch":name or null,"passed","at","records","engine","digest",
+    {"type":"check","file","branch":name or null,"passed","objections":[text],
+     "at","records","engine","digest",
      "awaited":condition or null,"reached":id or null,"remarks":[text],
      "idle":[{"at","action","why"}],
      "headline":{"kind","tone","size","lead","detail"},"story":text or null,
@@ -80,7 +81,8 @@ JSON output:
      "properties":[{"id","name","source","standing","why","at","record","blame","result",
                     "reason","nodes","weak_configuration","blocked_since"}]}
 
-For a fence of a document, it also has "block":name, "line", "expected":["violation" or id] and
+"objections" says why a run fails if no property does: nothing was exercised, or it needs an old
+default. A fence of a document also has "block":name, "line", "expected":["violation" or id] and
 "unmet":[text], with a sentence for each expected violation that did not occur.
 
 The result is holds, not exercised, not applicable, pending, known limitation, outside the fault
@@ -130,8 +132,10 @@ pub fn check_sources(
     };
 
     let mut requests = Vec::new();
+    let requests_for =
+        |source| Request::for_branches(source, sources.iter().flatten(), branch, options);
     for source in sources {
-        match source.as_ref().map(|source| Request::for_branches(source, branch, options)) {
+        match source.as_ref().map(requests_for) {
             Ok(Ok(more)) => requests.extend(more),
             Ok(Err(problems)) => print_error(&problems)?,
             Err(problems) => print_error(problems)?,
@@ -207,5 +211,5 @@ fn before_verdicts(report: &Report) -> Vec<String> {
 
 fn after_verdicts(report: &Report) -> impl Iterator<Item = &String> {
     let unmet = report.expectation.iter().flat_map(|expectation| &expectation.unmet);
-    unmet.chain(&report.sentences.idle).chain(&report.sentences.summary)
+    unmet.chain(&report.sentences.idle).chain(&report.objections).chain(&report.sentences.summary)
 }

@@ -39,13 +39,17 @@ const THOROUGH: Effort = Effort { step: Duration::millis(100), records: 2_000_00
 const BRIEF: Effort = Effort { step: Duration::millis(20), records: 100_000 };
 
 /// The result of each property of a run that ends at its cursor. Besides the [`obligations`], this decides a pending
-/// liveness property that the scenario promises or requires. That takes requests, so the loads go on for it.
+/// liveness property that the scenario promises or requires, and the recovery of a design whose faults have ended. That
+/// takes requests, so the loads go on for it.
 pub fn results(scenario: &Scenario, sim: &dyn Sim) -> Vec<Assessment> {
     let mut results = obligations(scenario, sim);
     for (index, result) in results.iter_mut().enumerate() {
-        let is_promised =
-            || is_required(&scenario.setup, result.property.id) || states(scenario, index);
-        if result.result != PropertyResult::Pending || !is_promised() {
+        let is_due = || {
+            is_required(&scenario.setup, result.property.id)
+                || states(scenario, index)
+                || must_recover(scenario, sim)
+        };
+        if result.result != PropertyResult::Pending || !is_due() {
             continue;
         }
         let mut work = OpenWork::of(sim, index);
@@ -182,6 +186,11 @@ pub fn spelled_out(scenario: &Scenario, at: Time) -> Scenario {
 /// Whether the design of a scenario has a statement that promises the property with this index.
 pub fn states(scenario: &Scenario, property: usize) -> bool {
     ask(scenario, |parser, lines| (parser.states)(lines, property)).unwrap_or_default()
+}
+
+/// Whether a run has to recover even without a promise: it is that of a design, and no fault lasts.
+pub fn must_recover(scenario: &Scenario, sim: &dyn Sim) -> bool {
+    scenario.pattern.language().and_then(Parser::of).is_some() && run::faults::have_ended(sim)
 }
 
 fn ask<T>(scenario: &Scenario, question: impl FnOnce(&Parser, &[&str]) -> T) -> Option<T> {

@@ -5,7 +5,7 @@
 
 use super::header::NOTHING;
 use super::line::Mistake;
-use super::{Scenario, places};
+use super::{Scenario, drain, places};
 use run::Sim;
 use run::assessment::PropertyResult;
 use run::entry::{Entry, Setup};
@@ -25,6 +25,14 @@ pub fn are_accepted(pattern: &Entry) -> bool {
 /// The ids of the properties that a scenario requires, in the order of their declaration.
 pub fn of(scenario: &Scenario) -> Vec<&str> {
     required(&scenario.setup).filter(|_| are_accepted(scenario.pattern)).collect()
+}
+
+/// The ids of the properties that a scenario itself requires, or that its design promises.
+pub fn own(scenario: &Scenario) -> Vec<&'static str> {
+    let ids = property_ids(scenario.pattern, &scenario.setup).into_iter().enumerate();
+    ids.filter(|(index, id)| is_required(&scenario.setup, id) || drain::states(scenario, *index))
+        .map(|(_, id)| id)
+        .collect()
 }
 
 /// Requires a property, or stops requiring it.

@@ -50,6 +50,10 @@ pub fn check(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     if names.len() > 1 {
         answer = answer.line(format!("Fences: {}.", names.join(", ")));
     }
+    // `why` and `fix` need a broken promise.
+    if !passed && reports.iter().all(|(_, report)| report.passed || !report.objections.is_empty()) {
+        return Ok(answer.next("check again, once the scenario exercises its promises and states the old defaults that it needs."));
+    }
     Ok(answer.next(match (passed, has_design) {
         (true, true) => "review, since this run had only the faults that are written in it; or picture.",
         (false, true) => "why for the causes, or fix for a repair, with the same arguments.",

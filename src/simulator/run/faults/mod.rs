@@ -149,6 +149,11 @@ fn action_index(record: &Record) -> Option<usize> {
     Some(index as usize)
 }
 
+/// Whether every fault up to the cursor has been repaired.
+pub fn have_ended(sim: &dyn Sim) -> bool {
+    of(sim).iter().all(|episode| episode.until.is_some())
+}
+
 /// The faults that last at the cursor, gravest first, as a clause that can follow "while":
 /// `n0 is down and n1 is paused`.
 pub fn in_force(sim: &dyn Sim) -> Option<String> {

@@ -1,6 +1,12 @@
-//! Runs a scenario once, as it is written, and decides whether it passes.
+//! Runs a scenario as it is written, and decides whether it passes.
+//!
+//! A run passes only on evidence. Two rules therefore look beyond it, and take further runs where they may apply: some
+//! run of the file has to exercise a promise, and the pass must not depend on [`old_defaults`].
+
+mod old_defaults;
 
 use std::ops::ControlFlow;
+use std::sync::{Arc, OnceLock};
 
 use crate::document::Expected;
 use crate::environment::Environment;
@@ -12,7 +18,7 @@ use export::rows::{IdleRow, PropertyRow, StateRow};
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult, loss};
 use run::requirements::is_required;
-use scenario::{BranchId, End, Ending, Scenario, drain};
+use scenario::{BranchId, End, Ending, Scenario, drain, places, requirements};
 use serde::{Serialize, Serializer};
 
 /// One run to check.
@@ -20,10 +26,14 @@ pub struct Request<'a> {
     source: &'a Source,
     branch: BranchId,
     options: Options<'a>,
+    /// Its own source, and the other fences of its document that have the same design.
+    relatives: Vec<&'a Source>,
+    /// Whether any run of the relatives exercises a promise. The branches of a source share the answer.
+    is_exercised: Arc<OnceLock<bool>>,
 }
 
-/// How far a run goes, and what makes it fail. By default, only a violation does, a stuck promise of the scenario, or a
-/// missing violation that its block expects.
+/// How far a run goes, and what makes it fail. By default, these do: a violation, a stuck promise, a design that stays stuck
+/// after its faults, a missing violation that its block expects, and [`Report::objections`].
 #[derive(Clone, Copy, Default)]
 pub struct Options<'a> {
     /// Also fails if a property is stuck, or the run misses the condition that should end it.
@@ -57,6 +67,8 @@ pub struct Report {
     origin: Origin,
     /// Whether it has reached its end, and nothing has failed.
     pub passed: bool,
+    /// Why it fails although none of its properties has to be broken: it shows nothing, or needs an old default.
+    pub objections: Vec<String>,
     /// Where it has ended.
     #[serde(flatten)]
     pub state: StateRow,
@@ -129,19 +141,9 @@ pub struct Sentences {
 
 /// Checks one run.
 pub fn run(request: &Request, task: &Task) -> Result<Report, Error> {
-    let (name, scenario) = request.source.scenario(request.branch);
-    let end = match request.options.until {
-        Some(text) => scenario.read_end(text).map_err(|error| Error::InvalidEnd(error.message))?,
-        None => scenario.end(),
-    };
-
-    let mut sim = runs::start(scenario, request.options.records, end.goal.is_none())
-        .map_err(|reason| Error::Failed(Problems::from(reason).about(&name)))?;
-    runs::refuse_if_too_long(&end, sim.as_ref()).map_err(Error::TooLong)?;
-    let ending = runs::reach(&end, sim.as_mut(), task);
-
-    let assessments = drain::results(scenario, sim.as_ref());
-    Ok(FinishedRun { request, scenario, sim: sim.as_ref(), assessments, end, ending }.report())
+    let (_, scenario) = request.source.scenario(request.branch);
+    let finished = request.finish(scenario, task)?;
+    Ok(finished.report(finished.objections(task)))
 }
 
 /// Checks runs in parallel, and goes on after one has failed or panicked. `present` gets the name and the result of
@@ -167,17 +169,55 @@ pub fn run_all<E>(
 }
 
 impl<'a> Request<'a> {
-    /// The request for the branch with this name or number, or else those for the trunk and all branches.
+    /// The request for the branch with this name or number, or else those for the trunk and all branches. `others` are the
+    /// sources that are checked together with this one.
     pub fn for_branches(
         source: &'a Source,
+        others: impl IntoIterator<Item = &'a Source>,
         only: Option<&str>,
         options: Options<'a>,
     ) -> Result<Vec<Request<'a>>, Problems> {
-        let request = |branch| Request { source, branch, options };
+        let is_relative = |other: &&Source| {
+            other.block.is_some()
+                && other.file == source.file
+                && other.name != source.name
+                && other.scenario.pattern.info.id == source.scenario.pattern.info.id
+                && places::without(&other.scenario) == places::without(&source.scenario)
+        };
+        let mut relatives = vec![source];
+        relatives.extend(others.into_iter().filter(is_relative));
+
+        let is_exercised = Arc::new(OnceLock::new());
+        let request = |branch| Request {
+            source,
+            branch,
+            options,
+            relatives: relatives.clone(),
+            is_exercised: Arc::clone(&is_exercised),
+        };
         Ok(match only {
             Some(word) => vec![request(source.find_branch(word)?)],
             None => source.scenario.branch_ids().map(request).collect(),
         })
+    }
+
+    /// Runs a scenario with the options of this request.
+    fn finish(&'a self, scenario: &'a Scenario, task: &Task) -> Result<FinishedRun<'a>, Error> {
+        let end = match self.options.until {
+            Some(text) => {
+                scenario.read_end(text).map_err(|error| Error::InvalidEnd(error.message))?
+            }
+            None => scenario.end(),
+        };
+
+        let (name, _) = self.source.scenario(self.branch);
+        let mut sim = runs::start(scenario, self.options.records, end.goal.is_none())
+            .map_err(|reason| Error::Failed(Problems::from(reason).about(&name)))?;
+        runs::refuse_if_too_long(&end, sim.as_ref()).map_err(Error::TooLong)?;
+        let ending = runs::reach(&end, sim.as_mut(), task);
+
+        let assessments = drain::results(scenario, sim.as_ref());
+        Ok(FinishedRun { request: self, scenario, sim, assessments, end, ending })
     }
 }
 
@@ -185,17 +225,18 @@ impl<'a> Request<'a> {
 struct FinishedRun<'a> {
     request: &'a Request<'a>,
     scenario: &'a Scenario,
-    sim: &'a dyn Sim,
+    sim: Box<dyn Sim>,
     assessments: Vec<Assessment>,
     end: End,
     ending: Result<Ending, String>,
 }
 
 impl FinishedRun<'_> {
-    fn report(&self) -> Report {
-        let FinishedRun { request, scenario, sim, end, .. } = *self;
+    fn report(&self, objections: Vec<String>) -> Report {
+        let FinishedRun { request, scenario, end, .. } = *self;
+        let sim = self.sim.as_ref();
         let ending = self.ending.as_ref().ok();
-        let fails = self.fails();
+        let fails = self.fails() || !objections.is_empty();
 
         let expected = request.source.expected().map_or_else(Vec::new, Expected::words);
         let expectation = request.source.block.is_some().then(|| Expectation {
@@ -207,6 +248,7 @@ impl FinishedRun<'_> {
         Report {
             origin: request.source.origin(request.branch),
             passed: !fails && ending.is_some(),
+            objections,
             state: StateRow::of(sim),
             expectation,
             awaited: end.goal.map(|goal| scenario.condition_in_words(&goal)),
@@ -237,15 +279,17 @@ impl FinishedRun<'_> {
     /// The run has discarded the records that a story needs, so a short one with faults is replayed.
     fn story(&self) -> Option<String> {
         const RECORDS_MAX: u32 = 200_000;
-        if self.sim.position() > RECORDS_MAX || run::faults::of(self.sim).is_empty() {
+        if self.sim.position() > RECORDS_MAX || run::faults::of(self.sim.as_ref()).is_empty() {
             return None;
         }
         // A chain of causes would take further runs, so it is left to `why`.
-        let replay =
-            export::list::replay(self.scenario, self.sim, RECORDS_MAX, |scenario, sim, story| {
-                export::list::with_chain(scenario, sim, story, None)
-            })
-            .ok()?;
+        let replay = export::list::replay(
+            self.scenario,
+            self.sim.as_ref(),
+            RECORDS_MAX,
+            |scenario, sim, story| export::list::with_chain(scenario, sim, story, None),
+        )
+        .ok()?;
         let result = replay.result.map(|headline| headline.title.sentence);
         Some(Vec::from_iter(result.into_iter().chain(replay.cause)).join(". "))
     }
@@ -263,15 +307,86 @@ impl FinishedRun<'_> {
         let fails_strict = has(PropertyResult::OutsideFaultModel)
             || self.has_promise(&[PropertyResult::NotExercised, PropertyResult::Pending])
             || self.ignores_setting()
-            || !run::idle::idle(self.sim, self.scenario.until).is_empty();
+            || !run::idle::idle(self.sim.as_ref(), self.scenario.until).is_empty();
 
         let Options { live, strict, .. } = self.request.options;
-        has(PropertyResult::Violated)
-            || self.has_promise(&[PropertyResult::Stuck])
+        self.first_broken().is_some()
             || unexpected().any(is_required_in_vain)
             || !self.unmet().is_empty()
             || live && fails_live
             || strict && fails_strict
+    }
+
+    /// The first property that is broken in a way that fails without any option.
+    fn first_broken(&self) -> Option<&Assessment> {
+        // A document that shows a violation need not also list the outage that comes with it.
+        let must_recover = drain::must_recover(self.scenario, self.sim.as_ref())
+            && !self.assessments.iter().any(|assessment| self.expects(assessment));
+
+        let fails = |(index, assessment): &(usize, &Assessment)| match assessment.result {
+            _ if self.expects(assessment) => false,
+            PropertyResult::Violated => true,
+            PropertyResult::Stuck if must_recover && !assessment.property.over => true,
+            PropertyResult::Stuck => self.is_promise(*index),
+            _ => false,
+        };
+        self.assessments.iter().enumerate().find(fails).map(|(_, assessment)| assessment)
+    }
+
+    fn objections(&self, task: &Task) -> Vec<String> {
+        let FinishedRun { request, scenario, .. } = *self;
+        if self.ending.is_err() {
+            return Vec::new();
+        }
+
+        // A fence that expects a violation is exercised by it, or fails for the lack of it.
+        if request.source.expected().is_none()
+            && !self.exercises_a_promise()
+            && !request.is_exercised.get_or_init(|| self.another_run_exercises_a_promise(task))
+        {
+            let subject =
+                if requirements::own(scenario).is_empty() { "property" } else { "promise" };
+            return vec![format!(
+                "nothing was checked: no run exercises any {subject} of this scenario"
+            )];
+        }
+
+        if self.first_broken().is_some() {
+            return Vec::new();
+        }
+        old_defaults::objections(scenario, |changed| match request.finish(changed, task) {
+            Ok(rerun) => match rerun.first_broken() {
+                Some(broken) => Some(verdicts::named_result(broken, rerun.sim.as_ref(), changed)),
+                None => rerun.ending.err(),
+            },
+            Err(Error::InvalidEnd(reason) | Error::TooLong(reason)) => Some(reason),
+            Err(Error::Failed(problems)) => Some(problems.to_string()),
+        })
+    }
+
+    /// Whether the subject of one of the scenario's own promises has occurred. A design without any has its recovery,
+    /// and a pattern without requirements need not show anything.
+    fn exercises_a_promise(&self) -> bool {
+        let own = requirements::own(self.scenario);
+        if own.is_empty() && self.scenario.architecture().is_none() {
+            return true;
+        }
+        self.assessments.iter().any(|Assessment { property, result, .. }| {
+            !matches!(result, PropertyResult::NotExercised | PropertyResult::NotApplicable)
+                && (own.is_empty() || own.contains(&property.id))
+        })
+    }
+
+    fn another_run_exercises_a_promise(&self, task: &Task) -> bool {
+        let has_promises = |scenario| !requirements::own(scenario).is_empty();
+        let runs = self.request.relatives.iter().flat_map(|source| {
+            source.scenario.branch_ids().map(|branch| source.scenario(branch).1)
+        });
+        runs.filter(|scenario| !std::ptr::eq(*scenario, self.scenario)).any(|scenario| {
+            // A branch that drops the promises says nothing about them.
+            (has_promises(scenario) || !has_promises(&self.request.source.scenario))
+                && self.request.finish(scenario, task).is_ok_and(|run| run.exercises_a_promise())
+        })
     }
 
     fn ignores_setting(&self) -> bool {
@@ -281,19 +396,21 @@ impl FinishedRun<'_> {
 
     /// Whether a property that the scenario itself promises or requires unexpectedly has one of these results.
     fn has_promise(&self, results: &[PropertyResult]) -> bool {
-        let Scenario { pattern, setup, .. } = &self.scenario;
-        let is_design = language::model_of(pattern, setup).is_some();
-        let built_in = (pattern.properties)(&Default::default());
-        let is_declared = |index: usize, id: &str| match is_design {
-            true => drain::states(self.scenario, index),
-            false => built_in.iter().all(|(known, _)| *known != id) || is_required(setup, id),
-        };
-
         self.assessments.iter().enumerate().any(|(index, assessment)| {
             results.contains(&assessment.result)
                 && !self.expects(assessment)
-                && is_declared(index, assessment.property.id)
+                && self.is_promise(index)
         })
+    }
+
+    fn is_promise(&self, index: usize) -> bool {
+        let Scenario { pattern, setup, .. } = &self.scenario;
+        if language::model_of(pattern, setup).is_some() {
+            return drain::states(self.scenario, index);
+        }
+        let id = self.assessments[index].property.id;
+        let built_in = (pattern.properties)(&Default::default());
+        built_in.iter().all(|(known, _)| *known != id) || is_required(setup, id)
     }
 
     fn expects(&self, assessment: &Assessment) -> bool {
@@ -317,8 +434,8 @@ impl FinishedRun<'_> {
             blocked_since: assessment.blocked_since.map(|since| since.0),
             nodes: nodes.map(|id| self.sim.names().of(*id).into()).collect(),
             is_expected: self.expects(assessment),
-            wording: verdicts::Wording::of(assessment, self.sim, self.scenario),
-            sentence: verdicts::named_result(assessment, self.sim, self.scenario),
+            wording: verdicts::Wording::of(assessment, self.sim.as_ref(), self.scenario),
+            sentence: verdicts::named_result(assessment, self.sim.as_ref(), self.scenario),
         }
     }
 }

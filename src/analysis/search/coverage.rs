@@ -6,6 +6,7 @@
 use crate::random::Trial;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
+use scenario::{Scenario, requirements};
 use serde::{Deserialize, Serialize};
 
 /// The coverage of some schedules.
@@ -83,6 +84,17 @@ impl Coverage {
         } else {
             "no violation"
         }
+    }
+
+    /// Whether no schedule has exercised any of the properties that the scenario itself promises or requires, or any at
+    /// all if none of those was looked for. A search without a finding is then not a pass.
+    pub fn is_inconclusive(&self, scenario: &Scenario) -> bool {
+        let own = requirements::own(scenario);
+        let is_own = |property: &&PropertyCoverage| own.contains(&property.id.as_str());
+        let has_own = self.properties.iter().any(|property| is_own(&property));
+        let mut subjects = self.properties.iter().filter(|property| !has_own || is_own(property));
+        // A shard can be empty, and leaves the verdict to the others.
+        self.schedules > 0 && subjects.all(|property| property.exercised == 0)
     }
 
     /// Whether a property was broken without being a finding.

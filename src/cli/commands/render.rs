@@ -34,7 +34,7 @@ Words after the fence's language choose its picture:
     ```faultline animated
 
 A violation does not make this command fail: use `faultline check` for that. The exit status is
-1 if --check finds something out of date.";
+1 if --check finds something out of date, or no fence at all.";
 
 pub fn render(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let page = args.page.as_deref().map(page::checked).transpose();
@@ -57,8 +57,11 @@ pub fn render(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         writeln!(cx.out, "{}: {status}", shown(path))?;
     }
 
+    let has_fence =
+        report.documents.iter().any(|document| !matches!(document.status, Status::NoBlocks));
     match report.write_error {
         Some(reason) => Err(reason.into()),
+        None if args.check && !has_fence => Ok(Exit::Inconclusive),
         None => Ok(Exit::failed_if(report.is_outdated())),
     }
 }

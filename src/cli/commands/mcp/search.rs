@@ -22,7 +22,7 @@ const SHRINK_RECORDS: u64 = 20_000_000;
 pub fn search(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let scenario = Subject::read(call, cx)?.scenario;
     let property = call.arguments.text("property").map(String::from);
-    let campaign = Campaign::new(scenario, Options { property, ..Options::default() })?;
+    let campaign = Campaign::new(scenario.clone(), Options { property, ..Options::default() })?;
     let seeds = call.arguments.number("seeds").unwrap_or(SEEDS);
 
     let task = cx.progress.bar("searching", seeds, "schedules");
@@ -40,7 +40,10 @@ pub fn search(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     if let Some(finding) = finding {
         return counterexample(&finding);
     }
-    let verdict = view::text::capital(coverage.verdict());
+    let verdict = match coverage.is_inconclusive(&scenario) {
+        true => format!("Inconclusive: {}", coverage.verdict()),
+        false => view::text::capital(coverage.verdict()),
+    };
     let answer = Answer::new(format!("{verdict} in {seeds} {}.", prose::noun(seeds, "schedule")));
     Ok(answer.line(text::coverage(&coverage, campaign.stretch())).next(
         match coverage.has_excused() {

@@ -91,8 +91,9 @@ finding, or with --all, the search says what clients saw, and how often each pro
 broken and excused. Nothing excuses a property that the scenario names in a `require` line.";
 
 const NOTES: &str = r#"
-The exit status is 1 if there is a finding, else 0. The findings do not depend on the number of
-threads, and those of all shards together are those of the whole search. --all does not shrink
+The exit status is 1 if there is a finding, or if no schedule exercises any of the scenario's
+promises, or any property if it has none. The findings do not depend on the number of threads,
+and those of all shards together are those of the whole search. --all does not shrink
 scenarios; to shrink the one of seed 7, run `faultline search ID --seeds 7..8`.
 
 If a run stops on a bug in Faultline, the search ends with status 2 and prints that run's
@@ -141,7 +142,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         length: args.length,
     };
     let seeds = args.shard.unwrap_or(Shard::WHOLE).of(args.seeds.clone());
-    let search = Campaign::new(scenario, options)?;
+    let search = Campaign::new(scenario.clone(), options)?;
     let mut totals = SearchTotals { planned: seeds.end - seeds.start, ..SearchTotals::default() };
     let began = Instant::now();
     let task = cx.progress.bar("searching", totals.planned, "schedules");
@@ -202,7 +203,10 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     if args.coverage {
         json_rows::coverage(cx.out, &totals.coverage, search.stretch())?;
     }
-    Ok(if totals.findings > 0 { Exit::Failed } else { Exit::Passed })
+    Ok(match totals.findings {
+        0 if totals.coverage.is_inconclusive(&scenario) => Exit::Inconclusive,
+        findings => Exit::failed_if(findings > 0),
+    })
 }
 
 /// Prints the one finding of a search: what is violated at once, and its scenario when it is shrunk.

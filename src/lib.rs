@@ -18,7 +18,7 @@
 //!
 //! assert_eq!(run.node("n0")?.status, NodeStatus::Down);
 //! assert!(run.nodes().iter().any(|node| node.state == Some("Leader")));
-//! assert!(run.violations().is_empty());
+//! assert!(scenario.check()?.passed);
 //! // The same scenario gives the same events on every machine.
 //! assert_eq!(run.digest(), scenario.run()?.digest());
 //! # Ok::<(), faultline::Error>(())
@@ -88,6 +88,7 @@
 
 mod facade;
 
+pub use facade::check::CheckReport;
 pub use facade::error::Error;
 pub use facade::fix::{Fix, FixReport, Repair};
 pub use facade::review::{BrokenPromise, Experiment, Finding, Review, ReviewReport};

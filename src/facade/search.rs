@@ -68,6 +68,8 @@ pub struct SearchReport {
     pub trials: u64,
     /// How many of the runs reached a limit, and were only checked up to there.
     pub stopped: u64,
+    /// Whether nothing was found, but no run has exercised a promise of the scenario, or any property if it has none.
+    pub inconclusive: bool,
     /// The first violation, with which the search ended.
     pub counterexample: Option<Counterexample>,
 }
@@ -99,19 +101,23 @@ impl Search {
     pub fn run(self) -> Result<SearchReport, Error> {
         let Search { scenario, seeds, options } = self;
         options.property.as_deref().map(|id| scenario.property(id)).transpose()?;
-        let mut report = SearchReport { trials: 0, stopped: 0, counterexample: None };
+        let mut report =
+            SearchReport { trials: 0, stopped: 0, inconclusive: false, counterexample: None };
         let campaign = Campaign::new(scenario.inner.clone(), options).map_err(Error::Invalid)?;
+        let mut coverage = search::coverage::Coverage::default();
         for seed in seeds {
-            let (trial, _) = campaign.trial(seed);
+            let (trial, covered) = campaign.trial(seed);
+            coverage.merge(covered);
             report.trials += 1;
             report.stopped += u64::from(trial.stopped);
             if let Some(found) = trial.found.into_iter().next() {
                 let (property, message) = (found.property, found.why);
                 let scenario = scenario.with(found.scenario);
                 report.counterexample = Some(Counterexample { property, message, scenario });
-                break;
+                return Ok(report);
             }
         }
+        report.inconclusive = coverage.is_inconclusive(&scenario.inner);
         Ok(report)
     }
 }
@@ -137,6 +143,9 @@ pub struct ExplorationReport {
     pub states: u64,
     /// Whether these are all states within the budget, and none has a violation.
     pub exhausted: bool,
+    /// Whether nothing was found, but that is not a pass: the pattern depends on time, nothing was checked, or the limit
+    /// of states was reached.
+    pub inconclusive: bool,
     /// Which properties were checked, and whether the pattern depends on time, which stood still.
     pub coverage: Coverage,
     /// A shortest path to a violation.
@@ -195,6 +204,7 @@ impl Exploration {
         let (explored, coverage) =
             explorer(&scenario.inner.setup, &options, &mut |_| {}).map_err(Error::Invalid)?;
         let exhausted = explored.verdict == ExplorationEnd::Exhausted;
+        let inconclusive = explore::coverage::inconclusive(&explored, &coverage).is_some();
         let counterexample = match explored.verdict {
             ExplorationEnd::Violated(trace) => {
                 let scenario = scenario.with(scenario.inner.counterexample(&trace));
@@ -205,6 +215,7 @@ impl Exploration {
         Ok(ExplorationReport {
             states: explored.progress.distinct,
             exhausted,
+            inconclusive,
             coverage,
             counterexample,
         })

@@ -98,4 +98,6 @@ fn an_exploration_says_whether_it_has_seen_all_states() {
     assert!(all.exhausted && all.counterexample.is_none() && !all.coverage.checked.is_empty());
     let some = Exploration::new(&raft).budget(budget).max_depth(1).run().unwrap();
     assert!(!some.exhausted && some.states < all.states);
+    assert!(!all.inconclusive && !some.inconclusive);
+    assert!(Exploration::new(&raft).max_states(10).run().unwrap().inconclusive);
 }

@@ -16,6 +16,7 @@ mod documents;
 mod example;
 mod explore;
 mod fix;
+mod gates;
 mod guesses;
 mod help;
 mod hosting;

@@ -155,8 +155,15 @@ impl Lab<'_> {
                 });
                 let run = runs.iter().find(|run| breaks(run, property));
                 let example = run.map(|run| {
-                    let earlier = old.as_ref().map(|side| side.scenario(run, property));
-                    (new.scenario(run, property), earlier)
+                    let replay = |side: &Side| {
+                        side.trials.plan.scenario_like(
+                            &side.faults,
+                            &new.trials.plan,
+                            run,
+                            property,
+                        )
+                    };
+                    (replay(&new), old.as_deref().map(replay))
                 });
                 let fault = experiment.map(|_| new.trials.plan.describe(&new.faults));
                 found.push(Difference {
@@ -341,11 +348,6 @@ impl Side<'_> {
             }
         }
         Ok(())
-    }
-
-    /// Its scenario for a run of either version, as long as that takes to break one of its properties.
-    fn scenario(&self, run: &Run, property: usize) -> Scenario {
-        self.trials.plan.scenario_for(&self.faults, run, property)
     }
 }
 

@@ -355,6 +355,17 @@ impl Plan {
 
     /// The scenario in which a run breaks a property, possibly only when it is drained.
     pub fn scenario_for(&self, faults: &[Fault], run: &Run, property: usize) -> Scenario {
+        self.scenario_like(faults, self, run, property)
+    }
+
+    /// The same for a run of another version of the design, whose plan numbers the properties.
+    pub fn scenario_like(
+        &self,
+        faults: &[Fault],
+        other: &Plan,
+        run: &Run,
+        property: usize,
+    ) -> Scenario {
         let is_in_window = run.in_window.contains(&property);
         let end = if is_in_window { self.window_end(faults, run.seed).0 } else { run.end };
         let scenario = self.scenario(faults, &Run { seed: run.seed, end, ..Run::default() });
@@ -363,7 +374,7 @@ impl Plan {
         let counted = run.toll(property).map(|toll| Time(toll.counted_at));
         if let Some(counted) = counted.filter(|counted| *counted > scenario.until) {
             let end = counted.max(run.broke(property).unwrap_or_default());
-            let has_deadline = self.deadlines[property] > Duration::ZERO;
+            let has_deadline = other.deadlines[property] > Duration::ZERO;
             return toll::until_counted(&scenario, &self.model, end, has_deadline);
         }
         match run.broke(property) {

@@ -10,13 +10,13 @@ inputs:
     description: The files and folders to review, one per line. The default is everything that has changed.
     default: ""
   page:
-    description: The address of the page, for links. The default is the one in faultline.toml, or else that of `faultline open`.
+    description: The address of the page, for links. The default is the one in the base's faultline.toml, or else that of `faultline open`.
     default: ""
   comment:
     description: Whether to create or update a comment on the pull request, true or false.
     default: "true"
   label:
-    description: Tells this comment from others of jobs with the same id. The default is the values of the job's matrix.
+    description: Tells this comment from others of the same workflow and job. The default is the values of the job's matrix.
     default: ""
   token:
     description: The token for the comment, which needs write access to pull requests.
@@ -36,7 +36,7 @@ inputs:
 
 outputs:
   status:
-    description: The exit status of the review. 1 means that the change breaks a promise, and 2 an error.
+    description: The exit status of the review. 1 means that the change breaks a promise or adds a broken one, and 2 an error.
     value: ${{ steps.review.outputs.status || steps.install.outputs.status }}
   report:
     description: The path of the Markdown report.
@@ -63,6 +63,7 @@ runs:
         BASE: ${{ inputs.base }}
         PATHS: ${{ inputs.paths }}
         PAGE: ${{ inputs.page }}
+        COMMIT: ${{ github.event.pull_request.head.sha }}
       run: bash "$GITHUB_ACTION_PATH/review.sh"
     - name: Comment on the pull request
       if: ${{ !cancelled() }}

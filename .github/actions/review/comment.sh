@@ -9,7 +9,11 @@ source "$GITHUB_ACTION_PATH/common.sh"
 # The legs of a matrix share GITHUB_JOB. Unlike their indices, their values stay the same when another leg is added.
 label=${LABEL:-}
 [[ -n $label || $MATRIX == null ]] || label=$(printf %s "$MATRIX" | tr -s '\n ' ' ')
-export MARKER="<!-- faultline review: $GITHUB_JOB${label:+ $(sha256 <<<"$label")} -->"
+# A job's id is unique only in its workflow. Two workflows can have the same name, but not the same file.
+workflow=${GITHUB_WORKFLOW_REF:-$GITHUB_WORKFLOW}
+workflow=${workflow%%@refs/*}
+MARKER="<!-- faultline review: $GITHUB_JOB $(sha256 <<<"$workflow"$'\n'"$label") -->"
+export MARKER
 
 folder=$(mktemp -d "$RUNNER_TEMP/faultline.XXXXXX")
 body=$folder/comment.md
@@ -18,7 +22,7 @@ errors=$folder/errors
   echo "$MARKER"
   if [[ -s ${REPORT:-} ]]; then cat "$REPORT"; else echo "## Faultline: this change was not reviewed"; fi
   echo
-  echo "${label:+$(code_span 150 "$label") · }Commit $COMMIT ·" \
+  echo "$(code_span 250 "${workflow##*/} / $GITHUB_JOB${label:+ / $label}") · Commit $COMMIT ·" \
     "[Log]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID)"
 } >"$body"
 

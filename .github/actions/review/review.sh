@@ -7,7 +7,16 @@ source "$GITHUB_ACTION_PATH/common.sh"
 base=${BASE:-${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF}}
 [[ -n $base ]] || fail "This event is not a pull request, so the input base must name a revision."
 
-if [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == true ]] && ! git merge-base -- "$base" HEAD &>/dev/null; then
+# The program explains any other reason why there is no merge base.
+if merge_base=$(git merge-base -- "$base" HEAD 2>/dev/null); then
+  # For pull_request_target, actions/checkout takes a branch of the base's repository.
+  if [[ -n $COMMIT ]] && ! git merge-base --is-ancestor -- "$COMMIT" HEAD 2>/dev/null; then
+    fail "The checkout lacks the pull request's commit. Give actions/checkout the inputs ref: \${{ github.event.pull_request.head.sha }} and fetch-depth: 0."
+  fi
+  if [[ $merge_base == "$(git rev-parse HEAD)" ]]; then
+    fail "The checked-out commit is part of $base, so it would be compared with itself. Check out the change, or set the input base to a commit before it."
+  fi
+elif [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == true ]]; then
   fail "This clone is shallow, and lacks the commit at which the change branched off $base. Give actions/checkout the input fetch-depth: 0."
 fi
 

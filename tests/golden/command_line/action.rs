@@ -33,6 +33,9 @@ mv "$store.new" "$store"
 if rm "$RUNNER_TEMP/lose" 2>/dev/null; then echo "gh: HTTP 502" >&2; exit 1; fi
 "#;
 
+/// How the comment of the usual job begins. If this changes, each open pull request gets a second comment.
+const MARKER: &str = "<!-- faultline review: job 2b61403e65bbb6052d42b1614b8227719653531a51d0e3427b6d42cd611258e3 -->";
+
 /// No release is public.
 const CURL: &str =
     "#!/bin/sh\necho 'curl: (22) The requested URL returned error: 404' >&2; exit 22\n";
@@ -63,6 +66,10 @@ struct Runner {
     repository: Repository,
     temporary: TempDir,
     matrix: Value,
+    /// The file of the workflow, and the id of the job.
+    job: [&'static str; 2],
+    /// The last commit of the pull request; empty for other events.
+    head: String,
 }
 
 impl Runner {
@@ -71,10 +78,13 @@ impl Runner {
         repository.git(&["update-ref", "refs/remotes/origin/main", "main"]);
         repository.write("my shop.faultline", &SHOP.replace(" idempotent", ""));
         repository.commit();
+        let head = printed(command("git", repository.path()).args(["rev-parse", "HEAD"])).1;
         let runner = Runner {
             repository,
             temporary: tempfile::tempdir().expect("a folder"),
             matrix: Value::Null,
+            job: ["design.yml", "job"],
+            head: head.trim().into(),
         };
         // A debug build is too large to be packed for each test.
         let program = format!("#!/bin/sh\nexec '{}' \"$@\"\n", env!("CARGO_BIN_EXE_faultline"));
@@ -94,7 +104,8 @@ impl Runner {
             printed(command("sh", runner.temporary.path()).args(["-c", pack, ARCHIVE])).0,
             Some(0)
         );
-        let quoted = json!([{ "id": 1, "user": { "type": "User" }, "body": "<!-- faultline review: job --> Hi" }]);
+        let quoted =
+            json!([{ "id": 1, "user": { "type": "User" }, "body": format!("{MARKER} Hi") }]);
         fs::write(runner.file("comments.json"), quoted.to_string()).expect("a file");
         runner
     }
@@ -119,6 +130,12 @@ impl Runner {
         comments.iter().map(|it| it["body"].as_str().expect("a body").into()).collect()
     }
 
+    /// What each of the Action's comments says about the job that wrote it.
+    fn signatures(&self) -> Vec<String> {
+        let signature = |body: &String| Some(body.lines().last()?.split(" · ").next()?.into());
+        self.comments()[1..].iter().filter_map(signature).collect()
+    }
+
     /// Runs the steps and returns the first failure's exit status and the log.
     fn run(&self, inputs: &[(&str, &str)]) -> (Option<i32>, String) {
         let text = fs::read_to_string(action().join("action.yml")).expect("the Action");
@@ -127,7 +144,7 @@ impl Runner {
             ("token", "write"),
             ("action_repository", ""),
             ("event.pull_request.number", "7"),
-            ("event.pull_request.head.sha", "c0ffee1"),
+            ("event.pull_request.head.sha", &self.head),
         ];
         let mut context: BTreeMap<String, String> =
             known.iter().map(|(key, value)| (format!("github.{key}"), value.to_string())).collect();
@@ -144,6 +161,8 @@ impl Runner {
         for (name, value) in [("source", source)].iter().chain(inputs) {
             context.insert(format!("inputs.{name}"), value.to_string()).expect("a known input");
         }
+        let [workflow, job] = self.job;
+        let workflow = format!("acme/shop/.github/workflows/{workflow}@refs/pull/7/merge");
         let mut log = String::new();
         let mut outcome = Some(0);
         fs::write(self.file("summary"), "").expect("a file");
@@ -164,7 +183,9 @@ impl Runner {
                 .envs([
                     ("GITHUB_REPOSITORY", "acme/shop"),
                     ("GITHUB_BASE_REF", "main"),
-                    ("GITHUB_JOB", "job"),
+                    ("GITHUB_WORKFLOW", "CI"),
+                    ("GITHUB_WORKFLOW_REF", &workflow),
+                    ("GITHUB_JOB", job),
                     ("GITHUB_SERVER_URL", "https://example.org"),
                     ("GITHUB_RUN_ID", "9"),
                 ])
@@ -197,11 +218,9 @@ fn one_comment_is_created_and_then_updated() {
     assert!(status == Some(1) && log.contains("::error file=my shop.faultline,line=13,"), "{log}");
     let summary = runner.read("summary");
     assert!(summary.contains("this change breaks") && summary.contains("https://example.org/#1"));
-    let footer = "Commit c0ffee1 · [Log](https://example.org/acme/shop/actions/runs/9)";
-    assert_eq!(
-        runner.comments()[1..],
-        [format!("<!-- faultline review: job -->\n{summary}\n{footer}\n")]
-    );
+    let log = "[Log](https://example.org/acme/shop/actions/runs/9)";
+    let footer = format!("` design.yml / job ` · Commit {} · {log}", runner.head);
+    assert_eq!(runner.comments()[1..], [format!("{MARKER}\n{summary}\n{footer}\n")]);
 
     runner.repository.write("my shop.faultline", SHOP);
     assert_eq!(runner.run(&[]), (Some(0), String::new()));
@@ -225,9 +244,48 @@ fn a_fork_gets_the_summary_and_the_annotations() {
 #[ignore = "needs bash, jq and tar"]
 fn there_is_no_comment_without_a_changed_design_or_if_it_is_switched_off() {
     let runner = Runner::new();
-    assert_eq!(runner.run(&[("base", "HEAD")]), (Some(0), String::new()));
     assert_eq!(runner.run(&[("comment", "false")]).0, Some(1));
+    runner.repository.write("my shop.faultline", SHOP);
+    assert_eq!(runner.run(&[]), (Some(0), String::new()));
     assert_eq!(runner.comments().len(), 1);
+}
+
+#[test]
+#[ignore = "needs bash, jq and tar"]
+fn only_a_checkout_with_the_change_is_reviewed() {
+    let mut runner = Runner::new();
+    let refuses = |runner: &Runner, base: &str, reason: &str| {
+        let (status, log) = runner.run(&[("base", base)]);
+        assert!(status == Some(2) && runner.read("summary").contains(reason), "{log}");
+    };
+    refuses(&runner, "HEAD", "compared with itself");
+
+    // The event pull_request_target gets the target branch, or a default branch that is ahead of it.
+    runner.repository.git(&["checkout", "main"]);
+    refuses(&runner, "", "lacks the pull request's commit");
+    runner.repository.write("README.md", "Later");
+    runner.repository.commit();
+    refuses(&runner, "", "lacks the pull request's commit");
+
+    // The event pull_request gets a merge.
+    let author = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
+    runner.repository.git(&[&author[..], &["merge", "--no-edit", "topic"]].concat());
+    assert_eq!(runner.run(&[]).0, Some(1));
+
+    // A push has no pull request.
+    runner.head.clear();
+    refuses(&runner, "main", "compared with itself");
+}
+
+#[test]
+#[ignore = "needs bash, jq and tar"]
+fn each_workflow_and_each_job_has_its_comment() {
+    let mut runner = Runner::deleting();
+    for job in [["a.yml", "x"], ["b.yml", "x"], ["a.yml", "y"], ["b.yml", "x"]] {
+        runner.job = job;
+        assert_eq!(runner.run(&[]).0, Some(0));
+    }
+    assert_eq!(runner.signatures(), ["` a.yml / x `", "` b.yml / x `", "` a.yml / y `"]);
 }
 
 #[test]
@@ -261,10 +319,8 @@ fn each_leg_of_a_matrix_and_each_label_has_its_comment() {
         runner.matrix = json!({ "team": team });
         assert_eq!(runner.run(&[("label", label)]).0, Some(0));
     }
-    let comments = runner.comments();
-    let labels: Vec<_> =
-        comments[1..].iter().filter_map(|body| body.lines().last()?.split(" · ").next()).collect();
-    assert_eq!(labels, [r#"` { "team": "a" } `"#, r#"` { "team": "b" } `"#, "`   --> @x `"]);
+    let labels = [r#"{ "team": "a" }"#, r#"{ "team": "b" }"#, "  --> @x"];
+    assert_eq!(runner.signatures(), labels.map(|label| format!("` design.yml / job / {label} `")));
 }
 
 #[test]
@@ -283,7 +339,8 @@ fn a_failure_replaces_the_earlier_comment() {
 
     runner.repository.git(&["fetch", "--depth=1", ".", "topic"]);
     fails_with(&[], "Give actions/checkout the input fetch-depth: 0");
-    assert_eq!(runner.run(&[("base", "HEAD")]).0, Some(0), "this history is deep enough");
+    runner.repository.commit();
+    assert_eq!(runner.run(&[("base", "HEAD~")]).0, Some(0), "this history is deep enough");
 }
 
 #[test]

@@ -55,12 +55,20 @@ pub fn page_address(given: Option<&str>) -> Result<String, String> {
 /// The address in the nearest project file at or above `near`, or else at or above the working folder. `near` need not
 /// exist.
 pub fn project_page(near: &Path) -> Result<Option<String>, String> {
-    let Some(file) = project_file(near).or_else(|| project_file(Path::new("."))) else {
-        return Ok(None);
-    };
+    page_at_or_above(if project_file(near).is_some() { near } else { Path::new(".") })
+}
+
+/// The address in the nearest project file at or above a path.
+pub(crate) fn page_at_or_above(path: &Path) -> Result<Option<String>, String> {
+    let Some(file) = project_file(path) else { return Ok(None) };
     let name = file.to_string_lossy();
+    page_in_file(&name, &files::read_bytes(&name, &mut io::empty(), PROJECT_BYTES)?)
+}
+
+/// The address in the bytes of a project file with this name.
+pub(crate) fn page_in_file(name: &str, bytes: &[u8]) -> Result<Option<String>, String> {
     let limit = format!("{} kB", PROJECT_BYTES / 1024);
-    let text = files::read_text(&name, &mut io::empty(), PROJECT_BYTES, &limit)?;
+    let text = files::decode(name, bytes, PROJECT_BYTES, &limit)?;
 
     page_in(&text).map_err(|Mistake { offset, sentence }| {
         let line = 1 + text.bytes().take(offset).filter(|byte| *byte == b'\n').count();

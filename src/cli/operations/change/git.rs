@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 /// Why the working tree cannot be compared with a revision.
@@ -29,10 +29,15 @@ pub enum Error {
 pub struct Repository {
     /// The top of the working tree. All paths are relative to it, with `/` as the separator.
     pub(super) root: PathBuf,
+    /// The commit that the revision names.
+    tip: String,
     /// The merge base of the revision and `HEAD`.
     pub(super) commit: String,
     /// The regular files of that commit.
     pub(super) files: BTreeMap<String, Blob>,
+    /// The files that were changed, added or deleted since that commit, whether or not this is committed. A renamed
+    /// file has both its paths.
+    pub(super) changed: BTreeSet<String>,
 }
 
 /// A file of a commit.
@@ -79,16 +84,21 @@ impl Repository {
             Some((path.into(), Blob { id: id.into(), size: size.parse().ok()? }))
         };
         let files = entries(&listing).filter_map(file).collect();
-        Ok(Repository { root, commit, files })
+        let changed = changed_since(&root, &commit).map_err(Error::Failed)?;
+        Ok(Repository { root, tip, commit, files, changed })
     }
 
-    /// The files that were changed, added or deleted since the commit, whether or not that is committed. A renamed
-    /// file has both its paths.
-    pub(super) fn changed(&self) -> Result<BTreeSet<String>, String> {
-        let diff = ["diff", "--name-only", "--no-renames", "-z", &self.commit, "--"];
-        let untracked = ["ls-files", "--others", "--exclude-standard", "-z"];
-        let (diff, untracked) = (git(&self.root, &diff)?, git(&self.root, &untracked)?);
-        Ok(entries(&diff).chain(entries(&untracked)).collect())
+    /// Whether the change has touched a file, or a symbolic link or submodule on the way to it.
+    pub(super) fn has_touched(&self, file: &Path) -> bool {
+        let real = self.path_of(&self.root.join(file).to_string_lossy());
+        let paths = [normalised(file), real];
+        let mut steps = paths.iter().flatten().flat_map(|path| ancestors(path));
+        steps.any(|step| self.changed.contains(step))
+    }
+
+    /// A file of the revision itself, which may be later than the merge base.
+    pub(super) fn read_from_revision(&self, path: &str) -> Option<Vec<u8>> {
+        git(&self.root, &["cat-file", "blob", &format!("{}:{path}", self.tip)]).ok()
     }
 
     pub(super) fn read(&self, blob: &Blob) -> Result<Vec<u8>, String> {
@@ -105,6 +115,31 @@ impl Repository {
         let parts = path.strip_prefix(&self.root).ok()?.iter().map(|it| it.to_string_lossy());
         Some(parts.collect::<Vec<_>>().join("/"))
     }
+}
+
+/// A path as git writes it; `None` if it leaves the repository.
+pub(super) fn normalised(path: &Path) -> Option<String> {
+    let mut names = Vec::new();
+    for component in path.components() {
+        match component {
+            Component::Normal(name) => names.push(name.to_str()?),
+            Component::ParentDir => _ = names.pop()?,
+            Component::CurDir => {}
+            Component::RootDir | Component::Prefix(_) => return None,
+        }
+    }
+    Some(names.join("/"))
+}
+
+/// A path of the repository and each folder above it. The top is the empty path.
+pub(super) fn ancestors(path: &str) -> impl Iterator<Item = &str> {
+    Path::new(path).ancestors().filter_map(Path::to_str)
+}
+
+fn changed_since(root: &Path, commit: &str) -> Result<BTreeSet<String>, String> {
+    let diff = git(root, &["diff", "--name-only", "--no-renames", "-z", commit, "--"])?;
+    let untracked = git(root, &["ls-files", "--others", "--exclude-standard", "-z"])?;
+    Ok(entries(&diff).chain(entries(&untracked)).collect())
 }
 
 /// What git prints. The error has the first line of its own message.

@@ -4,12 +4,14 @@
 //! the same names, by their `structure`. `judge` compares each pair by its `promises`, its runs under many `seeds` and
 //! its single `faults`, and `noise` and `decisions` say which differences count. The result is [`findings`].
 //!
-//! - **A change fails only on evidence against both versions** (`operations::change`). A violation in one version sends
-//!   the other through further seeds, so that a rare violation that both have does not block a pull request.
+//! - **An existing promise fails a change only on evidence from both versions.** A violation in one version sends the
+//!   other through further seeds, so that a rare violation that both have does not block a pull request. A new or
+//!   stricter promise has no past, and has to hold by itself.
 //! - **Findings are plain text until they are printed.** The comment passes users' text through `export::markdown`,
 //!   and the annotations through their own escaping. The Action's inputs reach its scripts only as environment
 //!   variables.
 
+mod address;
 mod branches;
 mod decisions;
 mod faults;
@@ -26,6 +28,7 @@ mod structure;
 mod tree;
 mod versions;
 
+pub use address::base_page;
 pub use noise::{Shift, Tally, Trend};
 pub use promises::Edit;
 pub use seeds::Metrics;
@@ -95,7 +98,7 @@ pub fn verdicts(texts: [&str; 2], options: &Options, environment: &Environment) 
 }
 
 impl Report {
-    /// The number of promises that held before, and break now without being expected to.
+    /// The number of promises and findings that fail the review.
     pub fn regressions(&self) -> usize {
         self.designs.iter().map(Design::regressions).sum()
     }

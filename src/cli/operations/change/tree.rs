@@ -1,16 +1,15 @@
 //! Reads a file as it was before the change, or as it is now. Errors quote what they read and end up in public
 //! comments, so neither a symbolic link nor an include leads out of the repository.
 
-use std::collections::BTreeSet;
-use std::path::{Component, Path};
+use std::path::Path;
 use std::{fs, io};
 
-use super::git::Repository;
+use super::git::{Repository, normalised};
 use crate::document::{BYTES, LIMIT};
 use crate::files;
 
 /// The bytes of a file, or why it cannot be read.
-type Bytes = Result<Vec<u8>, String>;
+pub type Bytes = Result<Vec<u8>, String>;
 
 /// The files on one side of the change.
 #[derive(Clone, Copy)]
@@ -33,38 +32,31 @@ impl Tree {
                 let is_regular = fs::symlink_metadata(&file).is_ok_and(|entry| entry.is_file());
                 let is_behind_link =
                     file.canonicalize().is_ok_and(|real| real.parent() != file.parent());
-                (is_regular && !is_behind_link)
-                    .then(|| files::read_bytes(&file.to_string_lossy(), &mut io::empty(), BYTES))
+                if is_regular && !is_behind_link {
+                    Some(files::read_bytes(&file.to_string_lossy(), &mut io::empty(), BYTES))
+                } else if repository.changed.contains(path) {
+                    None
+                } else {
+                    // A sparse checkout leaves out files without deleting them.
+                    Tree::Base.read(repository, path)?
+                }
             }
         })
     }
 
-    /// The text of an included file. It is in the base or among the `changed` ones, so git does not ignore it.
-    pub fn included(
-        self,
-        repository: &Repository,
-        changed: &BTreeSet<String>,
-        file: &Path,
-    ) -> Result<String, String> {
-        let missing = || format!("the repository has no file {}", file.display());
-        let is_known =
-            |path: &String| repository.files.contains_key(path) || changed.contains(path);
+    /// The text of an included file. It is in the base or among the changed ones, so git does not ignore it.
+    pub fn included(self, repository: &Repository, file: &Path) -> Result<String, String> {
+        let missing = || {
+            let file = file.display();
+            format!(
+                "the repository has no file {file} (ignored files, links and submodules are not read)"
+            )
+        };
+        let is_known = |path: &String| {
+            repository.files.contains_key(path) || repository.changed.contains(path)
+        };
         let path = normalised(file).filter(is_known).ok_or_else(missing)?;
         let bytes = self.read(repository, &path)?.ok_or_else(missing)??;
         files::decode(&path, &bytes, BYTES, LIMIT)
     }
-}
-
-/// A path as git writes it; `None` if it leaves the repository.
-fn normalised(path: &Path) -> Option<String> {
-    let mut names = Vec::new();
-    for component in path.components() {
-        match component {
-            Component::Normal(name) => names.push(name.to_str()?),
-            Component::ParentDir => _ = names.pop()?,
-            Component::CurDir => {}
-            Component::RootDir | Component::Prefix(_) => return None,
-        }
-    }
-    Some(names.join("/"))
 }

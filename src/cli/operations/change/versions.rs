@@ -2,24 +2,25 @@
 //!
 //! A scenario is paired with its earlier version by its file and fence name, else by identical text, else if the two
 //! share half of their lines, or two thirds apart from names. So it is followed when it gets another title, or is moved
-//! into or between documents.
+//! into or between documents. A fence has the text that it includes in each revision, so it can change while its document
+//! does not.
 //!
 //! | the scenario | the review |
 //! |---|---|
 //! | has changed | compares the trunk and each changed branch |
 //! | has only another title, notes, place or names | says that it runs as before |
-//! | is new, or its base version no longer runs | reports what breaks it, without a comparison |
+//! | is new, or its base version no longer runs | judges its promises as new ones |
 //! | is deleted, or gets the attribute `ignore` | lists what it promised |
 //! | has a pattern such as `raft`, and no design | compares its properties under many seeds, without single faults, metrics, chain or fix |
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use super::git::Repository;
+use super::git::{Repository, normalised};
 use super::structure::{self, Structure};
-use super::tree::Tree;
+use super::tree::{Bytes, Tree};
 use crate::document::{self, Block, Includes};
 use crate::environment::Patterns;
 use crate::problems::Problems;
@@ -40,6 +41,8 @@ pub struct Version {
     text: Result<String, String>,
     /// The lines of its design without their names.
     structure: OnceCell<Vec<String>>,
+    /// Whether it may differ by an include that cannot be followed.
+    may_hide_change: bool,
 }
 
 /// A scenario before and after the change; one of them may be missing.
@@ -56,23 +59,7 @@ struct Selection<'a> {
 pub fn changed(repository: &Repository, paths: &[String]) -> Result<Vec<Pair>, String> {
     let selections = paths.iter().map(|it| Selection::of(it, repository));
     let selections = selections.collect::<Result<Vec<_>, _>>()?;
-    let changed = repository.changed()?;
-    let mut files = changed.clone();
-    files.retain(|it| it.ends_with(".faultline") || document::has_extension(it));
-    // A file that is named can have any extension, and can be one that git ignores.
-    files.extend(selections.iter().map(|it| it.path.clone()));
-    let (mut before, mut after) = (Vec::new(), Vec::new());
-    for path in &files {
-        let is_named = selections.iter().any(|selection| selection.path == *path);
-        for (tree, versions) in [(Tree::Base, &mut before), (Tree::Working, &mut after)] {
-            let Some(bytes) = tree.read(repository, path)? else { continue };
-            if is_named || !is_unrelated(path, &bytes) {
-                let read = &|file: &Path| tree.included(repository, &changed, file);
-                let includes = Includes { document: Path::new(path), read };
-                versions.extend(Version::all(path, bytes, includes));
-            }
-        }
-    }
+    let [before, after] = read_both(repository, &selections)?;
     let [(ignored_before, before), (mut ignored, after)]: [(Vec<_>, Vec<_>); 2] =
         [before, after].map(|it| it.into_iter().partition(Version::is_ignored));
     for selection in selections.iter().filter(|it| it.block.is_some()) {
@@ -96,8 +83,48 @@ pub fn changed(repository: &Repository, paths: &[String]) -> Result<Vec<Pair>, S
     Ok(pairs)
 }
 
+/// The scenarios that the change may have affected, as they were and as they are.
+fn read_both(
+    repository: &Repository,
+    selections: &[Selection],
+) -> Result<[Vec<Version>; 2], String> {
+    let mut paths: BTreeSet<&String> = repository.changed.iter().collect();
+    paths.retain(|path| path.ends_with(".faultline") || document::has_extension(path));
+    // A file that is named can have any extension, and can be one that git ignores.
+    paths.extend(selections.iter().map(|selection| &selection.path));
+    for path in repository.files.keys().filter(|path| document::has_extension(path)) {
+        if !paths.contains(path) && has_fence_with_include(repository, path)? {
+            paths.insert(path);
+        }
+    }
+
+    let read = |tree: Tree| -> Result<Vec<Version>, String> {
+        let mut versions = Vec::new();
+        for path in &paths {
+            let Some(bytes) = tree.read(repository, path)? else { continue };
+            let is_named = selections.iter().any(|selection| selection.path == **path);
+            if is_named || !is_unrelated(path, &bytes) {
+                versions.extend(Version::all(repository, tree, path, bytes));
+            }
+        }
+        let is_part = |file: &Version| versions.iter().any(|fence| fence.stands_for(file));
+        let parts: BTreeSet<String> =
+            versions.iter().filter(|file| is_part(file)).map(|file| file.path.clone()).collect();
+        versions.retain(|version| !parts.contains(&version.path));
+        Ok(versions)
+    };
+    Ok([read(Tree::Base)?, read(Tree::Working)?])
+}
+
+/// Whether a document that has not changed may take the text of a fence from another file.
+fn has_fence_with_include(repository: &Repository, path: &str) -> Result<bool, String> {
+    let Some(Ok(bytes)) = Tree::Working.read(repository, path)? else { return Ok(false) };
+    let text = files::decode(path, &bytes, document::BYTES, document::LIMIT).unwrap_or_default();
+    Ok(text.contains("#include") && document::has_blocks(&text))
+}
+
 /// Whether a file is Markdown that cannot be read, and shows no sign of a block: it is too long, say, or in Shift JIS.
-fn is_unrelated(path: &str, bytes: &Result<Vec<u8>, String>) -> bool {
+fn is_unrelated(path: &str, bytes: &Bytes) -> bool {
     let is_foreign = |bytes: &Vec<u8>| {
         files::decode(path, bytes, document::BYTES, document::LIMIT).is_err()
             && !document::has_blocks(&String::from_utf8_lossy(bytes))
@@ -124,38 +151,52 @@ impl<'a> Selection<'a> {
     }
 
     fn has(&self, version: &Version) -> bool {
-        self.contains(&version.path) && self.block.is_none_or(|it| version.name() == Some(it))
+        match self.block {
+            Some(name) => self.contains(&version.path) && version.name() == Some(name),
+            None => self.contains(&version.path) || version.includes(|path| self.contains(path)),
+        }
     }
 }
 
 impl Version {
     /// A scenario that is in no file.
     pub fn of_text(text: &str) -> Version {
+        Version::new("", None, Ok(text.into()))
+    }
+
+    fn new(path: &str, block: Option<Block>, text: Result<String, String>) -> Version {
         Version {
-            path: String::new(),
-            block: None,
-            text: Ok(text.into()),
+            path: path.into(),
+            block,
+            text,
             structure: OnceCell::new(),
+            may_hide_change: false,
         }
     }
 
     /// The scenarios in a file.
-    fn all(path: &str, bytes: Result<Vec<u8>, String>, includes: Includes) -> Vec<Version> {
-        let text = bytes.and_then(|it| files::decode(path, &it, document::BYTES, document::LIMIT));
-        match text {
-            Ok(text) if document::is_document(path, &text) => {
-                let version = |it: Block| Version {
-                    path: path.into(),
-                    text: Ok(it.text.clone()),
-                    block: Some(it),
-                    structure: OnceCell::new(),
-                };
-                document::blocks(&text, includes).into_iter().map(version).collect()
+    fn all(repository: &Repository, tree: Tree, path: &str, bytes: Bytes) -> Vec<Version> {
+        let decode = |bytes: Vec<u8>| files::decode(path, &bytes, document::BYTES, document::LIMIT);
+        let text = match bytes.and_then(decode) {
+            Ok(text) if document::is_document(path, &text) => text,
+            text => return vec![Version::new(path, None, text)],
+        };
+
+        let has_missed_change = Cell::new(false);
+        let read = &|file: &Path| {
+            let text = tree.included(repository, file);
+            if text.is_err() && repository.has_touched(file) {
+                has_missed_change.set(true);
             }
-            text => {
-                vec![Version { path: path.into(), block: None, text, structure: OnceCell::new() }]
-            }
-        }
+            text
+        };
+        let version = |block: Block| {
+            let text = Ok(block.text.clone());
+            let version = Version::new(path, Some(block), text);
+            Version { may_hide_change: has_missed_change.get() && !version.is_sound(), ..version }
+        };
+        let blocks = document::blocks(&text, Includes { document: Path::new(path), read });
+        blocks.into_iter().map(version).collect()
     }
 
     pub fn parse(&self, patterns: Patterns) -> Result<Scenario, Problems> {
@@ -206,12 +247,30 @@ impl Version {
         self.structure.get_or_init(|| Structure::of(lines).lines())
     }
 
+    /// Whether it is a fence that includes a file whose path in the repository fits.
+    fn includes(&self, fits: impl Fn(&str) -> bool) -> bool {
+        let fits = |file: &Path| normalised(file).is_some_and(|path| fits(&path));
+        self.block.as_ref().is_some_and(|block| block.includes(fits))
+    }
+
+    /// Whether this fence leaves nothing to review in a file that it includes: a fragment, or its whole scenario.
+    fn stands_for(&self, file: &Version) -> bool {
+        let (None, Ok(text)) = (&file.block, &file.text) else { return false };
+        !self.is_ignored()
+            && self.includes(|path| path == file.path)
+            && (!document::is_scenario(text) || self.lines().eq(file.lines()))
+    }
+
+    fn is_sound(&self) -> bool {
+        self.block.iter().all(|block| block.check_fence("").is_ok())
+    }
+
     fn has_text_of(&self, other: &Version) -> bool {
-        let is_sound = |it: &Version| it.block.iter().all(|it| it.check_fence("").is_ok());
         self.text == other.text
             && self.expected() == other.expected()
             && self.is_ignored() == other.is_ignored()
-            && is_sound(self) == is_sound(other)
+            && self.is_sound() == other.is_sound()
+            && !other.may_hide_change
     }
 
     /// The percentage of their lines that two versions share, apart from those that every design has.

@@ -1,6 +1,7 @@
 //! A fenced block, and its scenario with errors at the document's lines and columns.
 
 use std::ops::Range;
+use std::path::Path;
 
 use super::attributes::Attributes;
 use super::expected::Expected;
@@ -65,6 +66,12 @@ impl Block {
     /// Whether some of its text comes from other files.
     pub(crate) fn has_includes(&self) -> bool {
         !self.sources.is_empty()
+    }
+
+    /// Whether some of its text comes from a file that fits.
+    pub(crate) fn includes(&self, fits: impl Fn(&Path) -> bool) -> bool {
+        let mut sources = self.sources.iter();
+        sources.any(|source| matches!(source, LineSource::File { path, .. } if fits(path)))
     }
 
     /// Reads the scenario. Errors, also those of the fence, have the document's lines and columns.

@@ -9,7 +9,7 @@ use crate::context::{Context, Exit, Failure};
 use crate::{json, source};
 use operations::address::page_address;
 use operations::change::git::{Error, Repository};
-use operations::change::{self, Request};
+use operations::change::{self, Request, base_page};
 use operations::problems::Problems;
 use run::syntax::quoted;
 
@@ -18,8 +18,6 @@ const DEEPEN: &str = "run `git remote set-branches origin \"*\"` and `git fetch 
                       or give actions/checkout `fetch-depth: 0`";
 
 pub fn review(revision: &str, args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
-    let hosted = args.address()?;
-    let page = &page_address(hosted.as_deref())?;
     let repository = &Repository::open(revision).map_err(|error| sentence(error, revision))?;
     if args.paths.iter().any(|path| path == "-" || source::is_link(path)) {
         let sentence = "--base compares files with a revision, so it takes no link and no -; \
@@ -27,12 +25,26 @@ pub fn review(revision: &str, args: &Args, cx: &mut Context) -> Result<Exit, Fai
         return Err(sentence.to_string().into());
     }
 
-    let request = Request { repository, paths: &args.paths, options: args.options(), page };
     let environment = cx.environment(args.threads.count());
-    let report = change::run(&request, &environment, &mut |name, work| {
-        let text = forecast::notice(name, work, args);
+    let mut announce = |text: String| {
         let line = if args.annotations { annotations::notice(&text) } else { text };
         writeln!(cx.err, "{line}").ok();
+    };
+    let near = args.paths.first().map_or(".", String::as_str);
+    let hosted = args.page.clone().or_else(|| {
+        // An error here would also fail the change that mends the file.
+        base_page(repository, near).unwrap_or_else(|reason| {
+            announce(format!(
+                "The links are local, since the base has no usable address: {reason}"
+            ));
+            None
+        })
+    });
+    let page = &page_address(hosted.as_deref())?;
+
+    let request = Request { repository, paths: &args.paths, options: args.options(), page };
+    let report = change::run(&request, &environment, &mut |name, work| {
+        announce(forecast::notice(name, work, args));
     })?;
     let errors = report.errors();
 

@@ -37,6 +37,7 @@ mod own_pattern;
 mod pattern_names;
 mod pipes;
 mod progress;
+mod pull_request_gate;
 mod pull_requests;
 mod received_links;
 mod released;

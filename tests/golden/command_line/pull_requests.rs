@@ -130,8 +130,7 @@ fn promises_are_matched_by_their_subject_and_compared_by_their_limits() {
     let after = text(cases.iter().rev().map(|it| it.1).chain(["never paid"]).collect());
     let (status, rows) = designs(&changed(&before, &after), &["--seeds", "1"]);
     assert_eq!(rows[0]["errors"], json!([]));
-    // A promise that is new or stricter has never held.
-    assert_eq!(status, Some(0));
+    assert_eq!(status, Some(1), "“never paid” is new, and broken");
     let promises = rows[0]["promises"].as_array().expect("promises");
     let find = |side: usize, claim: &str| {
         promises.iter().find(|it| it["claims"][side] == claim).expect(claim)
@@ -220,7 +219,9 @@ fn a_stricter_promise_still_has_to_keep_its_earlier_limit() {
     assert!(comment.contains("**Newly broken:** “The p99 of users \\< 300ms”"), "{comment}");
     assert!(comment.contains("**Tightened:**"), "{comment}");
     let (status, comment, _) = changed(WEB, &WEB.replace("300ms", "20ms")).review(FEW);
-    assert_eq!((status, headline(&comment)), (Some(0), "1 new or stricter promise broken"));
+    assert_eq!((status, headline(&comment)), (Some(0), "1 new promise broken by single faults"));
+    let (status, comment, _) = changed(WEB, &WEB.replace("300ms", "1ms")).review(FEW);
+    assert_eq!((status, headline(&comment)), (Some(1), "this change adds 1 broken promise"));
     let (_, comment, _) = changed(WEB, &format!("{WEB}promise 99% of users succeed\n")).review(FEW);
     assert_eq!(headline(&comment), "1 new promise broken by single faults");
 }
@@ -395,7 +396,7 @@ fn new_deleted_and_moved_designs_are_told_apart() {
         ["sub/néw name.md", "equivalent", "old.faultline"],
         ["gone.faultline", "deleted", null],
     ]);
-    assert_eq!((status, rows.iter().map(brief).collect()), (Some(0), expected));
+    assert_eq!((status, rows.iter().map(brief).collect()), (Some(1), expected));
     for path in [".", "néw name.md#shop", "../old.faultline"] {
         let (_, out, _) =
             review_in(&repository.path().join("sub"), &["--base", "main", "--json", path]);

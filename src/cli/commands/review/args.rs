@@ -81,8 +81,8 @@ pub struct Args {
     /// With --json, adds a line for each finding, a summary and the capacity
     #[arg(long, requires = "json")]
     findings: bool,
-    /// The address of the page, for links; default: the one in faultline.toml, or else, with
-    /// --base REV, that of `faultline open`
+    /// The address of the page, for links; default: the one in faultline.toml. With --base REV, the
+    /// one in REV's faultline.toml, or else that of `faultline open`
     #[arg(long, value_name = "URL")]
     pub page: Option<String>,
 }
@@ -124,8 +124,8 @@ up to five questions, and prints the flag for each answer. The value yes confirm
     api:db.exists=no    db.replicas=3    db.failover=automatic|manual    api.workers=64
     users.rate=200/s    users.promise=500ms    db.call=required (all guessed calls to db)
 
-With --base REV, it compares each scenario file and each fence of a document that has changed with
-its earlier version, and prints a Markdown comment for a pull request: the promises that changed,
+With --base REV, it compares each changed scenario file and fence, with the files that it includes,
+to its earlier version. It prints a Markdown comment for a pull request: the promises that changed,
 the single faults that newly break them, success rate and p99, the cause, and a fix.";
 
 const NOTES: &str = r#"
@@ -162,8 +162,9 @@ A weakness is a finding or a remark without a run:
     DECISION: "ids","open_ids","accepted":true|false,"reasons","notes"
     harm: without-fault, data, story, no-recovery, single-point, deploy, spreads or capacity
 
-With --base REV, the exit status is 1 only if a promise that held before breaks, and its fence does
-not expect that, nor the design accept it; an accepted finding that gets worse needs a new reason.
+With --base REV, the exit status is 1 if a promise that held before breaks, or if a new or stricter
+one breaks as written, without a fault, or by damage to data. A fence can expect that, and a design
+can accept it; an accepted finding that gets worse needs a new reason.
 It is 2 if a design cannot be reviewed. In the JSON output, each pair is
 [before,after], RUNS is {"broken","undecided","runs"} or null, and times are in microseconds:
 
@@ -240,10 +241,12 @@ impl Args {
         self.base.as_deref().filter(|it| !is_address(it))
     }
 
-    /// The address of the page: from `--page`, from a `--base` that is no revision, or from the project.
+    /// The address of the page for the review of one design: from `--page`, from `--base`, or from the project.
     pub fn address(&self) -> Result<Option<String>, String> {
-        let base = self.base.as_deref().filter(|_| self.revision().is_none());
-        flags::page(self.page.as_deref().or(base), self.paths.first().map_or(".", String::as_str))
+        flags::page(
+            self.page.as_deref().or(self.base.as_deref()),
+            self.paths.first().map_or(".", String::as_str),
+        )
     }
 
     /// Fails if the arguments mix the review of a design with that of a change.

@@ -64,7 +64,10 @@ impl Lab<'_> {
                 None => Status::New,
             };
             let mut design = Design { branch: branch.cloned(), ..blank(status) };
-            design.notes.extend(note.clone().filter(|_| branch.is_none()));
+            if branch.is_none() {
+                design.has_unusable_base = note.is_some();
+                design.notes.extend(note.clone());
+            }
             design.notes.extend(renamed.as_ref().map(|it| it.1.clone()));
             if status != Status::Equivalent {
                 // Single faults replace a scenario's own, so a branch with the trunk's design has its results.

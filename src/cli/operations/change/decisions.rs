@@ -61,11 +61,26 @@ impl Decisions {
         let Some(cured) = self.cured.filter(|_| difference.experiment.is_some()) else {
             return false;
         };
-        let table = self.table_with(difference);
-        let cell = table.cell(difference.experiment, Some(property)).filter(|cell| cell.broken > 0);
-        cell.is_some_and(|cell| {
-            Findings::harm_of_cell(&table, cell).is_none_or(|harm| !harm.outweighs(cured))
+        self.breaks_with(difference, property, |harm| {
+            harm.is_none_or(|harm| !harm.outweighs(cured))
         })
+    }
+
+    /// Whether a promise breaks under a single fault by losing, repeating or corrupting data.
+    pub fn damages_data(&self, difference: &Difference, property: usize) -> bool {
+        self.breaks_with(difference, property, |harm| harm == Some(Harm::Data))
+    }
+
+    /// Whether a promise breaks with a harm that fits. An expected outage has none.
+    fn breaks_with(
+        &self,
+        difference: &Difference,
+        property: usize,
+        fits: impl Fn(Option<Harm>) -> bool,
+    ) -> bool {
+        let table = self.table_with(difference);
+        let cell = table.cell(difference.experiment, Some(property));
+        cell.is_some_and(|cell| cell.broken > 0 && fits(Findings::harm_of_cell(&table, cell)))
     }
 
     /// The run that breaks a promise may have one of the further seeds.
@@ -138,7 +153,16 @@ impl Decisions {
         };
         let is_worse = has([Trend::Broke, Trend::Worse]);
         let is_better = has([Trend::Fixed, Trend::Better]);
-        let Some(before) = &self.before else { return };
+        let Some(before) = &self.before else {
+            // A new design gets those that can fail it, so that its author has the ids to accept.
+            let grave = entries.iter().filter(|entry| {
+                entry.harm <= Harm::Story && !entry.ruling.is_accepted && !design.is_new_branch()
+            });
+            let new: Vec<_> =
+                grave.map(|entry| FindingChange::of(FindingTrend::New, entry)).collect();
+            design.finding_changes.extend(new);
+            return;
+        };
         let changes = before.changes(&self.table, &self.findings);
 
         let new = entries.iter().filter(|entry| {

@@ -28,6 +28,9 @@ pub struct Design {
     pub line: Option<u32>,
     /// What the change did to it.
     pub status: Status,
+    /// Whether it counts as new only because its earlier version does not run.
+    #[serde(skip)]
+    pub has_unusable_base: bool,
     /// Its earlier file and block, if it was moved or renamed.
     pub was: Option<String>,
     /// Opens both versions side by side.
@@ -131,11 +134,17 @@ pub struct PromiseChange {
     pub trend: Trend,
     /// Whether some run exercised it before, and none does now.
     pub no_longer_exercised: bool,
+    /// Whether these are the results of a claim that the earlier version did not make.
+    #[serde(skip)]
+    pub is_new_claim: bool,
+    /// Whether it is new, and no run of the scenario as written exercises it.
+    #[serde(skip)]
+    pub is_untested: bool,
     /// Whether the block expects it to break.
     pub expected: bool,
     /// Whether it newly breaks as written, and the design accepts that.
     pub accepted: bool,
-    /// Whether it held before and breaks now, as written or under a single fault, without being expected to.
+    /// Whether it fails the review, as written or under a single fault.
     pub regression: bool,
 }
 
@@ -152,7 +161,7 @@ pub struct FaultChange {
     pub trend: Trend,
     /// Its results before and after.
     pub runs: [Option<Tally>; 2],
-    /// Whether it held before, and breaks now without being expected to.
+    /// Whether it fails the review.
     pub regression: bool,
     /// Whether it newly breaks, and the design accepts that.
     pub accepted: bool,
@@ -242,15 +251,17 @@ pub enum Level {
 pub enum Label {
     /// It held before, and that was binding.
     NewlyBroken,
+    /// It is new or stricter, and breaks in a way that fails the review.
+    NewAndBroken,
     /// It has become worse, as its block expects.
     BrokenAsExpected,
     /// It has become worse, and the design accepts that finding.
     BrokenAsAccepted,
     /// It newly breaks under a single fault, and the change resolves a finding that is at least as grave.
     Price,
-    /// It is new, and only single faults break it.
+    /// It is new or stricter, and only single faults break it, without damage to data.
     Vulnerable,
-    /// It is new or stricter, and breaks.
+    /// In a new scenario of a pattern, it is stuck, or breaks under other seeds than the scenario's own.
     Broken,
     /// It breaks when a new part fails.
     NewFailureMode,
@@ -260,6 +271,8 @@ pub enum Label {
     Undecided,
     /// No run tests it any more.
     NoLongerExercised,
+    /// It is new, and no run tests it.
+    NotExercised,
     /// It breaks as it did before.
     StillBroken,
     /// It holds now, but claims less.
@@ -285,6 +298,7 @@ impl Label {
     pub fn name(self) -> &'static str {
         match self {
             Label::NewlyBroken => "Newly broken",
+            Label::NewAndBroken => "New and broken",
             Label::BrokenAsExpected => "Broken as expected",
             Label::BrokenAsAccepted => "Broken as accepted",
             Label::Price => "Price of the cure",
@@ -294,6 +308,7 @@ impl Label {
             Label::BreaksMoreOften => "Breaks more often",
             Label::Undecided => "Undecided",
             Label::NoLongerExercised => "No longer exercised",
+            Label::NotExercised => "Not exercised",
             Label::StillBroken => "Still broken",
             Label::HoldsAsReworded => "Holds as reworded",
             Label::Fixed => "Fixed",
@@ -326,6 +341,10 @@ impl Design {
     pub fn name(&self) -> String {
         let branch = self.branch.as_ref().map(|it| format!(" ({it})")).unwrap_or_default();
         place(&self.file, self.block.as_deref()) + &branch
+    }
+
+    pub(super) fn is_new_branch(&self) -> bool {
+        self.status == Status::New && self.branch.is_some()
     }
 
     /// The number of its promises and findings that fail the review.
@@ -373,20 +392,21 @@ impl Design {
         let is_worse = |it| matches!(it, Trend::Broke | Trend::Worse);
         let is_only_untried =
             !is_worse(trend) && faults(&|it| is_worse(it.trend) && it.runs[0].is_some()).is_empty();
-        let needs_fault =
-            after.broken == 0 && faults(&|it| it.fault.is_none() && is_worse(it.trend)).is_empty();
+        let breaks_as_written = is_worse(trend) && !promise.accepted;
         let (level, label) = match promise.edit {
+            _ if promise.regression && promise.is_new_claim => (Level::Error, Label::NewAndBroken),
             _ if promise.regression => (Level::Error, Label::NewlyBroken),
             _ if promise.expected => (Level::Notice, Label::BrokenAsExpected),
-            Edit::Added if needs_fault => (Level::Notice, Label::Vulnerable),
-            Edit::Added | Edit::Tightened | Edit::Changed => (Level::Warning, Label::Broken),
+            _ if promise.is_new_claim && breaks_as_written => (Level::Warning, Label::Broken),
+            Edit::Added => (Level::Notice, Label::Vulnerable),
+            Edit::Tightened | Edit::Changed => (Level::Warning, Label::Vulnerable),
             _ if is_only_untried => (Level::Notice, Label::NewFailureMode),
             _ => (Level::Warning, Label::BreaksMoreOften),
         };
         let is_blamed = |it: &FaultChange| {
             is_worse(it.trend) && it.regression == promise.regression && !it.accepted && !it.price
         };
-        let worse = sentence("breaks", is_worse(trend) && !promise.accepted, faults(&is_blamed));
+        let worse = sentence("breaks", breaks_as_written, faults(&is_blamed));
         let accepted = sentence("breaks", promise.accepted, faults(&|change| change.accepted));
         let fixed =
             sentence("now holds", trend == Trend::Fixed, faults(&|it| it.trend == Trend::Fixed));
@@ -398,6 +418,8 @@ impl Design {
         let is_still_broken = trend == Trend::Same && after.broken > 0 && !promise.expected;
         let still = sentence("breaks", is_still_broken, Vec::new());
         let idle = promise.no_longer_exercised.then(|| format!("No run tests “{name}” any more."));
+        let untested =
+            promise.is_untested.then(|| format!("The scenario as written never tests “{name}”."));
         let open_as_written = (after.broken == 0 && !after.holds()).then(|| {
             format!("in the scenario as written ({} of {} runs)", after.undecided, after.runs)
         });
@@ -421,6 +443,7 @@ impl Design {
             ),
             (Level::Warning, Label::Undecided, undecided),
             (Level::Warning, Label::NoLongerExercised, idle),
+            (Level::Warning, Label::NotExercised, untested),
             (Level::Notice, Label::StillBroken, still),
             (Level::Notice, mended, fixed),
             (Level::Notice, Label::Improved, better),

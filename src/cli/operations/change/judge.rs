@@ -15,11 +15,13 @@
 //! | a new node or zone is a promise's first single point of failure: it survived the loss of each before, and the same fault of each | 1 |
 //! | a promise is edited or removed, and its earlier claim newly breaks | 1 |
 //! | the settings give a new finding about data | 1 |
+//! | a new or stricter promise, or one of a new design or branch, breaks as written or without any fault | 1 |
+//! | a single fault breaks such a promise by damaging data, other than in a new branch | 1 |
+//! | a new scenario of a pattern violates a property under its own seed | 1 |
 //! | the change resolves a finding, and what newly breaks under single faults is no graver, and not about data | 0, with a warning |
 //! | the design accepts the finding, and the base did not have it with the same reason | 0 |
 //! | `expect=` names the promise, or the block has `expect=violation` and the promise breaks as written | 0 |
-//! | a promise breaks only with its stricter limit | 0, with a warning |
-//! | a new promise breaks, or one of a new design | 0, with a warning if it breaks as written |
+//! | single faults break a new or stricter promise in any other way | 0, with a warning if it is stricter |
 //! | any other failure of a new block or edge breaks a promise that single faults broke before | 0 |
 //! | a promise is weakened, removed, undecided or no longer exercised, or breaks more often | 0, with a warning |
 //! | success rate or p99 moves, and all promises hold | 0 |
@@ -76,7 +78,8 @@ impl Lab<'_> {
             let mut other = Design { branch: design.branch.clone(), ..Design::default() };
             let (_, mut found) =
                 self.judge(&mut other, version, (before, &restored), tries_faults)?;
-            for earlier in other.promises.into_iter().filter(|earlier| earlier.regression) {
+            other.promises.retain(|earlier| earlier.regression && !earlier.is_new_claim);
+            for earlier in other.promises {
                 let edited = design.promises.iter_mut().find(|promise| {
                     promise.edit != Edit::Unchanged && promise.claims[0] == earlier.claims[0]
                 });
@@ -290,17 +293,19 @@ impl Lab<'_> {
             && decisions
                 .zip(matches[difference.promise].after.as_ref())
                 .is_some_and(|(decisions, written)| decisions.is_price(&difference, written.index));
-        let Difference {
-            promise: index,
-            fault,
-            trend,
-            before,
-            after,
-            held,
-            is_graver,
-            example,
-            ..
-        } = difference;
+        // Most designs have single faults that cost them requests, so a new promise may admit to those. A new branch
+        // shows an option, or has the weaknesses of its trunk.
+        let damages_data = || {
+            let written = decisions.zip(matches[difference.promise].after.as_ref());
+            written.is_some_and(|(decisions, own)| decisions.damages_data(&difference, own.index))
+        };
+        let is_binding = match design.promises[difference.promise] {
+            PromiseChange { expected: true, .. } => false,
+            PromiseChange { is_new_claim: false, .. } => difference.held,
+            _ => difference.fault.is_none() || !design.is_new_branch() && damages_data(),
+        };
+        let Difference { promise: index, fault, trend, before, after, is_graver, example, .. } =
+            difference;
         let (promise, Some(written)) = (&mut design.promises[index], &matches[index].after) else {
             return;
         };
@@ -310,7 +315,7 @@ impl Lab<'_> {
         if is_vacuous || is_repeated {
             return;
         }
-        let is_new_break = held && trend == Trend::Broke && is_binding(promise) && !accepted;
+        let is_new_break = is_binding && trend == Trend::Broke && !accepted;
         let regression = is_new_break && !is_price;
         let link = example.as_ref().and_then(|it| self.link(it.1.as_ref(), &it.0, None));
         if let Some((after, before)) = example.filter(|_| regression && !promise.regression) {
@@ -410,11 +415,6 @@ impl Lab<'_> {
     }
 }
 
-/// Whether it is a regression if this promise breaks where it held. A stricter promise has never held.
-fn is_binding(promise: &PromiseChange) -> bool {
-    matches!(promise.edit, Edit::Unchanged | Edit::Weakened) && !promise.expected
-}
-
 /// What became of a promise in the scenario as it is written.
 fn as_written(it: &Match, samples: &Samples, version: &Version, is_trunk: bool) -> PromiseChange {
     let sides = [(&it.before, &samples[0]), (&it.after, &samples[1])];
@@ -446,6 +446,8 @@ fn as_written(it: &Match, samples: &Samples, version: &Version, is_trunk: bool) 
         runs,
         trend,
         no_longer_exercised,
+        is_new_claim: it.edit.claims_more(),
+        is_untested: position.is_some() && is_exercised == [None, Some(false)],
         expected: expected && it.after.is_some(),
         accepted: false,
         regression: false,
@@ -453,10 +455,15 @@ fn as_written(it: &Match, samples: &Samples, version: &Version, is_trunk: bool) 
     // The first seed is the scenario's own, with which `check` passed.
     let breaks_first = sides.map(|it| it.is_some_and(|(index, samples)| samples[0].breaks(index)));
     let is_clear = trend == Trend::Worse || runs[0].is_some_and(|it| it.broken == 0);
-    let is_new = trend == Trend::Broke || is_clear && breaks_first == [false, true];
+    let is_new = match &it.after {
+        Some(claim) if promise.is_new_claim && claim.is_own() => is_broken,
+        // A pattern's story is written for one seed, and may show what gets stuck.
+        Some(claim) if promise.is_new_claim => samples[1][0].violates(claim.index),
+        _ => trend == Trend::Broke || is_clear && breaks_first == [false, true],
+    };
     if is_new {
         promise.trend = Trend::Broke;
     }
-    promise.regression = is_new && is_binding(&promise);
+    promise.regression = is_new && !promise.expected;
     promise
 }

@@ -33,6 +33,11 @@ impl Promise {
         }
     }
 
+    /// Whether it is the scenario's author who claims it, and not its pattern.
+    pub fn is_own(&self) -> bool {
+        self.declared.is_some() || self.is_required
+    }
+
     /// How many statements of promises precede its own; `None` if it has none.
     pub fn position(&self) -> Option<usize> {
         self.declared.as_ref()?.position()
@@ -55,6 +60,13 @@ pub enum Edit {
     Tightened,
     /// One limit is weaker and another stronger.
     Changed,
+}
+
+impl Edit {
+    /// Whether the later version claims something that the earlier one did not.
+    pub(super) fn claims_more(self) -> bool {
+        matches!(self, Edit::Added | Edit::Tightened | Edit::Changed)
+    }
 }
 
 /// A promise before and after a change.

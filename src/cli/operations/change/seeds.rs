@@ -106,6 +106,10 @@ impl Sample {
         matches!(self.results.get(property), Some(Violated | Stuck))
     }
 
+    pub fn violates(&self, property: usize) -> bool {
+        self.results.get(property) == Some(&Violated)
+    }
+
     /// Whether a property applies, and its subject has occurred.
     pub fn exercises(&self, property: usize) -> bool {
         !matches!(self.results.get(property), None | Some(NotExercised | NotApplicable))

@@ -77,7 +77,8 @@ fn verdict(designs: &[&Design]) -> String {
         return "no design has changed".into();
     }
     let promises = || designs.iter().flat_map(|it| &it.promises);
-    let regressions = promises().filter(|it| it.regression).count();
+    let (added, regressions): (Vec<_>, Vec<_>) =
+        promises().filter(|promise| promise.regression).partition(|promise| promise.is_new_claim);
     let failed = designs.iter().filter(|it| !it.errors.is_empty()).count();
     let relaxed =
         promises().filter(|it| matches!(it.edit, Edit::Weakened | Edit::Changed | Edit::Removed));
@@ -90,7 +91,7 @@ fn verdict(designs: &[&Design]) -> String {
     let labelled = |label| findings.iter().filter(|it| it.label == label).count();
     let bad_news = [
         (failed, "design", "could not be reviewed"),
-        (labelled(Label::Broken), "new or stricter promise", "broken"),
+        (labelled(Label::Broken), "promise", "of a pattern stuck, or broken under other seeds"),
         (labelled(Label::BreaksMoreOften), "promise", "broken more often"),
         (labelled(Label::NewFailureMode), "promise", "with a new failure mode"),
         (labelled(Label::Vulnerable), "new promise", "broken by single faults"),
@@ -101,20 +102,30 @@ fn verdict(designs: &[&Design]) -> String {
     let data_at_risk =
         changes.filter(|finding| finding.regression).map(|finding| escape(&finding.title)).next();
     let resolved: usize = designs.iter().map(|design| design.resolved.len()).sum();
-    let first = match regressions {
-        0 if let Some(title) = data_at_risk => Some(format!("this change adds a finding: {title}")),
-        0 if labelled(Label::Price) > 0 => Some(format!(
+    let breaks = format!("breaks {}", count(regressions.len(), "promise"));
+    let adds = format!("adds {}", count(added.len(), "broken promise"));
+    let first = match (regressions.len(), added.len()) {
+        (1.., 1..) => Some(format!("this change {breaks}, and {adds}")),
+        (1.., 0) => Some(format!("this change {breaks}")),
+        (0, 1..) => Some(format!("this change {adds}")),
+        _ if let Some(title) = data_at_risk => Some(format!("this change adds a finding: {title}")),
+        _ if labelled(Label::Price) > 0 => Some(format!(
             "this change resolves {}, at a price: {} newly broken under a fault",
             count(resolved, "finding"),
             count(labelled(Label::Price), "promise"),
         )),
-        0 => bad_news.iter().all(|it| it.0 == 0).then(|| "no promise is newly broken".into()),
-        _ => Some(format!("this change breaks {}", count(regressions, "promise"))),
+        _ => bad_news.iter().all(|it| it.0 == 0).then(|| "no promise is newly broken".into()),
     };
     let others = bad_news.into_iter().chain([
         (relaxed.count(), "promise", "weakened or removed"),
         (labelled(Label::Undecided), "promise", "undecided"),
         (labelled(Label::NoLongerExercised), "promise", "no longer exercised"),
+        (labelled(Label::NotExercised), "new promise", "not exercised"),
+        (
+            designs.iter().filter(|design| design.has_unusable_base).count(),
+            "design",
+            "without a base that runs",
+        ),
         (with_status(Status::Deleted), "design", "deleted"),
         (with_status(Status::Ignored), "design", "now ignored"),
         (fixed.count(), "promise", "fixed"),
@@ -184,8 +195,12 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
         let story = fix.story.as_ref().map(|story| format!(" {}", link("See how it works", story)));
         causes.push(labelled("Suggested fix", &text) + &story.unwrap_or_default());
     }
-    let is_broken =
-        |label| matches!(label, Label::NewlyBroken | Label::Broken | Label::BreaksMoreOften);
+    let is_broken = |label| {
+        matches!(
+            label,
+            Label::NewlyBroken | Label::NewAndBroken | Label::Broken | Label::BreaksMoreOften
+        )
+    };
     let last_broken = findings.iter().rposition(|it| is_broken(it.label));
     let at = last_broken.map_or(0, |it| it + 1).min(items.len());
     items.splice(at..at, causes);

@@ -211,6 +211,29 @@ fn updates_keep_edits_backups_and_line_ends() {
     }
 }
 
+#[test]
+fn an_update_fails_until_its_conflict_is_resolved() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let name = &format!("{}/shop.faultline", folder.path().display());
+    let update = |fields: &str| {
+        let compose = format!("services:\n  shop: {{build: ., {fields}}}");
+        printed(&["import", "-", "--update", name], &compose).0
+    };
+    let edit = |change: &dyn Fn(String) -> String| {
+        fs::write(name, change(fs::read_to_string(name).expect("a file"))).expect("a file");
+    };
+    assert_eq!(update("scale: 2"), Some(0));
+    edit(&|text| text.replace("shop replicas=2", "shop replicas=3"));
+    assert_eq!(update("scale: 2"), Some(0));
+
+    // Neither a second run nor an unrelated change resolves it.
+    for fields in ["scale: 1", "scale: 1", "scale: 1, restart: always"] {
+        assert_eq!(update(fields), Some(1), "{fields}");
+    }
+    edit(&|text| text.split_inclusive('\n').filter(|line| !line.contains("Conflict")).collect());
+    assert_eq!(update("scale: 1, restart: always"), Some(0));
+}
+
 fn write_all(folder: &Path, files: &[(&str, &str)]) {
     for (name, text) in files {
         let path = folder.join(name);

@@ -84,7 +84,8 @@ A folder, such as a whole repository, stands for its own Compose file with the o
 the deployment in it that is closest to production, or else for its traces, or else for a diagram.
 
 The design lists its guesses under assumed=, and `faultline review` asks about those that matter.
-The standard error says what was left out or changed.
+The standard error says what was left out or changed. Compose files apply in the order given.
+With --update, the exit status is 1 for as long as the design lists a conflict.
 
     faultline import k8s/ trace.json --parts
     faultline import README.md --diagram 2 --kind ledger=store
@@ -162,7 +163,7 @@ pub fn import(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     } else if args.arrows {
         print_arrows(&report, cx)?;
     } else if let Some(design) = design {
-        design.update(&report.scenario, &options, &import, cx)?;
+        return design.update(&report.scenario, &options, &import, cx);
     } else if cx.is_out_file {
         // Only a file can be updated later. In a pipe, the base would double the length of a link.
         write!(cx.out, "{}", with_base(&report.scenario))?;

@@ -4,7 +4,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use crate::context::{Context, Failure};
+use crate::context::{Context, Exit, Failure};
 use ::import::Options;
 use ::import::merge::{self, CONFLICT, Importer, Merged};
 use ::run::syntax::shown;
@@ -55,14 +55,15 @@ impl<'a> Design<'a> {
         merge::corrections(&self.statements)
     }
 
-    /// Brings the file up to an import, which was made with these options, and says what has changed.
+    /// Brings the file up to an import, which was made with these options, and says what has changed. It fails
+    /// while the design disagrees with the import, whichever run found that.
     pub fn update(
         &self,
         import: &str,
         options: &Options,
         importer: Importer,
         cx: &mut Context,
-    ) -> Result<(), Failure> {
+    ) -> Result<Exit, Failure> {
         let name = self.name;
         let parse = |text: &str| {
             Scenario::parse(text, cx.catalogue.entries()).map_err(|error| error.message)
@@ -81,14 +82,19 @@ impl<'a> Design<'a> {
             },
         });
 
-        let conflicts = text.lines().filter(|line| line.starts_with(CONFLICT)).count();
+        let conflicts = text.lines().filter(|line| line.trim_start().starts_with(CONFLICT)).count();
         if conflicts > 0 {
             sentences.push(format!(
                 "{name} lists {}. To resolve one, set the value that you want and delete its comment",
                 count(conflicts, "conflict")
             ));
         }
-        Ok(sentences.iter().try_for_each(|sentence| writeln!(cx.err, "{}", shown(sentence)))?)
+        let statements = parse(&text)?.setup.statements;
+        let is_contradicted =
+            options.arrows.iter().any(|arrow| merge::is_contradicted(arrow, &statements));
+
+        sentences.iter().try_for_each(|sentence| writeln!(cx.err, "{}", shown(sentence)))?;
+        Ok(if conflicts > 0 || is_contradicted { Exit::Failed } else { Exit::Passed })
     }
 }
 

@@ -28,7 +28,9 @@ use node::{Node, Role};
 use outline::keyword;
 use rules::{Pass, Scope};
 
-pub use crate::previous::corrections;
+pub use crate::previous::{corrections, is_contradicted};
+#[cfg(test)]
+pub(crate) use base::read as recorded_import;
 pub use base::with_base;
 pub use update::{Importer, follow_edits, update};
 

@@ -131,7 +131,9 @@ fn rollout(workload: &Workload, component: &mut Component) {
         "StatefulSet" | "DaemonSet" => (object.at("spec.updateStrategy"), ["0", "1"]),
         _ => (object.at("spec.strategy"), ["25%", "25%"]),
     };
-    // Kubernetes rounds a percentage up for the surge, and down for the unavailable Pods.
+    // Kubernetes rounds a percentage up for the surge. For the unavailable Pods, only a DaemonSet does.
+    const UP: u32 = 99;
+    let rounding = if object.kind == "DaemonSet" { UP } else { 0 };
     let pods = |key, default, rounding: u32| {
         let text = first(&[strategy.get("rollingUpdate").get(key).text(), default]);
         let pods = match text.strip_suffix('%') {
@@ -148,7 +150,7 @@ fn rollout(workload: &Workload, component: &mut Component) {
     };
     let (surge, unavailable) = match strategy.get("type").text() {
         "Recreate" => (0, ALL),
-        _ => (pods("maxSurge", surge, 99), pods("maxUnavailable", unavailable, 0)),
+        _ => (pods("maxSurge", surge, UP), pods("maxUnavailable", unavailable, rounding)),
     };
 
     let portion = |pods: u32| if pods == ALL { "100%".into() } else { pods.min(100).to_string() };

@@ -14,8 +14,8 @@
 //! | promises | For up to eight loads: 99 % are answered within their longest time, or fewer if errors are known. |
 //!
 //! A name keeps its letters and digits. Where it has to change, or is in another script, the original becomes the
-//! block's `label`. Rates are divided, with a remark, if they would cause more than 5,000 calls a second, or 200,000
-//! in the run. Once a request has caused about 150 guessed or 10,000 measured calls, further ones go to an operation
+//! block's `label`. Guessed rates are divided, with a remark, if they would cause more than 5,000 calls a second, or
+//! 200,000 in the run. Once a request has caused about 150 guessed or 10,000 measured calls, further ones go to an operation
 //! `lookup`, which calls nothing.
 
 mod account;

@@ -163,26 +163,39 @@ fn fit_placeholder_rates(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
     }
 }
 
-/// Gives each load its rate, and reduces them all if they would cause too much.
+/// Reduces the guessed rates if they would cause too much. A measured rate stays, since the design is judged at it.
 fn limit_rates(graph: &mut Graph, costs: &Costs, loads: &[Target], until: Time) {
     let rate = |graph: &Graph, load: &Target| {
         graph.components[load.component].rate.unwrap_or(DEFAULT_RATE).0
     };
-    let calls = loads.iter().map(|it| part(costs.of(*it).calls, rate(graph, it)) / 1_000);
-    let calls = calls.fold(0, u64::saturating_add);
-    let busiest = busy(graph, costs, loads).into_iter().max().unwrap_or(0) / 1_000;
+    let calls_per_second = |graph: &Graph, loads: &[Target]| {
+        let calls = loads.iter().map(|load| part(costs.of(*load).calls, rate(graph, load)) / 1_000);
+        calls.fold(0, u64::saturating_add)
+    };
+    let (measured, guessed): (Vec<Target>, Vec<Target>) = loads.iter().partition(|load| {
+        let load = &graph.components[load.component];
+        load.stated.has(Aspect::Rate) && load.period.is_none()
+    });
+
+    let busiest = busy(graph, costs, &guessed).into_iter().max().unwrap_or(0) / 1_000;
     let max_calls = MAX_CALLS.min(MAX_CALLS_OF_RUN * Duration::secs(1).0 / until.0);
-    let divisor = calls.div_ceil(max_calls).max(busiest.div_ceil(MAX_BUSY)).max(1);
-    for load in loads {
+    let divisor = calls_per_second(graph, &guessed)
+        .div_ceil(max_calls)
+        .max(busiest.div_ceil(MAX_BUSY))
+        .max(1);
+    for load in &guessed {
         graph.components[load.component].rate = Some(Rate((rate(graph, load) / divisor).max(1)));
-        let load = &mut graph.components[load.component];
-        if divisor > 1 && load.period.is_none() {
-            load.stated.set(Aspect::Rate, false);
-        }
     }
     if divisor > 1 {
         graph.remark(format!(
-            "The rates of the loads are divided by {divisor}, so that a run is quick to watch"
+            "The guessed rates are divided by {divisor}, so that a run is quick to watch"
+        ));
+    }
+
+    let calls = calls_per_second(graph, &measured);
+    if calls > max_calls {
+        graph.remark(format!(
+            "The measured rate causes {calls} calls a second, so runs are slow and may reach the limit on records"
         ));
     }
 }

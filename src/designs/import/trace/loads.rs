@@ -18,8 +18,6 @@ use crate::kind::{Guess, Kind};
 const MIN_RATE: u64 = 5_000;
 /// The rate that replaces one below the minimum.
 const DEFAULT_RATE: u64 = 10_000;
-/// The maximum rate of all loads together.
-const MAX_RATE: u64 = 500_000;
 /// The number of requests needed to estimate a rate.
 const MIN_REQUESTS: u64 = 5;
 /// The shortest time between regular requests.
@@ -117,7 +115,7 @@ pub fn add(graph: &mut Graph, requests: &[Request], operations: &[Observed]) {
     let (total, is_measured) = total_rate(graph, count, all, last.saturating_sub(first), is_export);
     let rate = |weight: u64| {
         let rate = u128::from(total) * u128::from(weight) / u128::from(all.max(1));
-        Some(Rate(round_to_two_digits(rate as u64).max(1)))
+        Some(Rate(round_to_two_digits(rate as u64).clamp(1, Rate::MAX.0)))
     };
     entries.retain(|Entry { target, weight, interval, .. }| {
         let component = &mut graph.components[target.component];
@@ -179,11 +177,12 @@ fn total_rate(
     let rate = u128::from(weight) * 1_000_000 * u128::from(count.saturating_sub(1))
         / (u128::from(window.max(1)) * u128::from(count.max(1)));
     let rate = u64::try_from(rate).unwrap_or(u64::MAX);
-    let total = match (rate, count) {
-        (_, ..MIN_REQUESTS) => DEFAULT_RATE,
-        _ if is_export && window > 0 => rate,
-        (..MIN_RATE, _) => DEFAULT_RATE,
-        _ => rate.min(MAX_RATE),
+    let is_countable = count >= MIN_REQUESTS && window > 0;
+    let total = if !is_countable || rate < MIN_RATE && !is_export {
+        DEFAULT_RATE
+    } else {
+        // The language has no higher rate.
+        rate.min(Rate::MAX.0)
     };
     if weight > count * 1_000 && count >= MIN_REQUESTS {
         let whole = weight / 1_000;

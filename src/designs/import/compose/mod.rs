@@ -6,14 +6,14 @@
 //!
 //! | In the file | In the design |
 //! |---|---|
-//! | A well-known image; else the service's name or port | a store, cache, broker, router, external dependency or load |
+//! | A well-known image; else the service's name or port, or the scheme of its address | a store, cache, broker, router, external dependency or load |
 //! | Monitoring, operators' tools, configuration and discovery servers, a `base` template, backups, tests, one-off jobs, 0 replicas, inactive profiles | left out; a service that waits for a job uses the job's stores |
 //! | `depends_on`, `links`, an address in the environment, the command, a build argument or a config | a call |
 //! | `depends_on` between services, without an address | a call, marked as a guess; only an order of starting if both share their image and a store, or if the first has the address of a service that calls the second |
 //! | `required: false` in `depends_on` | an optional call, as a guess |
 //! | `networks`, `network_mode` | no call without a common network or a published port; an alias holds only in its network; no call to the internet from `internal` networks |
 //! | `deploy.mode` | `replicated-job` and `global-job` are left out; `global` has one replica, with a remark |
-//! | `restart` other than `no` | `supervised` |
+//! | `restart_policy`, or else `restart` | `supervised`, and `restart` from its `delay` |
 //! | A service that mounts a proxy's configuration and waits for services, but for no store | a router |
 //! | `container_name`, `hostname`, aliases, a published port on `localhost` or in a URL with an IP address | other addresses of the service |
 //! | A host that no file declares | a store, cache or broker by its scheme or port, else an external dependency |
@@ -27,18 +27,18 @@ mod configuration;
 mod hints;
 mod networks;
 mod project;
+mod restarts;
 mod roles;
 mod service;
 mod unmodelled;
 mod variables;
 
 use language::assumptions::Aspect;
-use language::keys;
 
 use crate::Context;
 use crate::container::{self, Container};
 use crate::gather::Gather;
-use crate::graph::{Access, Build, Graph, MAX_COMPONENTS, Program, Setting};
+use crate::graph::{Access, Build, Graph, MAX_COMPONENTS, Program};
 use crate::kind::{Basis, Guess, Kind};
 use crate::names::{is_one_of, one_line, split};
 use crate::roles::PERIOD;
@@ -144,11 +144,9 @@ pub fn read(documents: &[Document], cx: Context) -> Result<Graph, String> {
     Ok(graph)
 }
 
-/// Loads the documents, except those that another includes or extends. Override files come last.
+/// Loads the documents in their order, except those that another includes or extends.
 fn load<'a>(documents: &[Document], cx: Context<'a>) -> Result<(Project, Files<'a>), String> {
-    let (overrides, mut roots): (Vec<&Document>, Vec<&Document>) =
-        documents.iter().partition(|it| it.file.contains(".override."));
-    roots.extend(overrides);
+    let mut roots = Vec::from_iter(documents);
     if roots.len() > 1 {
         let mut files = Files::new(cx);
         let mut referenced = Vec::new();
@@ -290,23 +288,12 @@ impl<'a> Service<'a> {
             _ => container::guess(&container),
         };
         let is_own = component.guess == Guess::default();
-        if is_own && self.ports.is_empty() && self.value.get("restart").text() == "no" {
-            component.guess = container::one_off();
-        }
         let is_base = is_one_of(name, "base app-base common") && command.trim().is_empty();
         if is_own && is_base && self.ports.is_empty() && self.dependencies().is_empty() {
             component.guess =
                 Guess::new(Kind::Omitted, "it looks like a template for other services");
         }
-        // A killed process is started again.
-        let of_swarm = self.value.get("deploy").get("restart_policy");
-        if !of_swarm.fields().is_empty() && of_swarm.get("condition").text() != "none"
-            || ["always", "unless-stopped", "on-failure"]
-                .iter()
-                .any(|policy| self.value.get("restart").text().starts_with(policy))
-        {
-            component.settings.push(Setting::flag(keys::SUPERVISED));
-        }
+        self.set_restarts(component);
         component.aliases.extend(container::product(&container).map(String::from));
         component.aliases.extend(self.hosts());
         self.is_job |= component.guess.basis == Basis::RunsOnce

@@ -23,10 +23,10 @@ const MAX_SETTINGS: usize = 40;
 /// Adds one remark for the settings of all services that run.
 pub fn remark(graph: &mut Graph, services: &[Service]) {
     let mut settings: Vec<(String, Vec<&str>)> = Vec::new();
-    for (service, _) in
+    for (service, component) in
         services.iter().zip(&graph.components).filter(|(_, component)| component.is_block())
     {
-        for key in keys(service) {
+        for key in [keys(service), service.unmodelled_restarts(component.guess.kind)].concat() {
             match settings.iter().position(|(known, _)| *known == key) {
                 Some(known) => settings[known].1.push(service.name),
                 None if settings.len() < MAX_SETTINGS => settings.push((key, vec![service.name])),

@@ -215,14 +215,6 @@ fn workers_jobs_proxies_and_clusters_have_their_roles() {
 }
 
 #[test]
-fn a_service_that_is_never_restarted_and_has_no_port_is_a_job() {
-    let report = services(
-        "  api: {build: ., restart: 'no', ports: ['80:80']}\n  register: {build: ., restart: 'no', depends_on: [api]}",
-    );
-    assert_eq!((kind(&report, "api"), kind(&report, "register")), (Kind::Service, Kind::Omitted));
-}
-
-#[test]
 fn a_file_without_services_is_refused_with_what_it_has() {
     let file =
         [("compose.yml", "services:\n  db: {image: postgres}\n  charts: {image: grafana/grafana}")];

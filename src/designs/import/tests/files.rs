@@ -123,13 +123,6 @@ fn files_that_compose_refers_to_are_read_only_for_that() {
 }
 
 #[test]
-fn an_override_comes_last() {
-    let files =
-        [("compose.override.yml", "services:\n  pg: {image: redis}\n"), ("compose.yml", COMPOSE)];
-    assert_eq!(parts(&files), "service shop, cache pg");
-}
-
-#[test]
 fn other_formats_are_named() {
     for (name, text, words) in [
         ("", "resource \"aws_instance\" \"web\" {\n}\n", "Terraform"),

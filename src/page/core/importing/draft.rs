@@ -241,7 +241,14 @@ impl Draft {
             Ok(text) => Ok(File::new(source.name.as_str(), &**text)),
             Err(cause) => Err(format!("{} {cause}", source.name)),
         };
-        let files: Result<Vec<File>, String> = self.sources.iter().map(file).collect();
+        // Compose files apply in their order, but a file dialog sorts `compose.prod.yaml` before `compose.yaml`.
+        let is_overlay = |source: &&Source| {
+            source.name.contains(".override.")
+                || source.name.contains("compose") && source.name.matches('.').count() > 1
+        };
+        let (overlays, bases): (Vec<_>, Vec<_>) = self.sources.iter().partition(is_overlay);
+        let files: Result<Vec<File>, String> =
+            bases.into_iter().chain(overlays).map(file).collect();
         files
             .and_then(|files| self.report_of(&files))
             .map_err(|sentence| shown(&sentence).to_string())

@@ -245,3 +245,15 @@ fn an_update_keeps_edits_and_a_corrected_arrow_replaces_an_answer() {
     assert!(text.contains("web replicas=5") && text.contains("work 30ms"), "{text}");
     assert!(!text.contains("Conflict"), "{text}");
 }
+
+#[test]
+fn compose_overlays_follow_their_base_in_any_order_of_the_file_dialog() {
+    let scaled = |replicas: u8| format!("services:\n  web: {{build: ., scale: {replicas}}}");
+    let page = Page::with(&[
+        ("compose.override.yaml", &scaled(3)),
+        ("compose.prod.yaml", &scaled(4)),
+        ("compose.yaml", &scaled(2)),
+    ]);
+    let design = page.draft().scenario().expect("a design");
+    assert!(design.contains("service web replicas=4"), "{design}");
+}

@@ -74,7 +74,6 @@ pub fn documents<'a>(file: &str, text: &'a str) -> Result<Vec<Value<'a>>, String
 }
 
 struct Loader<'a> {
-    text: &'a str,
     top: Place,
     parser: Parser<'a, StrInput<'a>>,
     /// The anchored values with their sizes, by the parser's id of the anchor.
@@ -90,25 +89,13 @@ struct Loader<'a> {
 impl<'a> Loader<'a> {
     fn new(file: &str, text: &'a str) -> Loader<'a> {
         let (top, parser) = (Place::top_of(file), Parser::new_from_str(text));
-        Loader {
-            text,
-            top,
-            parser,
-            anchors: BTreeMap::new(),
-            size: 0,
-            most: max_size(text),
-            line: 1,
-        }
+        Loader { top, parser, anchors: BTreeMap::new(), size: 0, most: max_size(text), line: 1 }
     }
 
     fn event(&mut self) -> Result<Event<'a>, String> {
         let Some(next) = self.parser.next() else { return Ok(Event::StreamEnd) };
         let (event, span) = next.map_err(|error| {
-            // Text that is copied from a web page has them, and nobody can see that.
-            let line = error.marker().line();
-            let hint = self.text.lines().take(line).position(|line| line.contains('\u{a0}'));
-            let hint = hint.map(|index| format!("; line {} has a no-break space", index + 1));
-            format!("Line {line} is not valid YAML: {}{}", error.info(), hint.unwrap_or_default())
+            format!("Line {} is not valid YAML: {}", error.marker().line(), error.info())
         })?;
         self.line = span.start.line();
         Ok(event)

@@ -4,6 +4,7 @@ mod companions;
 pub mod fences;
 mod foreign;
 mod kustomize;
+mod pasted;
 
 use std::borrow::Cow;
 
@@ -111,7 +112,7 @@ pub fn is_manifest(text: &str) -> bool {
 
 /// Whether a text has traces, and nothing around them.
 pub fn is_trace(text: &str) -> bool {
-    let text = text.trim_start_matches('\u{feff}');
+    let text = &*text_of(text);
     foreign::certain(text).is_none() && Format::of(text) == Some(Format::Trace)
 }
 
@@ -124,7 +125,7 @@ pub fn read(files: &[File], cx: Context) -> Result<Vec<Graph>, String> {
         return Err(format!("The files of an import can have at most {most} MiB together"));
     }
     let is_compose = |it: &File| Format::of(&text_of(&it.text)) == Some(Format::Compose);
-    let (mut files, companions) = companions::separate(files, is_compose);
+    let (files, companions) = companions::separate(files, is_compose);
     if files.is_empty() {
         return Err(match companions.first() {
             Some(it) if companions::has_variables(&it.file.name) => located(
@@ -135,18 +136,12 @@ pub fn read(files: &[File], cx: Context) -> Result<Vec<Graph>, String> {
             None => "There is no file to import".into(),
         });
     }
-    // A file dialog sorts `compose.override.yaml` before the file that it overrides.
-    kernel::order::by_key(&mut files, |it| base_name(&it.name).contains(".override.").into());
     let read = |path: &str| companions::read(&companions, path).or_else(|| (cx.read)(path));
     let cx = Context { read: &read, ..cx };
 
     let (mut documents, mut remarks) = (Format::ALL.map(|_| Vec::new()), Vec::new());
     for file in files {
         let (format, mut found) = documents_of(file, cx, &mut remarks)?;
-        if format == Format::Mermaid {
-            // Text that is copied from a web page has no-break spaces.
-            found.iter_mut().for_each(|it| it.text = it.text.replace('\u{a0}', " ").into());
-        }
         documents[format as usize].append(&mut found);
     }
     let used = Format::ALL.iter().zip(&documents).filter(|(_, documents)| !documents.is_empty());
@@ -260,13 +255,13 @@ fn outside(text: &str, blocks: &[Block]) -> String {
     starts.zip(ends).map(|(start, end)| &text[start..end]).collect()
 }
 
-/// A text with `\n` as line ends, and without a byte-order mark.
+/// A text as it was typed, with `\n` as line ends.
 pub fn text_of(text: &str) -> Cow<'_, str> {
     let text = text.trim_start_matches('\u{feff}');
-    match text.contains('\r') {
+    pasted::restored(match text.contains('\r') {
         true => text.replace("\r\n", "\n").replace('\r', "\n").into(),
         false => text.into(),
-    }
+    })
 }
 
 /// Empties the lines of `//` comments above JSON, such as the name of its file.

@@ -9,6 +9,9 @@
 //! `roles`, and `print` writes the scenario, which marks each guess as assumed.
 //! What the design lacks of the source is named in a remark.
 //!
+//! Designs get shared, and the files hold secrets. So text from a value reaches a design or a remark only where it is
+//! known to be a host (`urls`, `container::addresses`) or a route (`trace::naming`).
+//!
 //! This crate reads no files and knows no browser. The same texts always give the same design.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
@@ -34,6 +37,7 @@ mod source;
 pub mod starts;
 mod trace;
 mod units;
+mod urls;
 mod value;
 mod words;
 mod yaml;
@@ -46,6 +50,8 @@ pub use kind::Kind;
 pub use source::File;
 #[doc(hidden)]
 pub use source::{Reference, is_manifest, is_trace, kustomize_references};
+#[doc(hidden)]
+pub use urls::cited_reference;
 
 /// The result of [`import`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -142,14 +148,15 @@ pub fn import(text: &str) -> Result<Imported, String> {
     Ok(Imported { scenario, remarks })
 }
 
-/// Makes one scenario of several files. `read` returns the text of a file that one of them refers to, such as
-/// Compose's `include`. The error is a sentence.
+/// Makes one scenario of several files. Compose files are applied in the order given. `read` returns the text of a
+/// file that one of them refers to, such as Compose's `include`. The error is a sentence.
 pub fn import_files(
     files: &[File],
     options: &Options,
     read: &dyn Fn(&str) -> Option<String>,
 ) -> Result<Report, String> {
-    report(graph::merge(source::read(files, Context { options, read })?), options)
+    let graph = graph::merge(source::read(files, Context { options, read })?);
+    report(graph::Graph { folder: place::common_folder(files), ..graph }, options)
 }
 
 /// Completes a graph with the user's corrections, and prints it.

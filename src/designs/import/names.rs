@@ -2,6 +2,9 @@
 
 use language::limits;
 
+/// The longest name of a region that leaves room for the `-a` of its zones.
+pub const MAX_REGION: usize = limits::NAME - 2;
+
 /// Latin letters with marks, after what replaces them.
 const LETTERS: &str = "aàáâãäåāăą cçćĉċč dďđð eèéêëēĕėęě gĝğġģ hĥħ iìíîïĩīĭįı jĵ kķ lĺļľŀł nñńņň oòóôõöøōŏő rŕŗř \
                        sśŝşšș tţťŧț uùúûüũūŭůűų wŵ yýÿŷ zźżž aeæ oeœ ssß thþ";
@@ -9,6 +12,17 @@ const LETTERS: &str = "aàáâãäåāăą cçćĉċč dďđð eèéêëēĕėę
 /// Whether a word is in a space-separated list.
 pub fn is_one_of(word: &str, list: &str) -> bool {
     list.split(' ').any(|it| it == word)
+}
+
+/// Whether a text has a part that looks like a token, a hash or an id.
+pub fn is_generated(text: &str) -> bool {
+    /// A name has a number or a port at most, and rarely any digit in a word of this length.
+    const MAX_DIGITS: usize = 5;
+    const TOKEN_LENGTH: usize = 16;
+    text.split(|c: char| !c.is_alphanumeric()).any(|part| {
+        let digits = part.bytes().filter(u8::is_ascii_digit).count();
+        digits > MAX_DIGITS || digits > 0 && part.len() >= TOKEN_LENGTH
+    })
 }
 
 /// Whether a word of the text starts with one of the space-separated prefixes.

@@ -5,7 +5,30 @@ use std::rc::Rc;
 use language::keys::Key;
 use language::origins::Origin;
 
+use crate::File;
 use crate::names::one_line;
+
+fn is_absolute(path: &str) -> bool {
+    path.starts_with(['/', '\\', '~']) || matches!(path.as_bytes(), [_, b':', b'/' | b'\\', ..])
+}
+
+/// The deepest folder that has all files with an absolute path, with its last separator. It is empty if that is a root.
+pub fn common_folder(files: &[File]) -> String {
+    let paths =
+        Vec::from_iter(files.iter().map(|file| &*file.name).filter(|path| is_absolute(path)));
+    let first = paths.first().copied().unwrap_or_default();
+    let mut folders = first.rmatch_indices(['/', '\\']).map(|(end, _)| &first[..=end]);
+    let common = folders.find(|folder| paths.iter().all(|path| path.starts_with(folder)));
+    common.filter(|folder| folder.matches(['/', '\\']).count() > 1).unwrap_or_default().into()
+}
+
+/// The path under which a design cites a file. An absolute one would reveal its author's name and folders.
+pub fn cited<'a>(path: &'a str, folder: &str) -> &'a str {
+    match path.strip_prefix(folder).unwrap_or(path) {
+        outside if is_absolute(outside) => outside.rsplit(['/', '\\']).next().unwrap_or_default(),
+        relative => relative.trim_start_matches("./"),
+    }
+}
 
 /// A line of a file. The default is nowhere.
 #[derive(Clone, Default)]
@@ -78,10 +101,10 @@ impl Places {
         self.get(key.name).is_some_and(|place| place.is_guess)
     }
 
-    /// The last phrase of a statement's comment.
-    pub fn phrase(&self) -> String {
+    /// The last phrase of a statement's comment. `folder` is the [`common_folder`] of the import.
+    pub fn phrase(&self, folder: &str) -> String {
         let origin = |(key, Place { file, line, .. }): &(&str, Place)| {
-            let place = match file.as_ref()?.as_str() {
+            let place = match cited(file.as_ref()?, folder) {
                 "" | "-" => format!("line {line}"),
                 file => format!("{file}:{line}"),
             };

@@ -136,7 +136,7 @@ impl Printer<'_> {
 
     /// Ends the last line with the places of its settings, which are never cut short.
     fn cite(&mut self, places: &Places, has_comment: bool) {
-        let phrase = places.phrase();
+        let phrase = places.phrase(&self.graph.folder);
         if let Some(line) = self.lines.last_mut().filter(|_| !phrase.is_empty()) {
             *line += if has_comment { "; " } else { "  # " };
             *line += &phrase;

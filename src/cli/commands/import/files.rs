@@ -47,7 +47,13 @@ pub fn read(
             let (name, text) = (template.folder().display(), template.render(values)?);
             let command = template.command().join(" ");
             writeln!(cx.err, "{}", shown(&format!("Rendered {name} with `{command}`")))?;
-            files.push(File::new(format!("the output of `{command}` for {name}"), text));
+            // The design cites this name, so it has no absolute path.
+            let folder = template.folder();
+            let cited = match folder.file_name() {
+                Some(last) if folder.has_root() => Path::new(last).display(),
+                _ => name,
+            };
+            files.push(File::new(format!("the output of `{command}` for {cited}"), text));
             if values.is_empty() {
                 alternatives.append(&mut template.other_values());
             }

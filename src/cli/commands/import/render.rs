@@ -195,7 +195,8 @@ fn check_file(
         let path = folder.join(target);
         if is_remote(target) || must_exist && (is_repository(target) || !path.exists()) {
             return Err(format!(
-                "{name} refers to {target}, which is no local path, and --render fetches nothing"
+                "{name} refers to {}, which is no local path, and --render fetches nothing",
+                ::import::cited_reference(target)
             ));
         } else if must_exist && path.is_dir() {
             check_local(&path, is_plugin, seen)?;

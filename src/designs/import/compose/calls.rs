@@ -7,7 +7,7 @@ use super::networks::Networks;
 use super::project::{Files, Project};
 use super::service::{Owned, listed, short_or};
 use super::variables::{filled, missing, plain};
-use crate::container::{self, Address};
+use crate::container::{self, Address, Reference};
 use crate::graph::Graph;
 use crate::kind::{Guess, Kind};
 use crate::names::is_one_of;
@@ -22,6 +22,8 @@ pub struct Calls<'a> {
     pub services: &'a [Service<'a>],
     /// The services by their host names.
     hosts: BTreeMap<String, Vec<usize>>,
+    /// The components of the undeclared hosts that may be secrets.
+    unnamed: BTreeMap<String, usize>,
     pub networks: Networks<'a>,
     /// The arrows that the networks do not allow.
     unreachable: BTreeSet<String>,
@@ -44,8 +46,9 @@ impl<'a> Calls<'a> {
             }
         }
         let networks = Networks::of(services, &project.networks);
-        let (unreachable, unset) = Default::default();
-        let mut calls = Calls { graph, services, hosts, networks, unreachable, unset };
+        let (unnamed, unreachable, unset) = Default::default();
+        let mut calls = Calls { graph, services, hosts, unnamed, networks, unreachable, unset };
+        calls.identify_by_schemes();
         let mut unknown = Vec::new();
         for (from, service) in services.iter().enumerate() {
             for name in service.dependencies() {
@@ -88,6 +91,21 @@ impl<'a> Calls<'a> {
             .graph
             .list("Connections left out, because the networks do not allow them", unreachable);
         calls
+    }
+
+    fn identify_by_schemes(&mut self) {
+        let mut references = Vec::new();
+        for (from, service) in self.services.iter().enumerate() {
+            let variables = service.value.get("environment").fields().iter();
+            let settings = variables.map(|(key, value)| (&**key, value.text()));
+            for (key, value) in settings.chain([("", service.command.as_str())]) {
+                for address in container::addresses(key, &plain(value)) {
+                    let named = self.resolve(from, &address.host).into_iter();
+                    references.extend(named.map(|to| Reference::new(from, to, &address)));
+                }
+            }
+        }
+        container::identify_by_schemes(self.graph, &references);
     }
 
     /// Adds an arrow, unless these two have one, or no network in common.
@@ -282,7 +300,7 @@ impl<'a> Calls<'a> {
         };
         // A name without a dot may be that of another project's container in the same network.
         if self.networks.is_enclosed(from) && address.host.contains('.') {
-            self.note_unreachable(from, &address.host);
+            self.note_unreachable(from, address.name(key));
             return None;
         }
         if guess.kind == Kind::External
@@ -290,7 +308,17 @@ impl<'a> Calls<'a> {
         {
             return None;
         }
-        let component = self.graph.component(&address.host);
+        let component = if address.is_host {
+            self.graph.component(&address.host)
+        } else {
+            // The same key can lead to different hosts, so the host tells them apart without being shown.
+            *self.unnamed.entry(address.host.clone()).or_insert_with(|| {
+                let id = format!("unnamed {}", self.graph.components.len());
+                let component = self.graph.component(&id);
+                self.graph.components[component].label = address.name(key).into();
+                component
+            })
+        };
         if self.graph.components[component].guess == Guess::default() {
             self.graph.components[component].guess = guess;
         }

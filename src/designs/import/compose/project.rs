@@ -9,7 +9,8 @@ use super::service::{
 use super::variables::{Variables, plain};
 use crate::graph::MAX_COMPONENTS;
 use crate::place::Place;
-use crate::source::{Document, has_variables};
+use crate::source::{Document, has_variables, text_of};
+use crate::urls::cited_reference;
 use crate::value::Value;
 use crate::{Context, limits, yaml};
 
@@ -59,8 +60,7 @@ impl<'a> Files<'a> {
             let text = (self.read)(path)
                 .or_else(|| self.sample(path))
                 .filter(|it| it.len() <= limits::TEXT_BYTES);
-            let text =
-                text.map(|it| it.trim_start_matches('\u{feff}').replace("\r\n", "\n").into());
+            let text = text.map(|text| Rc::from(&*text_of(&text)));
             self.texts.insert(path.into(), text);
         }
         let text = self.texts.get(path)?.clone()?;
@@ -80,7 +80,7 @@ impl<'a> Files<'a> {
     /// The text of a file whose absence needs a remark.
     fn need(&mut self, path: &str) -> Option<Rc<str>> {
         let text = self.get(path);
-        self.missing.extend(text.is_none().then(|| path.to_string()));
+        self.missing.extend(text.is_none().then(|| cited_reference(path)));
         text
     }
 

@@ -69,6 +69,9 @@ pub fn short_or(value: &Value, key: &str) -> String {
 
 /// The path of a file that is named in a folder.
 pub fn join(folder: &str, path: &str) -> String {
+    if path.contains("://") {
+        return path.into();
+    }
     let whole = if folder.is_empty() || path.starts_with('/') {
         path.into()
     } else {

@@ -1,7 +1,8 @@
 //! Finds the hosts that an environment variable, an argument or a configuration file names.
 
 use super::{is_one_of, products};
-use crate::names::split;
+use crate::names::{is_generated, split};
+use crate::urls;
 
 /// The most addresses that are taken from one setting.
 const MAX_ADDRESSES: usize = 200;
@@ -16,6 +17,13 @@ const NO_CALLS: &str = "cors origin origins allowed trusted whitelist allowlist 
 /// The last words of keys whose values are no addresses.
 const NO_HOSTS: &str =
     "password pass passwd pwd secret token key user username image version tag prefix";
+/// Words that make a setting a password wherever they are in its key, and those that may make it another credential.
+const PASSWORDS: &str = "password passwd passphrase pass pwd";
+const CREDENTIALS: &str =
+    "secret secrets token tokens key keys apikey credential credentials username";
+/// The top-level domains of more than two letters that show a dotted word to be a host.
+const DOMAINS: &str =
+    "com org net edu gov info biz app dev cloud tech aws example test internal local lan svc";
 
 /// A host that a setting names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,6 +35,35 @@ pub struct Address {
     pub scheme: String,
     /// Whether it only counts if such a host is declared: it may as well be an ordinary word, or a link.
     pub is_doubtful: bool,
+    /// Whether `host` is known to be a host. Otherwise it may be a secret, and is only compared with declared hosts.
+    pub is_host: bool,
+}
+
+impl Address {
+    /// What a design calls it if no file declares it: its host, or else the key of its setting.
+    pub fn name<'a>(&'a self, key: &'a str) -> &'a str {
+        match key.trim_start_matches('-') {
+            _ if self.is_host => &self.host,
+            "" => "unknown host",
+            key => key,
+        }
+    }
+}
+
+/// What the key of a value, and its place in the line, say about it.
+#[derive(Clone, Copy)]
+struct Clues {
+    /// Whether the key is that of a host.
+    is_named: bool,
+    /// Whether the value is all that the key has.
+    is_whole: bool,
+    is_password: bool,
+    may_be_credential: bool,
+}
+
+/// Whether the URLs of a scheme are known to begin with a host. Those of Apprise and Shoutrrr begin with a token.
+pub fn has_host(scheme: &str) -> bool {
+    urls::is_protocol(scheme) || products::of_scheme(scheme).is_some()
 }
 
 /// The addresses in a setting, without those of the local host. The key is empty for the text of a file.
@@ -138,7 +175,14 @@ fn scan(outer: &[String], line: &str, found: &mut Vec<Address>) {
             // `REDIS=redis` and `DB=postgres` may name a host or a driver; only the first is taken.
             let is_product =
                 is_single && matches!(words, [only] if products::named(only).is_some());
-            parse(token, is_named || is_product, found);
+            let has = |list: &str| words.iter().chain(outer).any(|word| is_one_of(word, list));
+            let clues = Clues {
+                is_named: is_named || is_product,
+                is_whole: (inner.is_some() || token == line.as_str()) && !token.contains(','),
+                is_password: has(PASSWORDS),
+                may_be_credential: has(CREDENTIALS),
+            };
+            parse(token, clues, found);
         }
         if ends_setting {
             key = None;
@@ -147,22 +191,22 @@ fn scan(outer: &[String], line: &str, found: &mut Vec<Address>) {
 }
 
 /// Reads a URL, or a list of hosts with ports. Without a port, a word is only a host if its key says so.
-fn parse(token: &str, is_named: bool, found: &mut Vec<Address>) {
-    let mut scheme = String::new();
+fn parse(token: &str, clues: Clues, found: &mut Vec<Address>) {
     // A password may contain commas and slashes, so the user goes first.
-    let token = match (token.split_once("://"), token.matches("://").count()) {
-        (Some((before, rest)), 1) => {
-            let end =
-                rest.find('?').filter(|at| rest[..*at].contains(['@', '/'])).unwrap_or(rest.len());
-            format!("{before}://{}", rest[..end].rsplit('@').next().unwrap_or_default())
+    let (token, is_certain) = match token.split_once("://") {
+        Some((before, rest)) if !rest.contains("://") => {
+            let scheme = urls::scheme_of(before);
+            let servers =
+                urls::servers(&scheme, rest.trim_start_matches(|c| c == '/' && scheme == "dns"));
+            (format!("{before}://{}", servers.text), servers.is_certain)
         }
-        _ => token.to_string(),
+        _ => (token.to_string(), true),
     };
+    let mut scheme = String::new();
     for item in token.split(',').take(MAX_ADDRESSES) {
         let rest = match item.split_once("://") {
             Some((before, rest)) => {
-                let name = before.rsplit(':').next().unwrap_or_default();
-                scheme = name.split('+').next().unwrap_or_default().to_ascii_lowercase();
+                scheme = urls::scheme_of(before);
                 rest.trim_start_matches(|c| c == '/' && scheme == "dns")
             }
             None => item.strip_prefix("tcp:").unwrap_or(item),
@@ -177,13 +221,26 @@ fn parse(token: &str, is_named: bool, found: &mut Vec<Address>) {
         let is_url = !scheme.is_empty();
         let is_address = is_url
             || port.is_some()
-            || is_named && !has_user && after.is_none_or(|it| it.is_empty() || it.starts_with('$'));
+            || clues.is_named
+                && !has_user
+                && after.is_none_or(|it| it.is_empty() || it.starts_with('$'));
         if is_address
             && is_remote(&host)
             && !is_one_of(&scheme, "file unix sqlite sqlite3 s3 gs classpath")
         {
-            let is_doubtful = !is_url && !(is_named && (port.is_some() || host.contains('.')));
-            let address = Address { host, port, scheme: scheme.clone(), is_doubtful };
+            let is_known = if is_url {
+                // After a comma, only the URLs of databases and brokers go on with further hosts.
+                let is_server = item.contains("://") || products::of_scheme(&scheme).is_some();
+                has_host(&scheme) && is_server && after.is_none_or(urls::is_port)
+            } else {
+                let has_form = port.is_some() || clues.is_whole && has_known_domain(&host);
+                has_form && !clues.is_password && !clues.may_be_credential
+            };
+            let is_host = is_known && is_certain && !is_generated(&host);
+            let is_likely =
+                clues.is_named && !clues.is_password && (port.is_some() || host.contains('.'));
+            let is_doubtful = !is_url && !is_likely;
+            let address = Address { host, port, scheme: scheme.clone(), is_doubtful, is_host };
             if !found.contains(&address) && found.len() < MAX_ADDRESSES {
                 found.push(address);
             }
@@ -195,9 +252,16 @@ fn parse(token: &str, is_named: bool, found: &mut Vec<Address>) {
     }
 }
 
+/// Whether a name has no domain, ends in a well-known one, or is an IP address.
+fn has_known_domain(host: &str) -> bool {
+    let Some((_, last)) = host.rsplit_once('.') else { return true };
+    let is_country = last.len() == 2 && last.bytes().all(|byte| byte.is_ascii_alphabetic());
+    is_country || is_one_of(last, DOMAINS) || host.parse::<std::net::Ipv4Addr>().is_ok()
+}
+
 /// Whether a text is the name of another host.
 fn is_remote(host: &str) -> bool {
-    let is_valid = host.bytes().all(|c| c.is_ascii_alphanumeric() || b"-_.".contains(&c));
+    let is_valid = urls::is_host_name(host);
     let is_ip = host.split('.').filter(|it| it.parse::<u8>().is_ok()).count() == 4;
     let is_name = host.contains(|c: char| c.is_ascii_alphabetic()) && !host.starts_with(['.', '-']);
     let is_local = host.ends_with("localhost") || host.starts_with("127.") || host == "0.0.0.0";

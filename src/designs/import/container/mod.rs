@@ -3,6 +3,7 @@
 mod addresses;
 mod clusters;
 mod products;
+mod schemes;
 
 use crate::config::Config;
 use crate::graph::Graph;
@@ -10,8 +11,9 @@ use crate::kind::{Basis, Guess, Kind};
 use crate::names::{is_one_of, split, stem};
 use products::{Product, Role};
 
-pub use addresses::{Address, addresses};
+pub use addresses::{Address, addresses, has_host};
 pub use clusters::join_clusters;
+pub use schemes::{Reference, identify_by_schemes};
 
 /// What tells the kind of a container.
 #[derive(Clone, Copy, Default)]
@@ -148,7 +150,7 @@ pub fn guess(container: &Container) -> Guess {
 }
 
 /// The guess for a job that runs once, which is left out.
-pub fn one_off() -> Guess {
+fn one_off() -> Guess {
     Guess::new(Kind::Omitted, "it looks like a job that runs once").based_on(Basis::RunsOnce)
 }
 

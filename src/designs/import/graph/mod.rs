@@ -37,6 +37,8 @@ pub const MAX_ARROWS: usize = 4_000;
 #[derive(Default)]
 pub struct Graph {
     pub title: String,
+    /// What the absolute paths of the files have in common, which the design leaves out.
+    pub folder: String,
     pub components: Vec<Component>,
     pub arrows: Vec<Arrow>,
     /// For a component and one whose address it has: the keys of these settings.

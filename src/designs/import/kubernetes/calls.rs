@@ -12,7 +12,7 @@ use super::routes::Backend;
 use super::workloads::{Workload, command, identify};
 use super::{Cluster, Remarks, hosts, operators, ports};
 use crate::config::{Config, Form};
-use crate::container::{self, Address};
+use crate::container::{self, Address, Reference};
 use crate::gather::Gather;
 use crate::graph::{Arrow, Meaning, Stated};
 use crate::kind::Kind;
@@ -238,6 +238,33 @@ impl<'a> Reader<'a, '_> {
 }
 
 impl<'a> Cluster<'a> {
+    /// Settles the kinds of unknown images, on which the settings of their Pods depend.
+    pub fn identify_by_schemes(&mut self) {
+        let mut references = Vec::new();
+        let mut searched = 0;
+        for workload in &self.workloads {
+            // `add_calls` reads these settings again, and makes the remarks.
+            let mut reader = Reader {
+                objects: self.objects,
+                workload,
+                remarks: &mut Remarks::default(),
+                searched: &mut searched,
+                config: Config::default(),
+            };
+            for setting in reader.settings(workload.main, false) {
+                for address in container::addresses(&setting.key, &setting.value) {
+                    let host = self.hosts.find(&address.host, workload.object.namespace);
+                    references.extend(
+                        host.map(|host| {
+                            Reference::new(workload.component, host.component, &address)
+                        }),
+                    );
+                }
+            }
+        }
+        container::identify_by_schemes(&mut self.graph, &references);
+    }
+
     /// Adds an arrow for each address that a workload is given.
     pub fn add_calls(&mut self) -> Result<(), String> {
         let mut searched = 0;
@@ -348,6 +375,7 @@ impl<'a> Cluster<'a> {
         }
         let is_internal = hosts::is_internal(&address.host);
         let is_sure = is_internal
+            && address.is_host
             && (address.host.contains(".svc")
                 || !address.host.contains('.') && !address.scheme.is_empty()
                 || !address.host.contains('.')
@@ -365,7 +393,10 @@ impl<'a> Cluster<'a> {
                 .add(head, format!("{} of {}", first(&[&setting.key, "a file"]), caller.name));
             return None;
         }
-        Some(self.add_host(&address.host, caller.namespace, guess))
+        Some(match address.is_host {
+            true => self.add_host(&address.host, caller.namespace, guess),
+            false => self.unnamed_host(&address, &setting.key, guess),
+        })
     }
 
     /// The services that only the cluster can call, and that nothing in it is known to.

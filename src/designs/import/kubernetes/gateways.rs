@@ -186,7 +186,7 @@ impl<'a> Cluster<'a> {
         if url.is_empty() {
             return None;
         }
-        let address = container::addresses("url", url).into_iter().next();
+        let address = container::addresses("url", url).into_iter().find(|address| address.is_host);
         let host = self
             .behind_ingress(ingress, url)
             .or_else(|| address.map(|address| (address.host, ingress.namespace)));

@@ -153,6 +153,16 @@ impl<'a> Cluster<'a> {
         Host { id: self.hosts.add(name, host), ..host }
     }
 
+    /// The host of an address that may be a secret. Its component is named after the key of its setting.
+    pub fn unnamed_host(&mut self, address: &Address, key: &str, guess: Guess) -> Host<'a> {
+        // No route or address has a space, so nothing else resolves to it and shows it.
+        let name = format!("unnamed {}", address.host.replace('.', " "));
+        self.hosts.find(&name, "").unwrap_or_else(|| {
+            let host = Host::new("", self.add(address.name(key), "", guess));
+            Host { id: self.hosts.add(&name, host), ..host }
+        })
+    }
+
     /// A host that a route names, whether it is declared or not.
     pub fn routed_host(&mut self, host: &str, namespace: &str) -> Host<'a> {
         self.hosts.find(host, namespace).unwrap_or_else(|| {

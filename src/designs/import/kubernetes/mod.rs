@@ -114,6 +114,7 @@ pub fn read(documents: &[Document], _: Context) -> Result<Graph, String> {
     };
     cluster.add_workloads()?;
     cluster.add_service_entries();
+    cluster.identify_by_schemes();
     cluster.set_pods();
     cluster.check_replication();
     cluster.set_zones();

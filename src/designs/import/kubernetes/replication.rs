@@ -48,7 +48,8 @@ impl<'a> Cluster<'a> {
         for index in 0..self.workloads.len() {
             let workload = &self.workloads[index];
             let Workload { object, main, replicas: pods, component, .. } = *workload;
-            let product = identify(object.name, main).1.unwrap_or_default();
+            let by_scheme = self.graph.components[component].guess.product;
+            let product = by_scheme.or(identify(object.name, main).1).unwrap_or_default();
             if pods < 2 || !self.graph.kind(component).is_passive() {
                 continue;
             }

@@ -12,7 +12,7 @@ use super::workloads::Workload;
 use crate::gather::Gather;
 use crate::graph::Setting;
 use crate::kind::Kind;
-use crate::names::name;
+use crate::names::{MAX_REGION, name};
 use crate::value::Value;
 
 /// The number of zones if the manifests name fewer.
@@ -68,8 +68,9 @@ impl Cluster<'_> {
         let stem = named.first().and_then(|it| parts(it)).map(|it| it.0);
         let stem =
             stem.filter(|stem| named.iter().all(|it| parts(it).is_some_and(|it| it.0 == *stem)));
-        let region =
-            stem.and_then(|it| name(it.get(..it.len().min(50))?)).unwrap_or("cluster".into());
+        let region = stem
+            .and_then(|it| name(it.get(..it.len().min(MAX_REGION))?))
+            .unwrap_or("cluster".into());
         let number = |zone: &str| match stem.and(parts(zone)) {
             Some((_, number)) => number,
             None => (named.binary_search(&zone).unwrap_or(0) % usize::from(ZONES)) as u16,

@@ -117,7 +117,7 @@ impl Sketch {
 
     /// Notes a line that was not understood.
     pub fn skip(&mut self, number: usize, line: &str) {
-        let start: String = line.chars().take(100).collect();
+        let start: String = crate::urls::redacted(line).chars().take(100).collect();
         self.unread.push(format!("line {number} “{}”", one_line(&start, 60)));
     }
 

@@ -1,6 +1,7 @@
 //! What the texts of all diagrams have in common: what precedes them, comments, and markup in labels.
 
 use crate::names::is_one_of;
+use crate::urls::redacted;
 
 /// A diagram, split at the word that names its kind.
 pub struct Diagram<'a> {
@@ -87,9 +88,9 @@ pub fn setting<'a>(settings: &'a str, key: &str) -> Option<&'a str> {
 /// The longest label that is read, in characters.
 const MAX_LABEL: usize = 500;
 
-/// A label without markup, icons and emoji: `"<b>Orders</b><br/>[PostgreSQL]"` has two lines.
+/// A label without markup, icons, emoji and the secrets of URLs: `"<b>Orders</b><br/>[PostgreSQL]"` has two lines.
 pub fn plain(label: &str) -> String {
-    let label: String = label.trim().trim_matches('"').chars().take(MAX_LABEL).collect();
+    let label: String = redacted(label.trim().trim_matches('"')).chars().take(MAX_LABEL).collect();
     let is_markdown = label.starts_with('`');
     let (mut text, mut rest) = (String::new(), label.trim_matches('`'));
     while let Some(c) = rest.chars().next() {

@@ -6,6 +6,8 @@ use language::assumptions::Aspect;
 
 use crate::graph::Graph;
 use crate::names::{is_one_of, key, split};
+use crate::place::cited;
+use crate::source::text_of;
 use crate::value::Value;
 use crate::{File, yaml};
 
@@ -22,8 +24,10 @@ struct Claim {
 
 pub fn doubt_replicas(graph: &mut Graph, alternatives: &[File]) {
     for file in alternatives {
+        let text = text_of(&file.text);
+        let name = cited(&file.name, &graph.folder);
         let mut claims = Vec::new();
-        for document in yaml::documents(&file.name, &file.text).unwrap_or_default() {
+        for document in yaml::documents(&file.name, &text).unwrap_or_default() {
             collect(&document, "", &mut claims);
         }
 
@@ -42,7 +46,7 @@ pub fn doubt_replicas(graph: &mut Graph, alternatives: &[File]) {
                 && let Some(claim) = claims.iter().find(exceeds)
             {
                 component.stated.set(Aspect::Replicas, false);
-                component.notes.push(format!("{} has {} replicas", file.name, claim.replicas));
+                component.notes.push(format!("{name} has {} replicas", claim.replicas));
             }
         }
     }

@@ -18,7 +18,9 @@ mod otlp;
 mod previous;
 mod repository;
 mod roles;
+mod secrets;
 mod spans;
+mod specifications;
 mod standbys;
 mod stated;
 mod traces;
@@ -183,7 +185,6 @@ fn what_cannot_be_read_is_told_in_a_sentence() {
         ("This is the\ngraph of the shop:\nUsers --> Shop", "begin it with a line"),
         ("flowchart TD", "no service here"),
         ("flowchart TD\n  db[(Orders)]", "only Orders (store)"),
-        ("name:\u{a0}shop\nservices:\n  web: {}", "line 1 has a no-break space"),
         ("services:\n  web: [\n", "is not valid YAML"),
         ("{\"resourceSpans\": [{]}", "Line 1 is not valid JSON"),
         ("{\"a\":\n[1,", "cut off in line 2"),

@@ -184,3 +184,41 @@ fn too_many_names_and_peers_are_put_together() {
     });
     assert_gives(&[text], &["the 40 most frequent", "Only 120 peers"]);
 }
+
+#[test]
+fn passing_on_a_clients_mistake_is_not_tolerating_a_failure() {
+    let http = "http.response.status_code";
+    for (key, of_call, of_request, phrases) in [
+        (http, 404, 404, &["!try", "!errors=", "!fail"][..]),
+        (http, 403, 200, &["!try", "!errors="]),
+        ("rpc.grpc.status_code", 5, 5, &["!try", "!errors="]),
+        (http, 429, 429, &["!try", "errors=25%"]),
+        (http, 503, 200, &["try", "errors=25%"]),
+    ] {
+        let text = traces(40, |nth| {
+            let [request, call] = match nth % 4 {
+                0 => [format!("{key}={of_request}"), format!("{key}={of_call} error=true")],
+                _ => Default::default(),
+            };
+            format!(
+                "1 0 web get 2 0 9000 {request}\n2 1 web get 3 1000 6000 peer.service=stock {call}"
+            )
+        });
+        assert_gives(&[text], phrases);
+    }
+}
+
+#[test]
+fn a_measured_rate_stays_however_many_calls_it_causes() {
+    let sampled = |probability: &str| {
+        [traces(20, |_| {
+            format!(
+                "1 0 web get 2 0 9000 sampler.type=probabilistic sampler.param={probability}
+                 2 1 cart get 2 1000 3000\n3 1 stock get 2 4000 6000"
+            )
+        })]
+    };
+    assert_gives(&sampled("0.01"), &["open 1000/s", "!here, there are", "!calls a second"]);
+    assert_gives(&sampled("0.001"), &["open 10000/s", "!divided", "30000 calls a second"]);
+    assert_gives(&sampled("0.00001"), &["here, there are 100000 a second"]);
+}

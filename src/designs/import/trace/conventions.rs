@@ -1,9 +1,11 @@
 //! What the attributes of a span mean, by the old and new semantic conventions of OpenTelemetry, and by the tags of
 //! OpenTracing and Zipkin.
 
+use super::naming;
 use super::spans::SpanKind;
 use crate::kind::Kind;
 use crate::names::{is_one_of, split};
+use crate::urls::host_of;
 use crate::value::Value;
 
 /// Products by kind, as `db.system.name`, `messaging.system` or the name of a peer has them.
@@ -28,7 +30,9 @@ const WRITING: &str =
 const STATEMENTS: &str =
     "db.query.text db.statement sql.query jdbc.query cassandra.query mongodb.command";
 const READS: &str = "select get show";
-const METHODS: &str = "get post put patch delete head options";
+/// gRPC's statuses for a request that is wrong, or asks for what does not exist, by number and by name.
+const GRPC_CLIENT_ERRORS: &str = "3 5 6 7 9 11 16 INVALID_ARGUMENT NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED \
+                                  FAILED_PRECONDITION OUT_OF_RANGE UNAUTHENTICATED";
 
 /// The other side of a call or a message.
 #[derive(Clone, Default)]
@@ -70,19 +74,8 @@ pub fn is_address(host: &str) -> bool {
     host.contains(':') || host.bytes().all(|it| it.is_ascii_digit() || it == b'.')
 }
 
-/// The host of an address or a URL, without credentials and port.
-fn host_of(address: &str) -> &str {
-    let rest = address.split_once("//").map_or(address, |it| it.1);
-    let rest = rest.rsplit_once('@').filter(|it| !it.0.contains('?')).map_or(rest, |it| it.1);
-    let host = rest.split(['/', '?', '#', ',', ';']).next().unwrap_or_default();
-    match host.strip_prefix('[') {
-        Some(inner) => inner.split(']').next().unwrap_or_default(),
-        None => host.split_once(':').filter(|it| !it.1.contains(':')).map_or(host, |it| it.0),
-    }
-}
-
 /// The beginning of a text, which is enough to name it.
-fn head(text: &str) -> &str {
+pub fn head(text: &str) -> &str {
     &text[..text.floor_char_boundary(160)]
 }
 
@@ -130,12 +123,25 @@ impl<'a> Attributes<'a> {
         Kind::ALL.iter().copied().find(|it| it.word() == word)
     }
 
-    /// Whether they say that the span failed.
-    pub fn has_error(&self) -> bool {
-        let status = self.get("http.response.status_code http.status_code");
-        !matches!(self.get("error"), "" | "false" | "False" | "0")
-            || self.get("otel.status_code") == "ERROR"
-            || status.len() == 3 && status.starts_with('5')
+    /// Whether a span with this status code failed.
+    ///
+    /// OpenTelemetry marks a 4xx as an error of the client's span, but not of the server's. Taken literally, a service
+    /// that passes on a 404 would seem to tolerate a failure. So the response decides for both sides: a client's
+    /// mistake was served, and a timeout or a rejection under load was not.
+    pub fn has_failed(&self, code: &str) -> bool {
+        let grpc = self.get("rpc.grpc.status_code rpc.response.status_code");
+        match self.get("http.response.status_code http.status_code").parse::<u16>() {
+            Ok(408 | 429 | 500..=599) => true,
+            Ok(400..=499) => false,
+            _ if is_one_of(grpc, GRPC_CLIENT_ERRORS) => false,
+            _ => {
+                is_one_of(grpc, "8 RESOURCE_EXHAUSTED")
+                    || code == "2"
+                    || code.to_uppercase().ends_with("ERROR")
+                    || self.get("otel.status_code") == "ERROR"
+                    || !matches!(self.get("error"), "" | "false" | "False" | "0")
+            }
+        }
     }
 
     /// The probability with which the trace was sampled, in parts per million; 0 if it is unknown.
@@ -228,8 +234,8 @@ impl<'a> Attributes<'a> {
         let mut peer = Peer {
             kind: self.stated_kind("faultline.peer.kind"),
             is_stated: true,
-            name: head(self.get("service.peer.name peer.service")).into(),
-            host: head(host).to_lowercase(),
+            name: naming::peer(self.get("service.peer.name peer.service")),
+            host: head(&host).to_lowercase(),
             replicas: self.get("faultline.peer.replicas").parse().ok(),
             ..Peer::default()
         };
@@ -246,16 +252,17 @@ impl<'a> Attributes<'a> {
             let is_temporary =
                 self.get("messaging.destination.temporary messaging.temp_destination") == "true";
             let verbs = "publish send emit enqueue receive process consume produce deliver poll next on message";
-            let mut words = split(head(span));
-            words.retain(|it| !is_one_of(it, verbs) && is_fixed(it));
-            peer.operation = match event {
+            let mut words = naming::words(span, "");
+            words.retain(|it| !is_one_of(it, verbs));
+            let event = naming::destination(event);
+            peer.operation = match event.as_str() {
                 _ if is_temporary => "reply".into(),
                 "" if words.is_empty() => "message".into(),
                 "" => words.join(" "),
-                event => head(event).into(),
+                _ => event,
             };
             let groups = "messaging.consumer.group.name messaging.kafka.consumer.group messaging.kafka.consumer_group";
-            peer.group = head(self.get(groups)).into();
+            peer.group = naming::destination(self.get(groups));
             peer.product = head(self.get("messaging.system")).into();
             (peer.kind, fallback) = (Some(Kind::Broker), "");
         } else {
@@ -267,8 +274,8 @@ impl<'a> Attributes<'a> {
             let is_cache = product_kind(&peer.product) == Some(Kind::Cache);
             peer.is_stated = peer.kind.is_some() || !is_cache;
             peer.kind.get_or_insert(if is_cache { Kind::Cache } else { Kind::Store });
-            peer.port =
-                head(self.get("server.port net.peer.port network.peer.port peer.port")).into();
+            let port = self.get("server.port net.peer.port network.peer.port peer.port");
+            peer.port = port.parse::<u16>().map(|port| port.to_string()).unwrap_or_default();
             let database = self.get("db.namespace db.name db.instance").split('|').next();
             fallback = database.filter(|it| !is_cache && !it.contains(['/', ':'])).unwrap_or("");
         }
@@ -276,7 +283,7 @@ impl<'a> Attributes<'a> {
             && (peer.kind.is_some() || is_address(&peer.host))
             && !is_address(fallback)
         {
-            peer.name = head(fallback).into();
+            peer.name = naming::peer(fallback);
         }
         peer
     }
@@ -304,35 +311,4 @@ impl<'a> Attributes<'a> {
         let begins = is_one_of(first, WRITES) && !(first == "batch" && has(READS));
         if begins || !is_one_of(first, READS) && has(WRITING) { "write" } else { "read" }
     }
-}
-
-/// Whether a word of a name is no id, and no version of an API.
-fn is_fixed(word: &str) -> bool {
-    let digits = word.bytes().filter(u8::is_ascii_digit).count();
-    digits == 0 || digits == 1 && (2..12).contains(&word.len()) && !word.starts_with('v')
-}
-
-/// The name of an operation: `GET /api/carts/{id}` gives "get carts", and `shop.Cart/GetCart` gives "get cart".
-pub fn operation_name(span: &str, attributes: &Attributes) -> String {
-    // An export puts the callee before the name of a call.
-    let method = attributes.get("rpc.method");
-    let span = if attributes.get("rpc.system") == "faultline" { method } else { span };
-    let span = head(span).split(['?', '\'', '"', '=']).next().unwrap_or_default();
-    let is_method = |word: &str| is_one_of(&word.to_lowercase(), METHODS);
-    let bare = span.trim_start_matches("HTTP ");
-    let route = if is_method(bare) { head(attributes.get("http.route url.template")) } else { "" };
-    let text = match span.rsplit_once('/') {
-        Some((service, method)) if service.contains('.') && !bare.split(' ').any(is_method) => {
-            method
-        }
-        _ => span,
-    };
-    let parts = text.split(['/', ' ']).chain(route.split('/'));
-    // All of a UUID is an id, also a group without digits.
-    let is_id = |it: &str| {
-        it.starts_with(['{', ':', '<', '$']) || it.bytes().filter(u8::is_ascii_digit).count() > 5
-    };
-    let words = parts.filter(|it| !is_id(it)).flat_map(split);
-    let words = words.filter(|it| !is_one_of(it, "api http https") && is_fixed(it));
-    words.take(6).collect::<Vec<_>>().join(" ")
 }

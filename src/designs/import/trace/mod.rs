@@ -39,8 +39,8 @@
 //! request.
 //!
 //! The rate is that of the trace, divided by its sampling probability if it states one (`ot=th:` in the trace state, or
-//! Jaeger's `sampler.param`). With fewer than 5 traces, or fewer than 5 requests a second, it becomes 10 a second; it
-//! is at most 500. The loads of an export keep their rates, and regular intervals. A service keeps its 40 most frequent
+//! Jaeger's `sampler.param`). With fewer than 5 traces, or fewer than 5 requests a second, it becomes 10 a second.
+//! The loads of an export keep their rates, and regular intervals. A service keeps its 40 most frequent
 //! operation names, and 120 peers without spans get a block.
 
 mod batches;
@@ -48,6 +48,7 @@ mod components;
 mod conventions;
 mod fit;
 mod loads;
+mod naming;
 mod operations;
 mod requests;
 mod servers;

@@ -5,7 +5,8 @@ use std::hash::Hasher;
 
 use kernel::digest::Digest;
 
-use super::conventions::{Attributes, Peer, operation_name};
+use super::conventions::{Attributes, Peer};
+use super::naming;
 use super::unmodelled::Keys;
 use crate::kind::Kind;
 use crate::value::Value;
@@ -231,7 +232,7 @@ impl Spans {
             first_link,
             link_count: self.links.len() - first_link,
             service: PENDING,
-            name: self.names.of(&operation_name(name, &attributes)),
+            name: self.names.of(&naming::operation(name, &attributes)),
             peer: known,
             process: self.names.of(text("processID")),
             kind,
@@ -239,10 +240,7 @@ impl Spans {
             start,
             end,
             // An export marks the spans that were open at its end as errors.
-            failed: (status == "2"
-                || status.to_uppercase().ends_with("ERROR")
-                || attributes.has_error())
-                && !is_cut,
+            failed: attributes.has_failed(status) && !is_cut,
             is_unfinished: is_cut || lacks_end,
             is_repeat: attributes.is_repeat(),
             is_async: follows.is_some() || attributes.get("faultline.async") == "true",

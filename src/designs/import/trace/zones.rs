@@ -10,10 +10,7 @@ use super::remark_on;
 use crate::gather::Gather;
 use crate::graph::Setting;
 use crate::kind::Kind;
-use crate::names::name;
-
-/// The longest name of a region that leaves room for those of its zones.
-const MAX_REGION: usize = 50;
+use crate::names::{MAX_REGION, name};
 
 /// Adds the region, and sets `zone` for each service whose instances state one.
 pub fn place(components: &mut Components) {

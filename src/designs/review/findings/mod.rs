@@ -1,4 +1,4 @@
-//! A review as a short list: the broken cells of a [`Table`], grouped by cause and ranked by harm.
+//! A review as a short list: the broken cells of a [`Table`], grouped by cause and ranked.
 //!
 //! `cause` sorts the broken cells by what was observed, and at which block. The clearest cell of each sort is a sample,
 //! which [`explain`] gives to [`why`](crate::why). Samples with the same tested mechanism are one [`Finding`] if they were
@@ -67,7 +67,7 @@ pub struct Findings {
     pub nothing_ran: bool,
     /// If the design has guesses, a sentence that belongs below the headline.
     pub caveat: Option<String>,
-    /// The findings by their basis, and then the most harmful first.
+    /// The findings by their basis, and then the design's own flaws first.
     pub list: Vec<Finding>,
     /// What follows from the settings of a design with guesses, whose runs could not show it.
     pub settings: Vec<Weakness>,

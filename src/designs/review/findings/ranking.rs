@@ -1,10 +1,12 @@
 //! Which of the cells with one cause stands for their finding, and in which order findings come.
 
 use kernel::order::by_key;
+use language::keys::key_name;
 
 use super::cause::{self, Cause, Diagnosis};
 use super::{Finding, Harm, Topic};
-use crate::faults::{Cell, Mode, Outcome, Size, Table};
+use crate::faults::{Cell, Mode, Outcome, Plan, Size, Table};
+use crate::why::Mechanism;
 
 /// Damage to data is told by its worst cell if that has more than this many times the victims of the clearest one.
 const FAR_WORSE: u64 = 2;
@@ -15,6 +17,8 @@ enum Tier {
     /// The file breaks the promise as it is written.
     AsWritten,
     Flaw,
+    /// Nearly every draft has a block with one node, callers that keep calling a dead one, and a load that is too much for it.
+    Common,
     /// Nearly every draft lacks timeouts.
     MissingTimeouts,
     /// Every system has these, and the usual answer is to accept them.
@@ -32,8 +36,31 @@ impl Tier {
             (Some(Topic::Gaps), _) => Tier::Gaps,
             (_, Cause::Hang) if finding.causes.is_empty() => Tier::MissingTimeouts,
             (_, Cause::Failover(_)) if finding.causes.is_empty() => Tier::Gaps,
+            _ if is_common(&table.plan, finding) => Tier::Common,
             _ => Tier::Flaw,
         }
+    }
+}
+
+/// Whether a finding says no more than that requests suffer when a node fails, or when there are too many.
+fn is_common(plan: &Plan, finding: &Finding) -> bool {
+    use Mechanism::*;
+
+    // Anything else, such as a retry storm or a full pool, is what this design makes of the loss.
+    let has_plain_cause = finding.causes.first().is_none_or(|cause| {
+        matches!(
+            cause.mechanism,
+            SinglePoint | Failover | Replication | Unreachable | Imbalance | Dependency | Timeout
+        )
+    });
+    match finding.cause {
+        Cause::Unreplicated | Cause::LoneShard | Cause::Traffic(_) => true,
+        Cause::BadReplica | Cause::Failover(_) => has_plain_cause,
+        // Writes wait for a lost standby by the author's choice, or else as they do for all users of the product.
+        Cause::Follower(store) => {
+            has_plain_cause && !plan.model.written.block_has(plan.block_name(store), key_name::MODE)
+        }
+        _ => false,
     }
 }
 

@@ -162,10 +162,7 @@ fn priority(entries: &[ReportEntry], table: &Table) -> String {
         [] => "No finding is open.".into(),
         [only] => format!("Open: {}.", only.title),
         [first, ..] => {
-            // What rests on a guess comes last, however serious it is.
-            let is_ranked_by_harm = open.iter().all(|entry| entry.basis.is_none());
-            let rank = if is_ranked_by_harm { "most serious" } else { "first" };
-            format!("The {rank} of {}: {}.", count(open.len(), "open finding"), first.title)
+            format!("The first of {}: {}.", count(open.len(), "open finding"), first.title)
         }
     }
 }

@@ -6,7 +6,7 @@ use language::decisions::FindingId;
 use super::cause::{Cause, Diagnosis};
 use super::reason::Topic;
 use super::{Finding, Harm, Reason, TestedCause, identity, ranking, words};
-use crate::faults::{Cell, Size, Table};
+use crate::faults::{Cell, Length, Size, Table, Timer};
 use crate::guesses::{self, Case, Question, Standing};
 use crate::why::Mechanism;
 
@@ -75,7 +75,12 @@ pub(super) fn group(
     let standings: Vec<Standing> =
         cases.iter().map(|case| case.standing(plan, &table.outcomes)).collect();
 
-    let sort = |found: &Diagnosis| (found.cause, found.block, found.callee);
+    // An outage that outlasts a probe sets off restarts, so its cause may not be that of a brief one with the same symptom.
+    let trips_probe = |found: &Diagnosis| {
+        matches!(found.cause, Cause::Lingers(_))
+            && found.faults.iter().any(|fault| fault.length == Length::Outlasting(Timer::Probe))
+    };
+    let sort = |found: &Diagnosis| (found.cause, found.block, found.callee, trips_probe(found));
     let sorted = gather(diagnoses, |one, other| sort(one) == sort(other));
     let mut samples = Vec::from_iter(sorted.into_iter().map(|diagnoses| {
         let case = cases.iter().position(|case| case.covers(&diagnoses[0]));

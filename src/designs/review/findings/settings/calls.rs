@@ -135,15 +135,14 @@ impl Evidence<'_> {
         })
     }
 
-    /// By how much an edge multiplies calls that fail. A few retries of failed connections are the usual advice.
+    /// By how much an edge multiplies calls that fail. A refused or broken connection is no failure of the blocks behind it,
+    /// and a few retries of timeouts are the usual advice.
     fn factor(&self, edge: &Edge) -> u64 {
         let attempts = self.attempts(edge);
         let is_limited = edge.policy.budget.is_some() || edge.policy.concurrent_retries.is_some();
-        if !is_limited && (retries_responses(edge) || attempts > USUAL_ATTEMPTS) {
-            attempts
-        } else {
-            1
-        }
+        let repeats_timeouts =
+            edge.policy.retry_on.contains(&FailureClass::Timeout) && attempts > USUAL_ATTEMPTS;
+        if !is_limited && (retries_responses(edge) || repeats_timeouts) { attempts } else { 1 }
     }
 
     fn product(&self, chain: &[&Edge]) -> u64 {

@@ -13,6 +13,9 @@ use search::violation::run_until_decided;
 /// How often a trial looks whether it can stop.
 const POLL: Duration = Duration::millis(250);
 
+/// An outage up to this length is one that callers can be expected to wait out.
+pub(crate) const MOMENT: Duration = Duration::secs(1);
+
 /// What a run says about a promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {

@@ -16,15 +16,13 @@ use search::random::{Options, RandomSearch};
 use serde::{Deserialize, Serialize};
 
 use crate::restate::restate;
+use crate::trial::MOMENT;
 
 /// Faults are delayed by less than this. It covers several periods of usual health checks and replication batches.
 pub const DELAY_MAX: Duration = Duration::secs(3);
 
 /// How much longer a run with errors before the effect lasts, so that calls use up their retries before its end.
 const RETRYING: Duration = Duration::secs(20);
-
-/// An outage up to this length is one that callers can be expected to wait out.
-const MOMENT: Duration = Duration::secs(1);
 
 /// One run of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -17,6 +17,7 @@ use super::ranking::{Rank, Ranking};
 use super::recording::Run;
 use super::rules::HOG;
 use crate::need;
+use crate::trial::MOMENT;
 
 /// The flaws along the path of a request, the most likely first.
 pub fn along(run: &Run, path: &[Finding], request: Option<u32>) -> Vec<Finding> {
@@ -192,6 +193,15 @@ fn lost_nodes(run: &Run) -> Vec<NodeId> {
     losses.flat_map(|fault| fault.nodes()).collect()
 }
 
+/// Whether faults take away all nodes of a block for more than a moment. Retries would then only wait for its return.
+fn is_away(run: &Run, block: BlockId) -> bool {
+    let lasting = run.case.causes.iter().filter(|fault| {
+        fault.is_loss() && fault.until().is_none_or(|until| until > fault.at + MOMENT)
+    });
+    let lost: Vec<NodeId> = lasting.flat_map(|fault| fault.nodes()).collect();
+    run.system.nodes(block).all(|node| lost.contains(&node))
+}
+
 /// Whether a fault takes away all of a cache that the caller of a store uses too.
 fn has_lost_cache(run: &Run, edge: Edge) -> bool {
     let lost = lost_nodes(run);
@@ -309,7 +319,8 @@ fn of_call(run: &Run, edge: Edge, evidence: &Evidence) -> Vec<Flaw> {
     let reaches_users = is_needed && !run.case.outlasts_faults();
     // Users cannot do without their own request, nor a balancer without its backend.
     let has_choice = run.system.model.blocks[edge.from].keyword == "service";
-    let could_retry = fails && policy.retries == 0 && run.symptom.load.is_some();
+    let could_retry =
+        fails && policy.retries == 0 && run.symptom.load.is_some() && !is_away(run, edge.to);
     let flaws = [
         (Flaw::LongTimeout(edge), hangs || (is_lost || is_slow) && !is_needed),
         (Flaw::NoRetry(edge), reaches_users && could_retry),

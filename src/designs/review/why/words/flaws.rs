@@ -59,6 +59,9 @@ impl Writer<'_> {
                 say!("requests from {} use up the shared capacity of {name}", self.block(load))
             }
             Flaw::NoRetry(edge) => self.no_retries(edge).unwrap_or_default().into(),
+            Flaw::HardDependency(edge) if system.cache(edge.to).is_some() => {
+                say!("requests at {name} depend on {}, with no fallback", self.block(edge.to))
+            }
             Flaw::HardDependency(edge) => {
                 say!("requests at {name} depend on {}", self.block(edge.to))
             }

@@ -340,6 +340,7 @@ impl Reader<'_> {
     fn of_demand(&self, demand: &Demand) -> Trouble {
         match *demand {
             Demand::Retries { loaded, .. } => self.at(Problem::RetryStorm, loaded),
+            Demand::Redeliveries { edge, .. } => self.on(Problem::Overdue, edge),
             Demand::Misses(ref misses) if misses.loaded.is_none() => {
                 self.on(Problem::Dependency, misses.edge)
             }
@@ -391,6 +392,13 @@ impl Reader<'_> {
         vec![match *events {
             Events::Backlog { edge, .. } => self.on(Backlog, edge),
             Events::Consumers(ref consumers) => self.on(Backlog, consumers.edge),
+            Events::Crowded(ref crowding) => {
+                let declared = self.system.declared(crowding.edge.to, &crowding.operation);
+                Trouble {
+                    operation: declared.map(|declared| declared.name.clone()),
+                    ..self.on(Neighbour, crowding.edge)
+                }
+            }
             Events::Full { broker, .. } => self.at(FullBroker, broker),
             Events::PollTimeout { edge, .. } | Events::Rebalanced { edge, .. } => {
                 self.on(Overdue, edge)

@@ -202,9 +202,16 @@ impl<'a> Ranking<'a> {
             let rank = self.rank(evidence);
             let is_nearest_first = is_held_pool(evidence) || rank >= Rank::Anomaly;
             let distance = if is_nearest_first { u16::MAX - index as u16 } else { index as u16 };
+            // These explain why one load takes so much, so they come before the quota that it lacks.
+            let explains_share = matches!(
+                evidence,
+                Evidence::Demand(Demand::Redeliveries { .. })
+                    | Evidence::Events(Events::Crowded(_))
+            );
             // What the design lacks explains what the trace shows.
             u64::MAX
-                - ((rank as u64) << 17
+                - ((rank as u64) << 18
+                    | u64::from(explains_share) << 17
                     | u64::from(is_conjecture(evidence)) << 16
                     | u64::from(distance))
         });
@@ -303,6 +310,7 @@ fn of_events(events: &Events) -> Rank {
             Rank::Consequence
         }
         Events::Consumers(_) | Events::Stranded { .. } => Rank::Bottleneck,
+        Events::Crowded(_) => Rank::Amplifier,
         Events::Redelivered { .. }
         | Events::DeadLetter { .. }
         | Events::CommittedEarly { .. }

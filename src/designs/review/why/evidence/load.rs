@@ -257,6 +257,8 @@ pub enum Holding {
 pub enum Demand {
     /// An edge sends more attempts than it has calls, and in the end they load this block.
     Retries { edge: Edge, loaded: BlockId, calls: Tally, attempts: Tally },
+    /// These deliveries of an edge outlast its visibility timeout, so their events come again and load this block.
+    Redeliveries { edge: Edge, loaded: BlockId, overdue: Share },
     /// The calls of an edge follow the misses of a cache.
     Misses(Box<Misses>),
     /// So many calls are open at a time after misses of only so many keys.

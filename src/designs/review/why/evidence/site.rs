@@ -66,7 +66,9 @@ impl Evidence {
                 | Evidence::Pools(_)
                 | Evidence::Locks(_)
                 | Evidence::Demand(_)
-                | Evidence::Events(Events::Backlog { .. } | Events::Consumers(_))
+                | Evidence::Events(
+                    Events::Backlog { .. } | Events::Consumers(_) | Events::Crowded(_)
+                )
                 | Evidence::Effects(Effects::StuckOutbox { .. })
                 | Evidence::Data(Data::Lost { .. })
         )
@@ -202,6 +204,7 @@ fn of_demand(demand: &Demand, system: &System) -> Site {
 
     match *demand {
         Demand::Retries { edge, .. } => at_caller(Retries, edge),
+        Demand::Redeliveries { edge, .. } => at_caller(Redelivery, edge),
         Demand::Misses(ref misses) => {
             at_callee(ColdCache, Edge { from: misses.edge.from, to: misses.cache })
         }
@@ -248,6 +251,7 @@ fn of_events(events: &Events) -> Site {
             Some(to) => at_caller(SlowWork, Edge { from: consumers.edge.to, to }),
             None => at_callee(SlowWork, consumers.edge),
         },
+        Events::Crowded(ref crowding) => at_callee(NoisyNeighbour, crowding.edge),
         Events::Full { broker, .. } => at(Backlog, broker),
         Events::PollTimeout { edge, .. } => at_callee(PollTimeout, edge),
         Events::Rebalanced { edge, .. } | Events::Redelivered { edge, .. } => {

@@ -5,7 +5,7 @@ use kernel::time::{Duration, Time};
 use pattern::telemetry::{Operation, Reason};
 use pattern::tracing::Effect;
 
-use super::{BlockId, Edge, Flow};
+use super::{BlockId, Edge, Flow, Window};
 
 /// Why an event is late, lost, or delivered again. Each edge leads from the broker to the consumers.
 #[derive(Clone, Debug, PartialEq)]
@@ -14,6 +14,8 @@ pub enum Events {
     Backlog { edge: Edge, request: u32, waited: Duration, backlog: usize, flow: Flow },
     /// Consumers take their time.
     Consumers(Box<Consumers>),
+    /// The jobs of another event than the waiting one take most of the consumers' time.
+    Crowded(Box<Crowding>),
     /// A broker has no room for an event, and rejects it or else blocks its producer.
     Full { broker: BlockId, rejects: bool },
     /// A consumer does not finish a batch within the poll timeout.
@@ -48,6 +50,18 @@ pub struct Consumers {
     /// How many events they work on at a time.
     pub seen: Time,
     pub concurrent: usize,
+}
+
+/// The event whose jobs keep the consumers of a block from the others.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Crowding {
+    pub edge: Edge,
+    pub operation: Operation,
+    /// The load from which all these jobs come, unless the waiting event does too.
+    pub load: Option<BlockId>,
+    /// Their part of the time for which the consumers have had events in the window.
+    pub percent: u64,
+    pub window: Window,
 }
 
 /// What has become of the first delivery of an event to a node.

@@ -229,6 +229,7 @@ pub fn of_demand(demand: &Demand, all: &[Finding], case: &Case) -> Options {
             });
             vec![single_attempts(edges, system)]
         }
+        Demand::Redeliveries { edge, .. } => vec![no_timeout(edge)],
         Demand::Misses(ref misses) => {
             // A cache that keeps all it gets is still empty at first, or after its fault. Then its misses have to be free.
             let (source, is_emptied) = (misses.edge.to, case.is_hit(misses.cache));

@@ -76,6 +76,8 @@ pub enum Premise {
     Persistence(Edge),
     QuickRedelivery(Edge),
     AmpleConsumers(BlockId),
+    /// The jobs that take most of a block's time have a queue and a worker to themselves.
+    OwnQueue(BlockId),
     LongDrain(BlockId),
     NoProbe(BlockId),
     NoScaleIn(BlockId),

@@ -40,6 +40,7 @@ pub fn of_events(events: &Events, all: &[Finding], case: &Case) -> Options {
                 None => no_work(consumers.callee.unwrap_or(consumers.edge.to), case),
             }]
         }
+        Events::Crowded(ref crowding) => vec![own_queue(crowding, system)],
         Events::Full { broker, rejects } => {
             vec![
                 Owner::Block(broker)
@@ -77,6 +78,18 @@ pub fn of_events(events: &Events, all: &[Finding], case: &Case) -> Options {
             vec![Owner::Block(edge.from).set(keys::ACKS, "majority")]
         }
     }
+}
+
+/// Moves the jobs of an event to a queue of their own, and to one further worker.
+fn own_queue(crowding: &Crowding, system: &System) -> Option<Removal> {
+    let Edge { from, to } = crowding.edge;
+    let operation = Owner::Operation(to, system.declared(to, &crowding.operation)?.name.clone());
+    let mut settings =
+        vec![Owner::Block(from).with(keys::SHARED_QUEUE, ""), operation.with(keys::PREFETCH, 1)];
+    if let workers @ 1.. = system.service(to)?.workers().workers {
+        settings.push(Owner::Block(to).with(keys::WORKERS, workers.saturating_add(1)));
+    }
+    supposing(Premise::OwnQueue(to), settings)
 }
 
 /// Keeps a redelivery from repeating an effect, if the findings show one.

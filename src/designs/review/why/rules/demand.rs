@@ -1,4 +1,4 @@
-//! Explains why a block gets more requests than usual: retries, cache misses, conflicts, fan-out, or more load.
+//! Explains why a block gets more requests than usual: retries, redeliveries, cache misses, conflicts, fan-out, or more load.
 
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
@@ -55,16 +55,41 @@ pub fn sources<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>>
         let before = before.filter(|_| run.has_causes()).map_or(0, Tally::tenths_per_second);
         (now.tenths_per_second().saturating_sub(before), now.count)
     })?;
+
+    // Long jobs can take most of a block's time with few of its requests, so all consumers are suspects.
+    let storms = if only_retries { Vec::new() } else { redeliveries(run, loaded, window.to) };
     if now.count == 0 || run.has_causes() && before.is_some_and(|before| !has_grown(now, before)) {
-        return None;
+        return (!storms.is_empty()).then(|| Answer::new().shows(storms));
     }
 
-    let mut answer = Answer::from(Question::Attempts { edge, loaded, window });
+    let mut answer = Answer::from(Question::Attempts { edge, loaded, window }).shows(storms);
     if !only_retries {
         answer = answer.asks([Question::Calls { edge, loaded: Some(loaded), window }]);
         answer = answer.shows(surge(run, edge, loaded, window));
     }
     Some(answer.asks([Question::Demand { block: edge.from, loaded, window, only_retries }]))
+}
+
+/// The queues whose consumers use a block, and have outlasted their visibility timeout again and again by a time.
+fn redeliveries(run: &Run, loaded: BlockId, until: Time) -> Vec<Finding> {
+    let (system, window) = (run.system, run.since_calm(until));
+    let storm = |edge: Edge| {
+        if system.broker(edge.from)?.has_sessions() {
+            return None;
+        }
+        let timeout = system.policy(edge)?.timeout;
+        let due = || run.consumed(edge).filter(|job| window.contains(job.start + timeout));
+        let is_overdue = |job: &SpanRef| job.end > job.start + timeout;
+        let overdue = Share::of(due().map(|job| is_overdue(&job)), window);
+
+        let first = due().filter(is_overdue).min_by_key(|job| job.start)?;
+        let uses_block = edge.to == loaded
+            || need::waits_for(&system.model, system.declared(edge.to, &first.operation)?, loaded);
+        (uses_block && overdue.part >= FEW)
+            .then(|| Demand::Redeliveries { edge, loaded, overdue }.at(first.start + timeout))
+    };
+    let edges = system.architecture.edges.iter();
+    edges.filter_map(|edge| storm(Edge { from: edge.from, to: edge.to })).collect()
 }
 
 /// A load whose rate varies by design sends more than it did.

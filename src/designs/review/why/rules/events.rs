@@ -4,14 +4,15 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use language::model::Storage;
 use pattern::statistics::Phase;
-use pattern::telemetry::Reason;
+use pattern::telemetry::{OperationKind, Reason};
 use pattern::tracing::{Change, Effect};
 
 use super::failures::has_died;
 use super::processes::one_off;
-use super::{is_slower, skew};
+use super::{HOG, is_slower, skew};
 use crate::why::evidence::{
-    Consumers, Delivery, Edge, Events, Fate, Flow, Impairment, Tally, Wait, Window,
+    Consumers, Crowding, Delivery, Edge, Events, Fate, Flow, Impairment, Tally, Wait, Window,
+    percent,
 };
 use crate::why::graph::{Answer, Question};
 use crate::why::recording::waits::{self, Piece};
@@ -145,6 +146,7 @@ pub fn backlog<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>>
     let from = run.recent(at, since);
     let pieces: Vec<Piece> =
         meanwhile.iter().flat_map(|span| waits::pieces(*span, from, at)).collect();
+    let crowding = crowding(run, event, &meanwhile, Window::new(from, at));
     let is_busy = pieces.iter().map(Piece::micros).sum::<u64>() * 2 >= at.since(from).0;
     let Some(most) = waits::dominant(pieces).filter(|_| is_busy) else {
         return Some(answer.asks([supply]));
@@ -160,12 +162,43 @@ pub fn backlog<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>>
         Question::Demand { block: edge.from, loaded: edge.to, window, only_retries: !is_plain };
     let began = piece.span.start.min(since).max(run.calm());
     let busy = consumers.map(|consumers| Events::Consumers(Box::new(consumers)).at(began));
+    // Jobs that a fault has slowed down are its victims.
+    let crowding = if is_plain || !run.has_causes() { crowding } else { None };
     Some(
         answer
             .shows(busy)
+            .shows(crowding.map(|crowding| Events::Crowded(Box::new(crowding)).at(began)))
             .asks((!is_plain).then_some(Question::Wait(piece)))
             .asks([demand, supply]),
     )
+}
+
+/// The other event whose jobs take most of the consumers' time in a window, while one waits.
+fn crowding(
+    run: &Run,
+    waiting: Subscription,
+    jobs: &[SpanRef],
+    window: Window,
+) -> Option<Crowding> {
+    let micros = |job: &SpanRef| window.clip(job.start, job.end).length().0;
+    let event_of = |job: &SpanRef| match job.operation.kind() {
+        OperationKind::Event(event) => Some(u32::from(event)),
+        _ => None,
+    };
+    let (event, time) =
+        heaviest(jobs.iter().filter_map(|job| Some((event_of(job)?, micros(job)))))?;
+    let percent = percent(time, jobs.iter().map(micros).sum());
+    if event == u32::from(waiting.event) || percent < HOG {
+        return None;
+    }
+
+    let mut bulk = jobs.iter().filter(|job| event_of(job) == Some(event));
+    let first = bulk.next()?;
+    let load = run.load_of(first.trace).filter(|load| {
+        run.load_of(waiting.published.trace) != Some(*load)
+            && bulk.all(|job| run.load_of(job.trace) == Some(*load))
+    });
+    Some(Crowding { edge: waiting.edge, operation: first.operation.clone(), load, percent, window })
 }
 
 /// The first try of the event that fails most often, if it does so again and again, or if most events fail.

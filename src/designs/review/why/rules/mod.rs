@@ -7,10 +7,10 @@
 //! |---|---|
 //! | waited for a call, or got its error | that call: the attempts, the node that had them, or why they reached none |
 //! | waited for a worker, a connection or a lock | what the holders did meanwhile, and whose they were; a wait that leads back to itself is a deadlock |
-//! | reached a block with more load than before | retries, cache misses, a stampede, repeated conflicts, fan-out, a rising load |
+//! | reached a block with more load than before | retries, redeliveries, cache misses, a stampede, repeated conflicts, fan-out, a rising load |
 //! | reached one busy shard, partition, replica or row | the hot key, or the uneven balancing |
 //! | reached a block with fewer replicas | scale-in, ejection, a crash, a deploy, an autoscaler that is late |
-//! | has an event that is late or redelivered | the backlog, the poll or visibility timeout, the failed consumer, the dead letter |
+//! | has an event that is late or redelivered | the backlog, the long jobs of another event, the poll or visibility timeout, the failed consumer, the dead letter |
 //! | had an effect twice, or lacks one | the attempt that timed out and took effect, the repeated step, the interrupted operation |
 //! | read or wrote the wrong value | the concurrent write, the stale replica or cache entry, the failover, the old leader |
 //! | took a branch on what it had read | the write that the read missed: not yet replicated, not yet committed, or concurrent |

@@ -33,6 +33,21 @@ impl Writer<'_> {
                     .note(limit)
                     .cause(clause!(noun => " from {caller} keep {} overloaded", self.block(loaded)))
             }
+            Demand::Redeliveries { edge, loaded, overdue } => {
+                let (queue, name) = self.ends(edge);
+                let outlast = format!("outlast the visibility timeout of {}", self.patience(edge));
+                say!("jobs of {name} {outlast}, so {queue} delivers their events again")
+                    .note(clause!(
+                        "that happens to {} of {} deliveries until {}",
+                        overdue.part,
+                        overdue.whole,
+                        time(overdue.window.to)
+                    ))
+                    .cause(clause!(
+                        "jobs of {name} {outlast}, and their redeliveries from {queue} overload {}",
+                        self.block(loaded)
+                    ))
+            }
             Demand::Misses(ref misses) => self.misses(misses),
             Demand::Stampede { edge, cache, calls, keys, .. } => {
                 let ((caller, source), name) = (self.ends(edge), self.block(cache));

@@ -7,7 +7,7 @@ use language::model::Polling;
 use super::clause::{Clause, clause};
 use super::figures::{during, rate};
 use super::{Phrase, Writer, say};
-use crate::why::evidence::{Consumers, Delivery, Edge, Events, Fate};
+use crate::why::evidence::{Consumers, Crowding, Delivery, Edge, Events, Fate};
 
 impl Writer<'_> {
     pub(super) fn events(&self, events: &Events) -> Phrase {
@@ -31,6 +31,14 @@ impl Writer<'_> {
                 }
             }
             Events::Consumers(ref consumers) => self.consumers(consumers),
+            Events::Crowded(ref crowding) => {
+                let Crowding { edge, ref operation, load, percent, window } = **crowding;
+                let name = self.block(edge.to);
+                let origin = load.map(|load| format!(" from {}", self.block(load)));
+                let jobs = clause!("jobs for {operation}{}", origin.unwrap_or_default());
+                say!(jobs => " take {percent}% of the time of the consumers of {name} until {}", time(window.to))
+                    .cause(clause!(jobs => " take up the consumers of {name}, and other events wait behind them"))
+            }
             Events::Full { broker, rejects } => {
                 let (name, settings) = (self.block(broker), self.system.broker(broker));
                 let length =
@@ -133,7 +141,7 @@ impl Writer<'_> {
     }
 
     /// The visibility or poll timeout of an edge.
-    fn patience(&self, edge: Edge) -> String {
+    pub(super) fn patience(&self, edge: Edge) -> String {
         self.system.policy(edge).map(|policy| duration(policy.timeout)).unwrap_or_default()
     }
 

@@ -162,6 +162,12 @@ impl Writer<'_> {
             Premise::AmpleConsumers(block) => {
                 clause!("if {} processes far more events at a time", name(block))
             }
+            Premise::OwnQueue(block) => {
+                clause!(
+                    "if those jobs have their own queue and their own worker at {}",
+                    name(block)
+                )
+            }
             Premise::LongDrain(block) => clause!("if {} drains for a minute", name(block)),
             Premise::NoProbe(block) => clause!("without the liveness probe of {}", name(block)),
             Premise::NoScaleIn(block) => clause!("if {} is never scaled in", name(block)),

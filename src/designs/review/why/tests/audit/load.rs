@@ -239,6 +239,14 @@ impl Auditor<'_> {
                     log.calls(edge).any(|call| sent(call).iter().skip(1).any(|again| *again == at))
                 );
             }
+            Demand::Redeliveries { edge, overdue, .. } => {
+                let timeout = self.case.system.policy(edge).unwrap().timeout;
+                let jobs = self.consumed(edge);
+                share(
+                    jobs.map(|job| (job.start + timeout, job.end > job.start + timeout)),
+                    overdue,
+                )?;
+            }
             Demand::Misses(ref misses) => {
                 let lookups = || {
                     log.calls(Edge { from: misses.edge.from, to: misses.cache })

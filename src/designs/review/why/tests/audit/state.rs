@@ -38,7 +38,7 @@ impl Auditor<'_> {
         published.filter(|published| system.consumes(edge.to, edge.from, published.event)).collect()
     }
 
-    fn consumed(&self, edge: Edge) -> impl Iterator<Item = &Entry> {
+    pub(super) fn consumed(&self, edge: Edge) -> impl Iterator<Item = &Entry> {
         self.log
             .served(edge.to)
             .filter(move |entry| entry.source == Some(Source::Broker(edge.from as u8)))
@@ -104,6 +104,13 @@ impl Auditor<'_> {
                     Some(to) => log.calls(Edge { from: edge.to, to }).any(is_it),
                     None => self.consumed(edge).any(is_it),
                 });
+            }
+            Events::Crowded(ref crowding) => {
+                let Crowding { edge, ref operation, percent, window, .. } = **crowding;
+                let time = |job: &Entry| job.end.min(window.to).since(job.start.max(window.from)).0;
+                let bulk = self.consumed(edge).filter(|job| job.operation == *operation);
+                let all: u64 = self.consumed(edge).map(time).sum();
+                require!((bulk.map(time).sum::<u64>() * 100 / all).abs_diff(percent) <= 1);
             }
             Events::Full { broker, rejects: true } => {
                 require!(

@@ -87,15 +87,32 @@ pub fn may_be_optional(site: &Site) -> bool {
     site.calls().any(|link| !link.has(keys::OPTIONAL) && site.survey.may_be_optional(link))
 }
 
-/// Whether a failover ends while the callers could still wait for it.
-pub fn can_bridge_failover(site: &Site) -> bool {
+/// How long the block takes to fail over. Without a setting, that is about a second.
+fn failover_time(site: &Site) -> Duration {
     let settings = &site.to.block.settings;
-    // Without a setting, a failover takes about a second.
-    let failover = settings
+    settings
         .optional(keys::FAILOVER)
         .or(settings.optional(keys::LEADER))
-        .unwrap_or(Duration::secs(1));
-    site.calls().next().is_some() && site.calls().all(|link| failover < allowed(site, link))
+        .unwrap_or(Duration::secs(1))
+}
+
+/// Whether a failover ends while the callers could still wait for it.
+pub fn can_bridge_failover(site: &Site) -> bool {
+    site.calls().next().is_some()
+        && site.calls().all(|link| failover_time(site) < allowed(site, link))
+}
+
+/// A cure that brings a failover: alone, and then with the retries that carry the calls across it.
+pub fn with_bridge(site: &Site, cure: Edits) -> Sizes {
+    // A dead process refuses each attempt immediately, so the three pauses alone have to outlast the failover.
+    let backoff = format!("fixed({})", round(Duration(failover_time(site).0 / 2)));
+    let bridged = |size| {
+        let retries = site.calls().flat_map(|link| {
+            [time_out(site, link, size), link.retry(3), link.set(keys::BACKOFF, &backoff)]
+        });
+        cure.iter().cloned().chain(retries).collect()
+    };
+    [vec![cure.clone()], when(can_bridge_failover(site), [Medium, Short].map(bridged))].concat()
 }
 
 /// Whether one circuit breaker is in front of several operations of the block.

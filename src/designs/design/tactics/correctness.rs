@@ -1,7 +1,7 @@
 //! The cures for effects that repeat or stop halfway, for stale reads and for lost writes.
 
 use kernel::time::Duration;
-use language::edit::{Problem, Rewrite};
+use language::edit::{Edit, Problem, Rewrite};
 use language::keys;
 use language::products::obstacle;
 
@@ -10,7 +10,7 @@ use super::sequence::{self, Action};
 use super::site::{Edits, Site, Sizes, any, guarded, when};
 use super::survey::{Handler, Link, Part, longest, round};
 use crate::text::tables::Mode;
-use crate::text::tree::{Act, Claim, Fact, Kind, Name, Request};
+use crate::text::tree::{Act, Claim, Fact, Kind, Name, Request, Source};
 use crate::text::values;
 
 pub fn no_overlap(site: &Site) -> Sizes {
@@ -56,7 +56,12 @@ fn last_hops<'a>(site: &Site<'a>) -> Vec<&'a Link<'a>> {
 
 pub fn idempotency(site: &Site) -> Sizes {
     let key = |link: &Link| [link.set(keys::IDEMPOTENT, "on"), link.set(keys::KEY_TTL, "")];
-    let at_effect: Edits = last_hops(site).into_iter().flat_map(key).collect();
+    let mut at_effect: Edits = last_hops(site).into_iter().flat_map(key).collect();
+    // The promised row or fact may only count the calls to a third party. A key on it alone would hide that they repeat.
+    if !at_effect.is_empty() {
+        let external = site.links().flat_map(|link| site.survey.external_effects(link));
+        at_effect.extend(external.flat_map(key));
+    }
     let behind = site.links().flat_map(|link| site.survey.keys(link));
     let everywhere =
         at_effect.iter().cloned().chain(behind).chain(site.links().flat_map(key)).collect();
@@ -130,14 +135,27 @@ fn are_one_database(site: &Site, stores: &[Part]) -> bool {
         && stores.windows(2).all(|pair| products(&pair[0]) == products(&pair[1]))
 }
 
+/// The edit that puts the writes of an operation into one transaction.
+fn join_writes<'a>(site: &Site<'a>, handler: Handler<'a>) -> Option<Edit> {
+    let stores = written(site, handler);
+    if !are_one_database(site, &stores) {
+        return None;
+    }
+    let names = stores.iter().map(|store| store.name().into()).collect();
+    handler.rewrite(&Rewrite::Transaction { stores: names })
+}
+
 pub fn transaction(site: &Site) -> Sizes {
-    vec![any(workflows(site).map(|handler| {
-        let stores = written(site, handler);
-        let names = stores.iter().map(|store| store.name().into()).collect();
-        handler
-            .rewrite(&Rewrite::Transaction { stores: names })
-            .filter(|_| are_one_database(site, &stores))
-    }))]
+    when(
+        stranded_external(site).is_none(),
+        [any(workflows(site).map(|handler| join_writes(site, handler)))],
+    )
+}
+
+/// The third party whose call a transaction over the later writes would leave in effect, while it rolls back their record of it.
+pub fn stranded_external<'a>(site: &Site<'a>) -> Option<Part<'a>> {
+    let mut joinable = workflows(site).filter(|handler| join_writes(site, *handler).is_some());
+    joinable.find_map(|handler| site.survey.external_before_writes(handler))
 }
 
 /// Whether an operation writes stores that no transaction can join.
@@ -166,12 +184,27 @@ pub fn lacks_compensation(site: &Site) -> bool {
     })
 }
 
+/// Moves as few reads as possible, because the replicas exist to take the others: those that follow their operation's own
+/// write, then those of one operation, and only then all.
 pub fn primary(site: &Site) -> Sizes {
-    let steps = site.rewrite(&Rewrite::Primary { store: site.name() });
-    when(
-        site.to.is_replicated(),
-        [any(steps.into_iter().chain([site.to.set(keys::READS, "primary")]))],
-    )
+    let default_source = site.to.block.settings.choice(keys::READS);
+    // The operations that read from a replica if steps without a source use this one.
+    let readers = |default_source: Source| {
+        site.users().filter(move |handler| {
+            handler.requests().any(|request| {
+                matches!(request, Request::Read(row, source) if row.block.text == site.to.name()
+                    && source.unwrap_or(default_source) != Source::Primary)
+            })
+        })
+    };
+    let read_back = |handler: Handler| handler.rewrite(&Rewrite::ReadBack { store: site.name() });
+    let all_reads = |handler: Handler| handler.rewrite(&Rewrite::Primary { store: site.name() });
+
+    let mut sizes = vec![any(readers(default_source).map(read_back))];
+    sizes.extend(readers(default_source).map(|handler| vec![all_reads(handler)]));
+    let explicit = readers(Source::Primary).map(all_reads);
+    sizes.push(any(explicit.chain([site.to.set(keys::READS, "primary")])));
+    when(site.to.is_replicated(), sizes)
 }
 
 pub fn invalidation(site: &Site) -> Sizes {

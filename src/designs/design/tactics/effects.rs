@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use language::edit::{Edit, uses};
 use language::keys;
 
-use super::sequence;
+use super::sequence::{self, Action, Event};
 use super::survey::{Handler, Link, Part, Survey};
+use crate::editor::graph;
 use crate::text::tree::{Act, Kind, Request, Step};
 
 impl<'a> Survey<'a> {
@@ -16,6 +17,32 @@ impl<'a> Survey<'a> {
         let keys =
             self.effects(link).into_iter().filter_map(|effect| effect.set(keys::IDEMPOTENT, "on"));
         keys.map(Some).collect()
+    }
+
+    /// The edges to third parties at which a repeated call or delivery of an edge may repeat an effect.
+    pub fn external_effects(&self, link: &Link<'a>) -> Vec<&Link<'a>> {
+        self.effects(link).into_iter().filter(|effect| effect.to.is(Kind::External)).collect()
+    }
+
+    /// A third party at which a request has had an effect, without an `undo`, before the first write of an operation. The call
+    /// may be the operation's own, or that of one which waits for it.
+    pub fn external_before_writes(&self, handler: Handler<'a>) -> Option<Part<'a>> {
+        let mut chain = graph::waiting_for(self.tree, handler.names());
+        chain.insert(handler.names());
+
+        self.handlers().filter(|member| chain.contains(&member.names())).find_map(|member| {
+            let leads_to_writes = |event: &Event| match event.action {
+                Action::Write(_) => member.names() == handler.names(),
+                Action::Call(block, operation) => chain.contains(&(block, operation)),
+                _ => false,
+            };
+            let events = sequence::of(self, member);
+            let earlier = &events[..events.iter().position(leads_to_writes)?];
+            earlier.iter().filter(|event| event.is_effect && !event.has_undo).find_map(|event| {
+                let Action::Call(callee, _) = event.action else { return None };
+                Some(self.external_effects(self.link(member.part.name(), callee)?).first()?.to)
+            })
+        })
     }
 
     /// Whether the design shows no effect of the calls of an edge.
@@ -100,7 +127,8 @@ impl<'a> Survey<'a> {
                     open.extend(handlers.map(|handler| (caller, handler)));
                     // A result that is cached is that of a query.
                     let is_query = matches!(step.act, Act::Call { via: Some(_), .. });
-                    open.len() == known && !is_query
+                    // The steps of a third party's operation need not show all that it does.
+                    (open.len() == known || callee.is(Kind::External)) && !is_query
                 }
                 _ => false,
             };

@@ -34,6 +34,27 @@ pub fn prefetch(site: &Site) -> Sizes {
     [5, 25, 100].map(size).into()
 }
 
+/// Takes the diagnosed event out of a shared queue. Its `prefetch` then limits how many workers its jobs can take.
+pub fn own_queue(site: &Site) -> Sizes {
+    let Some(link) = site.deliveries().next() else { return Vec::new() };
+    let [bulk] = Vec::from_iter(site.handlers())[..] else { return Vec::new() };
+    if bulk.operation.broker.is_none() || link.consumers().count() < 2 {
+        return Vec::new();
+    }
+
+    let shared = link.from.block.settings.optional(keys::SHARED_QUEUE).unwrap_or_default();
+    let mut others = Vec::from_iter(shared.iter().map(|event| event.text.as_str()));
+    others.retain(|event| *event != bulk.operation.name.text);
+    let rest = if others.len() > 1 { others.join(",") } else { String::new() };
+    let split = link.from.set(keys::SHARED_QUEUE, rest);
+
+    let size = |quarters: u64| {
+        let share = (site.to.count(keys::WORKERS) * quarters / 4).max(1);
+        any([split.clone(), bulk.set(keys::PREFETCH, share)])
+    };
+    [3, 2, 1].map(size).into()
+}
+
 pub fn redelivery(site: &Site) -> Sizes {
     // Consumers that are merely busy would get each event twice.
     if site.has(Problem::Backlog) && !site.to.is_faulty {

@@ -6,7 +6,7 @@ use language::keys::{self};
 use language::products::obstacle;
 
 use super::calls::Timeout::{self, Long, Medium, Short};
-use super::calls::{TIMEOUTS, bound_calls, time_out};
+use super::calls::{TIMEOUTS, bound_calls, time_out, with_bridge};
 use super::capacity::resize;
 use super::site::{Edits, Site, Sizes, any, guarded, when};
 use super::survey::{Handler, Link, Part, longest, round};
@@ -67,7 +67,9 @@ pub fn standby(site: &Site) -> Sizes {
     let store = |replicas| guarded([to.set(keys::REPLICAS, replicas)], safe_failover(to, replicas));
     match to.block.kind {
         Kind::Broker => vec![vec![to.raise(keys::REPLICAS, 3), to.set(keys::ACKS, "majority")]],
-        Kind::Store if to.count(keys::REPLICAS) == 1 => [2, 3].map(store).into(),
+        Kind::Store if to.count(keys::REPLICAS) == 1 => {
+            [2, 3].map(|replicas| with_bridge(site, store(replicas))).concat()
+        }
         _ => Vec::new(),
     }
 }
@@ -117,7 +119,7 @@ pub fn automatic_failover(site: &Site) -> Sizes {
     let third = guarded([to.raise(keys::REPLICAS, 3)], safe_failover(to, 3));
     let sizes = [safe_failover(to, to.count(keys::REPLICAS))].into_iter();
     let sizes = sizes.chain(when(to.is_set_to(keys::ELECTION, Election::Majority), [third]));
-    when(to.is(Kind::Store) && to.is_replicated(), sizes)
+    when(to.is(Kind::Store) && to.is_replicated(), sizes.flat_map(|cure| with_bridge(site, cure)))
 }
 
 pub fn follow_primary(site: &Site) -> Sizes {

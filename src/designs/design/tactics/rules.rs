@@ -8,7 +8,7 @@
 //! lasts longer.
 
 use kernel::time::Duration;
-use language::edit::{Edit, Effect, Target};
+use language::edit::{Edit, Effect, Rewrite, Target};
 use language::keys::{self, key_name};
 use pattern::statistics::Statistics;
 use pattern::tactics::Evidence;
@@ -20,8 +20,11 @@ use crate::model;
 use crate::text::tables::{Election, Mode, Promote, RetryTo};
 use crate::text::tree::Kind;
 
-/// A reader can check this many changes at a glance. New retries bring their back-off and one idempotency key on top.
+/// A reader can check this many changes at a glance. New retries bring their back-off and as many idempotency keys on top.
 const CHANGES_MAX: usize = 3;
+/// The settings of a store that are one decision: how it fails over.
+const FAILOVER_KEYS: [&str; 4] =
+    [key_name::REPLICAS, key_name::PROMOTE, key_name::ELECTION, key_name::MODE];
 /// The usual limit of client libraries. More attempts only help by waiting for a fault to end.
 const RETRIES_MAX: u64 = 3;
 
@@ -94,12 +97,30 @@ pub fn check(site: &Site, edits: &[Edit], edited: &[String]) -> Result<(), Rule>
 }
 
 fn is_small(edits: &[Edit]) -> bool {
-    let sets =
-        |key: &str| edits.iter().filter_map(Edit::of_edge).any(|(.., setting)| setting.key == key);
-    let extras = usize::from(sets(key_name::IDEMPOTENT))
-        + usize::from(sets(key_name::RETRIES) && sets(key_name::BACKOFF));
-    let rewrites = edits.iter().filter(|edit| edit.changes_steps()).count();
-    edits.len() <= CHANGES_MAX + extras && rewrites <= 1
+    let edge_settings = || edits.iter().filter_map(Edit::of_edge);
+    let count = |key: &str| edge_settings().filter(|(.., setting)| setting.key == key).count();
+    let is_failover = |edit: &&Edit| {
+        matches!(edit.effect(), Some(Effect::Set(Target::Block(Kind::Store, _), setting))
+            if FAILOVER_KEYS.contains(&setting.key.as_str()))
+    };
+
+    let failover = edits.iter().filter(is_failover).count();
+    let retrying = count(key_name::RETRIES);
+    let extras = if failover > 0 {
+        // A failover is one change, and so are the timeout, the retries and the back-off with which a caller bridges it.
+        failover - 1
+            + count(key_name::TIMEOUT).min(retrying)
+            + count(key_name::BACKOFF).min(retrying)
+    } else {
+        usize::from(retrying > 0 && count(key_name::BACKOFF) > 0)
+    };
+    let keys = count(key_name::IDEMPOTENT).min(CHANGES_MAX);
+
+    // The source of a read is as easy to check as a setting.
+    let rewrites = edits.iter().filter(|edit| {
+        matches!(edit.effect(), Some(Effect::Rewrite(_, rewrite)) if !matches!(rewrite, Rewrite::ReadBack { .. }))
+    });
+    edits.len() <= CHANGES_MAX + extras + keys && rewrites.count() <= 1
 }
 
 /// A design without and with some edits. They add no block and no operation.

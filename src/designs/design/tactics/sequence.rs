@@ -33,6 +33,8 @@ pub struct Event<'a> {
     /// How many equal actions come before it. Together they identify it in an edited operation.
     nth: usize,
     pub is_effect: bool,
+    /// Whether its step has a compensation.
+    pub has_undo: bool,
     /// Whether a store does it as part of its transaction, unlike a call that is made meanwhile.
     is_in_store: bool,
     /// The number of the transaction that is open. A write outside any has one of its own.
@@ -176,6 +178,7 @@ impl<'a> Reader<'_, 'a> {
                 action: Action::Exit,
                 nth: 0,
                 is_effect: false,
+                has_undo: matches!(step.act, Act::Call { undo: Some(_), .. }),
                 is_in_store: false,
                 transaction,
                 is_under_lock: self.is_under_lock,

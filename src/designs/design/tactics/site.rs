@@ -4,6 +4,7 @@ use kernel::prose::list;
 use language::edit::{Edit, OperationPath, Problem, Rewrite, Trouble};
 use language::keys;
 
+use super::correctness::stranded_external;
 use super::sequence::{self, Event};
 use super::survey::{Handler, Link, Part, Survey};
 use crate::editor::graph;
@@ -144,7 +145,7 @@ impl<'a> Site<'a> {
     /// Whether an operation works for that load, and for no other.
     pub fn is_noisy(&self, handler: Handler) -> bool {
         let Some(noisy) = self.noisy() else { return false };
-        let own = (handler.part.name(), handler.operation.name.text.as_str());
+        let own = handler.names();
         let waiting = graph::waiting_for(self.survey.tree, own).into_iter().chain([own]);
         let blocks = waiting.filter_map(|(block, _)| self.survey.part(block));
         blocks.filter(|part| part.block.kind.is_load()).map(Part::name).eq([noisy.name()])
@@ -155,7 +156,19 @@ impl<'a> Site<'a> {
         let callers: Vec<&str> = self.links().map(|link| link.from.name()).collect();
         let noisy = self.noisy().map_or("", Part::name);
         let check = if self.has(Problem::Liveness) { "liveness probe" } else { "health check" };
+        let timeout = match self.deliveries().next() {
+            _ if !self.has(Problem::Overdue) => "timeout",
+            Some(link) if link.from.has(keys::PARTITIONS) => "poll timeout",
+            Some(link) if !link.from.has(keys::PUSH) => "visibility timeout",
+            _ => "timeout",
+        };
+        let mut sentence = sentence.to_string();
+        if sentence.contains("{external}") {
+            sentence =
+                sentence.replace("{external}", stranded_external(self).map_or("", Part::name));
+        }
         sentence
+            .replace("{timeout}", timeout)
             .replace("{check}", check)
             .replace("{to}", self.to.name())
             .replace("{from}", &list(&callers))

@@ -361,6 +361,11 @@ impl Link<'_> {
 }
 
 impl<'a> Handler<'a> {
+    /// The names of its block and its operation.
+    pub fn names(self) -> (&'a str, &'a str) {
+        (self.part.name(), &self.operation.name.text)
+    }
+
     pub fn requests(self) -> impl Iterator<Item = &'a Request> {
         self.operation.all_steps().into_iter().flat_map(|step| step.act.requests())
     }

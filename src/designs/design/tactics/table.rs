@@ -4,7 +4,8 @@
 //! has no edit. So a row lists no cure that is merely easier to write down than an earlier one.
 //!
 //! In a sentence, `{to}` is the block of the trouble, `{from}` its callers, and `{noisy}` the load that crowds out others.
-//! `{check}` is the liveness probe or the health check.
+//! `{external}` is a third party that the request has called, `{check}` the liveness probe or the health check, and `{timeout}` the
+//! kind of timeout that the calls or deliveries have.
 
 use language::edit::Problem;
 
@@ -56,7 +57,7 @@ pub fn remedies(problem: Problem) -> &'static [Remedy] {
         RetryStorm => &[RETRY_BUDGET, FEWER_RETRIES, SHEDDING],
         StaleQueue => &[ADMISSION, SHEDDING, DEADLINE],
         ColdCache => &[SINGLE_FLIGHT, CACHE_SIZE, SHEDDING, WARM_CACHE],
-        Neighbour => &[OWN_QUEUE, REPLICA_READS, CONCURRENCY_LIMIT, QUOTA],
+        Neighbour => &[OWN_QUEUE, OWN_CONSUMERS, REPLICA_READS, CONCURRENCY_LIMIT, QUOTA],
         RateLimit => &[QUOTA, RETRY_BUDGET, FALLBACK, STALE_ON_ERROR, CACHE, PACE],
         Overload => &[ROLLOUT, QUOTA, SCALING_SIGNAL, HEADROOM, READ_REPLICAS, WORKERS, CACHE, REPLICA_READS, SHEDDING],
         SmallPool => &[LARGER_POOL, WORKERS],
@@ -75,7 +76,7 @@ pub fn remedies(problem: Problem) -> &'static [Remedy] {
         Poison => &[DEAD_LETTERS, CATCH],
         Overlap => &[NO_OVERLAP],
         Repeated => &[ONE_REPLICA, IDEMPOTENCY],
-        HalfDone => &[MARK_LAST, OUTBOX, COMMIT_AFTER, TRANSACTION, CHANGE_FEED, COMPENSATION, SAGA],
+        HalfDone => &[MARK_LAST, OUTBOX, COMMIT_AFTER, UNDO_CALL, TRANSACTION, CHANGE_FEED, COMPENSATION, SAGA],
         LostEvent => &[COMMIT_AFTER, BACKPRESSURE, PATIENT_REDELIVERY, RECONCILE],
         Race => &[AFTER_COMMIT, ATOMIC, RESERVATION, ROW_LOCK, CONDITIONAL, SERIALIZABLE, CLAIM],
         Reordered => &[PARTITION_BY_KEY, VERSIONS],
@@ -197,7 +198,7 @@ remedies! {
         "Treat a slow lookup in {to} as a miss"
         "The source gets all reads while the cache is away." "Healthy lookups are as fast as in the design.";
     LONGER_TIMEOUT "longer timeout" "delivery/visibility-timeout" Edits(calls::longer_timeout)
-        "Raise the timeout of {from} above the time that {to} needs"
+        "Raise the {timeout} of {from} above the time that {to} needs"
         "Work that hangs is noticed later." "Healthy work takes no longer than in the design.";
     BREAKER "circuit breaker" "design/circuit-breaker" Edits(calls::breaker)
         "Guard the calls from {from} to {to} with a timeout and a circuit breaker"
@@ -262,7 +263,10 @@ remedies! {
     REPLICA_READS "replica reads" "slack-2022/read-replicas" Advice(capacity::has_readers)
         "Move the heavy reads of {to} to a replica, with a connection pool of their own"
         "Reads from a replica can be stale.";
-    OWN_QUEUE "separate queue" "bulkhead/isolated" Advice(capacity::shares_queue)
+    OWN_QUEUE "separate queue" "bulkhead/isolated" Edits(events::own_queue)
+        "Give the long jobs of {to} their own queue and their own share of the workers, so that urgent events do not wait behind them"
+        "The long jobs finish later, and events in different queues keep no order." "Their share of the workers keeps up with the long jobs.";
+    OWN_CONSUMERS "separate consumers" "bulkhead/isolated" Advice(capacity::shares_queue)
         "Give the bulk work for {to} its own queue and consumers, so that urgent events do not wait behind it"
         "Events in different queues keep no order.";
     PARTITIONS "more partitions" "sharding/hot-shard" Edits(capacity::partitions)
@@ -382,6 +386,9 @@ remedies! {
     MARK_LAST "marker last" "idempotency/response-too-early" Advice(correctness::marks_early)
         "Mark the request as done in {to} only after its work, or in the same transaction, and make that work idempotent"
         "A crash before the marker repeats the work.";
+    UNDO_CALL "external compensation" "design/saga" Advice(|site| correctness::stranded_external(site).is_some())
+        "Undo the call to {external} when the writes after it fail, as a saga does, or record it as pending first and let a job reconcile it"
+        "The call stays in effect until then. A transaction over the writes is not enough, because it rolls back only the record of the call.";
     TRANSACTION "transaction" "payment/no-2pc" Edits(correctness::transaction)
         "Commit the writes in one transaction"
         "Locks are held until all of them are done." "The stores are one database, or support two-phase commit.";
@@ -398,7 +405,7 @@ remedies! {
         "Record durably what {to} still has to do, and let a job finish or undo it"
         "The data is inconsistent until that job has run.";
     PRIMARY "read from primary" "design/replication-lag" Edits(correctness::primary)
-        "Read {to} from the primary"
+        "Read {to} from the primary where a stale value does harm"
         "The primary gets these reads too." "The primary has the capacity for these reads.";
     INVALIDATION "invalidation" "cache-invalidation/cache-aside" Edits(correctness::invalidation)
         "Invalidate the cache after the commit to {to}"

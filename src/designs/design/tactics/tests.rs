@@ -47,7 +47,9 @@ fn tables() -> String {
     text.replace("{from}", "A")
         .replace("{to}", "B")
         .replace("{noisy}", "L")
+        .replace("{external}", "X")
         .replace("{check}", "check")
+        .replace("{timeout}", "timeout")
 }
 
 #[test]
@@ -63,7 +65,8 @@ fn the_manual_has_the_table_of_cures() {
     }
 }
 
-/// What is wrong with a paragraph of `examples.txt`: a design below `# Problem block caller: cure, cure`. The caller is optional.
+/// What is wrong with a paragraph of `examples.txt`: a design below `# Problem block caller operation: cure, cure`. The caller and the
+/// operation are optional.
 fn mistakes(example: &str, untried: &mut Vec<&str>) -> Vec<String> {
     let (heading, design) = example.split_once('\n').expect("a design");
     let (place, names) = heading.split_once(": ").expect("its cures");
@@ -71,7 +74,7 @@ fn mistakes(example: &str, untried: &mut Vec<&str>) -> Vec<String> {
     let mut problems = Problem::ALL.iter().map(|(problem, _)| *problem);
     let problem = problems.find(|problem| word(1) == Some(format!("{problem:?}"))).expect(place);
     let block = word(2).expect(place);
-    let trouble = Trouble { problem, block, caller: word(3), neighbour: None, operation: None };
+    let trouble = Trouble { problem, block, caller: word(3), neighbour: None, operation: word(4) };
 
     let (faults, lines): (Vec<_>, Vec<_>) =
         design.lines().partition(|line| line.starts_with("at "));

@@ -137,6 +137,7 @@ impl Rewrite {
             Rewrite::Outbox { store, event } => ("outbox", format!("{store} {event}")),
             Rewrite::Invalidate { store, cache } => ("invalidate", format!("{store} {cache}")),
             Rewrite::Primary { store } => ("primary", store.clone()),
+            Rewrite::ReadBack { store } => ("read_back", store.clone()),
             Rewrite::CallFirst(call) => ("call_first", call.to_string()),
             Rewrite::ReadFirst { store } => ("read_first", store.clone()),
             Rewrite::LockOrder => ("lock_order", String::new()),
@@ -159,6 +160,7 @@ impl Rewrite {
                 Rewrite::Invalidate { store: store.into(), cache: cache.into() }
             }
             ("primary", &[store]) => Rewrite::Primary { store: store.into() },
+            ("read_back", &[store]) => Rewrite::ReadBack { store: store.into() },
             ("call_first", &[call]) => Rewrite::CallFirst(Callee::decode(call)?),
             ("read_first", &[store]) => Rewrite::ReadFirst { store: store.into() },
             ("lock_order", _) => Rewrite::LockOrder,

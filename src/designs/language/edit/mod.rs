@@ -93,6 +93,7 @@ pub enum Rewrite {
     Outbox { store: String, event: Callee },
     Invalidate { store: String, cache: String },
     Primary { store: String },
+    ReadBack { store: String },
     CallFirst(Callee),
     ReadFirst { store: String },
     LockOrder,

@@ -16,6 +16,7 @@ pub fn rewrite(steps: &mut Vec<Step>, rewrite: &Rewrite) -> Option<String> {
         Rewrite::Outbox { store, event } => outbox(steps, store, event),
         Rewrite::Invalidate { store, cache } => invalidate(steps, store, cache),
         Rewrite::Primary { store } => primary(steps, store),
+        Rewrite::ReadBack { store } => read_back(steps, store),
         Rewrite::CallFirst(call) => {
             before_locks(steps, &format!("call {call}"), &|step| is_call(step, call))
         }
@@ -319,15 +320,31 @@ fn invalidate(steps: &mut Vec<Step>, store: &str, cache: &str) -> Option<String>
     Some(format!("invalidate {cache} after writing {store}"))
 }
 
-/// Sends the reads of a store that name a replica to its primary.
+/// Sends the reads of a store to its primary.
 fn primary(steps: &mut [Step], store: &str) -> Option<String> {
     let changed = in_each_request(steps, |request| match request {
-        Request::Read(row, Some(source)) if row.block.text == store => {
-            std::mem::replace(source, Source::Primary) != Source::Primary
+        Request::Read(row, source) if row.block.text == store => {
+            source.replace(Source::Primary) != Some(Source::Primary)
         }
         _ => false,
     });
     changed.then(|| format!("read {store} from primary"))
+}
+
+/// Sends a read to the primary if an earlier step has written its row.
+fn read_back(steps: &mut [Step], store: &str) -> Option<String> {
+    let mut written: Vec<Row> = Vec::new();
+    let changed = in_each_request(steps, |request| match request {
+        Request::Write(write) if write.row.block.text == store => {
+            written.push(write.row.clone());
+            false
+        }
+        Request::Read(row, source) if written.iter().any(|earlier| is_same(earlier, row)) => {
+            source.replace(Source::Primary) != Some(Source::Primary)
+        }
+        _ => false,
+    });
+    changed.then(|| format!("read {store} from primary after writing it"))
 }
 
 /// Makes a call before the locks are taken, unless it depends on what is read with them.

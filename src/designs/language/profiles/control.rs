@@ -169,6 +169,7 @@ fn provided_by_others(scope: Scope) -> [&'static str; 2] {
     match scope {
         Scope::Block(Kind::Store) => [DEPLOYMENT, "reads unique fencing outbox"],
         Scope::Block(Kind::Cache) => [DEPLOYMENT, "ttl early single-flight sliding stale-on-error"],
+        Scope::Block(Kind::Broker) => [DEPLOYMENT, "shared-queue"],
         Scope::Block(_) => [DEPLOYMENT, ""],
         // An application can wrap the calls of its library, but not those of a proxy or a broker.
         Scope::Edge => [IDEMPOTENCY, "fallback breaker bulkhead limit throttle budget pool"],

@@ -15,7 +15,7 @@ const TESTS: [&str; 7] = [
 ];
 
 /// The filters of the sweeps.
-const SWEEPS: [&str; 11] = [
+const SWEEPS: [&str; 12] = [
     "every_story_begins_soon_and_comes_to_its_point",
     "a_users_note_covers_no_node_in_any_story",
     "the_guides_can_be_followed",
@@ -27,6 +27,7 @@ const SWEEPS: [&str; 11] = [
     "a_review_finds_what_the_rows_say",
     "the_evidence_for_our_test_designs_is_true",
     "a_run_with_more_spans_than_are_kept_has_its_chain",
+    "the_first_finding_of_each_start_has_a_repair",
 ];
 
 /// The programs that a Debian system may lack. Each is in the package of its name.

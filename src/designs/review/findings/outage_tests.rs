@@ -1,7 +1,8 @@
 //! A review leads with the design's own flaw, its whole harm and a tested cause.
 
 use super::Findings;
-use super::tests::{review, titles};
+use super::settings::weaknesses;
+use super::tests::{review, review_with_seeds, titles};
 
 fn reasons(findings: &Findings) -> Vec<&str> {
     findings.list.iter().map(|finding| finding.why.as_deref().unwrap_or_default()).collect()
@@ -105,4 +106,84 @@ edge api -> db timeout=300ms retries=1\npromise 95% of users succeed\n",
         |index: &usize| table.plan.describe(table.faults(Some(*index))) == "db1 down for good";
     let runs = table.runs((0..table.size()).find(is_meant)).unwrap();
     assert!(runs.iter().all(|run| run.end < 20_000_000 && run.is_unrepaired));
+}
+
+#[test]
+fn a_flaw_of_this_design_comes_before_the_loss_of_a_node() {
+    let deploy = "load listeners open 30/s\n  do edge-lb.play
+balancer edge-lb to=player replicas=2
+service player like=kubernetes replicas=3 drain=5s discovery=12s\n  on play: work 10ms
+edge listeners -> edge-lb timeout=10s
+edge edge-lb -> player timeout=2s
+promise 99.5% of listeners succeed";
+    let held_pool = "load browsers open 20/s\n  do museum.list
+load curators open 12/s\n  do museum.appraise
+service museum replicas=2 workers=100\n  on list: read pieces\n  on appraise:\n    transaction:\n      read pieces\n      auction.quote\n      write pieces 1
+store pieces like=postgres
+external auction latency=200ms
+edge browsers -> museum timeout=3s retries=1 check=1s
+edge museum -> pieces pool=10 timeout=2s
+edge museum -> auction timeout=8s
+promise browsers answered within 2s for 95%";
+    let held_workers = "load users open 20/s\n  do web.page
+load editors open 10/s\n  do web.post
+service web workers=8\n  on page: read db\n  on post: spam.check
+external spam latency=50ms
+store db
+edge users -> web timeout=1s
+edge editors -> web timeout=5s
+edge web -> db timeout=500ms
+edge web -> spam timeout=4s
+promise 99% of users succeed";
+    for (design, subject) in [(deploy, "deployed"), (held_pool, "auction"), (held_workers, "spam")]
+    {
+        let (_, findings) = review(&format!("{design}\n"));
+        let titles = titles(&findings);
+        assert!(
+            titles[0].contains(subject) && titles[1].contains("point") != (design == deploy),
+            "{titles:?}"
+        );
+    }
+}
+
+#[test]
+fn a_required_cache_is_not_blamed_on_retries_that_would_only_wait_for_it() {
+    let (_, findings) = review(
+        "load users open 20/s\n  do web.page
+service web replicas=2\n  on page: read sessions; work 5ms
+cache sessions like=memcached
+edge users -> web timeout=10s check=1s retries=1
+edge web -> sessions timeout=2s
+promise 99% of users succeed\n",
+    );
+    assert!(reasons(&findings)[0].ends_with("depend on sessions, with no fallback."));
+}
+
+/// In a brief outage of the volume, the calls to it hang. Only the long one fails the probe.
+#[test]
+fn a_probe_is_named_although_a_brief_outage_has_the_same_symptom() {
+    let design = "load users open 20/s\n  do front.find
+service front replicas=2\n  on find: index.query
+service index like=kubernetes replicas=2 leader=5s start=60s workers=50\n  on query: volume.read\n  on alive liveness: volume.read
+external volume latency=3ms
+edge users -> front timeout=8s check=1s
+edge front -> index timeout=4s
+edge index -> volume timeout=45s
+promise recovers within 20s\n";
+    let (_, findings) = review_with_seeds(design, 5);
+    assert!(reasons(&findings)[0].contains("liveness probe"), "{:?}", reasons(&findings));
+}
+
+#[test]
+fn retries_of_failed_connections_multiply_nothing() {
+    let multiplies = |edge: &str| {
+        let design = format!(
+            "load users open 10/s\n  do lb.get\nbalancer lb to=web like=haproxy\nservice web replicas=3
+  on get: geo.lookup\nexternal geo\nedge web -> geo timeout=300ms retries=2\nedge lb -> web timeout=2s {edge}"
+        );
+        let model = language::read(&Vec::from_iter(design.lines()), &[]).unwrap().model;
+        weaknesses(&model).iter().any(|weakness| weakness.rule == "retries-multiply")
+    };
+    assert!(!multiplies("") && !multiplies("retries=5 retry-on=refused,reset"));
+    assert!(multiplies("retry-on=refused,error"));
 }

@@ -14,7 +14,11 @@ use crate::trial;
 use crate::why::Mechanism;
 
 pub(super) fn review(design: &str) -> (Table, Findings) {
-    let mut table = Table::new(plan(design, 1));
+    review_with_seeds(design, 1)
+}
+
+pub(super) fn review_with_seeds(design: &str, seeds: u64) -> (Table, Findings) {
+    let mut table = Table::new(plan(design, seeds));
     fill(&mut table, 0);
     let unexplained = Findings::of(&table);
     let cells = unexplained.unfolded().into_iter().flat_map(Finding::to_explain);

@@ -71,6 +71,44 @@ fn the_first_repair_removes_the_mechanism() {
     check_first_answers(include_str!("mechanisms.txt"), QUICK);
 }
 
+/// In each of these designs, a blunter edit keeps the promise too, but hides the harm or moves it to other requests.
+#[test]
+fn the_first_repair_removes_the_harm() {
+    check_first_answers(include_str!("harms.txt"), Options { budget: 15_000_000, ..QUICK });
+}
+
+/// The search is that of the page, but with fewer seeds.
+#[test]
+#[ignore = "a sweep, so `cargo xtask test` runs it"]
+fn the_first_finding_of_each_start_has_a_repair() {
+    let starts = import::starts::STARTS.iter().map(|start| start.text(scenario::VERSION));
+    let drawn = include_str!("drawn.faultline");
+    let drawings =
+        [drawn.into(), drawn.replace("replicas=2", "replicas=2 promote=any election=arbiter")];
+
+    for text in starts.chain(drawings) {
+        let options = faults::Options { seeds: Some(0..1), ..faults::Options::default() };
+        let mut review =
+            Review::new(&parse(&text), Settings { options, ..Settings::default() }, None);
+        while !review.is_done() {
+            perform_round(&mut review, false);
+        }
+        let (table, findings) = review.table().zip(review.findings()).expect("it has run");
+        let first = &findings.list[0];
+
+        let (run, _) = table.example(&first.cell).expect("it has a run");
+        let options = Options { runs: 5, property: Some(first.property), ..Options::default() };
+        let mut search = Search::new(&run, options).expect("a design").with_review(table);
+        search.pause_at_first(true);
+        while !search.is_done() {
+            perform_round(&mut search, false);
+        }
+        let report = search.report;
+        println!("{}: {:?}", first.title, changes(&report));
+        assert!(!report.repairs.is_empty(), "{}: {:?}\n{text}", first.title, report.unhelpful);
+    }
+}
+
 #[test]
 #[ignore = "takes minutes, so the soak runs it"]
 fn the_first_repair_of_an_outage_is_the_usual_one() {

@@ -1,10 +1,11 @@
 //! Reads files up to a limit, and replaces them atomically.
 
-use std::fs::{self, File};
+use std::fs::{self, File, Permissions};
 use std::io::{self, BufWriter, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 
 use scenario::encoding;
+use tempfile::NamedTempFile;
 
 /// The most symbolic links that are followed, as in Linux.
 const SYMLINKS_MAX: usize = 40;
@@ -105,12 +106,29 @@ fn replace(target: &Path, fill: impl FnOnce(&File) -> io::Result<()>) -> io::Res
         Err(error) if error.kind() == ErrorKind::NotFound => None,
         Err(error) => return Err(error),
     };
+    filled_beside(target, permissions, fill)?.persist(target)?;
+    Ok(())
+}
+
+/// Writes a file that does not exist yet. It appears whole or not at all.
+pub(crate) fn create(path: &Path, bytes: &[u8], permissions: Permissions) -> io::Result<()> {
+    let path = std::path::absolute(path)?;
+    filled_beside(&path, Some(permissions), |mut file| file.write_all(bytes))?
+        .persist_noclobber(&path)?;
+    Ok(())
+}
+
+/// A temporary file in the target's folder, whose content has reached the disk.
+fn filled_beside(
+    target: &Path,
+    permissions: Option<Permissions>,
+    fill: impl FnOnce(&File) -> io::Result<()>,
+) -> io::Result<NamedTempFile> {
     let folder = target.parent().unwrap_or(target);
     // `NamedTempFile::new_in` would create a file that only its owner can read.
     let new = tempfile::Builder::new().make_in(folder, |path| File::create_new(path))?;
     permissions.map_or(Ok(()), |it| new.as_file().set_permissions(it))?;
     fill(new.as_file())?;
     new.as_file().sync_all()?;
-    new.persist(target)?;
-    Ok(())
+    Ok(new)
 }

@@ -59,7 +59,7 @@ pub fn save(
     // An HTML file of ours can be made again from its scenario.
     let scenario_in = |bytes| html_file::scenario_in(path, bytes).ok().flatten();
     let is_kept = old == new || scenario_in(&old).is_some_and(|old| Some(old) == scenario_in(&new));
-    let backup = (!is_kept).then(|| back_up(path, backups)).transpose()?;
+    let backup = (!is_kept).then(|| back_up(path, &old, backups)).transpose()?;
     files::write(Path::new(path), |out| out.write_all(&new))?;
     Ok(backup)
 }
@@ -81,9 +81,9 @@ fn work_in(path: &str) -> io::Result<Option<Vec<u8>>> {
     is_work.then(|| fs::read(path)).transpose()
 }
 
-fn back_up(path: &str, backups: Backups) -> io::Result<String> {
+fn back_up(path: &str, old: &[u8], backups: Backups) -> io::Result<String> {
     // A write-protected file will not be replaced, and needs no backup.
-    File::options().write(true).open(path)?;
+    let permissions = File::options().write(true).open(path)?.metadata()?.permissions();
 
     let mut names = (1..u32::MAX).map(|number| match backups {
         Backups::Bak if number == 1 => format!("{path}.bak"),
@@ -91,7 +91,7 @@ fn back_up(path: &str, backups: Backups) -> io::Result<String> {
         Backups::Numbered => format!("{path}.~{number}~"),
     });
     let backup = names.find(|name| fs::symlink_metadata(name).is_err()).unwrap_or_default();
-    fs::copy(path, &backup)?;
+    files::create(Path::new(&backup), old, permissions)?;
     Ok(backup)
 }
 

@@ -209,7 +209,7 @@ impl<'a> Cell<'a> {
             row.number("seeds", self.runs.seeds)?;
             row.number("unharmed", self.runs.unharmed)?;
             row.number("recovered", self.runs.recovered)?;
-            row.text("scenario", &self.scenario.to_text())
+            row.text("scenario", &self.scenario.to_shared_text())
         })?;
         writeln!(out)
     }

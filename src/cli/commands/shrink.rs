@@ -113,7 +113,7 @@ impl Shrunk {
 
 /// Prints a scenario and its link.
 pub fn print(scenario: &Scenario, page: Option<&str>, cx: &mut Context) -> Result<(), Failure> {
-    write!(cx.out, "{scenario}")?;
+    write!(cx.out, "{}", scenario.to_shared_text())?;
     let fragment = link::to(scenario, "", None)?;
     match page {
         None => writeln!(cx.out, "{fragment}")?,

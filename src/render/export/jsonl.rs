@@ -85,7 +85,7 @@ fn scenario(out: &mut dyn Write, scenario: &Scenario, nodes: &[Arc<str>]) -> io:
         title: &scenario.title,
         pattern: scenario.pattern.info.id,
         nodes: nodes.iter().map(|name| &**name).collect(),
-        text: scenario.to_text(),
+        text: scenario.to_shared_text(),
     };
     json::value(out, &row)?;
     writeln!(out)

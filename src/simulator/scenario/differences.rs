@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use super::Scenario;
 use super::requirements::{self, other_statements};
+use super::{Scenario, import_base};
 use kernel::action::Action;
 use kernel::ids::Names;
 use kernel::prose::list;
@@ -79,7 +79,9 @@ fn settings(scenario: &Scenario, whole: bool) -> Vec<(String, String)> {
             let value = given.map_or(param.default, |(_, value)| *value);
             (param.key.to_string(), value.to_string())
         }));
-        settings.push(("design".to_string(), other_statements(scenario).join("; ")));
+        let mut design = other_statements(scenario).to_vec();
+        design.retain(|line| !import_base::is_line(line));
+        settings.push(("design".to_string(), design.join("; ")));
         settings.push((requirements::KEYWORD.to_string(), requirements::write(scenario)));
         settings.extend((pattern.safeguards)().iter().map(|guard| {
             let off = setup.without.contains(&guard.id);

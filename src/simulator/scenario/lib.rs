@@ -84,6 +84,7 @@ pub mod facts;
 mod fork;
 mod header;
 pub mod host;
+pub mod import_base;
 mod line;
 pub mod link;
 mod naming;

@@ -29,7 +29,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
 
-use super::{limits, percent};
+use super::{import_base, limits, percent};
 use kernel::time::Time;
 
 /// The text of a scenario, and a moment of its run.
@@ -94,8 +94,15 @@ const PRESENT: &str = "&present=1";
 const VERSION: u32 = 1;
 
 impl Link {
-    /// The fragment, including its `#`.
+    /// The fragment, including its `#`. It leaves out the base of an import, which the author cannot read.
     pub fn encode(&self) -> Result<String, LinkError> {
+        Link { text: import_base::without(&self.text), moment: self.moment.clone() }
+            .encode_for_file()
+    }
+
+    /// The same with the whole text, for the user's own files.
+    #[doc(hidden)]
+    pub fn encode_for_file(&self) -> Result<String, LinkError> {
         let packed = compress_to_vec_zlib(self.text.as_bytes(), 10);
         let (packed, hash) = (URL_SAFE_NO_PAD.encode(packed), hash(&self.text));
         let mut fragment = format!("#{VERSION}{packed}z&c={hash:016x}");
@@ -205,6 +212,7 @@ impl ComparedScenario {
 /// Adds the text that a link replies to. Each line that its own text has too is only `=` and its number, so that takes
 /// little room. The link stays as it is if it would get too long.
 pub fn replying(fragment: &str, own: &str, earlier: &str) -> String {
+    let [own, earlier] = [own, earlier].map(import_base::without);
     let line = |line: &str| match own.lines().position(|other| other == line) {
         Some(index) => format!("={index}\n"),
         None => format!("+{line}\n"),

@@ -22,6 +22,7 @@ mod help;
 mod hosting;
 mod idle;
 mod import;
+mod import_base;
 mod layout;
 mod linearizable;
 mod many_runs;

@@ -70,7 +70,7 @@ impl Table {
         let columns = columns(&shown);
         let row = |trial: &Trial, columns: &[&Reading]| Row {
             label: trial.change.label.clone(),
-            scenario: trial.change.scenario.to_text(),
+            scenario: trial.change.scenario.to_shared_text(),
             until: trial.change.scenario.until.0,
             cells: columns.iter().map(|column| cell(trial, column.metric)).collect(),
             is_moment: trial.change.kind.is_moment(),

@@ -62,5 +62,5 @@ fn counterexample(finding: &Counterexample) -> Result<Answer, Failure> {
     Ok(Answer::new(format!("{property} is violated in schedule {}.", seed + 1))
         .line(format!("In the shrunk scenario below, at {}: {}", violation.at, violation.why))
         .next("picture or check, with that scenario.")
-        .attach(Attachment::Text(shrink.best().to_text())))
+        .attach(Attachment::Text(shrink.best().to_shared_text())))
 }

@@ -45,8 +45,8 @@ pub fn finding(
     shrunk: Option<&Shrunk>,
 ) -> Result<(), Failure> {
     let Counterexample { seed, property, name, at, why, scenario } = finding;
-    let scenario = scenario.to_text();
-    let smallest = shrunk.map(|it| it.scenario.to_text());
+    let scenario = scenario.to_shared_text();
+    let smallest = shrunk.map(|it| it.scenario.to_shared_text());
     let removed = shrunk.map_or(&[][..], |it| &it.removed);
     let row =
         Row::Finding { seed: *seed, property, name, at: at.0, why, scenario, smallest, removed };
@@ -55,7 +55,11 @@ pub fn finding(
 
 /// Writes the scenario of a trial that has panicked.
 pub fn crash(out: &mut dyn Write, scenario: &Scenario, reason: &str) -> Result<(), Failure> {
-    let row = Row::Crash { seed: scenario.setup.seed.0, why: reason, scenario: scenario.to_text() };
+    let row = Row::Crash {
+        seed: scenario.setup.seed.0,
+        why: reason,
+        scenario: scenario.to_shared_text(),
+    };
     Ok(json::line(out, &row)?)
 }
 

@@ -89,7 +89,7 @@ pub fn of(report: &Report) -> Vec<Row<'_>> {
         at: broken.at.0,
         why: &broken.reason,
         as_written: broken.is_as_written,
-        scenario: broken.scenario.to_text(),
+        scenario: broken.scenario.to_shared_text(),
         not_checked: &report.unjudged,
         cause: report.cause.as_deref(),
         cure: report.cure.as_ref().map(|cure| CureRow {

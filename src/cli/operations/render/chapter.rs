@@ -14,7 +14,7 @@ use super::splice::Lines;
 use crate::document::{self, Includes};
 use crate::environment::Environment;
 use crate::problems::Problems;
-use scenario::encoding;
+use scenario::{encoding, import_base};
 use view::image::svg;
 
 /// Shows the dark picture in mdBook's dark themes. Without JavaScript, the theme is the system's.
@@ -54,7 +54,7 @@ pub fn render(
         marker.push_str(STYLE);
     }
     let edited = Lines::of(text.as_bytes()).edited(&edits);
-    Ok(Some(String::from_utf8_lossy(&edited).into_owned()))
+    Ok(Some(import_base::without(&String::from_utf8_lossy(&edited))))
 }
 
 /// Whether a chapter includes a document with blocks, which mdBook has not inserted yet.

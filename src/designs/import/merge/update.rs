@@ -26,7 +26,7 @@ pub fn update(
 ) -> Result<Merged, String> {
     let canonical = &|text: &str| parse(text).map(|scenario| scenario.to_text());
     let footer = &base::line(import);
-    let design = &base::without(text);
+    let design = &scenario::import_base::without(text);
     let mut merged = match base::read(text)? {
         Some(base) if base == import => Merged { text: text.into(), sentences: Vec::new() },
         Some(base) => merge(Some(&base), design, import, footer, canonical)?,

@@ -184,5 +184,5 @@ fn finding_numbers(numbers: impl Iterator<Item = usize>) -> Option<String> {
 }
 
 fn as_text<S: Serializer>(scenario: &Scenario, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(&scenario.to_text())
+    serializer.serialize_str(&scenario.to_shared_text())
 }

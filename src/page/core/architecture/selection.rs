@@ -135,7 +135,9 @@ impl Model {
     }
 
     fn copy_blocks(&mut self, blocks: Vec<String>) {
-        let statements = scenario::places::without(self.panes.active().session.scenario()).to_vec();
+        let mut statements =
+            scenario::places::without(self.panes.active().session.scenario()).to_vec();
+        statements.retain(|line| !scenario::import_base::is_line(line));
         let text = Clipping { blocks, statements }.to_text();
         self.canvas.keep_copy(text.clone());
         self.emit(Effect::Copy(text, Copied::Blocks));

@@ -27,6 +27,7 @@ pub fn settings(panes: [&Pane; 2]) -> Vec<Difference> {
     let own = |a: &Scenario, b: &Scenario| {
         let lines =
             scenario::places::without(a).iter().filter(|line| !b.setup.statements.contains(line));
+        let lines = lines.filter(|line| !scenario::import_base::is_line(line));
         let lines: Vec<&str> = lines.map(|it| it.trim()).collect();
         if lines.is_empty() { "unchanged".to_string() } else { lines.join("; ") }
     };

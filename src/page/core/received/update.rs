@@ -212,7 +212,10 @@ fn changed_design(origin: &Scenario, shown: &Scenario) -> String {
     let (before, after) = (scenario::places::without(origin), scenario::places::without(shown));
     let mut text = String::from("design");
     for (sign, lines, others) in [('+', after, before), ('−', before, after)] {
-        for line in lines.iter().filter(|line| !others.contains(line)) {
+        for line in lines
+            .iter()
+            .filter(|line| !others.contains(line) && !scenario::import_base::is_line(line))
+        {
             text += &format!("\n{sign} {}", line.trim());
         }
     }

@@ -42,7 +42,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         attributes.extend(excerpt.omitted().map(|it| ("faultline.omitted", it)));
     }
     let mut run = Digest::EMPTY;
-    run.write(excerpt.scenario.to_text().as_bytes());
+    run.write(excerpt.scenario.to_shared_text().as_bytes());
     let (end, clocks) = (excerpt.to(), clocks(excerpt.sim));
     let writer = SpanWriter { run, end, clocks, spans: &spans, is_open_an_error: design.is_none() };
     let resource_spans = Lazy(|| resources.iter().map(|(node, it)| writer.resource(*node, it)));

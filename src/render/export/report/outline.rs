@@ -50,7 +50,7 @@ pub fn sections(report: &Report) -> Vec<Section<'_>> {
     let plot = report.measured.as_ref().map(|_| Part::Plot);
 
     let faults = report.faults.iter().map(|row| [&*row.name, &*row.result]);
-    let text = report.design.to_text().lines().map(String::from).collect();
+    let text = report.design.to_shared_text().lines().map(String::from).collect();
     let appendix = vec![
         Part::Folded("The design as text", Box::new(Part::Code(text))),
         Part::Folded("All faults", Box::new(Part::Table(["Fault", "Result"], faults.collect()))),

@@ -25,21 +25,29 @@ pub struct Recap {
     pub findings: Vec<Recalled>,
 }
 
-fn digest(design: &Scenario) -> u64 {
+fn digest(statements: &[String]) -> u64 {
     let mut digest = Digest::EMPTY;
-    pins::unpinned(&design.setup.statements).hash(&mut digest);
+    pins::unpinned(statements).hash(&mut digest);
     digest.finish()
+}
+
+/// The digest of a design as it is in a link.
+fn shared_digest(design: &Scenario) -> u64 {
+    let mut statements = design.setup.statements.clone();
+    statements.retain(|line| !scenario::import_base::is_line(line));
+    digest(&statements)
 }
 
 impl Recap {
     pub fn new(design: &Scenario, date: String, findings: Vec<Recalled>) -> Recap {
         let release = env!("CARGO_PKG_VERSION").into();
-        Recap { format: FORMAT, release, design: digest(design), date, findings }
+        Recap { format: FORMAT, release, design: shared_digest(design), date, findings }
     }
 
     /// Whether it is of this design, whatever has been decided or moved since.
     pub fn is_of(&self, design: &Scenario) -> bool {
-        self.design == digest(design)
+        // Up to 0.7.0, links and digests included the base of an import.
+        self.design == shared_digest(design) || self.design == digest(&design.setup.statements)
     }
 
     /// Whether this release has made it.

@@ -45,6 +45,17 @@ fn warning(
     // A branch that does not exist has a warning of its own.
     let branch = branch.map_or(Ok(BranchId::Trunk), |word| scenario.find(word)).ok()?;
     let branch = scenario.branch(branch)?;
+    let title = if scenario.title.is_empty() { scenario.info().name } else { &scenario.title };
+    let reason = match recorded.engine {
+        REVISION => "the link was edited, or Faultline has a bug".into(),
+        engine => format!("it was made with engine {engine}, and this is engine {REVISION}"),
+    };
+    if recorded.is_unverifiable() {
+        return Some(format!(
+            "{run} of “{title}” may differ from the one that the link showed: {reason}"
+        ));
+    }
+
     // The text of a link can be printed even if its run fails.
     let matches =
         recorded.stamp.map(|(at, it)| crash::catch(|| digest(branch, at)) == Ok(Some(it)));
@@ -53,11 +64,6 @@ fn warning(
         Err(_) => ("crashes".into(), false),
     };
     let notes = if has_later_notes { ", so notes may no longer be true" } else { "" };
-    let reason = match recorded.engine {
-        REVISION => "the link was edited, or Faultline has a bug".into(),
-        engine => format!("it was made with engine {engine}, and this is engine {REVISION}"),
-    };
-    let title = if scenario.title.is_empty() { scenario.info().name } else { &scenario.title };
     Some(format!(
         "{run} of “{title}” differs from the one that the link recorded (it {difference}{notes}): {reason}"
     ))

@@ -1,7 +1,7 @@
 //! The address bar and the tab's title, which describe what is open.
 //!
 //! An unchanged story has its short address, the opening scenario has none, and anything else has a link to
-//! its start. A link that was opened or shared stays in the address bar until the scenario changes. While
+//! its start, which names the engine. A link that was opened or shared stays in the address bar until the scenario changes. While
 //! the gallery is open, both describe that.
 
 use crate::effect::Effect;
@@ -12,7 +12,7 @@ use crate::share::{link, stamp};
 use crate::startup::opening;
 use compare::Side;
 use scenario::link::ComparedScenario;
-use scenario::{BranchId, Scenario, address};
+use scenario::{BranchId, Scenario, address, checkpoints};
 
 /// The name of the program.
 const NAME: &str = "Faultline";
@@ -63,7 +63,8 @@ impl Model {
             story => story.and_then(|it| short_address(left, it)),
         };
         let own = own.or_else(|| crate::sandbox::address(&left.session));
-        let own = own.or_else(|| link::to_the_start(&left.session).ok())?;
+        let own = own
+            .or_else(|| Some(checkpoints::name_engine(&link::to_the_start(&left.session).ok()?)))?;
         let own = self.editor.with_file(left.session.document_id(), own);
         let Some(Pane { session, .. }) = right else { return Some(own) };
         let (text, branch) =
@@ -137,6 +138,26 @@ mod tests {
         assert_eq!(shown(&open(model.fragment().as_deref(), None)), shown(&model));
         update(&mut model, Command::Undo);
         assert_eq!(model.fragment().as_deref(), Some("#github-2018/lost-writes"));
+    }
+
+    #[test]
+    fn an_address_names_its_engine_so_that_another_one_can_warn() {
+        for start in ["#raft/election", "#fencing/live"] {
+            let mut model = open(Some(start), None);
+            update(&mut model, Command::Edit(Edit::Title("Mine".into())));
+            let fragment = model.fragment().expect("a link");
+            assert_eq!(*open(Some(&fragment), None).notices, []);
+
+            let earlier = kernel::REVISION - 1;
+            let old =
+                fragment.replace(&format!("&k={}-", kernel::REVISION), &format!("&k={earlier}-"));
+            let text = &open(Some(&old), None).notices[0].text;
+            assert!(
+                text.starts_with(&format!("This link was made with engine {earlier}, ")),
+                "{text}"
+            );
+            assert!(text.contains("The run may differ"), "{text}");
+        }
     }
 
     #[test]

@@ -5,7 +5,7 @@
 //! hexadecimal digits for each multiple of the interval, and a `z` that shows that nothing is cut
 //! off. `&wk=` has the same for the second scenario of a comparison. They reach to the link's time or
 //! to the last note, whichever is later; without either, to the end of the run. Versions that do not
-//! know these parameters ignore them.
+//! know these parameters ignore them. Without digits, as in `&k=3-1s-z`, it only names the engine.
 
 use crate::link::{self, ComparedScenario, LINK_CHARS, Link, Stamp};
 use crate::{BranchId, Scenario, limits};
@@ -49,11 +49,20 @@ pub fn add_of(
         let value = scenario.and_then(|scenario| encode(scenario, at));
         value.map(|value| format!("&{key}={value}")).unwrap_or_default()
     };
+    insert(fragment, &(parameter("k", first) + &parameter("wk", second)))
+}
+
+/// Adds only the engine, for a link that changes too often to compute its run each time.
+pub fn name_engine(fragment: &str) -> String {
+    insert(fragment, &format!("&k={REVISION}-1s-z"))
+}
+
+fn insert(fragment: &str, parameters: &str) -> String {
     // The moment stays at the end, where programs may look for its digest.
     let after_hash =
         fragment.find("&c=").and_then(|at| Some(at + 1 + fragment[at + 1..].find('&')?));
     let (head, tail) = fragment.split_at(after_hash.unwrap_or(fragment.len()));
-    let whole = format!("{head}{}{}{tail}", parameter("k", first), parameter("wk", second));
+    let whole = format!("{head}{parameters}{tail}");
     if whole.len() <= LINK_CHARS { whole } else { fragment.into() }
 }
 
@@ -151,6 +160,11 @@ impl Fingerprint {
             stamp: stamped.map(|it| it.1),
             checkpoints: checkpoints.unwrap_or_default(),
         })
+    }
+
+    /// Whether it names another engine, and has no digest by which to compare the run.
+    pub fn is_unverifiable(&self) -> bool {
+        self.engine != REVISION && self.stamp.is_none() && self.checkpoints.is_empty()
     }
 
     /// Compares the run of a scenario. The caller computes that run up to the stamp anyway, and says

@@ -35,6 +35,7 @@ impl Expected {
         let has_later_notes = session.scenario().notes.iter().any(|it| !agreement.covers(it.at));
         let finding = match (agreement.difference(), agreement.same_until) {
             (Some(difference), _) => difference,
+            (None, _) if fingerprint.is_unverifiable() => "may differ".into(),
             (None, _) if engine == REVISION || link.is_none() || !has_later_notes => return None,
             (None, Some(same)) => {
                 format!("is the same until {same} and cannot be checked after that")

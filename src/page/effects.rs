@@ -183,7 +183,7 @@ impl App {
                 if stored {
                     saving.in_place_of.as_deref().into_iter().for_each(storage::forget);
                     if !std::mem::replace(&mut self.services.has_saved, true) {
-                        storage::request_persistence();
+                        storage::request_persistence(self.persistence_known());
                     }
                 }
                 return self.run(Command::Storage(StorageCommand::Saved(saving, stored)));
@@ -203,6 +203,10 @@ impl App {
             Effect::Download(name, text) => {
                 files::download(&name, text.as_bytes(), "text/plain;charset=utf-8")
             }
+            Effect::DownloadArchive(name, bytes) => {
+                files::download(&name, &bytes, "application/zip")
+            }
+            Effect::CheckPersistence => storage::check_persistence(self.persistence_known()),
             Effect::SaveHtml(request) => {
                 let done = |status| Command::Sharing(ShareCommand::HtmlDone(status));
                 if let Some(share) = self.chunks.share {
@@ -271,6 +275,11 @@ impl App {
             Effect::FetchDocs => docs::fetch(self.send.run.reform(Command::Docs)),
         }
         false
+    }
+
+    /// Reports whether the browser's storage is persistent.
+    fn persistence_known(&self) -> Callback<bool> {
+        self.send.run.reform(|is_granted| Command::Storage(StorageCommand::Persistent(is_granted)))
     }
 
     /// Reports whether something was copied.

@@ -1,6 +1,7 @@
 // Saving: every change is saved at once, whatever is opened later, in two tabs at a time, and in a
 // browser that refuses; and files with any content can be opened in every way.
 
+import { execFileSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { downloaded } from "./downloads.mjs";
 import { test, expect, open, running } from "./fixtures.mjs";
@@ -271,6 +272,56 @@ test("a browser without storage is reported once, and the page works", async ({ 
   await question.dismiss();
   await expect(title(page)).toHaveValue("Again");
 });
+
+test("work that a full storage refuses stays within reach until there is room", async ({ page }) => {
+  const unsaved = page.getByRole("button", { name: "Not saved", exact: true });
+  await open(page, "raft/election");
+  await name(page, `Old work ${"x".repeat(100)}`);
+  await page.evaluate(() => {
+    for (let size = 1 << 22, key = 0; size >= 1; key += 1) {
+      try {
+        localStorage.setItem(key, "x".repeat(size));
+      } catch {
+        size >>= 1;
+      }
+    }
+  });
+  await page.evaluate(() => (location.hash = "raft/split-brain"));
+  await expect(title(page)).toHaveValue(/Split brain/);
+  await name(page, "New work");
+  await unsaved.click();
+  await expect(list(page).locator("li", { hasText: "Not saved" })).toContainText("New work");
+  await rows(page).filter({ hasText: "Old work" }).click();
+  await name(page, "Old");
+  expect(await kept(page)).toEqual(["Old"]);
+
+  await page.evaluate(() => localStorage.removeItem(0));
+  await unsaved.click();
+  await expect(unsaved).toBeHidden();
+  expect(await kept(page)).toEqual(["New work", "Old"]);
+});
+
+for (const isGranted of [false, true]) {
+  test(`Recent offers all work as an archive, with persistent storage ${isGranted ? "granted" : "denied"}`, async ({ page }) => {
+    await page.addInitScript((answer) => {
+      if (isSecureContext) navigator.storage.persist = navigator.storage.persisted = async () => answer;
+    }, isGranted);
+    await open(page);
+    await name(page, "Mine");
+    await openPattern(page, "saga-orchestration");
+    await name(page, "Mine");
+    await page.reload();
+    await running(page);
+    await choose(page, "Recent…");
+    await expect(list(page).locator("footer")).toContainText(isGranted ? "only in this browser" : "not persistent");
+
+    const file = await downloaded(page, () => page.getByRole("button", { name: "Download all" }).click());
+    const path = test.info().outputPath(file.name);
+    await writeFile(path, file.bytes);
+    const unzip = "import sys, zipfile; z = zipfile.ZipFile(sys.argv[1]); [print(n, z.read(n).split(b'\\n')[1].decode()) for n in z.namelist()]";
+    expect(String(execFileSync("python3", ["-c", unzip, path]))).toBe("mine.faultline title Mine\nmine-2.faultline title Mine\n");
+  });
+}
 
 test("a downloaded file opens again with its branches and at its time", { tag: "@main" }, async ({ page }) => {
   await open(page, `${written(`${RAFT}branch What if from 1s\nat 1s crash n0\n`)}&b=1&t=1.5s`);

@@ -72,6 +72,10 @@ pub enum Effect {
     ChooseFile,
     /// Download a text as a file with this name.
     Download(String, String),
+    /// Download a ZIP archive with this name.
+    DownloadArchive(String, Vec<u8>),
+    /// Find out whether the browser's storage is persistent.
+    CheckPersistence,
     /// Write and download a standalone HTML file.
     SaveHtml(Box<HtmlRequest>),
     /// Start workers for a job, at most so many. Those that it had are stopped.

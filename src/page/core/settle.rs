@@ -53,6 +53,8 @@ impl Model {
             self.after_command();
         }
 
+        changed |= self.guard_unsaved_work();
+
         // The review hands the panes their chains, which the charts and the captions show.
         changed |= self.reviewer.is_some_and(|reviewer| (reviewer.follow)(self));
         changed |= self.match_chart_scales();

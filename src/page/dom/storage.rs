@@ -10,6 +10,7 @@ use page_core::storage::entry::Entry;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::Storage;
+use yew::Callback;
 
 /// The prefix of the page's keys, because other pages of the same host may use the storage too.
 const OURS: &str = "faultline.";
@@ -38,19 +39,30 @@ pub fn write(key: &str, text: &str) -> bool {
 }
 
 /// Asks the browser not to evict what is stored, unless it would prompt the user. It may decline.
-pub fn request_persistence() {
-    let request = || -> Option<Promise> {
+pub fn request_persistence(done: Callback<bool>) {
+    if platform::persists_without_prompt() {
+        ask_manager("persist", done);
+    }
+}
+
+/// Finds out whether the browser has promised not to evict what is stored.
+pub fn check_persistence(done: Callback<bool>) {
+    ask_manager("persisted", done);
+}
+
+/// Calls a method of `navigator.storage`, and reports whether it has answered yes.
+fn ask_manager(method: &str, done: Callback<bool>) {
+    let call = || -> Option<Promise> {
         // It is missing without a secure connection.
         let manager = Reflect::get(&web_sys::window()?.navigator(), &"storage".into()).ok()?;
-        let persist: Function = Reflect::get(&manager, &"persist".into()).ok()?.dyn_into().ok()?;
-        persist.call0(&manager).ok()?.dyn_into().ok()
+        let method: Function = Reflect::get(&manager, &method.into()).ok()?.dyn_into().ok()?;
+        method.call0(&manager).ok()?.dyn_into().ok()
     };
-    if platform::persists_without_prompt()
-        && let Some(answer) = request()
-    {
-        // An unhandled rejection would be reported as an error.
-        spawn_local(async { drop(JsFuture::from(answer).await) });
-    }
+    let promise = call();
+    spawn_local(async move {
+        let Some(promise) = promise else { return done.emit(false) };
+        done.emit(JsFuture::from(promise).await.is_ok_and(|answer| answer.is_truthy()));
+    });
 }
 
 /// Deletes the value under a key.

@@ -39,6 +39,7 @@ impl Page<'_> {
                 false => info.0.question.into(),
             }),
             edited: self.pane().overtaken.is_edited,
+            has_unsaved_work: self.model.has_unsaved_work(),
             undo,
             redo,
             dark: self.model.browser.dark,

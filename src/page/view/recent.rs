@@ -7,6 +7,7 @@ use kernel::prose::agree;
 use page_core::command::Command;
 use page_core::gallery::thumbnails::Thumbnails;
 use page_core::storage::command::StorageCommand;
+use page_core::storage::known::SavedWork;
 use page_core::storage::recent::{Item, NAME, RECENT, Recent, SHOWN, title_button};
 use scenario::Scenario;
 use view::icons;
@@ -15,8 +16,8 @@ use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 pub struct RecentProps<'a> {
-    /// The list, while it is open.
-    pub recent: Option<&'a Recent>,
+    pub saved: &'a SavedWork,
+    pub has_unsaved_work: bool,
     /// The key of the shown scenario, if it is saved.
     pub current: Option<&'a str>,
     pub thumbnails: &'a Thumbnails,
@@ -30,7 +31,7 @@ pub fn recent(shown: &RecentProps) -> Html {
     html! {
         <dialog id={RECENT} class="recent" aria-labelledby="recent-title"
             oncancel={act.reform(|_| StorageCommand::Recent(false))} onkeydown={Callback::from(press)}>
-            if let Some(recent) = shown.recent {
+            if let Some(recent) = shown.saved.recent() {
                 <header>
                     <h2 id="recent-title">{ "Recent scenarios" }</h2>
                     { icon_button(icons::CLOSE, "Close", close) }
@@ -42,7 +43,7 @@ pub fn recent(shown: &RecentProps) -> Html {
                     </button>
                 }
                 <p role="alert" class="refused">{ recent.refused.clone().unwrap_or_default() }</p>
-                <p class="sub">{ summary(&recent.items) }</p>
+                { footer(recent, shown, &act) }
             }
         </dialog>
     }
@@ -66,8 +67,12 @@ fn row(item: &Item, recent: &Recent, shown: &RecentProps, act: &Callback<Storage
     let what = if item.gone { "Restore" } else { "Remove" };
     let picture = shown.thumbnails.of(&entry.value).cloned();
     let thumbnail = html! { <span class="still">{ for picture.map(|src| html! { <img alt="" {src} /> }) }</span> };
-    let under =
-        html! { <span class="under">{ if item.gone { "Removed".into() } else { under } }</span> };
+    let under = html! {
+        <span class="under">
+            if shown.saved.is_unsaved(&key) { <strong>{ "Not saved · " }</strong> }
+            { if item.gone { "Removed".into() } else { under } }
+        </span>
+    };
     let label = match &item.read {
         Ok(scenario) if recent.renaming.as_ref() == Some(&key) => html! {
             <div class="sheet">{ thumbnail }{ name_field(&key, &scenario.title, act) }{ under }</div>
@@ -137,14 +142,27 @@ fn about(scenario: &Scenario, item: &Item, on_page: bool) -> String {
     )
 }
 
-fn summary(items: &[Item]) -> &'static str {
-    if items.is_empty() {
-        "Every change is saved in this browser immediately."
+/// How safe the scenarios are, and the button that downloads them.
+fn footer(recent: &Recent, shown: &RecentProps, act: &Callback<StorageCommand>) -> Html {
+    if recent.items.is_empty() && !shown.has_unsaved_work {
+        return html! { <p class="sub">{ "Every change is saved in this browser immediately." }</p> };
+    }
+    let sentence = if shown.has_unsaved_work {
+        "Some work is not saved: this browser’s storage is full or switched off."
+    } else if !shown.saved.may_be_evicted() {
+        "These scenarios are stored only in this browser."
     } else if platform::is_webkit() {
-        "These scenarios are stored only in this browser, and Safari may delete them after seven days without a visit. \
-         Download what you want to keep."
+        "Storage is not persistent: Safari may delete these scenarios after seven days without a visit."
     } else {
-        "These scenarios are stored only in this browser. Download what you want to keep."
+        "Storage is not persistent: this browser may delete these scenarios when it needs space."
+    };
+    html! {
+        <footer>
+            <p class="sub">{ sentence }</p>
+            <button type="button" class="button" onclick={act.reform(|_| StorageCommand::DownloadAll)}>
+                { "Download all" }
+            </button>
+        </footer>
     }
 }
 

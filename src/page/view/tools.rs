@@ -49,7 +49,8 @@ fn dialogs(page: &Page) -> Html {
                 run,
             }) }
             { recent::recent(&recent::RecentProps {
-                recent: model.saved.recent(),
+                saved: &model.saved,
+                has_unsaved_work: model.has_unsaved_work(),
                 current: model.saved.of(model.documents()).map(|it| it.key.as_str()),
                 thumbnails: &model.thumbnails,
                 run,

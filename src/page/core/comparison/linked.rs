@@ -5,6 +5,7 @@ use crate::comparison::SecondPane;
 use crate::notices::Notice;
 use crate::session::Session;
 use crate::share::stamp::{self, Expected};
+use crate::storage::entry::{Entry, with_own_base};
 use compare::Side;
 
 use scenario::checkpoints::Fingerprint;
@@ -16,13 +17,13 @@ use scenario::{BranchId, Scenario};
 /// be opened.
 pub fn open(
     fragment: &str,
-
+    own: &[Entry],
     left: &Session,
 ) -> Result<Option<(SecondPane, Option<Notice>)>, String> {
     let Some(with) = ComparedScenario::read(fragment).map_err(|error| error.to_string())? else {
         return Ok(None);
     };
-    let mut session = open_branch(&with.text, with.branch.as_deref(), left)?;
+    let mut session = open_branch(&with_own_base(&with.text, own), with.branch.as_deref(), left)?;
     let expected = Fingerprint::of_second(fragment).map(|fingerprint| Expected {
         fingerprint,
         link: Some(fragment.into()),

@@ -4,6 +4,7 @@
 //! or else that of another version of its watched file. The editor lists all others, so none is out of reach.
 
 use crate::editor::kept::{KeptDraft, identity, new_key, written_ms};
+use crate::editor::merge::merge;
 use crate::editor::{Draft, Shown, Watched};
 use crate::effect::Effect;
 use crate::model::Model;
@@ -14,15 +15,22 @@ use scenario::{Scenario, limits};
 use std::rc::Rc;
 
 impl Model {
-    /// The draft of the shown document. It follows changes of the design, unless it has changes of its own.
+    /// The draft of the shown document. It follows changes of the design, and keeps its own.
     pub(super) fn draft(&mut self) -> &mut Draft {
         let session = &self.panes.active().session;
         let document = session.document_id();
         let scenario = Rc::clone(session.scenario());
 
         let mut draft = match self.editor.draft.take().filter(|draft| draft.document == document) {
-            Some(draft) if draft.shown.is_pending => draft,
             Some(draft) if without(&draft.applied) == without(&scenario) => draft,
+            Some(mut draft) if draft.shown.is_pending => {
+                let [before, after] =
+                    [&draft.applied, &scenario].map(|design| without(design).join("\n"));
+                self.editor.revision += 1;
+                draft.shown.revision = self.editor.revision;
+                draft.shown.text = merge(&before, &draft.shown.text, &after).into();
+                draft
+            }
             Some(_) => self.running_draft(),
             None => self.resumed_draft(),
         };
@@ -98,7 +106,7 @@ impl Model {
         let index = self.editor.kept.iter().position(|kept| kept.document == Some(document));
         let before = index.map(|index| self.editor.kept.remove(index));
         let Some(text) = text else {
-            return before.into_iter().for_each(|kept| self.emit(Effect::RemoveStored(kept.key)));
+            return before.into_iter().for_each(|kept| self.remove_stored(kept.key));
         };
 
         let new_key = new_key(self.browser.now_ms(), (self.browser.random)());
@@ -114,7 +122,7 @@ impl Model {
         if before.as_ref() != Some(&kept) && kept.text.len() <= limits::TEXT_BYTES {
             kept.key = new_key;
             let in_place_of = before.map(|before| before.key).filter(|key| *key != kept.key);
-            self.emit(Effect::Save(Saving { entry: kept.entry(), of: None, in_place_of }));
+            self.emit(Effect::Save(Saving { in_place_of, ..Saving::work(kept.entry()) }));
         }
         self.editor.kept.push(kept);
     }

@@ -33,7 +33,7 @@ pub struct KeptDraft {
 }
 
 impl KeptDraft {
-    pub(super) fn read(Entry { key, value }: Entry) -> Option<KeptDraft> {
+    pub(crate) fn read(Entry { key, value }: Entry) -> Option<KeptDraft> {
         let (file, rest) = match value.split_once('\n')? {
             ("1", rest) => ("", rest),
             ("2", rest) => rest.split_once(SEPARATOR)?,

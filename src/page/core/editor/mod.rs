@@ -4,11 +4,12 @@
 //! undo, input methods and screen readers are the browser's. The model keeps the text as typed (`editor::Draft`). Each
 //! valid text is applied to the scenario from before the typing began, so a fault outlives a text in between that lacks
 //! its node. A text that does not run is stored beside the text of its scenario (`editor::kept`), because stories and
-//! links have no key.
+//! links have no key. It takes in whatever changes the running design meanwhile (`editor::merge`).
 
 pub mod command;
 mod drafts;
 pub mod kept;
+mod merge;
 #[cfg(test)]
 mod tests;
 pub mod typing;
@@ -105,6 +106,11 @@ impl TextEditor {
             Some(file) => fragment + FILE_PARAMETER + file,
             None => fragment,
         }
+    }
+
+    /// Whether a draft is too long to be stored.
+    pub(crate) fn has_oversized_draft(&self) -> bool {
+        self.kept.iter().any(|kept| kept.text.len() > scenario::limits::TEXT_BYTES)
     }
 
     fn file_of(&self, document: u32) -> Option<&str> {

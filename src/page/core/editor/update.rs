@@ -4,7 +4,6 @@ use crate::command::{Command, Edit, Selection};
 use crate::design::block;
 use crate::editor::Shown;
 use crate::editor::command::EditorCommand;
-use crate::effect::Effect;
 use crate::model::Model;
 use crate::panels::layout::Panel;
 use crate::panels::tab::{MainTab, Tab};
@@ -47,7 +46,7 @@ impl Model {
             }
             EditorCommand::Discard(key) => {
                 self.editor.kept.retain(|kept| kept.key != key);
-                self.emit(Effect::RemoveStored(key));
+                self.remove_stored(key);
                 self.editor.wants_focus = true;
             }
         }

@@ -131,6 +131,7 @@ impl Model {
         match draft.scenario().map(open) {
             Some(Ok(opened)) => {
                 self.open_given(opened);
+                self.emit(Effect::ReadStored(StorageCommand::Keep));
                 self.open_panel(Tab::Break);
                 self.set_playing(!self.browser.reduced_motion);
             }

@@ -7,6 +7,7 @@ use crate::comparison::{SecondPane, linked};
 use crate::notices::Notice;
 use crate::session::Session;
 use crate::share::stamp::{Expected, branch_parameter, compare};
+use crate::storage::entry::{Entry, with_own_base};
 use kernel::ids::Names;
 use kernel::time::Time;
 use scenario::checkpoints::Fingerprint;
@@ -135,10 +136,15 @@ pub fn reach(address: &str) -> String {
 
 /// Opens the fragment of an address; the error says why that is impossible.
 pub fn open(fragment: &str) -> Result<Opened, String> {
+    open_among(fragment, &[])
+}
+
+/// The same for a link that may have been made from one of the user's `own` values: see [`with_own_base`].
+pub fn open_among(fragment: &str, own: &[Entry]) -> Result<Opened, String> {
     let salvaged = salvage(fragment);
     let fragment = &*scenario::address::expand(&salvaged.fragment, catalogue::loaded())?;
     let link = Link::decode(fragment).map_err(|error| format!("{error}."))?;
-    let scenario = Scenario::parse(&link.text, catalogue::loaded())
+    let scenario = Scenario::parse(&with_own_base(&link.text, own), catalogue::loaded())
         .map_err(|error| format!("This link does not contain a scenario: {error}."))?;
     let at = link.moment.as_ref().map_or(Time::ZERO, |moment| moment.at);
     let branch = link.moment.as_ref().and_then(|moment| moment.branch.as_deref());
@@ -156,7 +162,7 @@ pub fn open(fragment: &str) -> Result<Opened, String> {
         Err(sentence) => (Some(Notice::alert(format!("{sentence}: this is the trunk"))), None),
         Ok(_) => compare(expected, &mut session),
     };
-    let beside = linked::open(fragment, &session);
+    let beside = linked::open(fragment, own, &session);
     let loss = salvaged.loss.map(|loss| Notice::info(&loss.to_string(), None));
     let warnings = loss.into_iter().chain(warning).collect();
     let mut opened = Opened { session, selection, warnings, stamp, beside: None };

@@ -27,6 +27,9 @@ use scenario::salvage::salvage;
 /// before it.
 const EARLIER: [&str; 2] = ["faultline.kept", "faultline.work"];
 
+/// Precedes what a tab remembers, if the browser has refused to store that as a saved scenario.
+pub(crate) const UNSAVED: &str = "unsaved ";
+
 /// What the page can open.
 pub struct StartupSources {
     /// The fragment in the address bar.
@@ -97,15 +100,24 @@ impl Model {
         let first = sources.link().into_iter().chain(first).next();
         let passes_over = first.is_some_and(|it| would_crash(&crashed, it));
         let fragment = sources.link().filter(|_| !passes_over);
-        let tab = tab.filter(|it| !crashed.is_in_value(&it.value));
+        let mut tab = tab.filter(|it| !crashed.is_in_value(&it.value));
         saved.retain(|it| !crashed.is_in_value(&it.value));
+        if let Some(tab) = &mut tab
+            && sources.tab.as_ref().is_some_and(|text| text.starts_with(UNSAVED))
+        {
+            // Its old key may belong to another tab by now.
+            tab.key = browser.new_key();
+            saved.insert(0, tab.clone());
+            effects.push(Effect::Save(Saving::work(tab.clone())));
+        }
         let mut notices = Vec::new();
         // A new link may differ from the tab's scenario in its end alone, which `only_names` ignores.
         let reloaded = tab.clone().filter(|_| !browser.is_new_visit);
         let reloaded = reloaded.filter(|tab| fragment.is_some_and(|it| only_names(it, tab)));
         let reloaded = reloaded.and_then(|tab| from_tab(tab, &saved));
         let fragment = fragment.filter(|_| reloaded.is_none());
-        let linked = match fragment.map(link::open) {
+        let own = || Vec::from_iter(tab.iter().chain(&saved).cloned());
+        let linked = match fragment.map(|fragment| link::open_among(fragment, &own())) {
             Some(Ok(opened)) => Some(Startup { linked: true, ..startup::from(opened) }),
             Some(Err(sentence)) => {
                 notices.push(Notice::alert(sentence));
@@ -195,7 +207,8 @@ impl Model {
 
     /// The address bar has another link.
     pub fn follow_link(&mut self, fragment: &str) {
-        match link::open(fragment) {
+        let shown = Entry { key: String::new(), value: format::encode(&self.as_saved(0)) };
+        match link::open_among(fragment, &[shown]) {
             Ok(opened) => {
                 self.replace_scenario(Startup { linked: true, ..startup::from(opened) });
                 self.panes.active_mut().receive(Some(fragment));
@@ -232,6 +245,9 @@ fn only_names(fragment: &str, tab: &Entry) -> bool {
         (Address::read(fragment), Scenario::parse(text, catalogue::loaded()))
     {
         *text = scenario.to_text();
+    }
+    for pane in &mut linked.panes {
+        pane.scenario = entry::with_own_base(&pane.scenario, std::slice::from_ref(tab));
     }
 
     salvage(fragment).loss.is_none()
@@ -289,13 +305,13 @@ fn migrated(entry: Entry, browser: &Browser, effects: &mut Vec<Effect>) -> Entry
     let rewritten = known.key.starts_with(PREFIX).then(|| known.migrated()).flatten();
     let Some(new) = rewritten.or(moved) else { return entry };
     let in_place_of = Some(entry.key).filter(|key| *key != new.key);
-    effects.push(Effect::Save(Saving { entry: new.clone(), of: None, in_place_of }));
+    effects.push(Effect::Save(Saving { in_place_of, ..Saving::optional(new.clone()) }));
     new
 }
 
 /// What [`Model::remember_tab`] has stored.
 pub fn entry_of_tab(text: &str) -> Option<Entry> {
-    let (key, value) = text.split_once('\n')?;
+    let (key, value) = text.strip_prefix(UNSAVED).unwrap_or(text).split_once('\n')?;
     Some(Entry { key: key.into(), value: value.into() })
 }
 

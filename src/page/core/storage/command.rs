@@ -25,6 +25,8 @@ pub enum StorageCommand {
     ChooseFile,
     /// Downloads the scenario.
     Download,
+    /// Downloads all saved scenarios and drafts.
+    DownloadAll,
     /// Whether a file is being dragged over the page.
     Dragged(bool),
     /// Opens what this tab showed when it was left by the browser's buttons, or by opening something
@@ -36,8 +38,14 @@ pub enum StorageCommand {
     Paste(String),
     /// The page may be closed.
     Leave,
-    /// Saves the shown scenario.
+    /// Saves the shown scenario, if the user has changed it.
     Save,
+    /// Saves it in any case, because it cannot be opened again from anywhere else.
+    Keep,
+    /// Tries again to store what the browser has refused.
+    Retry,
+    /// The browser has said whether its storage is persistent.
+    Persistent(bool),
     /// Saves the last cursor position of a scenario that was closed, unless another tab has changed
     /// the stored value.
     SaveLeft(Entry, Saving),

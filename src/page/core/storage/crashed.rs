@@ -62,5 +62,5 @@ pub fn adopt(left: &Entry, stored: &[Entry], new_key: String, now_ms: u64) -> Op
     let (key, mut saved) = same.unwrap_or((new_key, crashed));
     (saved.crashed, saved.edited_ms) = (true, now_ms);
     let entry = Entry { key, value: format::encode(&saved) };
-    Some(Saving { entry, of: None, in_place_of: Some(left.key.clone()) })
+    Some(Saving { in_place_of: Some(left.key.clone()), ..Saving::optional(entry) })
 }

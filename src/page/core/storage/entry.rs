@@ -10,7 +10,7 @@ use super::saved::SavedScenario;
 
 use kernel::order::by_key;
 use kernel::prose;
-use scenario::Scenario;
+use scenario::{Scenario, import_base};
 
 /// The prefix of the keys of saved scenarios.
 pub const PREFIX: &str = "faultline.work.";
@@ -37,6 +37,20 @@ pub struct Saving {
     pub of: Option<Documents>,
     /// The key of the value that it replaces, which is deleted once it is stored.
     pub in_place_of: Option<String>,
+    /// Whether it has changes that would be lost if the browser refused it.
+    pub is_work: bool,
+}
+
+impl Saving {
+    /// A value that the user can do without, such as a converted or a renamed one.
+    pub fn optional(entry: Entry) -> Saving {
+        Saving { entry, of: None, in_place_of: None, is_work: false }
+    }
+
+    /// A value with changes that are stored nowhere else.
+    pub fn work(entry: Entry) -> Saving {
+        Saving { is_work: true, ..Saving::optional(entry) }
+    }
 }
 
 impl Entry {
@@ -87,6 +101,18 @@ fn parse(saved: &SavedScenario, pane: usize) -> Result<Scenario, String> {
 /// The value under a key.
 pub fn find<'a>(stored: &'a [Entry], key: &str) -> Option<&'a str> {
     stored.iter().find(|it| it.key == key).map(|it| it.value.as_str())
+}
+
+/// The text of a link, with the base of its import if it was made from one of these values. Links lack the base, and
+/// the page returns to the user's own work through the link in the address bar.
+pub fn with_own_base(shared: &str, own: &[Entry]) -> String {
+    let imported = own.iter().filter(|entry| entry.value.contains(import_base::PREFIX));
+    let mut panes = imported
+        .filter_map(|entry| format::decode(&entry.value).ok())
+        .flat_map(|saved| saved.panes);
+    panes
+        .find_map(|pane| import_base::restore(shared, &pane.scenario))
+        .unwrap_or_else(|| shared.into())
 }
 
 /// The saved scenarios among all stored values, the latest first.

@@ -27,26 +27,35 @@ const BESIDE: &str = "# beside ";
 const KEPT: &str = "# kept ";
 const TRUNK: &str = "trunk";
 
-/// Writes a file.
+/// Writes a file. It lacks the right pane of a comparison that is too large for one.
 pub fn write(saved: &SavedScenario) -> String {
-    let Some(left) = saved.panes.first() else { return String::new() };
-    // A link that was written by hand may lack the last line break.
-    let scenario = left.scenario.strip_suffix('\n').unwrap_or(&left.scenario);
-    let mut text = format!("{scenario}\n{AT}{} in {}\n", Time(saved.at_us), left.branch);
-    if let Some(SavedStamp { engine, digest }) = left.stamp {
-        text += &format!("{ENGINE}{engine} digest {digest:016x}\n");
+    write_all(saved).into_iter().next().unwrap_or_default()
+}
+
+/// Writes one file, or one for each pane of a comparison that is too large for one.
+pub fn write_all(saved: &SavedScenario) -> Vec<String> {
+    let at = Time(saved.at_us);
+    let files: Vec<String> = saved.panes.iter().map(|pane| write_pane(pane, at)).collect();
+    let ([left, _], [_, right]) = (&files[..], &saved.panes[..]) else { return files };
+
+    let branch = (right.branch != TRUNK).then(|| right.branch.clone());
+    let moment = LinkTarget { at, branch, selected: None, stamp: right.stamp.map(Into::into) };
+    let link = Link { text: right.scenario.clone(), moment: Some(moment) }.encode_for_file();
+    let active = if saved.active == 1 { "right" } else { "left" };
+    let faults = if saved.faults_to_both { "both" } else { "one" };
+    match link.map(|link| format!("{left}{BESIDE}{active} {faults} {link}\n")) {
+        // A text that is longer than the limit for scenarios could not be read again.
+        Ok(both) if both.len() <= limits::TEXT_BYTES => vec![both],
+        Ok(_) | Err(_) => files,
     }
-    let right = saved.panes.get(1).and_then(|pane| {
-        let branch = (pane.branch != TRUNK).then(|| pane.branch.clone());
-        let (at, stamp) = (Time(saved.at_us), pane.stamp.map(Into::into));
-        let moment = LinkTarget { at, branch, selected: None, stamp };
-        Link { text: pane.scenario.clone(), moment: Some(moment) }.encode().ok()
-    });
-    // A text that is longer than the limit for scenarios could not be read again.
-    if let Some(link) = right.filter(|it| text.len() + it.len() + 64 < limits::TEXT_BYTES) {
-        let active = if saved.active == 1 { "right" } else { "left" };
-        let faults = if saved.faults_to_both { "both" } else { "one" };
-        text = format!("{text}{BESIDE}{active} {faults} {link}\n");
+}
+
+fn write_pane(pane: &SavedPane, at: Time) -> String {
+    // A link that was written by hand may lack the last line break.
+    let scenario = pane.scenario.strip_suffix('\n').unwrap_or(&pane.scenario);
+    let mut text = format!("{scenario}\n{AT}{at} in {}\n", pane.branch);
+    if let Some(SavedStamp { engine, digest }) = pane.stamp {
+        text += &format!("{ENGINE}{engine} digest {digest:016x}\n");
     }
     text
 }
@@ -157,6 +166,15 @@ mod tests {
             assert_eq!(saved.panes[0].scenario, RAFT);
             assert_eq!(saved.panes[1].scenario, kept);
         }
+    }
+
+    #[test]
+    fn a_comparison_that_is_too_large_for_one_file_gets_two() {
+        let long = format!("{RAFT}# {}\nseed 2\n", "x".repeat(limits::TEXT_BYTES - 100));
+        let mut saved = SavedScenario::new(SavedPane::new(&*long, TRUNK));
+        saved.panes.push(SavedPane::new(RAFT, TRUNK));
+        let panes = write_all(&saved).into_iter().flat_map(|text| read(&text).panes);
+        assert!(panes.eq(saved.panes));
     }
 
     fn panes() -> impl Strategy<Value = SavedPane> {

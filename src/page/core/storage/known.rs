@@ -2,14 +2,19 @@
 
 use super::entry::{Documents, Entry};
 use super::recent::Recent;
+use super::unsaved::Unsaved;
 
 /// The state of saving.
 #[derive(Default)]
 pub struct SavedWork {
     /// For each document that has been open, its saved value as this tab last read or wrote it.
-    entries: Vec<(Documents, Entry)>,
-    /// Whether the user has been told that the browser stores nothing.
-    pub(super) warned: bool,
+    pub(super) entries: Vec<(Documents, Entry)>,
+    /// The work that the browser has refused to store.
+    pub(super) unsaved: Vec<Unsaved>,
+    /// Whether the browser asks before the page is closed.
+    pub(super) asks: bool,
+    /// Whether the browser has granted persistent storage; `None` until it has answered.
+    pub(super) is_persistent: Option<bool>,
     /// The list of recent scenarios, while it is open.
     pub(super) recent: Option<Recent>,
     /// Whether a file is being dragged over the page.
@@ -19,6 +24,11 @@ pub struct SavedWork {
 impl SavedWork {
     pub fn recent(&self) -> Option<&Recent> {
         self.recent.as_ref()
+    }
+
+    /// Whether the browser is known to be free to delete what is saved.
+    pub fn may_be_evicted(&self) -> bool {
+        self.is_persistent == Some(false)
     }
 
     pub fn is_dragged_over(&self) -> bool {

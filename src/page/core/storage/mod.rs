@@ -9,6 +9,7 @@
 //! - [`crashed`]: scenarios on which the page has panicked or hung.
 //! - [`settings`]: the keys of preferences.
 //! - [`known`]: what the page knows of its saved scenarios. [`recent`]: the list of them.
+//! - `unsaved`: work that the browser has refused. `download`: files and archives of work.
 //!
 //! # Rules
 //!
@@ -21,6 +22,7 @@
 pub mod command;
 pub mod convert;
 pub mod crashed;
+mod download;
 pub mod entry;
 pub mod file;
 pub mod format;
@@ -31,4 +33,6 @@ pub mod saved;
 pub mod settings;
 #[cfg(test)]
 mod tests;
+mod unsaved;
 pub mod update;
+mod zip;

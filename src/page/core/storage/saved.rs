@@ -79,9 +79,9 @@ impl SavedScenario {
             && self.panes.iter().zip(&other.panes).all(|(one, other)| one.lines().eq(other.lines()))
     }
 
-    /// Whether it has all scenarios of the other, in any pane.
+    /// Whether it has all scenarios of the other, in any pane and with any comments.
     pub fn contains(&self, other: &SavedScenario) -> bool {
-        other.panes.iter().all(|other| self.panes.iter().any(|own| own.lines().eq(other.lines())))
+        other.panes.iter().all(|other| self.panes.iter().any(|own| own.code().eq(other.code())))
     }
 }
 
@@ -93,7 +93,10 @@ impl SavedPane {
 
     /// The lines that are compared.
     fn lines(&self) -> impl Iterator<Item = &str> {
-        let counts = |line: &&str| !line.starts_with("until ") && !line.starts_with('#');
-        self.scenario.lines().filter(counts)
+        self.scenario.lines().filter(|line| !line.starts_with("until "))
+    }
+
+    fn code(&self) -> impl Iterator<Item = &str> {
+        self.lines().filter(|line| !line.starts_with('#'))
     }
 }

@@ -1,7 +1,7 @@
 //! Saves scenarios: each change is stored in the browser at once, and opening a scenario never
 //! loses the previous one.
 //!
-//! Each changed document has its own key. Unchanged stories and links are not saved, because they
+//! Each changed or imported document has its own key. Unchanged stories and links are not saved, because they
 //! can be opened again. What this tab shows, changed or not, is stored for a reload.
 //!
 //! **Two tabs never overwrite each other's work.** Commands that depend on stored values first read
@@ -14,7 +14,7 @@ use crate::model::Model;
 use crate::notices::Notice;
 use crate::share::link::Opened;
 use crate::startup;
-use crate::startup::update::{entry_of_tab, from_tab};
+use crate::startup::update::{UNSAVED, entry_of_tab, from_tab};
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::{self, Documents, Entry, Saving};
 use crate::storage::recent::{NAME, Recent, title_button};
@@ -46,24 +46,16 @@ impl Model {
                 };
                 self.emit(Effect::Focus(focus));
             }
-            StorageCommand::DownloadValue(entry) => {
-                let name = file_name(entry.scenario().as_ref().map_or("kept", |it| &it.title));
-                let readable = entry.scenario().and_then(|_| format::decode(&entry.value));
-                self.emit(Effect::Download(
-                    name,
-                    readable.map_or(entry.value, |it| file::write(&it)),
-                ));
-                return false;
-            }
+            StorageCommand::DownloadValue(entry) => self.download_entry(entry),
             StorageCommand::ChooseFile => {
                 self.emit(Effect::ChooseFile);
                 return false;
             }
-            StorageCommand::Download => {
-                let name = file_name(&self.panes.active().session.document().title);
-                self.emit(Effect::Download(name, file::write(&self.as_saved(0))));
-                self.emit(Effect::AskBeforeLeaving(false));
-                return false;
+            StorageCommand::Download => self.download_shown(),
+            StorageCommand::Persistent(is_granted) => {
+                // A grant is final, and the answer to an earlier question may arrive after it.
+                *self.saved.is_persistent.get_or_insert(false) |= is_granted;
+                return self.saved.recent.is_some();
             }
             StorageCommand::Dragged(dragged) => {
                 return std::mem::replace(&mut self.saved.dragged, dragged) != dragged;
@@ -91,7 +83,13 @@ impl Model {
                 return false;
             }
             StorageCommand::Stored(stored, command) => {
-                return self.execute_with_stored(entry::saved(stored), *command);
+                let stored = self.with_unsaved(stored);
+                let may_make_room = *command != StorageCommand::Retry;
+                let changed = self.execute_with_stored(stored, *command);
+                if may_make_room && !self.saved.unsaved.is_empty() {
+                    self.emit(Effect::ReadStored(StorageCommand::Retry));
+                }
+                return changed;
             }
             StorageCommand::Saved(saving, stored) => return self.was_saved(saving, stored),
             StorageCommand::Changed if self.saved.recent.is_none() => return false,
@@ -103,9 +101,13 @@ impl Model {
         true
     }
 
-    /// Carries out a command that depends on the saved scenarios, which are sorted with the latest
-    /// first; true if the page has to be rendered.
-    fn execute_with_stored(&mut self, saved: Vec<Entry>, command: StorageCommand) -> bool {
+    /// Carries out a command that depends on what is stored; true if the page has to be rendered.
+    fn execute_with_stored(&mut self, stored: Vec<Entry>, command: StorageCommand) -> bool {
+        if command == StorageCommand::DownloadAll {
+            self.download_all(stored);
+            return true;
+        }
+        let saved = entry::saved(stored);
         let find = |key: &str| saved.iter().find(|it| it.key == key);
         match command {
             StorageCommand::Recent(_) => {
@@ -114,6 +116,7 @@ impl Model {
                 let mut recent = Recent::default();
                 recent.renew(saved, self.browser.now_ms());
                 self.saved.recent = Some(recent);
+                self.emit(Effect::CheckPersistence);
                 self.emit(Effect::Frame);
             }
             StorageCommand::Changed => {
@@ -143,14 +146,18 @@ impl Model {
                 }
                 let shown = entry_of_tab(&text).and_then(|tab| from_tab(tab, &saved));
                 let Some(startup) = shown else { return false };
+                let is_stored_nowhere = text.starts_with(UNSAVED) && startup.entry.is_none();
                 self.replace_scenario(startup);
+                if is_stored_nowhere {
+                    self.emit(Effect::ReadStored(StorageCommand::Keep));
+                }
             }
             StorageCommand::Remove(entry) => {
                 self.refuse(None);
-                self.emit(match find(&entry.key) {
-                    Some(_) => Effect::RemoveStored(entry.key),
-                    None => Effect::Save(Saving { entry, of: None, in_place_of: None }),
-                });
+                match find(&entry.key) {
+                    Some(_) => self.remove_stored(entry.key),
+                    None => self.emit(Effect::Save(Saving::optional(entry))),
+                }
                 self.emit(Effect::ReadStored(StorageCommand::Changed));
             }
             StorageCommand::Rename(key, title) => {
@@ -165,7 +172,12 @@ impl Model {
                 self.emit(Effect::ReadStored(StorageCommand::Changed));
                 self.emit(Effect::Focus(title_button(&key).into()));
             }
-            StorageCommand::Save => self.save(&saved),
+            StorageCommand::Save if !self.is_work() => self.remember_tab(),
+            StorageCommand::Save | StorageCommand::Keep => self.save(&saved),
+            StorageCommand::Retry => {
+                self.retry_unsaved();
+                return false;
+            }
             StorageCommand::SaveLeft(known, saving) => {
                 let Some(stored) = find(&known.key) else { return false };
                 // Another tab may have changed it.
@@ -190,7 +202,7 @@ impl Model {
         let Some(known) = self.saved.of(documents).cloned() else { return };
         let value = format::encode(&self.as_saved(known.edited_ms()));
         let entry = Entry { value, key: known.key.clone() };
-        let saving = Saving { entry, of: Some(documents), in_place_of: None };
+        let saving = Saving { of: Some(documents), ..Saving::optional(entry) };
         self.emit(Effect::ReadStored(StorageCommand::SaveLeft(known, saving)));
     }
 
@@ -209,56 +221,35 @@ impl Model {
 
     /// Stores what this tab shows, for a reload and for the browser's buttons.
     pub fn remember_tab(&mut self) {
-        let key = self.saved.of(self.documents()).map_or("", |it| it.key.as_str());
-        let shown = self.as_saved(0);
-        self.emit(Effect::RememberTab(format!("{key}\n{}", format::encode(&shown))));
+        let known = self.saved.of(self.documents());
+        let key = known.map_or("", |entry| entry.key.as_str());
+        let mark = if self.saved.is_unsaved(key) { UNSAVED } else { "" };
+        let shown = self.as_saved(known.map_or(0, Entry::edited_ms));
+        self.emit(Effect::RememberTab(format!("{mark}{key}\n{}", format::encode(&shown))));
         self.emit(Effect::Showing(file::write(&shown)));
     }
 
-    /// Saves the shown scenario, if the user has changed it.
-    fn save(&mut self, saved: &[Entry]) {
+    /// The saved value that saving the shown scenario replaces. A comparison replaces that of its first scenario.
+    fn replaced_by_save(&self) -> Option<&Entry> {
         let documents = self.documents();
-        // A comparison replaces the saved value of its first scenario.
-        let known = self.saved.of(documents).or_else(|| self.saved.of((documents.0, None)));
-        let user_created = self.comparison.pair().is_some_and(|pair| pair.user_created);
-        let touched = user_created || self.panes.iter().any(|pane| !pane.session.is_untouched());
-        if known.is_none() && !touched {
-            return self.remember_tab();
-        }
-        let now_ms = self.browser.now_ms();
-        let known = known.filter(|it| saved.contains(it)).map(|it| it.key.clone());
-        let key = known.unwrap_or_else(|| self.browser.new_key());
-        let entry = Entry { key, value: format::encode(&self.as_saved(now_ms)) };
-        self.emit(Effect::Save(Saving { entry, of: Some(documents), in_place_of: None }));
+        self.saved.of(documents).or_else(|| self.saved.of((documents.0, None)))
     }
 
-    /// The browser has stored a value or refused to; true if the page has to be rendered.
-    fn was_saved(&mut self, saving: Saving, stored: bool) -> bool {
-        let Saving { entry, of, .. } = saving;
-        let Some(documents) = of else {
-            if !stored {
-                self.refuse(Some("The browser’s storage is full".into()));
-            }
-            return !stored;
-        };
-        if stored {
-            self.saved.know(documents, entry);
-        }
-        if documents == self.documents() {
-            self.emit(Effect::AskBeforeLeaving(!stored));
-            self.remember_tab();
-            let warned = std::mem::replace(&mut self.saved.warned, !stored);
-            if !stored && !warned {
-                self.notify(Notice {
-                    action: Some(("Download", Command::Storage(StorageCommand::Download))),
-                    ..Notice::alert(
-                        "This browser does not save your work, or its storage is full: download \
-                         what you want to keep, or remove recent scenarios",
-                    )
-                });
-            }
-        }
-        !stored
+    /// Whether the user has changed the shown scenario, during this visit or an earlier one.
+    fn is_work(&self) -> bool {
+        self.replaced_by_save().is_some()
+            || self.comparison.pair().is_some_and(|pair| pair.user_created)
+            || self.panes.iter().any(|pane| !pane.session.is_untouched())
+    }
+
+    /// Saves the shown scenario.
+    fn save(&mut self, saved: &[Entry]) {
+        let now_ms = self.browser.now_ms();
+        let known =
+            self.replaced_by_save().filter(|it| saved.contains(it)).map(|it| it.key.clone());
+        let key = known.unwrap_or_else(|| self.browser.new_key());
+        let entry = Entry { key, value: format::encode(&self.as_saved(now_ms)) };
+        self.emit(Effect::Save(Saving { of: Some(self.documents()), ..Saving::work(entry) }));
     }
 
     /// The content of the panes, in the form in which it is saved.
@@ -313,34 +304,12 @@ impl Model {
             return renamed;
         }
         let entry = saved.ok_or(GONE)?.retitled(title.trim())?;
-        self.emit(Effect::Save(Saving { entry, of: None, in_place_of: None }));
+        self.emit(Effect::Save(Saving::optional(entry)));
         Ok(())
     }
 
     /// Sets or clears the error message in the list of recent scenarios.
-    fn refuse(&mut self, sentence: Option<String>) {
+    pub(super) fn refuse(&mut self, sentence: Option<String>) {
         self.saved.recent.iter_mut().for_each(|it| it.refused = sentence.clone());
-    }
-}
-
-/// A title as the name of a file: letters, digits and hyphens.
-fn file_name(title: &str) -> String {
-    let parts = title.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty());
-    let name = parts.take(8).collect::<Vec<_>>().join("-").to_lowercase();
-    let name = if name.is_empty() { "scenario" } else { &name };
-    format!("{}.faultline", name.chars().take(80).collect::<String>())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_title_makes_a_name_that_every_system_takes() {
-        assert_eq!(file_name("Split brain: the minority"), "split-brain-the-minority.faultline");
-        assert_eq!(file_name("../..\\con?"), "con.faultline");
-        assert_eq!(file_name(""), "scenario.faultline");
-        assert_eq!(file_name("Überfall"), "überfall.faultline");
-        assert!(file_name(&"x".repeat(500)).len() < 100);
     }
 }

@@ -16,6 +16,7 @@ use page_core::notes::command::NoteCommand;
 use page_core::panels::command::PanelCommand;
 use page_core::received::{Contribution, Summary};
 use page_core::shared::ByAddress;
+use page_core::storage::command::StorageCommand;
 use scenario::Scenario;
 use scenario::sandbox::Mode;
 use scenario::titles;
@@ -32,6 +33,7 @@ pub struct Bar {
     pub question: Option<AttrValue>,
     /// Whether the title is that of a story whose run was changed.
     pub edited: bool,
+    pub has_unsaved_work: bool,
     /// What undo and redo would do.
     pub undo: Option<String>,
     pub redo: Option<String>,
@@ -75,6 +77,9 @@ impl MemoView for Bar {
                 if let Some(question) = &self.question { <label for="title" class="question">{ question }</label> }
                 { stories(self) }
                 <span class="gap" />
+                <button type="button" class="button plain unsaved" hidden={!self.has_unsaved_work}
+                    title="This browser has not stored all your work"
+                    onclick={do_it(Command::Storage(StorageCommand::Recent(true)))}>{ "Not saved" }</button>
                 if self.undo.is_some() || self.redo.is_some() {
                     { tool(icons::UNDO, ["Undo", "Z"], self.undo.as_ref(), do_it(Command::Undo)) }
                 }

@@ -5,6 +5,7 @@ use crate::editor::Shown;
 use crate::editor::command::EditorCommand;
 use crate::panels::tab::Tab as PanelTab;
 use crate::storage::settings::DRAFT;
+use pattern::editor::{Change, Part};
 use scenario::link::Link;
 
 const DESIGN: &str = "load users open 6/s\n  do web.show\nservice web\n  on show: work 3ms";
@@ -17,23 +18,28 @@ fn visit(storage: &Storage, title: &str) -> Tab {
     Tab::load(storage, None, Some(&scenario(title)))
 }
 
-fn stored_drafts(storage: &Storage) -> usize {
+pub(super) fn stored_drafts(storage: &Storage) -> usize {
     storage.all().iter().filter(|entry| entry.key.starts_with(DRAFT)).count()
 }
 
 impl Tab {
-    fn editor(&mut self) -> Shown {
+    pub(super) fn editor(&mut self) -> Shown {
         self.run(Command::Editor(EditorCommand::Open));
         self.model.snapshot.editor.clone().expect("a design")
     }
 
-    fn text(&mut self) -> String {
+    pub(super) fn text(&mut self) -> String {
         self.editor().text.to_string()
     }
 
-    fn type_in(&mut self, text: &str) {
+    pub(super) fn type_in(&mut self, text: &str) {
         self.editor();
         self.run(Command::Editor(EditorCommand::Typed(text.into())));
+    }
+
+    pub(super) fn type_valid(&mut self, text: &str) {
+        self.type_in(text);
+        self.run(Command::Editor(EditorCommand::Paused { is_valid: true, part: None }));
     }
 
     fn follow(&mut self, text: String, parameters: &str) {
@@ -88,6 +94,62 @@ fn a_draft_follows_edits_while_the_editor_is_hidden() {
     tab.name("Renamed");
     assert_eq!(Tab::open(&storage).text(), "unfinished");
     assert_eq!(visit(&storage, "A").text(), DESIGN);
+}
+
+#[test]
+fn a_typo_loses_neither_the_canvas_edits_nor_what_was_typed() {
+    let design = "load users open 6/s\n  do web.show\nservice web\n  on show: work 3ms; read db\nstore db\n\
+                  service mail\n  on send: work 1ms";
+    let set = |block: &str, key: &str, value: &str| Change::Set {
+        part: Part::Block(block.into()),
+        key: key.into(),
+        value: value.into(),
+        everywhere: false,
+    };
+    let cached = vec![set("web", "replicas", "3"), Change::Add("cache".into(), Some("web".into()))];
+    let renamed = vec![
+        Change::Rename("db".into(), "orders".into()),
+        Change::Connect("web".into(), "mail".into()),
+    ];
+    let removed = vec![Change::Remove("mail".into()), set("db", "replicas", "2")];
+
+    for changes in [cached, renamed, removed] {
+        for (right, wrong) in
+            [("do web.show", "do wbe.show"), ("service web", "servce web"), ("work 9", "wrok 9")]
+        {
+            for reloads in [false, true] {
+                let open = |design: &str| {
+                    Tab::load(
+                        &Storage::default(),
+                        None,
+                        Some(&scenario("A").replace(DESIGN, design)),
+                    )
+                };
+                let typed = design.replace("3ms", "9ms");
+                let mut without_typo = open(&typed);
+                let mut tab = open(design);
+                tab.type_in(&typed.replace(right, wrong));
+                tab.run(Command::Tab(PanelTab::Request));
+                for change in &changes {
+                    without_typo.run(Command::Design(change.clone()));
+                    tab.run(Command::Design(change.clone()));
+                    if reloads {
+                        tab = tab.reloaded();
+                        tab.run(Command::Tab(PanelTab::Request));
+                    }
+                }
+
+                let corrected = tab.text().replace(wrong, right);
+                tab.type_valid(&corrected);
+                let [design, expected] = [&tab, &without_typo].map(|tab| {
+                    scenario::pins::unpinned(
+                        &tab.model.panes.active().session.scenario().setup.statements,
+                    )
+                });
+                assert_eq!(design, expected, "{wrong}, {changes:?}: {corrected}");
+            }
+        }
+    }
 }
 
 #[test]

@@ -2,7 +2,9 @@
 //! only.
 
 mod drafts;
+mod imports;
 mod openings;
+mod refusals;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -45,10 +47,11 @@ impl Storage {
     }
 
     fn write(&self, key: &str, value: &str) -> bool {
-        if !self.is_full.get() {
+        let fits = !self.is_full.get() || self.get(key).is_some_and(|old| value.len() <= old.len());
+        if fits {
             self.values.borrow_mut().insert(key.into(), value.into());
         }
-        !self.is_full.get()
+        fits
     }
 
     fn get(&self, key: &str) -> Option<String> {
@@ -77,6 +80,8 @@ struct Tab {
     asks: bool,
     /// The fragment that the page has last written to the address bar.
     fragment: Option<String>,
+    /// The contents of the files that it has downloaded.
+    downloads: Vec<String>,
 }
 
 impl Tab {
@@ -85,14 +90,27 @@ impl Tab {
     }
 
     fn load(storage: &Storage, remembered: Option<String>, link: Option<&str>) -> Tab {
+        let fragment =
+            link.map(|text| format!("#{}", text.replace(' ', "%20").replace('\n', "%0A")));
+        Tab::at(storage, remembered, fragment)
+    }
+
+    fn reloaded(&mut self) -> Tab {
+        self.keep(StorageCommand::Leave);
+        Tab::at(&self.storage, self.remembered.clone(), self.fragment.clone())
+    }
+
+    fn at(storage: &Storage, remembered: Option<String>, fragment: Option<String>) -> Tab {
         let browser = Browser {
             clock: || CLOCK.fetch_add(1, Ordering::Relaxed) as f64,
             random: || CLOCK.fetch_add(1, Ordering::Relaxed) % 1_000,
             ..Browser::still()
         };
-        let fragment =
-            link.map(|text| format!("#{}", text.replace(' ', "%20").replace('\n', "%0A")));
-        let found = StartupSources { fragment, stored: storage.all(), tab: remembered.clone() };
+        let found = StartupSources {
+            fragment: fragment.clone(),
+            stored: storage.all(),
+            tab: remembered.clone(),
+        };
         let mut model = Model::open(&found, browser);
         model.finish_opening();
         let effects = std::mem::take(&mut model.effects);
@@ -102,7 +120,8 @@ impl Tab {
             remembered,
             visits: Vec::new(),
             asks: false,
-            fragment: None,
+            fragment,
+            downloads: Vec::new(),
         };
         tab.carry_out(effects);
         tab
@@ -137,6 +156,10 @@ impl Tab {
                 Effect::SetFragment(fragment) => self.fragment = fragment,
                 Effect::PushHistory => self.visits.extend(self.remembered.clone()),
                 Effect::AskBeforeLeaving(asks) => self.asks = asks,
+                Effect::Download(_, text) => self.downloads.push(text),
+                Effect::DownloadArchive(_, bytes) => {
+                    self.downloads.push(String::from_utf8_lossy(&bytes).into())
+                }
                 // Effects for rendering are ignored.
                 _ => {}
             }

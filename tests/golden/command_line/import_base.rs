@@ -39,6 +39,7 @@ fn no_link_document_or_export_has_the_base() {
         ("link shop.faultline --with shop.faultline --at 1s", true),
         ("export shop.faultline --as svg", true),
         ("export shop.faultline --as jsonl", false),
+        ("review shop.faultline --json", false),
         ("review shop.faultline --markdown --page https://example.org/", true),
     ] {
         let (_, output, errors) = run(line);

@@ -155,17 +155,18 @@ mod unix {
     #[ignore = "needs sh"]
     fn a_backup_is_whole_and_as_private_as_its_file_or_is_not_written() {
         let folder = Folder::new();
-        let old = format!("{BROKEN}{}", "# A remark\n".repeat(1_000));
-        fs::write(folder.path("out.faultline"), &old).expect("it can be written");
-        let replace = r#"chmod 600 out.faultline; "$0" new queue -o out.faultline"#;
+        let old = "%% A remark\n".repeat(1_000);
+        fs::write(folder.path("out.mmd"), &old).expect("it can be written");
+        let replace = "chmod 600 out.mmd; export_to out.mmd";
 
         let (status, _, err) = sh(&folder, &format!("trap '' XFSZ; ulimit -f 8; {replace}"));
-        assert_eq!((status, folder.read("out.faultline")), (Some(2), old.clone()), "{err}");
+        assert_eq!((status, folder.read("out.mmd")), (Some(2), old.clone()), "{err}");
+        assert!(err.starts_with("out.mmd cannot be written: "), "{err}");
         assert_eq!(fs::read_dir(folder.0.path()).expect("a folder").count(), 2);
 
         assert_eq!(sh(&folder, replace).0, Some(0));
-        assert_eq!(folder.read("out.faultline.~1~"), old);
-        let backup = fs::metadata(folder.path("out.faultline.~1~")).expect("a backup");
+        assert_eq!(folder.read("out.mmd.~1~"), old);
+        let backup = fs::metadata(folder.path("out.mmd.~1~")).expect("a backup");
         assert_eq!(backup.permissions().mode() & 0o777, 0o600);
     }
 }

@@ -291,5 +291,5 @@ fn scenario_text<S: Serializer>(
     scenario: &Option<Scenario>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    scenario.as_ref().map(Scenario::to_text).serialize(serializer)
+    scenario.as_ref().map(Scenario::to_shared_text).serialize(serializer)
 }

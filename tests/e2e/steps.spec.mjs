@@ -1,7 +1,7 @@
 // The folded timeline: the steps of a run, by mouse, by keyboard and on a phone.
 
 import { expect, open, test } from "./fixtures.mjs";
-import { moment, written } from "./page.mjs";
+import { choose, moment, written } from "./page.mjs";
 
 const COMMIT = "faultline 1\npattern two-phase-commit request_every=0ms\nat 0s input c0 begin a b c\n";
 
@@ -36,4 +36,30 @@ test("a phone leads to each note", async ({ page }) => {
     await page.getByRole("button", { name: "2 notes" }).click();
     await expect.poll(async () => (await moment(page)).now).toBe(at);
   }
+});
+
+test("the marks of the timeline stay in place after a presentation, and after the lanes are folded", async ({ page }) => {
+  await open(page, "fencing/late-write&t=1s");
+  const lefts = () =>
+    page.locator(".run-step, #playhead").evaluateAll((marks) =>
+      marks.map((mark) => {
+        const { x, width } = mark.getBoundingClientRect();
+        return Math.round(x + width / 2);
+      }),
+    );
+  await page.locator("#timeline").press("End");
+  await expect(page.locator(".run-step").last()).toHaveClass(/is-current/);
+  const before = await lefts();
+
+  for (const lanes of [1, 0]) {
+    await page.locator("#fold-timeline").click();
+    await expect(page.locator("#passed")).toHaveCount(lanes);
+  }
+  await expect.poll(lefts).toEqual(before);
+
+  await choose(page, "More", "Present");
+  await expect(page.locator("#deck")).toBeVisible();
+  for (const key of ["End", "Escape"]) await page.keyboard.press(key);
+  await page.locator(".step-track").press("End");
+  await expect.poll(lefts).toEqual(before);
 });

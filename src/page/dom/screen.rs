@@ -1,11 +1,13 @@
 //! The moving elements of a pane.
 
+use crate::dom::browser;
 use crate::dom::motion::Motion;
 use crate::dom::motion::elements::Moment;
 use crate::dom::slide::Slide;
 use kernel::ids::NodeId;
 use page_core::pane::{Pane, lost};
 use page_core::playback::Playback;
+use page_core::timeline::SPACETIME;
 use page_core::timeline::chart::VisiblePart;
 use page_core::timeline::steps::track::Track;
 use web_sys::Element;
@@ -29,26 +31,27 @@ struct Held {
     edition: u32,
     nodes: Vec<NodeId>,
     size: (f64, f64),
-    diagram: bool,
-    is_folded: bool,
-    /// Whether the clock and the cursor are there. After a slow rendering they come later than the stage.
-    timing: [bool; 2],
+    /// The clock and the cursor. They are replaced with their views, and after a slow rendering they come later than the stage.
+    timing: [Option<Element>; 2],
+    /// The space-time diagram, and the frame that marks its range on the timeline.
+    diagram: [Option<Element>; 2],
 }
 
 impl Screen {
     /// Finds the rendered elements if they have changed. `second` says whether this is the right
     /// pane.
     pub fn attach(&mut self, root: &Element, pane: &Pane, second: bool) {
+        let find = |id: &str| {
+            browser::element::<Element>(&format!("{id}{}", if second { "-2" } else { "" }))
+        };
         let held = Held {
             pane: pane.id(),
             generation: pane.generation(),
             edition: pane.session.edition(),
             nodes: pane.picture.shown().drawn.clone(),
             size: pane.picture.size(),
-            diagram: pane.timeline.diagram,
-            is_folded: pane.timeline.is_line(),
-            timing: ["#readout", "#playhead"]
-                .map(|it| matches!(root.query_selector(it), Ok(Some(_)))),
+            timing: [find("readout"), find("playhead")],
+            diagram: [browser::element(SPACETIME), find("brush")],
         };
         let before = self.held.as_ref();
         if before == Some(&held) {
@@ -60,8 +63,8 @@ impl Screen {
         } else if before.is_some_and(|it| it.generation != held.generation) {
             self.motion.forget();
         }
-        if before.is_none_or(|it| (it.pane, it.diagram) != (held.pane, held.diagram)) {
-            self.slide.forget();
+        if before.is_none_or(|it| it.pane != held.pane || it.diagram != held.diagram) {
+            self.slide.attach(held.diagram[1].clone());
         }
         self.motion.attach(root, second);
         self.held = Some(held);

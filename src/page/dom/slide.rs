@@ -17,19 +17,19 @@ use web_sys::{Element, SvgsvgElement};
 #[derive(Default)]
 pub struct Slide {
     elements: Option<DiagramElements>,
+    brush: Option<Element>,
     written: Option<(Window, Time, Scale, f64)>,
 }
 
 struct DiagramElements {
     moving: Transform,
     cursor: Transform,
-    brush: Option<Element>,
 }
 
 impl Slide {
-    /// Forgets elements that may have been removed.
-    pub fn forget(&mut self) {
-        (self.elements, self.written) = (None, None);
+    /// Forgets the elements of the diagram, which have been replaced. `brush` is the frame in the overview.
+    pub fn attach(&mut self, brush: Option<Element>) {
+        *self = Slide { brush, ..Slide::default() };
     }
 
     /// Draws the position of the diagram and the cursor.
@@ -48,7 +48,7 @@ impl Slide {
         let start = scene.left - scale.x(seen.from);
         elements.moving.move_to(point(start, 0.0));
         elements.cursor.move_to(point(start + scale.x(now), 0.0));
-        if let Some(brush) = &elements.brush {
+        if let Some(brush) = &self.brush {
             let from = run.x(seen.from).min(run.right);
             let to = run.x(seen.to).min(run.right);
             let _ = brush.set_attribute("x", &px(from));
@@ -61,7 +61,6 @@ impl DiagramElements {
     fn find() -> Option<DiagramElements> {
         let svg: SvgsvgElement = browser::element(SPACETIME)?;
         let own = |id: &str| Transform::of(&svg, &browser::element(id)?);
-        let brush = browser::element("brush");
-        Some(DiagramElements { moving: own("st-moving")?, cursor: own("st-cursor")?, brush })
+        Some(DiagramElements { moving: own("st-moving")?, cursor: own("st-cursor")? })
     }
 }

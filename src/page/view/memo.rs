@@ -1,12 +1,13 @@
 //! Parts of the page that are rendered again only if their data has changed.
 //!
 //! All of them use one component, because Yew compiles the life cycle of a component for each type,
-//! which adds three kilobytes of WebAssembly each.
+//! which adds three kilobytes of WebAssembly each. Views of different types still share no elements: Yew would
+//! patch one into the other, and leave in them whatever it has not rendered itself, such as a transform or typed text.
 
 use std::any::Any;
 use std::rc::Rc;
 use yew::prelude::*;
-use yew::virtual_dom::Key;
+use yew::virtual_dom::{Key, VList};
 
 /// A view whose data is compared with the previous data before it is rendered.
 pub trait MemoView: PartialEq + 'static {
@@ -97,7 +98,29 @@ struct MemoProps {
     view: SharedView,
 }
 
-#[component]
-fn Memo(props: &MemoProps) -> Html {
-    props.view.0.draw()
+struct Memo {
+    /// How often the type of the view has changed.
+    generation: u32,
+}
+
+impl Component for Memo {
+    type Message = ();
+    type Properties = MemoProps;
+
+    fn create(_: &Context<Memo>) -> Memo {
+        Memo { generation: 0 }
+    }
+
+    fn changed(&mut self, ctx: &Context<Memo>, before: &MemoProps) -> bool {
+        let type_of = |props: &MemoProps| props.view.0.as_any().type_id();
+        self.generation += u32::from(type_of(ctx.props()) != type_of(before));
+        true
+    }
+
+    fn view(&self, ctx: &Context<Memo>) -> Html {
+        let keyed =
+            VList::with_children(vec![ctx.props().view.0.draw()], Some(self.generation.into()));
+        // The key of a list counts only within another list.
+        VList::with_children(vec![keyed.into()], None).into()
+    }
 }

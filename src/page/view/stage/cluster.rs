@@ -36,7 +36,7 @@ pub fn cluster(stage: &StageProps) -> Html {
 
     let (frame, layout) = (frame.clone(), layout.clone());
     html! {
-        <g class="cluster drawing">
+        <g key="cluster" class="cluster drawing">
             { memo(Ground { frame, layout, selection, offers_healing: !stage.watched }) }
             <path class="busy-links stroke-line" stroke-width="1.4" />
             <g>{ for grips }</g>

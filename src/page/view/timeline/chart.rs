@@ -114,7 +114,7 @@ fn brush(chart: &TimelineView, floor: f64, second: bool) -> Html {
         (None, true) => html! {
             <g class="rail">
                 <path d={format!("M{}H{}", point(left, chart.top + SLIM / 2.0), px(chart.scale.right))} />
-                <rect id={side_id("brush", second)} class="brush" x={px(left)} y={px(chart.top - 2.0)} width="3" height={px(floor - chart.top + 2.0)} rx="2" />
+                <rect key="brush" id={side_id("brush", second)} class="brush" x={px(left)} y={px(chart.top - 2.0)} width="3" height={px(floor - chart.top + 2.0)} rx="2" />
             </g>
         },
         (None, false) => html! { <g /> },

@@ -101,3 +101,12 @@ test("two branches are compared: the first difference, its cause, and the way th
   await page.keyboard.press("Enter");
   await expect.poll(async () => (await moment(page)).now).toBe(now);
 });
+
+test("the list follows the shown branch after it has been used", async ({ page }) => {
+  await whatIf(page, "n1", 1.2);
+  for (const key of ["Home", "End"]) await chosen(page).press(key);
+  for (const name of [/^trunk$/, /^What if/]) {
+    await ghosts(page).first().locator("text").click();
+    await expect(chosen(page).locator("option:checked")).toHaveText(name);
+  }
+});

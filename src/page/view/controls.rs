@@ -87,13 +87,17 @@ pub fn checked_of(event: &Event) -> bool {
     target.and_then(|it| it.dyn_into::<HtmlInputElement>().ok()).is_some_and(|it| it.checked())
 }
 
+/// An entry of a list that shows a part of the model. Once the user has chosen an entry, browsers ignore its attribute
+/// `selected`, so the key replaces the entry whenever that changes.
+pub fn option(value: &str, label: &str, selected: bool) -> Html {
+    html! { <option key={format!("{value} {selected}")} value={value.to_string()} {selected}>{ label }</option> }
+}
+
 /// A list that chooses whether messages can overtake each other.
 pub fn order(id: String, order: String, onchange: Callback<Event>) -> Html {
     html! {
         <select {id} class="field" {onchange}>
-            { for [(Order::Any, "any"), (Order::Fifo, "as sent")].map(|(it, name)| html! {
-                <option key={name} value={it.to_string()} selected={it.to_string() == order}>{ name }</option>
-            }) }
+            { for [(Order::Any, "any"), (Order::Fifo, "as sent")].map(|(it, name)| option(&it.to_string(), name, it.to_string() == order)) }
         </select>
     }
 }

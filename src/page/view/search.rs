@@ -3,7 +3,7 @@
 //! readers.
 
 use crate::dom::standalone;
-use crate::view::controls::{checked_of, icon, value_of};
+use crate::view::controls::{checked_of, icon, option, value_of};
 use crate::view::reruns::questions;
 use page_core::command::{Command, Edit};
 use page_core::review::shown::ReviewPanel;
@@ -81,10 +81,8 @@ fn form(panel: &SearchPanel, scenario: &Scenario, run: &Callback<Command>) -> Ht
                 <div class="setting wide">
                     <label for="wanted">{ "Looking for" }</label>
                     <select id="wanted" class="field" onchange={onproperty}>
-                        <option key="" value="" selected={wanted.is_none()}>{ "any violation" }</option>
-                        { for properties.iter().map(|(id, name)| html! {
-                            <option key={*id} value={*id} selected={Some(*id) == wanted}>{ *name }</option>
-                        }) }
+                        { option("", "any violation", wanted.is_none()) }
+                        { for properties.iter().map(|(id, name)| option(id, name, Some(*id) == wanted)) }
                     </select>
                 </div>
                 { wanted.map(|id| requirement(id, scenario, run)).unwrap_or_default() }

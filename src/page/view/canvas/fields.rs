@@ -1,6 +1,6 @@
 //! The kinds of field in a popover. Each is left out if the part has no such setting.
 
-use crate::view::controls::{checked_of, icon, open_list, set_text, typed, value_of};
+use crate::view::controls::{checked_of, icon, open_list, option, set_text, typed, value_of};
 use page_core::command::Command;
 use pattern::editor::{Change, Form, Part, Setting};
 use view::icons;
@@ -122,9 +122,7 @@ pub fn select(key: &str, value: &str, choices: &[Choice], set: &Callback<String>
     let other = choices.iter().all(|(word, _)| *word != value).then_some((value, value));
     html! {
         <select id={id(key)} class="field" onchange={set.reform(|event: Event| value_of(&event))}>
-            { for choices.iter().copied().chain(other).map(|(word, label)| html! {
-                <option key={word} value={word.to_string()} selected={word == value}>{ label }</option>
-            }) }
+            { for choices.iter().copied().chain(other).map(|(word, label)| option(word, label, word == value)) }
         </select>
     }
 }

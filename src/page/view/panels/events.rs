@@ -3,7 +3,7 @@
 //!
 //! Renders the visible rows; [`table`] decides which those are.
 
-use crate::view::controls::{checked_of, icon_button, value_of};
+use crate::view::controls::{checked_of, icon_button, option, value_of};
 use crate::view::memo::memo_of;
 use kernel::ids::RecordId;
 use kernel::prose;
@@ -132,9 +132,8 @@ fn elsewhere(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
 fn filters(info: &'static Info, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let filter = snapshot.listing.filter;
     let kinds = page_core::events::kinds(info);
-    let options: Html = kinds.iter().map(|(key, name, kind)| {
-        html! { <option key={key.clone()} value={key.clone()} selected={*kind == filter.kind}>{ name }</option> }
-    }).collect();
+    let options: Html =
+        kinds.iter().map(|(key, name, kind)| option(key, name, *kind == filter.kind)).collect();
     let onkind = run.reform(move |event: Event| {
         let key = value_of(&event);
         let kind = kinds.iter().find(|it| it.0 == key).map_or(EventCategory::Any, |it| it.2);
@@ -158,12 +157,9 @@ fn filters(info: &'static Info, snapshot: &Snapshot, run: &Callback<Command>) ->
         <div class={classes!("event-filters", usual.then_some("usual"))}>
             <select class="field" aria-label="Kind of event" title="Kind of event" onchange={onkind}>{ options }</select>
             <select class="field" aria-label="Whose events" title="Whose events" onchange={onnode}>
-                <option key="" value="" selected={of.is_none() && !snapshot.listing.of_selected}>{ "All nodes" }</option>
-                <option key="selected" value="selected" selected={snapshot.listing.of_selected}>{ "The selected node" }</option>
-                { for snapshot.frame.nodes.iter().take(crate::view::panels::inspector::LISTED).map(|node| html! {
-                    <option key={node.name.to_string()} value={node.name.to_string()}
-                        selected={of == Some(node.id)}>{ snapshot.frame.labels.with_name(node.id) }</option>
-                }) }
+                { option("", "All nodes", of.is_none() && !snapshot.listing.of_selected) }
+                { option("selected", "The selected node", snapshot.listing.of_selected) }
+                { for snapshot.frame.nodes.iter().take(crate::view::panels::inspector::LISTED).map(|node| option(&node.name, &snapshot.frame.labels.with_name(node.id), of == Some(node.id))) }
             </select>
             if !passed.is_empty() && filter.kind == EventCategory::Any {
                 <label class="choice" title={format!("List every {} too", passed.join(" and "))}>

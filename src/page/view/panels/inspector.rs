@@ -1,5 +1,6 @@
 //! The inspector: all variables and timers of the selected node, and the selected message.
 
+use crate::view::controls::option;
 use kernel::host::Status;
 use kernel::narrate::Line;
 use page_core::command::{Command, Selection};
@@ -51,10 +52,7 @@ fn choice(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
         };
     }
     let choices = nodes.iter().map(|node| {
-        html! {
-            <option key={node.name.to_string()} value={node.name.to_string()}
-                selected={node.id == snapshot.node}>{ snapshot.frame.labels.with_name(node.id) }</option>
-        }
+        option(&node.name, &snapshot.frame.labels.with_name(node.id), node.id == snapshot.node)
     });
     let choices: Html = choices.collect();
     html! { <select id="inspected" class="field" {onchange}>{ choices }</select> }

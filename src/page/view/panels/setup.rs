@@ -2,7 +2,7 @@
 //!
 //! A change restarts the run with the same faults. The cursor stays at its time.
 
-use crate::view::controls::{checked_of, help_text, icon_button, order, typed, value_of};
+use crate::view::controls::{checked_of, help_text, icon_button, option, order, typed, value_of};
 use crate::view::memo::MemoView;
 use kernel::action::LinkSettings;
 use kernel::dist::Latency;
@@ -112,9 +112,7 @@ fn control(id: String, param: ParamInfo, value: Value, run: &Callback<Command>) 
         },
         ParamKind::Choice(words) => html! {
             <select {id} class="field" {onchange}>
-                { for words.iter().map(|word| html! {
-                    <option key={*word} value={*word} selected={value == Value::Choice(word)}>{ *word }</option>
-                }) }
+                { for words.iter().map(|word| option(word, word, value == Value::Choice(word))) }
             </select>
         },
         ParamKind::Count(..) | ParamKind::Span(..) | ParamKind::Range(..) | ParamKind::Share => {

@@ -1,6 +1,6 @@
 //! A trace as a waterfall, and the choice of another one.
 
-use crate::view::controls::value_of;
+use crate::view::controls::{option, value_of};
 use crate::view::panels::waterfall;
 use page_core::command::Command;
 use page_core::snapshot::Snapshot;
@@ -16,11 +16,11 @@ pub fn trace(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     };
     let onchange = run.reform(|event: Event| Command::Trace(value_of(&event).parse().ok()));
     let choice = |it: &Trace| {
-        html! {
-            <option key={it.id} value={it.id.to_string()} selected={it.id == shown}>
-                { format!("{} at {}", it.name, text::clock(it.from)) }
-            </option>
-        }
+        option(
+            &it.id.to_string(),
+            &format!("{} at {}", it.name, text::clock(it.from)),
+            it.id == shown,
+        )
     };
     let length = waterfall.to.since(waterfall.from);
     let commands = waterfall.rows.iter().map(|row| Command::Show(row.record)).collect();

@@ -1,6 +1,6 @@
 //! “Review”: the findings, and on request the table of single faults and the pairs. Each cell opens its run.
 
-use crate::view::controls::value_of;
+use crate::view::controls::{option, value_of};
 use crate::view::review::findings::{back, findings, typeset};
 use crate::view::review::job::{job, word};
 use crate::view::review::standing::gone;
@@ -144,10 +144,8 @@ fn promise(table: &FaultTable, act: &Callback<ReviewCommand>) -> Html {
     let onchange = act.reform(|event: Event| ReviewCommand::Promise(value_of(&event).parse().ok()));
     html! {
         <select class="field" aria-label="Promise in the table" {onchange}>
-            <option value="" selected={table.property.is_none()}>{ "Any promise" }</option>
-            { for table.promises.iter().map(|(index, name)| html! {
-                <option value={index.to_string()} selected={table.property == Some(*index)}>{ *name }</option>
-            }) }
+            { option("", "Any promise", table.property.is_none()) }
+            { for table.promises.iter().map(|(index, name)| option(&index.to_string(), name, table.property == Some(*index))) }
         </select>
     }
 }

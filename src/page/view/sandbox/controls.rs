@@ -3,7 +3,7 @@
 
 use super::sheet::{close, opener, sheet};
 use super::traffic::traffic;
-use crate::view::controls::{field_of, help_text, icon, side_id, value_of};
+use crate::view::controls::{field_of, help_text, icon, option, side_id, value_of};
 use crate::view::memo::{MemoView, memo};
 use crate::view::panels::setup;
 use crate::view::props::Page;
@@ -190,13 +190,7 @@ impl Row {
             self.run.reform(move |event: Event| Command::Edit(Edit::Param(key, value_of(&event))));
         let options = values.iter().map(|offered| {
             let text = offered.to_string();
-            // A list that the user has changed ignores the attribute, except on a new option.
-            let selected = offered == value;
-            html! {
-                <option key={format!("{text} {value}")} value={text.clone()} {selected}>
-                    { &text }
-                </option>
-            }
+            option(&text, &text, offered == value)
         });
         html! {
             <label class="choice" title={param.help.replace('`', "")}>

@@ -1,7 +1,7 @@
 //! The button for a pattern's traffic, and its sheet: a switch, and the pace of the users.
 
 use super::sheet::{opener, sheet};
-use crate::view::controls::{checked_of, side_id, value_of};
+use crate::view::controls::{checked_of, option, side_id, value_of};
 use crate::view::panels::setup;
 use kernel::prose;
 use kernel::time::Duration;
@@ -68,9 +68,9 @@ fn pace_settings(pace: Pace, run: &Callback<Command>) -> Html {
             ))))
         });
         // A list that the user has changed ignores the attribute, except on a new option.
-        let options = times.iter().map(|time| html! {
-            <option key={format!("{time} {value}")} value={time.to_string()} selected={*time == value}>{ prose::duration(*time) }</option>
-        });
+        let options = times
+            .iter()
+            .map(|time| option(&time.to_string(), &prose::duration(*time), *time == value));
         html! {
             <label class="choice"><span>{ label }</span><select class="field" aria-label={label} {onchange}>{ for options }</select></label>
         }

@@ -1,6 +1,6 @@
 //! The controls for time: buttons that move the cursor, and the timeline.
 
-use crate::view::controls::{icon, icon_button, value_of};
+use crate::view::controls::{icon, icon_button, option, value_of};
 use crate::view::memo::{MemoView, memo};
 use crate::view::timeline::spacetime;
 use crate::view::timeline::tools::{fold, tools};
@@ -124,12 +124,7 @@ impl MemoView for Speed {
             run.reform(|event: Event| Command::Speed(value_of(&event).parse().unwrap_or(0)));
         html! {
             <select class="quiet-field" aria-label="Speed" title="How fast the run plays" onchange={speed}>
-                { for SPEEDS.iter().enumerate().map(|(index, (_, name))| html! {
-                    // A list that the user has changed ignores the attribute, except on a new option.
-                    <option key={format!("{name} {chosen}")} value={index.to_string()} selected={index == *chosen}>
-                        { *name }
-                    </option>
-                }) }
+                { for SPEEDS.iter().enumerate().map(|(index, (_, name))| option(&index.to_string(), name, index == *chosen)) }
             </select>
         }
     }
@@ -193,11 +188,7 @@ fn branch_ids(props: &Transport) -> Html {
     }
     let branch_ids: Vec<BranchId> = document.branch_ids().collect();
     let options = branch_ids.iter().enumerate().map(|(index, branch)| {
-        html! {
-            <option key={index.to_string()} value={index.to_string()} selected={*branch == props.branch}>
-                { document.branch_name(*branch) }
-            </option>
-        }
+        option(&index.to_string(), document.branch_name(*branch), *branch == props.branch)
     });
     let options: Html = options.collect();
     let onchange = props.run.reform(move |event: Event| {

@@ -15,7 +15,7 @@ impl Scenario {
         self.change_notes(|it| it.put_note(branch, note))
     }
 
-    /// Replaces a note of a branch, perhaps at another time.
+    /// Replaces a note of a branch, perhaps at another time. At the same time, it keeps its place among the others.
     pub fn rewrite_note(
         &mut self,
         branch: BranchId,
@@ -23,8 +23,13 @@ impl Scenario {
         note: Note,
     ) -> Result<(), String> {
         self.change_notes(|it| {
-            it.take_note(branch, index)?;
-            it.put_note(branch, note)
+            let old = it.note_of(branch, index)?;
+            if old.at != note.at {
+                it.take_note(branch, index)?;
+                return it.put_note(branch, note);
+            }
+            let new = Note { text: note_text(&note)?, ..note };
+            it.for_each_copy(branch, index, |notes| notes[index] = new.clone())
         })
     }
 
@@ -49,10 +54,7 @@ impl Scenario {
         if note.at > limits::UNTIL {
             return Err(format!("A run is at most {} long", limits::UNTIL));
         }
-        let text = syntax::plain(&note.text, limits::NOTE_CHARS)?;
-        if text.is_empty() {
-            return Err("A note cannot be empty".into());
-        }
+        let text = note_text(&note)?;
         let branch_ids = self.branches_with(branch, note.at);
         let first = branch_ids.first().and_then(|it| self.branch(*it));
         let shared = first.ok_or("There is no such branch")?;
@@ -68,14 +70,28 @@ impl Scenario {
     }
 
     fn take_note(&mut self, branch: BranchId, index: usize) -> Result<(), String> {
-        let note = self.branch(branch).and_then(|it| it.notes.get(index)).cloned();
-        let note = note.ok_or("There is no such note")?;
+        self.for_each_copy(branch, index, |notes| drop(notes.remove(index)))
+    }
+
+    fn note_of(&self, branch: BranchId, index: usize) -> Result<Note, String> {
+        let note = self.branch(branch).and_then(|scenario| scenario.notes.get(index));
+        note.cloned().ok_or_else(|| "There is no such note".into())
+    }
+
+    /// Changes the notes of each branch that has this note.
+    fn for_each_copy(
+        &mut self,
+        branch: BranchId,
+        index: usize,
+        change: impl Fn(&mut Vec<Note>),
+    ) -> Result<(), String> {
+        let note = self.note_of(branch, index)?;
         for other in self.branches_with(branch, note.at) {
             // A branch can have its own note at exactly the time at which it starts.
             if let Some(scenario) = self.branch_mut(other)
                 && scenario.notes.get(index) == Some(&note)
             {
-                scenario.notes.remove(index);
+                change(&mut scenario.notes);
             }
         }
         Ok(())
@@ -106,4 +122,13 @@ impl Scenario {
             BranchId::Branch(index) => self.branches.get_mut(index).map(|it| &mut it.scenario),
         }
     }
+}
+
+/// The text of a note as it is stored.
+fn note_text(note: &Note) -> Result<String, String> {
+    let text = syntax::plain(&note.text, limits::NOTE_CHARS)?;
+    if text.is_empty() {
+        return Err("A note cannot be empty".into());
+    }
+    Ok(text)
 }

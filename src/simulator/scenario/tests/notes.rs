@@ -123,3 +123,12 @@ fn a_note_keeps_the_joiners_of_scripts_and_emoji() {
         assert!(write(hidden).is_err(), "{hidden:?}");
     }
 }
+
+#[test]
+fn a_rewritten_note_keeps_its_place_and_its_branch() {
+    let mut scenario =
+        read(&TREE.replace("at 2.5s crash", "at 2s note - One\nat 2s note - Two\nat 2.5s crash"));
+    scenario.rewrite_note(BranchId::Branch(0), 1, note(2_000, None, "First")).expect("a note");
+    assert_eq!(note_texts(&scenario, BranchId::Branch(0)), ["Alone", "First", "Two"]);
+    assert_eq!(note_texts(&scenario, BranchId::Trunk), ["Alone"]);
+}

@@ -10,7 +10,7 @@ use catalogue::Catalogue;
 use operations::contents::{self, Contents};
 use operations::problems::Problems;
 use operations::source::{Source, parse};
-use operations::{files, html_file, stamp};
+use operations::{exported, files, stamp};
 use run::entry::Entry;
 use run::syntax::shown;
 use scenario::address::{self, Address};
@@ -105,12 +105,12 @@ pub fn read_each(
     Ok(sources)
 }
 
-/// Opens the argument if it is a link, a standalone HTML file, or names a story or a pattern.
+/// Opens the argument if it is a link, an exported file, or names a story or a pattern.
 fn read_address(argument: &str, cx: &mut Context) -> Result<Option<Source>, Failure> {
     if is_link(argument) {
         return open(argument, cx).map(Some);
     }
-    if let Some(link) = html_file::link(argument)? {
+    if let Some(link) = exported::link(argument)? {
         return open_named(&shown(argument), &link, cx).map(Some);
     }
     let Some(story) = story_in(argument, cx)? else { return Ok(None) };
@@ -208,12 +208,12 @@ fn open_named(name: &str, address: &str, cx: &mut Context) -> Result<Source, Fai
     Ok(Source { moment, differs: first.is_some(), ..Source::named(name, scenario) })
 }
 
-/// The fragment in an argument that is a link or a standalone HTML file.
+/// The fragment in an argument that is a link or an exported file.
 pub fn link_in(argument: &str) -> Result<Option<String>, String> {
     if is_link(argument) {
         return Ok(Some(fragment(argument).unwrap_or(argument).into()));
     }
-    html_file::link(argument)
+    exported::link(argument)
 }
 
 /// The longest history that is read: some millions of events.

@@ -73,6 +73,8 @@ test("the link is copied at once, opens this time or the start, and its length i
   const start = await page.locator("#link").inputValue();
   expect(start).toMatch(/z&c=[0-9a-f]{16}&k=[^&]+$/);
   expect(unpack(start)).toBe(unpack(here));
+  await expect.poll(() => clipboard(page)).toBe(start);
+  await page.evaluate(() => navigator.clipboard.writeText(""));
   await page.getByRole("button", { name: "Copy Link" }).click();
   await expect.poll(() => clipboard(page)).toBe(start);
 });
@@ -149,6 +151,28 @@ test("a picture is copied and saved, as PNG and as SVG", { tag: "@chromium" }, a
   await page.getByLabel("Dark").check();
   const dark = await saved(page, "Save SVG");
   expect(dark.bytes.toString()).toContain('fill="#14171A"');
+});
+
+test("a saved picture opens its moment again, and that of a comparison both runs", async ({ page }) => {
+  for (const [link, stages] of [
+    [`${written(SPLIT)}&t=1.4s`, 1],
+    [`${written(SPLIT)}&with=${written(RAFT)}&t=1.4s`, 2],
+  ]) {
+    await page.goto("about:blank");
+    await open(page, link);
+    await page.locator("#share").click();
+    await page.getByRole("tab", { name: "Picture" }).click();
+    await expect(dialog(page)).toContainText("It contains the scenario");
+    const { name, bytes } = await saved(page, "Save SVG");
+
+    await page.goto("about:blank");
+    await open(page, "fencing");
+    await page.locator("#open-file").setInputFiles({ name, mimeType: "image/svg+xml", buffer: bytes });
+    await expect(page.locator("#title")).toHaveValue("Split <b> & *brain*");
+    await expect(page.locator(".stage")).toHaveCount(stages);
+    await expect.poll(async () => (await moment(page)).now).toBe(1_400_000);
+    await expect(page.locator(".banners")).not.toContainText([/differ/]);
+  }
 });
 
 test("nothing that is typed is lost while the page renders slowly", async ({ page }) => {

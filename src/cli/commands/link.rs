@@ -46,7 +46,7 @@ warning says so.";
 #[derive(clap::Args)]
 #[command(long_about = UNLINK_DESCRIPTION)]
 pub struct UnlinkArgs {
-    /// A link, or an HTML file that Faultline has saved
+    /// A link, or an HTML, SVG or JSON Lines file that Faultline has saved
     link: String,
     /// Prints the second scenario instead
     #[arg(long)]

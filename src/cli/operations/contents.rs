@@ -6,8 +6,8 @@ use std::path::Path;
 
 use crate::document::{self, Block, Includes};
 use crate::environment::Patterns;
+use crate::exported;
 use crate::files;
-use crate::html_file;
 use crate::problems::{Problem, Problems};
 use crate::source::{self, Source};
 use run::syntax::shown;
@@ -69,7 +69,7 @@ impl Contents {
     pub fn read(argument: &str, input: &mut dyn Read) -> Result<Contents, Problems> {
         let (file, name) = split(argument);
         let bytes = files::read_bytes(file, input, document::BYTES)?;
-        if let Some(text) = html_file::scenario_in(file, &bytes)? {
+        if let Some(text) = exported::scenario_in(file, &bytes)? {
             return Contents::of(file, &text, name);
         }
         let text = encoding::decode(&bytes).unwrap_or_default();

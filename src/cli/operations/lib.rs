@@ -51,7 +51,7 @@ pub mod runs;
 
 // Parts of reports.
 pub mod address;
-pub mod html_file;
+pub mod exported;
 pub mod link;
 pub mod picture;
 pub mod verdicts;

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use crate::environment::Patterns;
 use crate::source::Source;
-use crate::{document, files, html_file};
+use crate::{document, exported, files};
 use import::merge;
 use scenario::limits::TEXT_BYTES;
 use scenario::{Scenario, encoding};
@@ -57,7 +57,7 @@ pub fn save(
     content(&mut new)?;
 
     // An HTML file of ours can be made again from its scenario.
-    let scenario_in = |bytes| html_file::scenario_in(path, bytes).ok().flatten();
+    let scenario_in = |bytes| exported::scenario_in_html(path, bytes);
     let is_kept = old == new || scenario_in(&old).is_some_and(|old| Some(old) == scenario_in(&new));
     let backup = (!is_kept).then(|| back_up(path, &old, backups)).transpose()?;
     files::write(Path::new(path), |out| out.write_all(&new))?;
@@ -75,7 +75,7 @@ fn work_in(path: &str) -> io::Result<Option<Vec<u8>>> {
     let head = files::read_bytes(path, &mut io::empty(), document::BYTES).unwrap_or_default();
     let has_scenario = || {
         encoding::decode(&head).is_ok_and(|text| document::is_scenario(&text))
-            || html_file::scenario_in(path, &head).is_ok_and(|scenario| scenario.is_some())
+            || exported::scenario_in_html(path, &head).is_some()
     };
     let is_work = fs::metadata(path)?.len() > 0 && (is_source || has_scenario());
     is_work.then(|| fs::read(path)).transpose()

@@ -23,6 +23,7 @@ pub mod contrast;
 pub mod decision_table;
 #[doc(hidden)]
 pub mod design;
+pub mod embedded;
 pub mod html;
 pub mod jepsen;
 pub mod json;

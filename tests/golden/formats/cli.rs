@@ -131,3 +131,24 @@ fn mistakes_are_one_sentence() {
     let (_, _, err) = export(&["-", "--as", "svg", "--output", "no/such/folder/x.svg"], SHORT);
     assert!(err.starts_with("no/such/folder/x.svg cannot be written: "), "{err}");
 }
+
+#[test]
+fn a_file_that_contains_its_scenario_is_read_as_that_scenario() {
+    let folder = tempfile::TempDir::new().unwrap();
+    let digest = program::out(&["digest", "-"], SHORT);
+    for format in ["svg", "slide-svg", "animated-svg", "jsonl"] {
+        let file = folder.path().join(format);
+        let file = file.to_str().unwrap();
+        out(&["-", "--as", format, "-o", file]);
+        assert_eq!(
+            printed(&["digest", file], ""),
+            (Some(0), digest.clone(), String::new()),
+            "{format}"
+        );
+        assert_eq!(program::out(&["digest", "-"], &fs::read_to_string(file).unwrap()), digest);
+        assert!(program::out(&["unlink", file], "").contains("title A short run"), "{format}");
+        // An export is not somebody's work, so replacing it leaves no backup.
+        out(&["-", "--as", format, "--set", "seed=2", "-o", file]);
+    }
+    assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 4);
+}

@@ -11,7 +11,7 @@ use crate::panels::tab::Tab;
 use crate::stage::command::{CardsCommand, StageCommand};
 use crate::storage::command::StorageCommand;
 use crate::storage::import::{is_meant, open};
-use export::html;
+use export::embedded;
 use language::model::Kind;
 use scenario::{Scenario, encoding};
 
@@ -21,8 +21,12 @@ pub fn for_files(files: Vec<Source>) -> Command {
         let text = text.map(String::from).map_err(|cause| format!("it {cause}"));
         Command::Storage(StorageCommand::OpenFile(name.chars().take(80).collect(), text))
     };
+    if let [Source { name, text: Ok(text) }] = &files[..]
+        && let Some(link) = embedded::link_in(text)
+    {
+        return open(name, link.as_deref().map_err(String::clone));
+    }
     match &files[..] {
-        [Source { name, text: Ok(text) }] if html::is_html(text) => open(name, html::link_in(text)),
         [Source { name, text }]
             if name.ends_with(".faultline") || text.as_deref().is_ok_and(is_meant) =>
         {

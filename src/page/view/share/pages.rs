@@ -1,7 +1,7 @@
 //! The tabs of the dialog that offer files: a picture, an animated picture, an export.
 
 use crate::view::controls::{icon, typed, value_of};
-use export::{FORMATS, Format, Subject};
+use export::{FORMATS, Format, Subject, embedded};
 use page_core::share::command::{CopyTarget, ShareCommand};
 use page_core::share::export_file::ExportFile;
 use page_core::share::time_range::OFFERS;
@@ -20,6 +20,10 @@ pub fn picture(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareCom
         let name = export_file.name.replace(".svg", ".png");
         html! { <a class="button" href={url.clone()} download={name}>{ "Save PNG" }</a> }
     });
+    let reopening = match export_file(shared).and_then(|file| embedded::link_in(&file.text())) {
+        Some(Ok(_)) => "It contains the scenario: drop it on the page to open this moment.",
+        Some(Err(_)) | None => "",
+    };
     html! {
         <>
             { colours(shared, act) }
@@ -34,7 +38,7 @@ pub fn picture(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareCom
                 { for saved(shared, "Save SVG") }
                 <span class="quiet">{ size(shared) }</span>
             </div>
-            <p class="quiet">{ "The SVG contains the scenario and this moment, and needs no other files or fonts." }</p>
+            <p class="quiet">{ "The SVG needs no other files or fonts. " }{ reopening }</p>
         </>
     }
 }

@@ -67,6 +67,8 @@ pub struct ShareContent {
     pub noted: bool,
     /// The note of this moment that is about no node, with its index.
     pub note: Option<(usize, String)>,
+    /// A note that could not be written.
+    pub refused_note: Option<RefusedNote>,
     /// The current time.
     pub at: Time,
     /// Whether somebody has sent the run.
@@ -77,6 +79,12 @@ pub struct ShareContent {
     pub dark: bool,
     /// The file of the open tab, or why it cannot be created.
     pub export_file: Option<Result<ExportFile, String>>,
+}
+
+/// What was typed as the note, and why the scenario does not take it.
+pub struct RefusedNote {
+    pub text: String,
+    pub reason: String,
 }
 
 /// The tabs in order, with their names.
@@ -132,6 +140,10 @@ impl Sharing {
 
     pub(crate) fn offer_review(&mut self, review: ReviewDraft) {
         if let Some(shared) = &mut self.shared {
+            // What was copied lacks the new results.
+            if shared.review.work != review.work {
+                self.copied.take_if(|(what, _)| *what == CopyTarget::Review);
+            }
             shared.review = review;
         }
     }

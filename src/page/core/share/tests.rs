@@ -6,7 +6,7 @@ use crate::effect::Effect;
 use crate::model::{Browser, Model};
 use crate::notes::outdated::Outdated;
 use crate::present::command::PresentCommand;
-use crate::share::command::{ShareCommand, ShareTab};
+use crate::share::command::{Copied, CopyTarget, ShareCommand, ShareTab};
 use crate::share::export_file::EXPORTER;
 use crate::share::releases::ReleaseOffer;
 use crate::startup::update::StartupSources;
@@ -161,4 +161,21 @@ fn before_the_first_request_there_is_no_history_to_export() {
     let file = model.sharing.shared.expect("the dialog").export_file;
     let refusal = file.and_then(Result::err).expect("a refusal");
     assert!(refusal.starts_with("The run records no operation of a client"), "{refusal}");
+}
+
+#[test]
+fn a_link_that_changes_is_copied_again() {
+    let (mut model, _) = open(&format!("{}&t=1s", link(STORY)));
+    update(&mut model, Command::Share);
+    for change in [
+        ShareCommand::Slides(true),
+        ShareCommand::FromStart(true),
+        ShareCommand::Note("New".into()),
+    ] {
+        update(&mut model, Command::Sharing(ShareCommand::Copied(CopyTarget::Link, true)));
+        let effects = update(&mut model, Command::Sharing(change));
+        let shown = model.sharing.shared().expect("the dialog").address();
+        assert!(effects.contains(&Effect::Copy(shown, Copied::Shared(CopyTarget::Link))));
+        assert_eq!(model.sharing.copied(), None);
+    }
 }

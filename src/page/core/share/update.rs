@@ -1,11 +1,11 @@
 //! Sharing: links, pictures and exports, in one dialog.
 //!
-//! The link is copied when the user asks for the dialog. The file of another tab is created when the tab is
+//! The link is copied when the user asks for the dialog, and again whenever it changes. The file of another tab is created when the tab is
 //! opened.
 
 use std::rc::Rc;
 
-use crate::command::Command;
+use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::notes::command::NoteEdit;
@@ -15,7 +15,9 @@ use crate::share::command::{
 };
 use crate::share::hosting::Audience;
 use crate::share::releases::{self};
-use crate::share::{SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, stamp, time_range};
+use crate::share::{
+    RefusedNote, SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, stamp, time_range,
+};
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
 use compare::Side;
@@ -117,6 +119,7 @@ impl Model {
             pane.own_notes().find(is_for_recipient).map(|(index, note)| (index, note.text.clone()));
         self.sharing.shared = Some(ShareContent {
             note,
+            refused_note: None,
             addresses,
             audience,
             html: None,
@@ -175,8 +178,14 @@ impl Model {
                 shared.html.take_if(|status| *status != HtmlStatus::Packing);
                 (sharing.page, stale) = (page, true);
             }
-            ShareCommand::FromStart(from_start) => shared.from_start = from_start,
-            ShareCommand::Slides(slides) => shared.slides = slides,
+            ShareCommand::FromStart(from_start) => {
+                shared.from_start = from_start;
+                self.copy_changed_link();
+            }
+            ShareCommand::Slides(slides) => {
+                shared.slides = slides;
+                self.copy_changed_link();
+            }
             ShareCommand::SaveHtml => self.save_html(),
             ShareCommand::HtmlDone(status) => shared.html = Some(status),
             ShareCommand::Copy(what) => self.copy(what),
@@ -222,16 +231,42 @@ impl Model {
 
     /// Changes the note of the shared moment, and copies the link again, since the note is a part of it.
     fn write_shared_note(&mut self, text: &str) {
-        let Some(before) = self.sharing.shared.take() else { return };
+        let Some(mut before) = self.sharing.shared.take() else { return };
         let note = Note { at: before.at, node: None, text: text.into() };
-        match (&before.note, text.is_empty()) {
-            (None, true) => {}
-            (None, false) => self.change_note(NoteEdit::Write(note)),
-            (Some((index, _)), true) => self.change_note(NoteEdit::Remove(*index)),
-            (Some((index, _)), false) => self.change_note(NoteEdit::Rewrite(*index, note)),
+        let notes = &self.panes.active().session.scenario().notes;
+        let end_of_moment = notes.partition_point(|other| other.at <= note.at);
+        let (edit, index) = match (&before.note, text.is_empty()) {
+            (None, true) => (None, None),
+            (None, false) => (Some(NoteEdit::Write(note)), Some(end_of_moment)),
+            (Some((index, _)), true) => (Some(NoteEdit::Remove(*index)), None),
+            (Some((index, _)), false) => (Some(NoteEdit::Rewrite(*index, note)), Some(*index)),
+        };
+        if let Some(edit) = edit {
+            if let Err(reason) = self.change_here(Edit::Note(edit)) {
+                before.refused_note = Some(RefusedNote { text: text.into(), reason });
+                self.sharing.shared = Some(before);
+                return;
+            }
+            self.changed();
         }
         self.panes.active_mut().read_script(&self.docs);
         self.open_share(Some(&before));
+
+        // The field stays with its own note, even if the moment has others.
+        let notes = &self.panes.active().session.scenario().notes;
+        if let Some(shared) = &mut self.sharing.shared {
+            shared.note = index.and_then(|index| Some((index, notes.get(index)?.text.clone())));
+        }
+    }
+
+    /// Replaces what the clipboard and the dialog have of the link before an option changed it.
+    fn copy_changed_link(&mut self) {
+        self.sharing.copied = None;
+        let Some(shared) = &mut self.sharing.shared else { return };
+        shared.html.take_if(|status| *status != HtmlStatus::Packing);
+        if shared.audience != Audience::ThisFile {
+            self.copy(CopyTarget::Link);
+        }
     }
 
     /// Asks for a standalone file that opens what the link opens, or that has the review.

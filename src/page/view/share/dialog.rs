@@ -1,5 +1,6 @@
 //! The dialog for sharing: its frame and its tabs.
 
+use crate::dom::focus;
 use crate::view::controls::icon;
 use crate::view::share::{link, pages, review};
 use page_core::command::Command;
@@ -13,10 +14,12 @@ use yew::prelude::*;
 /// The dialog; empty while it is closed.
 pub fn dialog(sharing: &Sharing, title: &str, run: &Callback<Command>) -> Html {
     let act = run.reform(Command::Sharing);
-    let oncancel = act.reform(|_| ShareCommand::Close);
+    let oncancel = act.reform(|_| close());
     // The shortcuts of the page do not apply here.
     let onkeydown = Callback::from(|event: KeyboardEvent| {
-        if event.key() != "Escape" {
+        if event.key() == "Escape" {
+            focus::leave_field();
+        } else {
             event.stop_propagation();
         }
     });
@@ -24,10 +27,10 @@ pub fn dialog(sharing: &Sharing, title: &str, run: &Callback<Command>) -> Html {
     let beside = |event: &MouseEvent| {
         event.target_dyn_into::<Element>().is_some_and(|target| target.id() == SHARE_DIALOG)
     };
-    let close = act.reform(|_: MouseEvent| ShareCommand::Close);
+    let closing = act.reform(|_: MouseEvent| close());
     let onclick = Callback::from(move |event: MouseEvent| {
         if beside(&event) {
-            close.emit(event);
+            closing.emit(event);
         }
     });
     let body = sharing.shared().map(|shared| body(sharing, shared, title, &act));
@@ -36,6 +39,12 @@ pub fn dialog(sharing: &Sharing, title: &str, run: &Callback<Command>) -> Html {
             { body.unwrap_or_default() }
         </dialog>
     }
+}
+
+/// The command that closes the dialog, after a note that is still being typed has been sent.
+fn close() -> ShareCommand {
+    focus::leave_field();
+    ShareCommand::Close
 }
 
 fn body(
@@ -70,7 +79,7 @@ fn body(
                 <h2 id="share-title">{ if shared.is_reply { "Reply" } else { "Share" } }</h2>
                 <p role="status" id="share-told">{ result(sharing) }</p>
                 <button type="button" class="button plain" aria-label="Close" title="Close (Esc)"
-                    onclick={act.reform(|_| ShareCommand::Close)}>{ icon(icons::CLOSE) }</button>
+                    onclick={act.reform(|_| close())}>{ icon(icons::CLOSE) }</button>
             </header>
             <div class="tabs" role="tablist" aria-label="What to share" onkeydown={walk(shared.tabs(), page, act)}>
                 { for tabs }

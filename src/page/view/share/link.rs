@@ -48,7 +48,9 @@ fn options(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
                 onchange={act.reform(move |_| ShareCommand::FromStart(from_start))} />{ name }</label>
         }
     };
-    let note = shared.note.as_ref().map(|(_, text)| text.clone()).unwrap_or_default();
+    let refused = shared.refused_note.as_ref();
+    let written = shared.note.as_ref().map(|(_, text)| text);
+    let note = refused.map(|refused| &refused.text).or(written).cloned().unwrap_or_default();
     let slides = act.reform(|event: Event| ShareCommand::Slides(checked_of(&event)));
     html! {
         <>
@@ -62,6 +64,9 @@ fn options(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
                     value={typed("share-note", note)}
                     onchange={act.reform(|event: Event| ShareCommand::Note(value_of(&event)))} />
             </div>
+            if let Some(refused) = refused {
+                <p class="failed" role="alert">{ format!("{}.", refused.reason) }</p>
+            }
             if shared.noted {
                 <label class="switch slides" title="Shows the notes one by one">
                     <input type="checkbox" role="switch" checked={shared.slides} onchange={slides} />

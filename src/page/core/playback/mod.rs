@@ -6,6 +6,8 @@
 pub mod frame;
 #[cfg(test)]
 mod pace_tests;
+#[cfg(test)]
+mod restart_tests;
 pub mod update;
 
 use kernel::time::Time;
@@ -145,6 +147,11 @@ impl Playback {
 
     pub fn speed(&self) -> usize {
         self.speed
+    }
+
+    /// Whether the user has changed the speed at which the scenario opened.
+    pub(crate) fn is_speed_chosen(&self) -> bool {
+        self.speed != self.suited
     }
 
     pub(crate) fn stops_at(&self) -> Option<Time> {

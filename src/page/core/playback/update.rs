@@ -4,7 +4,7 @@
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::narration::reading::reading_ms;
-use crate::playback::{OPENING_SPEED, Pace, REAL_TIME};
+use crate::playback::{OPENING_SPEED, Pace, REAL_TIME, SPEEDS};
 use crate::storage::settings;
 use kernel::time::{Duration, Time};
 
@@ -57,6 +57,25 @@ impl Model {
             pane.narration.beats().windows(2).filter(|it| now < it[1].at && it[1].at <= way.1);
         let captions: Vec<_> = pairs.map(|it| (it[1].at, reading_ms(&it[0].text))).collect();
         self.playback.suit(way, slowest, &captions, |now| pane.steps.shown().around(now));
+    }
+
+    /// Stores the speed of a saved scenario, for the next start of the page.
+    pub(crate) fn remember_speed(&mut self) {
+        if let Some(setting) = self.speed_setting(self.playback.speed) {
+            self.emit(Effect::Store(settings::SPEED, setting));
+        }
+    }
+
+    /// Returns to the stored speed, if that belongs to the shown scenario.
+    pub(crate) fn restore_speed(&mut self, stored: &str) {
+        let is_stored = |speed: &usize| self.speed_setting(*speed).as_deref() == Some(stored);
+        if let Some(speed) = (0..SPEEDS.len()).find(is_stored) {
+            self.playback.choose_speed(speed);
+        }
+    }
+
+    fn speed_setting(&self, speed: usize) -> Option<String> {
+        Some(format!("{} {}", self.saved.of(self.documents())?.key, SPEEDS[speed].1))
     }
 
     /// Plays a story from its start, at a speed that suits it. With reduced motion it waits there.

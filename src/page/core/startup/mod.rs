@@ -71,6 +71,10 @@ pub struct PendingStartup {
     gallery: Option<String>,
     /// Whether the address bar has a link that cannot be opened. It stays, so that the user can correct it.
     has_bad_link: bool,
+    /// Whether a link, a reload or saved work has taken the place of the opening scenario.
+    is_restored: bool,
+    /// The setting with the speed of saved work.
+    speed: String,
     /// The saved scenarios of earlier visits.
     saved: Vec<Entry>,
     /// What the user has done to the run meanwhile.

@@ -16,8 +16,8 @@ use crate::startup::{self, PendingStartup, Startup};
 use crate::storage::command::StorageCommand;
 use crate::storage::crashed::{self, Crashed};
 use crate::storage::entry::{self, Entry, PREFIX, Saving};
-use crate::storage::format;
 use crate::storage::saved::SavedScenario;
+use crate::storage::{format, settings};
 use catalogue::Card;
 use scenario::Scenario;
 use scenario::address::Address;
@@ -125,11 +125,12 @@ impl Model {
             }
             None => None,
         };
-        let mut startup = linked
+        let restored = linked
             .or(reloaded)
             .or_else(|| from_tab(tab?, &saved))
-            .or_else(|| latest(&saved, &mut notices))
-            .unwrap_or_else(|| Startup::first(!browser.reduced_motion));
+            .or_else(|| latest(&saved, &mut notices));
+        let is_restored = restored.is_some();
+        let mut startup = restored.unwrap_or_else(|| Startup::first(!browser.reduced_motion));
         startup.notices.append(&mut notices);
         startup.notices.extend((has_just_crashed || passes_over).then(crash_notice));
         let opening = PendingStartup {
@@ -138,6 +139,8 @@ impl Model {
             link: sources.fragment.clone().filter(|_| startup.linked),
             gallery: sources.fragment.clone().filter(|fragment| is_address(fragment)),
             has_bad_link: fragment.is_some() && !startup.linked,
+            is_restored,
+            speed: entry::find(&stored, settings::SPEED).unwrap_or_default().into(),
             saved,
             early_actions: Vec::new(),
         };
@@ -174,8 +177,9 @@ impl Model {
             self.saved.know(self.documents(), entry);
         }
         self.panes.active_mut().follow();
-        if opening.link.is_some() {
+        if opening.is_restored {
             self.suit_speed();
+            self.restore_speed(&opening.speed);
         }
         opening.link.iter().for_each(|it| self.start_linked(it));
         if self.sharing.is_linked() || opening.has_bad_link || opening.gallery.is_some() {

@@ -16,6 +16,8 @@ pub const LEGEND: &str = "faultline.legend";
 pub const TIMELINE: &str = "faultline.strip";
 /// Whether time slows down around interesting moments.
 pub const PACE: &str = "faultline.pace";
+/// The speed that the user chose last for a saved scenario, after the key of that scenario.
+pub const SPEED: &str = "faultline.speed";
 /// The name with which the user signs notes.
 pub const AUTHOR: &str = "faultline.author";
 /// The findings of the last review, packed.

@@ -15,6 +15,7 @@ use crate::view::panels::edge;
 use page_core::charts::command::ChartsCommand;
 use page_core::command::Command;
 use page_core::effect::Effect;
+use page_core::notes::command::NoteCommand;
 use page_core::present::command::PresentCommand;
 use page_core::reruns::command::RerunsCommand;
 use page_core::review::command::ReviewCommand;
@@ -61,12 +62,15 @@ impl App {
 
     /// Carries out a command and its effects; true if the page has to be rendered.
     pub fn run_interactive(&mut self, command: Command) -> bool {
+        // The note has to be stored before the command replaces its scenario.
+        let has_closed = self.model.notes.closes_before(&command)
+            && self.run(Command::Notes(NoteCommand::Close));
         let Some(command) = self.unless_awaited(command) else { return true };
         if !matches!(command, Command::Frame(_)) {
             self.model.browser.set_dark(theme::is_dark());
         }
         self.model.effects = update(&mut self.model, command);
-        self.carry_out_all()
+        self.carry_out_all() || has_closed
     }
 
     /// Carries out the effects that had to wait until the page is rendered.

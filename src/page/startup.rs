@@ -2,7 +2,7 @@
 
 use crate::app::{Msg, Open, Start};
 use crate::chunks;
-use crate::dom::{browser, crash_guard, storage};
+use crate::dom::{browser, crash_guard, history, storage};
 use page_core::shared::ByAddress;
 use page_core::stage::picture::USUAL_SIZE;
 use page_core::startup::first_visit;
@@ -18,6 +18,7 @@ const FIRST_PICTURE_MS: u32 = 50;
 /// Finds everything that the page can open, and loads what is needed for it: at the first visit, only
 /// the pattern of the opening scenario.
 pub async fn find() -> Result<Start, String> {
+    history::follow_redirect();
     let sources = StartupSources {
         fragment: browser::fragment(),
         stored: storage::all(),

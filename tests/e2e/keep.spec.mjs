@@ -412,7 +412,7 @@ test("a saved scenario is renamed in the list, by mouse, and the current one as 
   expect(await kept(page)).toEqual(["Two", "Uno"]);
 });
 
-test("a saved scenario is renamed by keys, or the change is cancelled, and an invalid name is refused", async ({ page }) => {
+test("a saved scenario is renamed by keys, also by Escape, and an invalid name is refused", async ({ page }) => {
   await open(page);
   await name(page, "One");
   await openPattern(page, "two-phase-commit");
@@ -422,12 +422,12 @@ test("a saved scenario is renamed by keys, or the change is cancelled, and an in
   await list(page).getByRole("button", { name: /^One/ }).focus();
   await page.keyboard.press("F2");
   await expect(field).toBeFocused();
-  await page.keyboard.type("Nothing");
+  await page.keyboard.type("Eins");
   await page.keyboard.press("Escape");
   await expect(list(page)).toBeVisible();
   await expect(field).toHaveCount(0);
-  await expect(list(page).getByRole("button", { name: "Rename One" })).toBeFocused();
-  await expect(rows(page)).toHaveText(["Two", "One"]);
+  await expect(list(page).getByRole("button", { name: "Rename Eins" })).toBeFocused();
+  await expect(rows(page)).toHaveText(["Two", "Eins"]);
   await page.keyboard.press("Enter");
   await expect(field).toBeFocused();
   await page.keyboard.type("<b>Uno</b>");

@@ -1,7 +1,7 @@
 // Notes: adding, editing, moving and removing, by mouse and by keyboard; in links, and with undo.
 
-import { test, expect, open } from "./fixtures.mjs";
-import { menu, moment, RAFT, seek, show, written } from "./page.mjs";
+import { test, expect, open, running } from "./fixtures.mjs";
+import { menu, moment, openPattern, openRecent, RAFT, seek, show, write, written } from "./page.mjs";
 
 test.use({ unfolded: true });
 
@@ -115,4 +115,61 @@ test("Share has a field for a note, which becomes a part of the link", async ({ 
   await page.bringToFront();
   for (const key of ["ControlOrMeta+A", "Backspace", "Enter"]) await page.locator("#share-note").press(key);
   await expect(page.locator("#link")).toHaveValue(before);
+});
+
+const TWO = `${written(RAFT.replace("until", "at 1s note - One\nat 1s note - Two\nuntil"))}&t=1s`;
+
+async function reload(page) {
+  await page.reload();
+  await running(page);
+}
+
+const LEAVING = {
+  Escape: (page) => page.keyboard.press("Escape"),
+  "the button Close": (page) => page.getByRole("dialog").getByRole("button", { name: "Close" }).click(),
+  "a reload": reload,
+};
+
+for (const [way, leave] of Object.entries(LEAVING)) {
+  test(`a typed note survives ${way}, in the form and in Share`, async ({ page }) => {
+    await open(page, `${written(RAFT)}&t=1s`);
+    for (const text of ["One", "Two"]) {
+      await page.locator("#note").click();
+      await page.locator("#note-text").pressSequentially(text);
+      await leave(page);
+    }
+    await expect(note(page, "")).toHaveText([/One$/, /Two$/]);
+
+    await page.locator("#share").click();
+    for (const text of ["Uno", "Eins"]) {
+      await write(page.locator("#share-note"), text);
+      await page.keyboard.press("Enter");
+      await expect(page.locator("#link")).toBeFocused();
+    }
+    await write(page.locator("#share-note"), "Un");
+    await leave(page);
+    await expect(page.getByRole("dialog")).toHaveCount(0);
+    await expect(note(page, "")).toHaveText([/Un$/, /Two$/]);
+  });
+}
+
+test("a typed note stays with its scenario when another one is opened", async ({ page }) => {
+  await open(page, TWO);
+  await page.keyboard.press("t");
+  await page.locator("#note-text").pressSequentially("Three");
+  await openPattern(page, "two-phase-commit");
+  await expect(form(page)).toHaveCount(0);
+  await openRecent(page);
+  await page.getByRole("button", { name: /^A test/ }).click();
+  await expect(note(page, "")).toHaveText([/One$/, /Two$/, /Three$/]);
+});
+
+test("a typed title survives a reload", async ({ page }) => {
+  await open(page, TWO);
+  await write(page.locator("#title"), "Mine");
+  await reload(page);
+  await expect(page.locator("#title")).toHaveValue("Mine");
+  await write(page.locator("#title"), "Ours");
+  await reload(page);
+  await expect(page.locator("#title")).toHaveValue("Ours");
 });

@@ -234,3 +234,30 @@ test("a reload lists the findings before the review has been repeated", async ({
   await done(table(page));
   expect(await page.evaluate(() => window.recalled)).toContain("Requests are charged twice");
 });
+
+test("text that is left in a finding's field becomes a note, and accepts nothing", async ({ page }) => {
+  await review(page, SOUND);
+  await done(table(page));
+  const type = async (button, text) => {
+    await page.getByRole("button", { name: new RegExp(`^${button}: Requests are charged twice`) }).click();
+    await page.keyboard.type(text);
+  };
+  const notes = page.locator(".decisions").getByText(/^Note: /);
+
+  await type("Accept", "Half a reason");
+  await page.keyboard.press("Escape");
+  await expect(notes).toHaveText([/Half a reason/]);
+  await type("Add a note", "Clicked away");
+  await page.locator("#title").click();
+  await expect(notes).toHaveCount(2);
+  await type("Add a note", "Signed");
+  await page.getByLabel("Your name").click();
+  await page.keyboard.type("Kim");
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await type("Add a note", "Reloaded");
+  await page.reload();
+  await show(page, "Test");
+  await done(table(page));
+  await expect(notes).toHaveText([/Half a reason/, /Clicked away/, /Signed — Kim/, /Reloaded/]);
+  await expect(page.getByText(/^Accepted: /)).toHaveCount(0);
+});

@@ -89,7 +89,7 @@ pub fn replaces(command: &Command, waiting: &Command) -> bool {
 }
 
 /// Whether a command opens a scenario.
-fn opens(command: &Command) -> bool {
+pub(crate) fn opens(command: &Command) -> bool {
     brings_scenario(command)
         || matches!(
             command,

@@ -97,9 +97,15 @@ impl Model {
                 }
             }
             Command::Timeline(command) => return self.timeline_command(command),
-            Command::Faster(faster) => self.playback.shift_speed(faster),
+            Command::Faster(faster) => {
+                self.playback.shift_speed(faster);
+                self.remember_speed();
+            }
             Command::Auto(auto) => self.set_auto(auto),
-            Command::Speed(index) => self.playback.choose_speed(index),
+            Command::Speed(index) => {
+                self.playback.choose_speed(index);
+                self.remember_speed();
+            }
             Command::Edit(edit) => self.edit_and_play(edit, Model::edit),
             Command::Design(change) => self.change_design(change),
             Command::Editor(command) => return self.execute_editor(command),
@@ -201,7 +207,7 @@ impl Model {
             Command::Dismiss(index) => self.notices.dismiss(index),
             Command::Storage(command) => return self.execute_storage(command),
             Command::Import(command) => self.execute_import(command),
-            Command::Notes(command) => self.execute_notes(command),
+            Command::Notes(command) => return self.execute_notes(command),
             Command::Present(command) => self.execute_present(command),
             Command::Tour(command) => self.execute_tour(command),
             Command::Escape => return self.escape(),

@@ -15,7 +15,7 @@ use page_core::panels::layout::Panel;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, SvgElement};
+use web_sys::{Element, Event, HtmlElement, HtmlInputElement, SvgElement};
 
 /// Selects the elements that can have the focus.
 const TAKES: &str = "button:not(:disabled), [href], summary, input:not(:disabled), \
@@ -96,6 +96,18 @@ pub fn give_focus(element: &Element) {
         let _ = svg.focus();
     } else if let Some(html) = element.dyn_ref::<HtmlElement>() {
         let _ = html.focus();
+    }
+}
+
+/// Leaves the focused field, so that its text counts before it is removed or the page is closed.
+pub fn leave_field() {
+    let Some(field) = focused().and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) else {
+        return;
+    };
+    let _ = field.blur();
+    // Browsers send no event if the window does not have the focus.
+    if let Ok(event) = Event::new("blur") {
+        let _ = field.dispatch_event(&event);
     }
 }
 

@@ -4,8 +4,11 @@
 //! changes are merged and written a little later.
 //!
 //! Going back takes a moment. Changes that follow it wait, because they are meant for the entry at which it arrives.
+//!
+//! Text that is still being typed changes the scenario while the page is left. By then a reload has taken the old address,
+//! so the new one is passed on through the tab's storage.
 
-use crate::dom::browser;
+use crate::dom::{browser, storage};
 use gloo_timers::callback::Timeout;
 use js_sys::Date;
 use page_core::gallery::address::is_address;
@@ -32,6 +35,8 @@ type Operation = Box<dyn FnOnce()>;
 thread_local! {
     /// What waits while the page goes back; `None` at other times.
     static WAITING: RefCell<Option<Vec<Operation>>> = const { RefCell::new(None) };
+    /// While the page is left, the address that a reload opens.
+    static LEFT_AT: RefCell<Option<String>> = const { RefCell::new(None) };
     static PENDING: RefCell<Option<Change>> = const { RefCell::new(None) };
     /// When the changes so far would have been written at one per interval.
     static DUE_MS: Cell<f64> = const { Cell::new(0.0) };
@@ -39,7 +44,38 @@ thread_local! {
 
 /// Sets or removes the fragment in the address bar.
 pub fn set_fragment(fragment: Option<String>) {
+    if let Some(old) = LEFT_AT.with_borrow(Clone::clone) {
+        storage::set_redirect(&format!(
+            "{old}\n{}{}",
+            browser::address(),
+            fragment.as_deref().unwrap_or_default()
+        ));
+    }
     in_turn(Box::new(|| change(|it| it.fragment = fragment)));
+}
+
+/// The page is being left, or is shown again.
+pub fn set_leaving(is_leaving: bool) {
+    LEFT_AT.set(if is_leaving { href() } else { None });
+    // The timer of a merged change will not fire any more.
+    if let Some(fragment) = PENDING.with_borrow(|pending| Some(pending.as_ref()?.fragment.clone()))
+    {
+        set_fragment(fragment);
+    }
+}
+
+/// After a reload, goes on to the address that the page got while it was left.
+pub fn follow_redirect() -> Option<()> {
+    let redirect = storage::take_redirect()?;
+    let new = redirect.strip_prefix(&href()?)?.strip_prefix('\n')?;
+    let history = history()?;
+    // An entry without a state is a new visit to the old address.
+    let state = history.state().ok().filter(JsValue::is_string)?;
+    history.replace_state_with_url(&state, "", Some(new)).ok()
+}
+
+fn href() -> Option<String> {
+    browser::window()?.location().href().ok()
 }
 
 /// What the page showed at the current entry; `None` if it was not open then, as for an address that the user has

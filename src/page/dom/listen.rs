@@ -1,7 +1,7 @@
 //! Listens to global events: keys, presses and the address bar.
 
 use crate::dom::browser::Listener;
-use crate::dom::{browser, history, storage};
+use crate::dom::{browser, focus, history, storage};
 use page_core::command::Command;
 use page_core::present::command::PresentCommand;
 use page_core::stage::command::StageCommand;
@@ -67,6 +67,11 @@ pub fn listeners(run: &Callback<Command>) -> Vec<Listener> {
             let shown = history::visit().into_iter();
             shown.for_each(|it| returned.emit(Command::Storage(StorageCommand::Return(it))));
         }),
+        Listener::on(&window, "pagehide", |_| {
+            history::set_leaving(true);
+            focus::leave_field();
+        }),
+        Listener::on(&window, "pageshow", |_| history::set_leaving(false)),
         Listener::on(&window, "fullscreenchange", move |_| {
             let full = browser::is_full_screen();
             shrunk.emit(Command::Present(PresentCommand::FullScreenChanged(full)));

@@ -15,8 +15,9 @@ use yew::Callback;
 /// The prefix of the page's keys, because other pages of the same host may use the storage too.
 const OURS: &str = "faultline.";
 
-/// The key in the session storage.
+/// The keys in the session storage.
 const TAB: &str = "faultline.tab";
+const REDIRECT: &str = "faultline.redirect";
 
 /// All values with that prefix.
 pub fn all() -> Vec<Entry> {
@@ -83,6 +84,18 @@ pub fn set_of_tab(text: &str) {
         // If this fails, only a reload is affected, and no work is lost.
         let _ = tab.set_item(&scoped(TAB), text);
     }
+}
+
+/// Stores the old and the new address of a page that is being left: see [`super::history`].
+pub fn set_redirect(addresses: &str) {
+    let _ = tab().map(|tab| tab.set_item(REDIRECT, addresses));
+}
+
+pub fn take_redirect() -> Option<String> {
+    let tab = tab()?;
+    let addresses = tab.get_item(REDIRECT).ok()??;
+    tab.remove_item(REDIRECT).ok()?;
+    Some(addresses)
 }
 
 /// Whether single-key shortcuts are switched on.

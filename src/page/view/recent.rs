@@ -93,7 +93,7 @@ fn row(item: &Item, recent: &Recent, shown: &RecentProps, act: &Callback<Storage
             }
             if item.read.is_ok() && !item.gone {
                 <button type="button" class="button plain" id={title_button(&key)} aria-label={format!("Rename {name}")}
-                    title="Rename (F2)" onclick={do_it(StorageCommand::EditTitle(Some(key)))}>{ icon(icons::PEN) }</button>
+                    title="Rename (F2)" onclick={do_it(StorageCommand::EditTitle(key))}>{ icon(icons::PEN) }</button>
             }
             <button type="button" class="button plain" aria-label={format!("{what} {name}")}
                 title={what} onclick={do_it(StorageCommand::Remove(entry.clone()))}>
@@ -103,20 +103,17 @@ fn row(item: &Item, recent: &Recent, shown: &RecentProps, act: &Callback<Storage
     }
 }
 
-/// The field for a new title. Enter or leaving the field saves the title, Escape cancels.
+/// The field for a new title. Enter, Escape or leaving the field saves the title.
 fn name_field(key: &str, title: &str, act: &Callback<StorageCommand>) -> Html {
     let key = key.to_string();
     let rename = move |event: &Event| StorageCommand::Rename(key.clone(), value_of(event));
     let (renamed, act) = (rename.clone(), act.clone());
     let onblur = act.reform(move |event: FocusEvent| rename(&event));
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        let command = match event.key().as_str() {
-            "Enter" => renamed(&event),
-            "Escape" => StorageCommand::EditTitle(None),
-            _ => return,
-        };
-        event.prevent_default();
-        act.emit(command);
+        if matches!(event.key().as_str(), "Enter" | "Escape") {
+            event.prevent_default();
+            act.emit(renamed(&event));
+        }
     });
     html! {
         <input id={NAME} class="field" aria-label="New title" placeholder="Untitled" maxlength="120"

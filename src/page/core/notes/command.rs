@@ -34,6 +34,17 @@ impl NoteEdit {
     }
 }
 
+/// The content of the form's fields.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Fields {
+    pub at: String,
+    /// The name of a node, or `-`.
+    pub about: String,
+    pub text: String,
+    /// Who signs a new note; it may be empty.
+    pub author: String,
+}
+
 /// What a user does with notes.
 #[derive(Clone, Debug, PartialEq)]
 pub enum NoteCommand {
@@ -41,10 +52,16 @@ pub enum NoteCommand {
     Write(Option<NodeId>),
     /// Opens the form for an existing note, by its index.
     Open(usize),
-    /// Saves the form: the time, the node or `-`, and the text; and the author of a new note.
-    Save([String; 3], String),
-    /// Removes a note.
-    Remove(usize),
-    /// Closes the form.
+    /// The form's fields have this content now.
+    Type(Fields),
+    /// Saves the form, or shows what is wrong with it.
+    Save,
+    /// Closes the form, and keeps what was typed.
     Close,
+    /// Closes the form, and discards what was typed.
+    Cancel,
+    /// Removes the form's note.
+    Delete,
+    /// Removes a note, by its index.
+    Remove(usize),
 }

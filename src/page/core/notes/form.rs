@@ -1,7 +1,7 @@
 //! The form for a note: its text, its node and its time. Invalid input stays in the form, with an
 //! error message.
 
-use crate::notes::command::NoteEdit;
+use crate::notes::command::{Fields, NoteEdit};
 use kernel::ids::{Names, NodeId};
 use kernel::time::Time;
 use run::syntax::quoted;
@@ -12,33 +12,47 @@ pub const NONE: &str = "-";
 
 /// A note that is being written.
 pub struct Form {
-    /// The index of the edited note; `None` for a new one.
+    /// The index that the edited note had when the form opened; `None` for a new one.
     pub index: Option<usize>,
-    /// The node next to which the form opened.
-    pub node: Option<NodeId>,
-    /// The content of the fields: time, node or `-`, text.
-    pub words: [String; 3],
+    /// The note as it was then.
+    pub(super) note: Note,
+    pub fields: Fields,
     /// Why the input is invalid.
     pub error: Option<String>,
     /// Whether closing the form resumes the playback.
-    pub resume: bool,
+    pub(super) resume: bool,
 }
 
 impl Form {
     /// A form with the content of a note.
-    pub fn of(index: Option<usize>, note: Note) -> Form {
-        let words = [note.at.to_string(), String::new(), note.text];
-        Form { index, node: note.node, words, error: None, resume: false }
+    pub fn of(index: Option<usize>, note: Note, names: &Names, author: &str) -> Form {
+        let fields = Fields {
+            at: note.at.to_string(),
+            about: note.node.map_or(NONE, |node| names.of(node)).into(),
+            text: note.text.clone(),
+            author: author.into(),
+        };
+        Form { index, note, fields, error: None, resume: false }
     }
 
     /// The node next to which the form opened.
     pub fn node(&self) -> Option<NodeId> {
-        self.node
+        self.note.node
     }
 
-    /// Parses the fields into an edit; the error says what is wrong.
-    pub fn read(&self, words: &[String; 3], names: &Names) -> Result<NoteEdit, String> {
-        let [at, about, text] = words.each_ref().map(|it| it.trim());
+    /// Where the edited note is now. The form is not modal, so notes may have been added, moved or removed.
+    pub(super) fn place(&self, notes: &[Note]) -> Option<usize> {
+        let index = self.index?;
+        if notes.get(index) == Some(&self.note) {
+            return Some(index);
+        }
+        notes.iter().position(|note| *note == self.note)
+    }
+
+    /// Parses the fields into a note; the error says what is wrong.
+    pub(super) fn read(&self, names: &Names) -> Result<Note, String> {
+        let Fields { at, about, text, author } = &self.fields;
+        let [about, text, author] = [about, text, author].map(|field| field.trim());
         let at = time(at)?;
         let node = match about {
             "" | NONE => None,
@@ -47,17 +61,17 @@ impl Form {
                 Some(found.ok_or_else(|| format!("There is no node {}", quoted(name)))?)
             }
         };
-        let note = Note { at, node, text: text.into() };
-        Ok(match self.index {
-            Some(index) => NoteEdit::Rewrite(index, note),
-            None => NoteEdit::Write(note),
-        })
+        let is_signed = self.index.is_none() && !author.is_empty() && !text.is_empty();
+        let text = if is_signed { format!("{text} — {author}") } else { text.into() };
+        Ok(Note { at, node, text })
     }
 
-    /// Keeps the input and shows an error.
-    pub fn refuse(&mut self, words: &[String; 3], sentence: String) {
-        self.words = words.clone();
-        self.error = Some(format!("{}.", sentence.trim_end_matches('.')));
+    /// The edit that puts a note in the place of the edited one, or adds it if that is gone.
+    pub(super) fn edit(&self, note: Note, notes: &[Note]) -> NoteEdit {
+        match self.place(notes) {
+            Some(index) => NoteEdit::Rewrite(index, note),
+            None => NoteEdit::Write(note),
+        }
     }
 }
 
@@ -75,11 +89,10 @@ mod tests {
 
     fn read(at: &str, about: &str) -> Result<(Time, Option<NodeId>), String> {
         let names = Names(vec!["n0".into(), "n1".into()]);
-        let form = Form::of(None, Note { at: Time::ZERO, node: None, text: String::new() });
-        match form.read(&[at.into(), about.into(), "Words".into()], &names)? {
-            NoteEdit::Write(note) => Ok((note.at, note.node)),
-            other => panic!("{other:?}"),
-        }
+        let mut form =
+            Form::of(None, Note { at: Time::ZERO, node: None, text: "Words".into() }, &names, "");
+        form.fields = Fields { at: at.into(), about: about.into(), ..form.fields };
+        form.read(&names).map(|note| (note.at, note.node))
     }
 
     #[test]

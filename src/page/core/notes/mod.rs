@@ -4,10 +4,15 @@ pub mod command;
 mod find_outdated;
 pub mod form;
 pub mod outdated;
+#[cfg(test)]
+mod tests;
 pub mod update;
 
+use crate::command::Command;
+use crate::loading;
 use crate::notes::form::Form;
 use crate::pane::Pane;
+use crate::storage::command::StorageCommand;
 use kernel::time::Time;
 use scenario::Note;
 use scenario::opening::CAPTIONS;
@@ -34,21 +39,32 @@ pub struct NoteShown {
 pub struct Notes {
     /// The form, while it is open.
     form: Option<Form>,
+    /// How many forms have been opened.
+    opened: u32,
     /// The name with which the user signs notes; it may be empty.
     author: String,
 }
 
 impl Notes {
     pub(crate) fn new(author: &str) -> Notes {
-        Notes { form: None, author: author.into() }
+        Notes { form: None, opened: 0, author: author.into() }
     }
 
     pub fn form(&self) -> Option<&Form> {
         self.form.as_ref()
     }
 
-    pub fn author(&self) -> &str {
-        &self.author
+    /// Tells one form from the next.
+    pub fn form_number(&self) -> u32 {
+        self.opened
+    }
+
+    /// Whether the form has to be closed, and its text saved, before a command that sends or leaves the scenario.
+    pub fn closes_before(&self, command: &Command) -> bool {
+        use StorageCommand::{Download, Leave};
+        self.form.is_some()
+            && (matches!(command, Command::Share | Command::Storage(Download | Leave))
+                || loading::opens(command))
     }
 }
 

@@ -15,8 +15,8 @@ pub enum StorageCommand {
     DownloadValue(Entry),
     /// Removes an entry, or puts it back.
     Remove(Entry),
-    /// Starts or cancels editing the title of the scenario saved under a key.
-    EditTitle(Option<String>),
+    /// Starts editing the title of the scenario saved under a key.
+    EditTitle(String),
     /// Renames the scenario saved under a key.
     Rename(String, String),
     /// The stored scenarios have changed, perhaps in another tab.

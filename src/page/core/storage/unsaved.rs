@@ -124,6 +124,10 @@ impl Model {
         let key = entry.key.clone();
         if let Some(documents) = of {
             self.saved.know(documents, entry);
+            // The speed may have been chosen before the scenario had a key.
+            if self.playback.is_speed_chosen() {
+                self.remember_speed();
+            }
         }
         if self.saved.of(self.documents()).is_some_and(|shown| shown.key == key) {
             self.remember_tab();

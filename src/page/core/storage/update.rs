@@ -39,12 +39,8 @@ impl Model {
             }
             StorageCommand::EditTitle(key) => {
                 let Some(recent) = &mut self.saved.recent else { return false };
-                let before = std::mem::replace(&mut recent.renaming, key);
-                let focus = match (&recent.renaming, before) {
-                    (None, Some(before)) => title_button(&before).into(),
-                    _ => NAME.into(),
-                };
-                self.emit(Effect::Focus(focus));
+                recent.renaming = Some(key);
+                self.emit(Effect::Focus(NAME.into()));
             }
             StorageCommand::DownloadValue(entry) => self.download_entry(entry),
             StorageCommand::ChooseFile => {

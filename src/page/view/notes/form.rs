@@ -5,11 +5,10 @@ use crate::view::panels::inspector::LISTED;
 use js_sys::Reflect;
 use kernel::ids::Names;
 use page_core::command::Command;
-use page_core::notes::command::NoteCommand;
+use page_core::notes::command::{Fields, NoteCommand};
 use page_core::notes::form::{Form, NONE};
 use scenario::limits;
 use view::geometry::Point;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -17,33 +16,30 @@ use yew::prelude::*;
 const FIELD: &str = "note-text";
 
 /// The form, next to a point of the stage.
-pub fn form(form: &Form, author: &str, at: Point, names: &Names, run: &Callback<Command>) -> Html {
+pub fn form(form: &Form, number: u32, at: Point, names: &Names, run: &Callback<Command>) -> Html {
     let label = if form.index.is_some() { "Edit note" } else { "New note" };
     let act = |act: NoteCommand| run.reform(move |_: MouseEvent| Command::Notes(act.clone()));
-    let (saved, keyed) = (run.clone(), run.clone());
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
+    let onsubmit = run.reform(|event: SubmitEvent| {
         event.prevent_default();
-        let element = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        element.iter().for_each(|it| saved.emit(save(it)));
+        Command::Notes(NoteCommand::Save)
     });
-    let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        let plain = !event.shift_key() && !event.is_composing();
-        if event.key() == "Enter" && plain {
-            event.prevent_default();
-            let field = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-            let element = field.and_then(|it| it.closest("form").ok().flatten());
-            element.iter().for_each(|it| keyed.emit(save(it)));
+    let typed = run.clone();
+    let oninput = move |event: InputEvent| {
+        if let Ok(Some(form)) = event.target_unchecked_into::<Element>().closest("form") {
+            typed.emit(Command::Notes(NoteCommand::Type(fields(&form))));
         }
-    });
-    let [time, about, text] = &form.words;
-    let about = match (about.as_str(), form.node) {
-        ("", Some(id)) => names.of(id),
-        ("", None) => NONE,
-        (typed, _) => typed,
     };
+    let keyed = run.clone();
+    let onkeydown = move |event: KeyboardEvent| {
+        if event.key() == "Enter" && !event.shift_key() && !event.is_composing() {
+            event.prevent_default();
+            keyed.emit(Command::Notes(NoteCommand::Save));
+        }
+    };
+    let Fields { at: time, about, text, author } = &form.fields;
     html! {
-        <Floating {at} {label} key={form.index.map_or(-1, |index| index as i64)} onclose={run.reform(|()| Command::Notes(NoteCommand::Close))}>
-            <form class="note-form" {onsubmit}>
+        <Floating {at} {label} key={number} onclose={run.reform(|()| Command::Notes(NoteCommand::Close))}>
+            <form class="note-form" {onsubmit} {oninput}>
                 <h2><label for={FIELD}>{ label }</label></h2>
                 <textarea id={FIELD} autofocus=true class="field" rows="3" maxlength={limits::NOTE_CHARS.to_string()}
                     placeholder="What readers should notice here" {onkeydown} ~defaultValue={text.clone()} />
@@ -67,10 +63,10 @@ pub fn form(form: &Form, author: &str, at: Point, names: &Names, run: &Callback<
                     }
                 </div>
                 <div class="row end">
-                    if let Some(index) = form.index {
-                        <button type="button" class="button" onclick={act(NoteCommand::Remove(index))}>{ "Delete" }</button>
+                    if form.index.is_some() {
+                        <button type="button" class="button" onclick={act(NoteCommand::Delete)}>{ "Delete" }</button>
                     }
-                    <button type="button" class="button" onclick={act(NoteCommand::Close)}>{ "Cancel" }</button>
+                    <button type="button" class="button" onclick={act(NoteCommand::Cancel)}>{ "Cancel" }</button>
                     <button type="submit" class="button primary">{ "Save" }</button>
                 </div>
             </form>
@@ -97,13 +93,16 @@ fn about_field(about: &str, names: &Names) -> Html {
     }
 }
 
-/// The command that saves the content of the fields.
-fn save(form: &Element) -> Command {
+fn fields(form: &Element) -> Fields {
     let content = |selector| {
         let field = form.query_selector(selector).ok().flatten();
         let value = field.and_then(|it| Reflect::get(&it, &"value".into()).ok());
         value.and_then(|it| it.as_string()).unwrap_or_default()
     };
-    let words = ["#note-at", "#note-about", "#note-text"].map(content);
-    Command::Notes(NoteCommand::Save(words, content("#note-author")))
+    Fields {
+        at: content("#note-at"),
+        about: content("#note-about"),
+        text: content("#note-text"),
+        author: content("#note-author"),
+    }
 }

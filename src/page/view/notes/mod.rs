@@ -13,6 +13,12 @@ impl Page<'_> {
         let layout = self.pane().picture.shown();
         let beside = |id| self.pane().gestures.zoom().onto(self.pane().position(id));
         let at = form.node().map_or(point(layout.size.0 / 2.0 - 203.0, 40.0), beside);
-        Some(form::form(form, self.model.notes.author(), at, self.pane().names(), &self.send.run))
+        Some(form::form(
+            form,
+            self.model.notes.form_number(),
+            at,
+            self.pane().names(),
+            &self.send.run,
+        ))
     }
 }

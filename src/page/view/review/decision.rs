@@ -1,10 +1,13 @@
 //! The foot of a finding's card: its acceptance, its notes, and the field in which either is written.
+//!
+//! Only *Save* and Enter accept a finding. Text that is left in the field in any other way is kept as a note.
 
-use crate::view::controls::field_of;
+use crate::dom::focus::focused;
 use page_core::review::command::ReviewCommand;
 use page_core::review::findings::{Decision, DecisionEdit, DecisionKind, FindingId, MAX_REASON};
 use review::findings::Ruling;
-use web_sys::HtmlElement;
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlElement, HtmlInputElement, Node};
 use yew::prelude::*;
 
 /// The most characters of a name.
@@ -43,12 +46,7 @@ pub fn Decisions(props: &DecisionsProps) -> Html {
     };
     let form = writing.map(|kind| {
         let writing = writing.clone();
-        let button = button_of(kind);
-        let close = Callback::from(move |()| {
-            focus(&button);
-            writing.set(None);
-        });
-        form(kind, props, &field, close)
+        form(kind, props, &field, button_of(kind), Callback::from(move |()| writing.set(None)))
     });
 
     let of_kind = |kind| ruling.decisions.iter().filter(move |decision| decision.kind == kind);
@@ -73,41 +71,85 @@ pub fn Decisions(props: &DecisionsProps) -> Html {
     }
 }
 
-fn form(kind: DecisionKind, props: &DecisionsProps, field: &NodeRef, close: Callback<()>) -> Html {
-    let (label, placeholder, ids) = match kind {
-        DecisionKind::Accept => ("Reason", "Why is this acceptable?", props.ruling.open.clone()),
-        DecisionKind::Comment => ("Note", "Note", props.ids.clone()),
+/// The form. `button` is the one that has opened it.
+fn form(
+    kind: DecisionKind,
+    props: &DecisionsProps,
+    field: &NodeRef,
+    button: NodeRef,
+    close: Callback<()>,
+) -> Html {
+    let (label, placeholder) = match kind {
+        DecisionKind::Accept => ("Reason", "Why is this acceptable?"),
+        DecisionKind::Comment => ("Note", "Note"),
     };
-    let cancel = close.clone();
-    let onkeydown = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            event.stop_propagation();
-            cancel.emit(());
+    let finish = {
+        let (act, field) = (props.act.clone(), field.clone());
+        let (ids, open) = (props.ids.clone(), props.ruling.open.clone());
+        Callback::from(move |kind: DecisionKind| {
+            let Some(field) = field.cast::<HtmlInputElement>() else { return };
+            let text = field.value().trim().to_string();
+            let author = field
+                .next_element_sibling()
+                .and_then(|next| next.dyn_into::<HtmlInputElement>().ok());
+            let author = author.map(|author| author.value()).unwrap_or_default();
+            // Closing makes the field lose the focus, which must not save its text again.
+            field.set_value("");
+            close.emit(());
+            if text.is_empty() {
+                return;
+            }
+            act.emit(match kind {
+                DecisionKind::Accept => ReviewCommand::Decide(DecisionEdit::Add(Decision {
+                    kind,
+                    ids: open.clone(),
+                    text,
+                })),
+                DecisionKind::Comment => ReviewCommand::Comment { ids: ids.clone(), text, author },
+            });
+        })
+    };
+    let onsubmit = {
+        let (finish, button) = (finish.clone(), button.clone());
+        move |event: SubmitEvent| {
+            event.prevent_default();
+            finish.emit(kind);
+            focus(&button);
         }
     };
-    let act = props.act.clone();
-    let onsubmit = move |event: SubmitEvent| {
-        event.prevent_default();
-        let text = field_of(&event, "input").unwrap_or_default();
-        let author = field_of(&event, ".author").unwrap_or_default();
-        let ids = ids.clone();
-        close.emit(());
-        act.emit(match kind {
-            DecisionKind::Accept => {
-                ReviewCommand::Decide(DecisionEdit::Add(Decision { kind, ids, text }))
+    let onkeydown = {
+        let finish = finish.clone();
+        move |event: KeyboardEvent| {
+            if event.key() == "Escape" {
+                event.stop_propagation();
+                finish.emit(DecisionKind::Comment);
+                focus(&button);
             }
-            DecisionKind::Comment => ReviewCommand::Comment { ids, text, author },
-        });
+        }
     };
+    let onblur = Callback::from({
+        let field = field.clone();
+        move |event: FocusEvent| {
+            let Some(field) = field.cast::<HtmlInputElement>() else { return };
+            let next = event.related_target().and_then(|next| next.dyn_into::<Node>().ok());
+            // If only the window loses the focus, the field stays the focused element.
+            let next = next.or_else(|| focused().map(Node::from));
+            let stays = field.parent_element().is_some_and(|form| form.contains(next.as_ref()));
+            if !stays && !field.value().is_empty() {
+                finish.emit(DecisionKind::Comment);
+            }
+        }
+    });
     html! {
         <form {onsubmit} {onkeydown}>
             <input class="field" ref={field} aria-label={label} {placeholder} required=true
-                maxlength={(MAX_REASON - SIGNATURE).to_string()} autocomplete="off" />
+                maxlength={(MAX_REASON - SIGNATURE).to_string()} autocomplete="off" onblur={&onblur} />
             if kind == DecisionKind::Comment {
                 <input class="field author" aria-label="Your name" placeholder="Your name, if you like"
-                    maxlength={MAX_AUTHOR.to_string()} autocomplete="name" />
+                    maxlength={MAX_AUTHOR.to_string()} autocomplete="name" onblur={&onblur} />
             }
-            <button type="submit" class="button">{ "Save" }</button>
+            // Safari does not focus a pressed button, so the press would look like one outside the form.
+            <button type="submit" class="button" {onblur} onmousedown={|event: MouseEvent| event.prevent_default()}>{ "Save" }</button>
         </form>
     }
 }

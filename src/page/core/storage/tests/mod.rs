@@ -410,7 +410,7 @@ fn the_list_removes_puts_back_and_renames() {
 
     let mut rename = |title: &str, to: &str| {
         let key = tab.listed(title).key;
-        tab.keep(StorageCommand::EditTitle(Some(key.clone())));
+        tab.keep(StorageCommand::EditTitle(key.clone()));
         tab.keep(StorageCommand::Rename(key.clone(), to.into()));
         // This happens when the removed field loses the focus.
         tab.keep(StorageCommand::Rename(key, "Nothing".into()));

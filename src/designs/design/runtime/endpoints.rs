@@ -32,8 +32,8 @@ pub enum Aim {
 #[derive(Clone, Debug, Hash)]
 pub struct Endpoints {
     all: Vec<Endpoint>,
-    /// For each shard: the presumed primary among its replicas, and the highest term that was announced.
-    primaries: Vec<(u16, u32)>,
+    /// For each shard.
+    primaries: Vec<Primary>,
     /// For each shard: the replica that is next in turn.
     turns: Vec<u16>,
     /// With active-passive routing: the index of a node in the active region.
@@ -42,6 +42,17 @@ pub struct Endpoints {
     sessions: BTreeMap<Key, u16>,
     /// The nodes among which the current choice is made. It only keeps its memory.
     candidates: Vec<u16>,
+}
+
+/// What a caller knows of the primary of a shard. Nodes are counted within the shard.
+#[derive(Clone, Copy, Debug, Default, Hash)]
+struct Primary {
+    /// The last node that has announced itself as the primary, or has served as it. The others get the replica reads.
+    known: u16,
+    /// The node that gets the next call for the primary. After a failure or a redirect, this is only a guess.
+    presumed: u16,
+    /// The highest term that was announced.
+    term: u32,
 }
 
 #[derive(Clone, Copy, Debug, Default, Hash)]
@@ -78,7 +89,7 @@ impl Endpoints {
         let shards = usize::from(called.node_count() / called.replicas());
         Endpoints {
             all: (0..called.node_count()).map(endpoint).collect(),
-            primaries: vec![(0, 0); shards],
+            primaries: vec![Primary::default(); shards],
             turns: vec![me % called.replicas(); shards],
             active: 0,
             sessions: BTreeMap::new(),
@@ -117,9 +128,13 @@ impl Endpoints {
             Aim::Any(shard) | Aim::Primary(shard) | Aim::Replica(shard) => shard,
         };
         let first = shard * replicas;
-        let primary = if policy.keeps_primary { 0 } else { self.primaries[usize::from(shard)].0 };
+        let primary = if policy.keeps_primary {
+            Primary::default()
+        } else {
+            self.primaries[usize::from(shard)]
+        };
         let is_candidate = |index: &u16| match aim {
-            Aim::Replica(_) => replicas == 1 || *index != first + primary,
+            Aim::Replica(_) => replicas == 1 || *index != first + primary.known,
             Aim::Primary(_) if policy.keeps_primary => *index == first,
             _ => true,
         };
@@ -155,7 +170,7 @@ impl Endpoints {
             return None;
         }
         if aim == Aim::Primary(shard) {
-            return self.next_from(first + primary);
+            return self.next_from(first + primary.presumed);
         }
         // Also the only candidate makes its region the active one.
         if cx.model.placement.is_spread() && !self.candidates.is_empty() {
@@ -335,19 +350,38 @@ impl Endpoints {
         }
     }
 
-    /// A node is the primary: of a term that it has announced, or as another replica believes.
-    pub fn promoted(&mut self, index: u16, term: Option<u32>, called: &Block) {
-        let known = &mut self.primaries[usize::from(index / called.replicas())];
-        if term.is_none_or(|term| term >= known.1) {
-            *known = (index % called.replicas(), term.unwrap_or(known.1));
+    /// The primary of a node's shard, and the node's place in that shard.
+    fn shard_of(&mut self, index: u16, called: &Block) -> (&mut Primary, u16) {
+        (&mut self.primaries[usize::from(index / called.replicas())], index % called.replicas())
+    }
+
+    /// A node has announced that it is the primary of a term.
+    pub fn promoted(&mut self, index: u16, term: u32, called: &Block) {
+        let (primary, replica) = self.shard_of(index, called);
+        if term >= primary.term {
+            *primary = Primary { known: replica, presumed: replica, term };
+        }
+    }
+
+    /// Another replica takes a node for the primary.
+    pub fn presume_primary(&mut self, index: u16, called: &Block) {
+        let (primary, replica) = self.shard_of(index, called);
+        primary.presumed = replica;
+    }
+
+    /// A node has served a call for the primary. A late response from its predecessor changes nothing.
+    pub fn confirm_primary(&mut self, index: u16, called: &Block) {
+        let (primary, replica) = self.shard_of(index, called);
+        if primary.presumed == replica {
+            primary.known = replica;
         }
     }
 
     /// A node that was taken for the primary seems to be gone, so the next one is tried.
     pub fn doubt_primary(&mut self, index: u16, called: &Block) {
-        let (primary, _) = &mut self.primaries[usize::from(index / called.replicas())];
-        if *primary == index % called.replicas() {
-            *primary = (*primary + 1) % called.replicas();
+        let (primary, replica) = self.shard_of(index, called);
+        if primary.presumed == replica {
+            primary.presumed = (replica + 1) % called.replicas();
         }
     }
 

@@ -160,11 +160,9 @@ impl Calls {
                     cx.now,
                 );
             }
-            Message::Promoted(term) => self.clients[edge()?.slot].endpoints.promoted(
-                sender.index_of(from),
-                Some(term),
-                sender,
-            ),
+            Message::Promoted(term) => {
+                self.clients[edge()?.slot].endpoints.promoted(sender.index_of(from), term, sender)
+            }
             other => return Some(other),
         }
         None
@@ -191,6 +189,9 @@ impl Calls {
             if let Some(asked) = asked {
                 (*asked, call.failed_at) = (None, Some(from));
                 endpoints.end(from, Some(&result), &edge.policy, cx.now);
+            }
+            if result.is_ok() && matches!(call.out.aim, Aim::Primary(_)) {
+                endpoints.confirm_primary(from, cx.callee(call.out.edge));
             }
             if let Err(failure) = result {
                 call.in_doubt |= failure.in_doubt;
@@ -227,7 +228,7 @@ impl Calls {
         for index in call.asked.iter_mut().filter_map(Option::take) {
             endpoints.end(index, None, &edge.policy, cx.now);
         }
-        endpoints.promoted(to, None, cx.callee(call.out.edge));
+        endpoints.presume_primary(to, cx.callee(call.out.edge));
         if std::mem::replace(&mut call.is_redirected, true) || !self.send(handle, 0, cx) {
             self.settle(handle, Err(Failure { in_doubt: false, ..Reason::Unavailable.into() }), cx);
         }

@@ -14,7 +14,7 @@ use run::faults::{self, Episode, Kind, Target};
 
 use crate::input::Input;
 use crate::input_of;
-use crate::model::{self, Block, Caveat, Consumer, Model};
+use crate::model::{self, Block, Caveat, Claim, Consumer, Model};
 use crate::profiles::Sign;
 
 /// How many blocks or edges a caveat names.
@@ -102,16 +102,23 @@ fn of_products(model: &Model, pattern: &Entry, sim: &dyn Sim) -> Vec<String> {
                 .any(|fault| matches!(fault.kind, Kind::Down | Kind::Cut | Kind::Partition { .. })),
             Sign::Stopped => faults.any(|fault| fault.kind == Kind::Down || is_kill(fault)),
             Sign::Faulty => faults.next().is_some(),
+            Sign::Ordered => promises_order(model),
         }
     })
 }
 
 /// The caveats of a review, which tries every fault. One that only waits for an error is left to the run that has it.
 pub fn of_review(model: &Model) -> impl Iterator<Item = String> + use<> {
-    let applies = |Caveat { trigger, .. }: &Caveat| {
-        !matches!(trigger.sign, Sign::Failed(_)) || !trigger.settings.is_empty()
+    let applies = |Caveat { trigger, .. }: &Caveat| match trigger.sign {
+        Sign::Failed(_) => !trigger.settings.is_empty(),
+        Sign::Ordered => promises_order(model),
+        _ => true,
     };
     sentences(model, &applies).into_iter().map(|sentence| sentence + ".")
+}
+
+fn promises_order(model: &Model) -> bool {
+    model.promises.iter().any(|promise| matches!(promise.claim, Claim::InOrder(_)))
 }
 
 fn strikes(episode: &Episode, sim: &dyn Sim, block: &Block) -> bool {

@@ -81,8 +81,8 @@ macro_rules! keys {
 keys! {
     values {
         bool: ABORT_ON_CLOSE "abort-on-close", ASYNC "async", CANCELLABLE "cancellable", CHECK_WORKER "check-worker",
-            EJECT_MAX_STRICT "eject-max-strict", EJECT_TRIAL "eject-trial", FALLBACK "fallback",
-            FAST_RESTART "fast-restart", FENCING "fencing", IDEMPOTENT "idempotent",
+            EAGER_REBALANCE "eager-rebalance", EJECT_MAX_STRICT "eject-max-strict", EJECT_TRIAL "eject-trial",
+            FALLBACK "fallback", FAST_RESTART "fast-restart", FENCING "fencing", IDEMPOTENT "idempotent",
             IDEMPOTENT_PRODUCERS "idempotent-producers", LIVENESS "liveness", NO_DISCOVERY "no-discovery",
             NO_FAILBACK "no-failback", NO_OVERLAP "no-overlap", NO_READINESS "no-readiness", OPTIONAL "optional",
             PUSH "push", RESTART_JITTER "restart-jitter", RETAIN "retain", SAGA "saga", SILENT_EXIT "silent-exit",
@@ -90,21 +90,22 @@ keys! {
             SUPERVISED "supervised", UNIQUE "unique", WARM "warm";
         Duration: CHECK "check", CHECK_TIMEOUT "check-timeout", COMMIT_INTERVAL "commit-interval", COOLDOWN "cooldown",
             DEADLINE "deadline", DEADLOCK_TIMEOUT "deadlock-timeout", EARLY "early", EJECT_FOR "eject-for",
-            EJECT_FOR_MAX "eject-for-max", FAILOVER "failover", HEDGE "hedge", KEY_TTL "key-ttl", LAG "lag",
-            LEADER "leader", LOCK_TIMEOUT "lock-timeout", PERIOD "period", POOL_TIMEOUT "pool-timeout",
-            PROBE_PERIOD "probe-period", PROBE_TIMEOUT "probe-timeout", QUEUE_TIMEOUT "queue-timeout",
-            REBALANCE "rebalance", SESSION_TIMEOUT "session-timeout", SLOW_CALL "slow-call", SLOW_START "slow-start",
-            SYNC_TIMEOUT "sync-timeout", TIMEOUT "timeout", TRANSACTION_TIMEOUT "transaction-timeout", WARMUP "warmup";
+            EJECT_FOR_MAX "eject-for-max", ELECTION_TIME "election-time", FAILOVER "failover", HEDGE "hedge",
+            KEY_TTL "key-ttl", LAG "lag", LEADER "leader", LOCK_TIMEOUT "lock-timeout", PERIOD "period",
+            POOL_TIMEOUT "pool-timeout", PROBE_PERIOD "probe-period", PROBE_TIMEOUT "probe-timeout",
+            QUEUE_TIMEOUT "queue-timeout", REBALANCE "rebalance", SESSION_TIMEOUT "session-timeout",
+            SLOW_CALL "slow-call", SLOW_START "slow-start", SYNC_TIMEOUT "sync-timeout", TIMEOUT "timeout",
+            TRANSACTION_TIMEOUT "transaction-timeout", WARMUP "warmup";
         u16: BREAKER_PROBES "breaker-probes", BULKHEAD "bulkhead", CONCURRENCY "concurrency",
             CONCURRENT_RETRIES "concurrent-retries", CORES "cores", EJECT "eject", EJECT_MIN_REPLICAS "eject-min-replicas",
             FALL "fall", MAX_CONNECTIONS "max-connections", MAX_REPLICAS "max-replicas", PARTITIONS "partitions",
             POOL "pool", PREFETCH "prefetch", PROBE_FAILURES "probe-failures", QUEUE "queue", REPLICAS "replicas",
-            RETRIES "retries", RISE "rise", SCALE_UP_MIN "scale-up-min", SHARDS "shards", THROTTLE "throttle",
-            WORKERS "workers", ZONES "zones";
+            RESERVED_CONNECTIONS "reserved-connections", RETRIES "retries", RISE "rise", SCALE_UP_MIN "scale-up-min",
+            SCALE_UP_TO "scale-up-to", SHARDS "shards", THROTTLE "throttle", WORKERS "workers", ZONES "zones";
         Delay: DISCOVERY "discovery", DRAIN "drain", LATENCY "latency", PROBE_DELAY "probe-delay", READ "read",
             START "start", THINK "think", TTL "ttl", WRITE "write";
-        Ppm: BUDGET "budget", EJECT_MAX "eject-max", ERRORS "errors", HOT "hot", PANIC "panic", SLOW_RATE "slow-rate",
-            SLOWDOWN "slowdown";
+        Ppm: BUDGET "budget", DUPLICATES "duplicates", EJECT_MAX "eject-max", ERRORS "errors", HOT "hot", PANIC "panic",
+            REORDERS "reorders", SLOW_RATE "slow-rate", SLOWDOWN "slowdown";
         Portion: BATCH "batch", CPU_REQUEST "cpu-request", SCALE_DOWN "scale-down", SCALE_UP "scale-up",
             UNAVAILABLE "unavailable";
         i64: CAPACITY "capacity", INITIAL "initial", MAX_LENGTH "max-length", SIZE "size";
@@ -131,12 +132,13 @@ keys! {
         Acks: ACKS "acks"; AllUnhealthy: ALL_UNHEALTHY "all-unhealthy"; BackoffFor: BACKOFF_FOR "backoff-for";
         Balance: BALANCE "balance"; CheckFrom: CHECK_FROM "check-from"; Commit: COMMIT "commit";
         Election: ELECTION "election"; Evict: EVICT "evict"; Fails: FAILS "fails"; HalfOpen: HALF_OPEN "half-open";
-        Isolation: ISOLATION "isolation"; Late: LATE "late"; Membership: MEMBERSHIP "membership"; Mode: MODE "mode";
-        Order: ORDER "order"; Overflow: OVERFLOW "overflow"; Pace: SCALING "scaling";
-        PollTimeoutBy: POLL_TIMEOUT_BY "poll-timeout-by"; Polling: POLL "poll"; Priority: PRIORITY "priority";
-        Promote: PROMOTE "promote"; Redelivery: REDELIVERY "redelivery"; RetryTo: RETRY_TO "retry-to";
-        Rollout: ROLLOUT "rollout"; Route: ROUTE "route"; Serializable: SERIALIZABLE "serializable";
-        Shipping: REPLICATION "replication"; Signal: SIGNAL "signal"; Source: READS "reads"; Storage: STORAGE "storage";
+        Isolation: ISOLATION "isolation"; Late: LATE "late"; LockTimeoutFor: LOCK_TIMEOUT_FOR "lock-timeout-for";
+        Membership: MEMBERSHIP "membership"; Mode: MODE "mode"; Order: ORDER "order"; Overflow: OVERFLOW "overflow";
+        Pace: SCALING "scaling"; PollTimeoutBy: POLL_TIMEOUT_BY "poll-timeout-by"; Polling: POLL "poll";
+        Priority: PRIORITY "priority"; Promote: PROMOTE "promote"; Redelivery: REDELIVERY "redelivery";
+        Rejections: REJECTIONS "rejections"; RetryTo: RETRY_TO "retry-to"; Rollout: ROLLOUT "rollout";
+        Route: ROUTE "route"; Serializable: SERIALIZABLE "serializable"; Shipping: REPLICATION "replication";
+        Signal: SIGNAL "signal"; Source: READS "reads"; Storage: STORAGE "storage"; TimeoutFor: TIMEOUT_FOR "timeout-for";
         Traffic: TRAFFIC "traffic"; WriteConflict: WRITE_CONFLICT "write-conflict"; WriteLock: WRITE_LOCK "write-lock";
     }
 }

@@ -405,6 +405,7 @@ impl Reader<'_> {
             }
             Events::Redelivered { edge, after, .. } => match after.fate {
                 Fate::Overdue => self.on(Overdue, edge),
+                Fate::Duplicated => self.on(Repeated, edge),
                 _ if has_effect => self.on(Repeated, edge),
                 Fate::Failed(_) => self.on(Poison, edge),
                 _ => return vec![self.on(Stranded, edge), self.on(Repeated, edge)],

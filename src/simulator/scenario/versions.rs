@@ -3,8 +3,9 @@
 //! The version is the number in the first line, `faultline 1`. In versions 2 and 3, patterns with a [`Language`] have
 //! other defaults, and older statements are upgraded when they are read. Version 3 also adds `require`.
 //! Version 4 only adds words to designs, and version 5 the input `demand`, the promise `RTO`, a balancer's `traffic` and
-//! the aspects `pool` and `liveness`. Version 6 adds a broker's `shared-queue`. They are read under any number, which just
-//! tells an older Faultline why it fails.
+//! the aspects `pool` and `liveness`. Version 6 adds a broker's `shared-queue`, and version 7 further settings that
+//! products need, such as `reserved-connections` and `duplicates`. They are read under any number, which just tells
+//! an older Faultline why it fails.
 //!
 //! All versions are read for all patterns. A scenario is written in version 1 unless it needs more.
 

@@ -131,7 +131,10 @@ impl Autoscaler {
 
         let growth = match declared.up {
             Portion::Count(count) => count,
-            share => share.ceil_of(current).max(declared.up_min),
+            share => share
+                .ceil_of(current)
+                .max(declared.up_min)
+                .max(declared.up_to.saturating_sub(current)),
         };
         let fewest = current.saturating_sub(declared.down.ceil_of(current));
         stable.clamp(fewest, current + growth).clamp(declared.bounds.least, declared.bounds.most)

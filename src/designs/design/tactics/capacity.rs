@@ -227,7 +227,7 @@ pub fn workers(site: &Site) -> Sizes {
 }
 
 pub fn larger_pool(site: &Site) -> Sizes {
-    let limit = site.to.block.settings.optional(keys::MAX_CONNECTIONS).map_or(u64::MAX, u64::from);
+    let limit = site.to.connection_limit();
     let larger = |link: &Link, factor: u64| {
         let pool = link.pool()?;
         let free =
@@ -244,7 +244,8 @@ pub fn larger_pool(site: &Site) -> Sizes {
 pub fn smaller_pools(site: &Site) -> Sizes {
     let nodes: u64 = site.calls().map(|link| link.from.most_replicas()).sum();
     let size = |percent: u64| {
-        let share = (site.to.count(keys::MAX_CONNECTIONS) * percent / 100 / nodes.max(1)).max(1);
+        let share =
+            (site.to.connection_limit().saturating_mul(percent) / 100 / nodes.max(1)).max(1);
         any(site.calls().map(|link| link.set(keys::POOL, link.pool().unwrap_or(share).min(share))))
     };
     // If possible, a tenth stays free for operators and for deploys.

@@ -248,7 +248,7 @@ pub fn majority(site: &Site) -> Sizes {
     let to = site.to;
     // Of two nodes, a majority is both. Only a third lets writes go on without one.
     let has_enough = to.count(keys::REPLICAS) > 2 || to.is_set_to(keys::MODE, Mode::Sync);
-    let mode = [to.set(keys::MODE, "majority"), to.set(keys::ACKS, "majority")];
+    let mode = [to.set(keys::MODE, "majority"), to.await_followers()];
     when(
         has_enough,
         [guarded(

@@ -66,7 +66,7 @@ pub fn standby(site: &Site) -> Sizes {
     let to = site.to;
     let store = |replicas| guarded([to.set(keys::REPLICAS, replicas)], safe_failover(to, replicas));
     match to.block.kind {
-        Kind::Broker => vec![vec![to.raise(keys::REPLICAS, 3), to.set(keys::ACKS, "majority")]],
+        Kind::Broker => vec![vec![to.raise(keys::REPLICAS, 3), to.await_followers()]],
         Kind::Store if to.count(keys::REPLICAS) == 1 => {
             [2, 3].map(|replicas| with_bridge(site, store(replicas))).concat()
         }

@@ -186,8 +186,7 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
 
     fn pools_fit(&self) -> bool {
         self.parts().filter(|(_, new)| new.has(keys::MAX_CONNECTIONS)).all(|(old, new)| {
-            self.after.connections(new)
-                <= new.count(keys::MAX_CONNECTIONS).max(self.before.connections(old))
+            self.after.connections(new) <= new.connection_limit().max(self.before.connections(old))
         })
     }
 

@@ -11,7 +11,7 @@ use pattern::statistics::{Phase, Statistics};
 use pattern::tactics::Evidence;
 
 use crate::editor::graph;
-use crate::model::Model;
+use crate::model::{Model, Store};
 use crate::quantity::{Delay, Span};
 use crate::runtime::failure::Reason;
 use crate::text::settings::{FromValue, Settings};
@@ -244,6 +244,17 @@ impl<'a> Part<'a> {
     /// The value of a count; 1 if it has none.
     pub fn count(self, key: Key<u16>) -> u64 {
         self.block.settings.optional(key).map_or(1, u64::from)
+    }
+
+    /// How many connections the callers of each of its nodes can have.
+    pub fn connection_limit(self) -> u64 {
+        Store::connection_limit(&self.block.settings).map_or(u64::MAX, u64::from)
+    }
+
+    /// Lets a broker acknowledge only replicated events, in its product's way if it has one.
+    pub fn await_followers(self) -> Option<Edit> {
+        let has_own_way = self.block.settings.of_profile(keys::ACKS).is_some();
+        self.set(keys::ACKS, if has_own_way { "in-sync" } else { "majority" })
     }
 
     /// Whether its callers can choose among several nodes.

@@ -125,7 +125,7 @@ fn a_restarted_consumer_waits_for_its_old_session_unless_it_is_static() {
 #[test]
 fn a_failed_event_can_wait_for_its_visibility_timeout() {
     for (settings, dead, longest) in
-        [("", 40..=50, 0..=2_000), ("like=sqs", 0..=0, 30_000..=30_100)]
+        [("", 40..=50, 0..=2_000), ("like=sqs reorders=0%", 0..=0, 30_000..=30_100)]
     {
         let outcome = run(&format!(
             "load users every 200ms
@@ -149,10 +149,10 @@ fn a_queue_takes_events_back_when_it_knows_that_their_consumer_is_gone() {
     for (settings, fault, longest) in [
         ("", "kill", 300..=1_000),
         ("", "crash", 30_000..=31_000),
-        ("like=sqs", "kill", 30_000..=31_000),
+        ("like=sqs duplicates=0% reorders=0%", "kill", 30_000..=31_000),
         ("like=rabbitmq", "kill", 300..=1_000),
-        ("like=rabbitmq", "crash", 60_000..=62_000),
-        ("like=rabbitmq", "pause", 60_000..=62_000),
+        ("like=rabbitmq", "crash", 179_000..=182_000),
+        ("like=rabbitmq", "pause", 179_000..=182_000),
     ] {
         // The fault comes with a poll, which the news of it can overtake.
         for seed in 0..4 {
@@ -165,7 +165,7 @@ fn a_queue_takes_events_back_when_it_knows_that_their_consumer_is_gone() {
                  network latency=0.2..2ms
                  seed {seed}
                  at 5s {fault} worker1
-                 until 70s"
+                 until 190s"
             ));
             let waited = outcome.metrics("jobs -> worker").max() as u64;
             within(format!("{settings} {fault}"), waited, longest.clone());

@@ -118,9 +118,12 @@ fn an_autoscaler_keeps_the_highest_recommendation_of_its_window() {
 /// One core of work needs 40 replicas that each use half of 5 % of a core.
 #[test]
 fn an_autoscaler_adds_four_replicas_or_doubles_them() {
-    for (setting, replicas) in
-        [("", [5, 10, 20]), ("scale-up=2", [3, 5, 7]), ("scaling=direct", [40; 3])]
-    {
+    for (setting, replicas) in [
+        ("", [5, 10, 20]),
+        ("like=kubernetes", [4, 8, 16]),
+        ("scale-up=2", [3, 5, 7]),
+        ("scaling=direct", [40; 3]),
+    ] {
         let settings =
             format!("autoscale=1..40 at 50% cpu-request=5% period=5s start=1s {setting}");
         let mut outcome = api(&settings, "work 10ms", "");

@@ -79,6 +79,7 @@ mod model;
 mod networks;
 pub(crate) mod outcome;
 mod overload;
+mod product_defaults;
 mod products;
 mod promises;
 mod protections;

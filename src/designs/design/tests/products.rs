@@ -111,7 +111,7 @@ fn storage_decides_what_a_restart_loses() {
         ("like=redis-sentinel", "db0", Violated, Violated),
         ("like=redis-sentinel", "db1", Holds, Holds),
         ("like=redis-sentinel", "db", Violated, Violated),
-        ("like=redis-sentinel failover=1s", "db0", Holds, Holds),
+        ("like=redis-sentinel failover=500ms", "db0", Holds, Holds),
         ("like=redis-sentinel storage=durable", "db0", Holds, Holds),
     ] {
         for (stop, start, result) in
@@ -157,6 +157,12 @@ fn redis_replicas_copy_the_empty_primary_after_each_restart() {
 
 #[test]
 fn a_caveat_needs_its_settings_and_its_sign() {
+    let queue = |settings, promise| {
+        format!(
+            "load users every 1s\n  do publish jobs.run\nbroker jobs like=sqs {settings}\n\
+             service worker\n  on jobs.run: fact done\n{promise}\nuntil 3s"
+        )
+    };
     let haproxy = |edge, actions| proxy("haproxy", "replicas=3", edge, actions);
     for (text, phrase, is_said) in [
         (haproxy("", ""), "differs", false),
@@ -176,6 +182,9 @@ fn a_caveat_needs_its_settings_and_its_sign() {
         (store("like=redis-sentinel storage=durable", "at 5s kill db0"), "appendfsync", false),
         (store("like=rds failover=1s", "at 5s crash db0"), "not a setting", true),
         (store("like=rds", "at 5s crash db0"), "not a setting", false),
+        (queue("", "promise done in order for each key"), "swap", true),
+        (queue("partitions=2", "promise done in order for each key"), "swap", false),
+        (queue("", ""), "differs", false),
     ] {
         let scenario = scenario(&text);
         let model = language::model_of(scenario.pattern, &scenario.setup).expect("it is a design");
@@ -188,7 +197,7 @@ fn a_caveat_needs_its_settings_and_its_sign() {
 }
 
 #[test]
-fn a_design_is_written_as_version_4_only_if_it_needs_that() {
+fn a_design_is_written_in_a_newer_version_only_if_it_needs_that() {
     let edge = |settings| proxy("envoy", "", settings, "");
     for (text, version) in [
         (edge("retry-to=other"), 3),
@@ -197,6 +206,9 @@ fn a_design_is_written_as_version_4_only_if_it_needs_that() {
         (edge("eject-max-strict=off"), 4),
         (edge("check=1s check-worker"), 4),
         (edge("backoff-for=reconnect"), 4),
+        (edge("rejections=failure"), 7),
+        (store("like=postgres", ""), 3),
+        (store("like=postgres reserved-connections=0", ""), 7),
         (store("storage=memory", ""), 4),
         (store("", "broker log partitions=2 poll-timeout-by=consumer"), 4),
         (store("", "cache hot\nat 0s input hot warm"), 4),

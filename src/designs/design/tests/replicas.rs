@@ -265,3 +265,29 @@ fn only_a_store_with_fencing_refuses_old_leaders() {
     }
     assert!(broken[0] >= scaled(10) && broken[1] == 0, "{broken:?}");
 }
+
+/// Each failed write makes the caller try another node as the primary.
+#[test]
+fn failed_writes_do_not_send_replica_reads_to_a_dead_primary() {
+    for (settings, fault) in [
+        ("replicas=2", "kill books0"),
+        ("replicas=3", "crash books0"),
+        ("replicas=2 shards=2", "pause books2"),
+    ] {
+        let outcome = run(&format!(
+            "load librarians every 200ms
+               do desk.shelve
+             load patrons every 50ms
+               do desk.search
+             service desk
+               on shelve: write books 1
+               on search: read books from replica
+             store books like=postgres {settings}
+             edge desk -> books timeout=300ms
+             at 2s {fault}
+             until 8s"
+        ));
+        assert!(outcome.failures("librarians") > 5, "{settings}");
+        assert_eq!(outcome.failures("patrons"), 0, "{settings}");
+    }
+}

@@ -167,7 +167,7 @@ fn autoscalers_have_the_defaults_of_kubernetes() {
     );
     expect(&scaled("metrics: [{resource: {name: memory}}]"), "service web", "guess");
     let fast = "behavior: {scaleDown: {stabilizationWindowSeconds: 0}}, targetCPUUtilizationPercentage: 400";
-    expect(&scaled(fast), "service web", "cooldown=1s 100%");
+    expect(&scaled(fast), "service web", "cooldown=1s 100% scale-up-min=4");
 }
 
 #[test]

@@ -103,7 +103,7 @@ fn block_takes(Block { arrivals, settings, .. }: &Block, key: &str) -> bool {
         RAMP | BURST | DAILY => matches!(arrivals, Some(Arrivals::Open(_))),
         NO_OVERLAP => matches!(arrivals, Some(Arrivals::Every(_))),
         SIGNAL | PERIOD | SCALING | COOLDOWN => has(AUTOSCALE),
-        SCALE_UP | SCALE_UP_MIN | SCALE_DOWN => has(AUTOSCALE) && !has(SCALING),
+        SCALE_UP | SCALE_UP_MIN | SCALE_UP_TO | SCALE_DOWN => has(AUTOSCALE) && !has(SCALING),
         CPU_REQUEST => has(AUTOSCALE) && !has(SIGNAL),
         UNAVAILABLE => (has(REPLICAS) || has(AUTOSCALE)) && !has(ROLLOUT),
         REQUEST_MEMORY => has(MEMORY),
@@ -111,17 +111,20 @@ fn block_takes(Block { arrivals, settings, .. }: &Block, key: &str) -> bool {
         FAILS => has(ERRORS),
         LEADER | MODE => has(REPLICAS),
         BATCH => has(REPLICAS) || has(AUTOSCALE),
-        LAG | READS | FAILOVER | PROMOTE | ELECTION | REPLICATION => has(REPLICAS) && has_primary(),
+        LAG | READS | FAILOVER | PROMOTE | ELECTION | ELECTION_TIME | REPLICATION => {
+            has(REPLICAS) && has_primary()
+        }
         SYNC_TIMEOUT => {
             settings.choice(keys::MODE) == Mode::Sync
                 && settings.choice(keys::ELECTION) == Election::Arbiter
         }
         UNIQUE | SERIALIZABLE | WRITE_CONFLICT | WRITE_LOCK | DEADLOCK_TIMEOUT => has_primary(),
-        RETAIN | REBALANCE | POLL | POLL_TIMEOUT_BY | COMMIT_INTERVAL | MEMBERSHIP => {
-            has(PARTITIONS)
-        }
+        RETAIN | REBALANCE | EAGER_REBALANCE | POLL | POLL_TIMEOUT_BY | COMMIT_INTERVAL
+        | MEMBERSHIP => has(PARTITIONS),
         SESSION_TIMEOUT => has(PARTITIONS) || has(PUSH),
-        PUSH | REDELIVERY | MAX_LENGTH => !has(PARTITIONS) && !has(RETAIN),
+        PUSH | REDELIVERY | DUPLICATES | REORDERS | MAX_LENGTH => !has(PARTITIONS) && !has(RETAIN),
+        RESERVED_CONNECTIONS => has(MAX_CONNECTIONS),
+        LOCK_TIMEOUT_FOR => has(LOCK_TIMEOUT),
         OVERFLOW => has(MAX_LENGTH),
         ACKS => has(REPLICAS),
         TRAFFIC => settings.optional(keys::TO).is_some_and(|backends| backends.len() > 1),
@@ -136,6 +139,8 @@ fn edge_takes(settings: &Settings, from: Kind, to: &Block, key: &str) -> bool {
         [REPLICAS, AUTOSCALE, MAX_REPLICAS, REGION].iter().any(|it| to.settings.find(it).is_some());
     match key {
         _ if matches!(from, Kind::Broker | Kind::Store) => OF_DELIVERIES.contains(&key),
+        TIMEOUT_FOR => has(RETRIES),
+        REJECTIONS => has(RETRIES) || has(BREAKER),
         BALANCE | HEDGE | SLOW_START | ROUTE => has_choice,
         NO_FAILBACK => settings.choice(keys::ROUTE) == Route::ActivePassive,
         LATE | RETRY_ON | BACKOFF_FOR | CONCURRENT_RETRIES => has(RETRIES),

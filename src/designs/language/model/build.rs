@@ -210,7 +210,7 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
             let is_stabilized =
                 scaling.as_ref().is_some_and(|scaling| scaling.pace == super::Pace::Stabilized);
             needs(
-                &[SCALE_UP, SCALE_UP_MIN, SCALE_DOWN],
+                &[SCALE_UP, SCALE_UP_MIN, SCALE_UP_TO, SCALE_DOWN],
                 is_stabilized,
                 "an autoscaler with scaling=stabilized",
                 None,
@@ -244,8 +244,24 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
             }
         }
         Kind::Store(store) => {
-            let keys = [UNIQUE, FENCING, ISOLATION, LOCK_TIMEOUT, FAILOVER, PROMOTE, ELECTION];
+            let keys = [
+                UNIQUE,
+                FENCING,
+                ISOLATION,
+                LOCK_TIMEOUT,
+                FAILOVER,
+                PROMOTE,
+                ELECTION,
+                ELECTION_TIME,
+                LOCK_TIMEOUT_FOR,
+            ];
             needs(&keys, !store.is_leaderless(), "a primary", Some("write mode=majority"));
+            needs(
+                &[RESERVED_CONNECTIONS],
+                store.max_connections.is_some(),
+                "max-connections=",
+                None,
+            );
             let has_arbiter = store.election == Election::Arbiter;
             let has_votes = store.mode == Mode::Majority;
             needs(
@@ -263,10 +279,16 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
         }
         Kind::Broker(broker) => {
             let is_log = broker.partitions.is_some();
-            let of_logs = [REBALANCE, POLL, POLL_TIMEOUT_BY, COMMIT_INTERVAL, MEMBERSHIP];
+            let of_logs =
+                [REBALANCE, EAGER_REBALANCE, POLL, POLL_TIMEOUT_BY, COMMIT_INTERVAL, MEMBERSHIP];
             needs(&[SESSION_TIMEOUT], broker.has_sessions(), "a log", Some("write partitions="));
             needs(&of_logs, is_log, "a log", Some("write partitions="));
-            needs(&[PUSH, REDELIVERY, MAX_LENGTH], !is_log, "a queue, not a log", None);
+            needs(
+                &[PUSH, REDELIVERY, DUPLICATES, REORDERS, MAX_LENGTH],
+                !is_log,
+                "a queue, not a log",
+                None,
+            );
             needs(&[OVERFLOW], broker.max_length.is_some(), "max-length=", None);
         }
         Kind::Cache(_) | Kind::Autoscaler(..) | Kind::KeyStore | Kind::Arbiter(_) => {}

@@ -164,6 +164,7 @@ fn of_edge(
         {
             "the key decides which node of a cache is called".into()
         }
+        (Kind::Broker(_), REJECTIONS) => "a broker rejects no event for its content".into(),
         (Kind::Cache(_), IDEMPOTENT | KEY_TTL) => "a cache keeps no idempotency keys".into(),
         (Kind::Cache(_) | Kind::Broker(_), NO_DISCOVERY) => {
             format!("callers always know all nodes of {name}")

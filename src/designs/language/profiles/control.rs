@@ -164,7 +164,7 @@ fn fill(template: &str, setting: &Setting, replicas: u16) -> Option<String> {
 fn provided_by_others(scope: Scope) -> [&'static str; 2] {
     const DEPLOYMENT: &str = "replicas shards region zone cores memory supervised restart \
         restart-jitter fast-restart max-replicas autoscale signal period scaling cooldown scale-up \
-        scale-up-min scale-down cpu-request start drain discovery no-readiness rollout batch unavailable";
+        scale-up-min scale-up-to scale-down cpu-request start drain discovery no-readiness rollout batch unavailable";
     const IDEMPOTENCY: &str = "idempotent key-ttl";
     match scope {
         Scope::Block(Kind::Store) => [DEPLOYMENT, "reads unique fencing outbox"],

@@ -137,6 +137,7 @@ fn triggers(difference: &'static str, condition: &'static str) -> Option<Vec<Tri
         "unreachable" => Sign::Unreachable,
         "stopped" => Sign::Stopped,
         "faulty" => Sign::Faulty,
+        "ordered" => Sign::Ordered,
         word => Sign::Failed(*Reason::ALL.iter().find(|reason| reason.word() == word)?),
     };
 

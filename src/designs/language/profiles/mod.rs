@@ -125,6 +125,8 @@ pub enum Sign {
     Stopped,
     /// `faulty`: a node has any fault.
     Faulty,
+    /// `ordered`: the design promises an order.
+    Ordered,
     /// A request fails for this reason, such as `bulkhead full`.
     Failed(Reason),
 }

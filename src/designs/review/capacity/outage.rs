@@ -83,7 +83,7 @@ fn settling_of(model: &Model, block: &Block) -> Duration {
             discoveries.max().unwrap_or_default().max(service.leader.unwrap_or_default() * 2)
         }
         // An election can take a second round.
-        Kind::Store(store) if store.has_backups() => store.failover.max(store.sync_timeout) * 3,
+        Kind::Store(store) if store.has_backups() => store.takeover().max(store.sync_timeout) * 3,
         Kind::Broker(broker) if broker.replicas > 1 => broker.failover * 3 + broker.rebalance,
         _ => Duration::ZERO,
     };

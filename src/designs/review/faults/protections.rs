@@ -39,7 +39,7 @@ pub const PROTECTIONS: &[Protection] = protections! {
     "supervision" block [SUPERVISED RESTART RESTART_JITTER FAST_RESTART] Some((Killed, Brief));
     "cancellation" block [CANCELLABLE ABORT_ON_CLOSE] Some((Slow, Brief));
     "no-overlap" load [NO_OVERLAP] Some((Slow, Brief));
-    "autoscale" service [AUTOSCALE SIGNAL PERIOD SCALING COOLDOWN SCALE_UP SCALE_UP_MIN SCALE_DOWN CPU_REQUEST]
+    "autoscale" service [AUTOSCALE SIGNAL PERIOD SCALING COOLDOWN SCALE_UP SCALE_UP_MIN SCALE_UP_TO SCALE_DOWN CPU_REQUEST]
         Some((Growing, Outlasting(Autoscaler)));
     "drain" service [DRAIN DISCOVERY] Some((Deployed, Brief));
     "readiness" service [NO_READINESS] Some((Deployed, Brief));
@@ -102,7 +102,8 @@ mod tests {
     const NO_PROTECTIONS: &str = "like label pin assumed confirmed not-called-by measured optional to think keys hot ramp \
         burst daily latency read write errors fails slowdown warmup start startup request-memory silent-exit initial \
         write-lock evict group prefetch rebalance poll push redelivery late max-replicas retain check-worker backoff-for \
-        eject-max-strict poll-timeout-by warm traffic shared-queue";
+        eject-max-strict poll-timeout-by warm traffic shared-queue reserved-connections duplicates reorders \
+        election-time eager-rebalance lock-timeout-for timeout-for rejections";
 
     #[test]
     fn every_setting_declares_its_fault_or_is_no_protection() {

@@ -22,7 +22,7 @@ pub fn patience(policy: &Policy) -> Duration {
 pub fn failover(block: &Block) -> Option<Duration> {
     let silence = match &block.kind {
         Kind::Service(service) => service.leader,
-        Kind::Store(store) if store.has_backups() => Some(store.failover.max(store.sync_timeout)),
+        Kind::Store(store) if store.has_backups() => Some(store.takeover().max(store.sync_timeout)),
         Kind::Broker(broker) => Some(broker.failover),
         _ => None,
     };

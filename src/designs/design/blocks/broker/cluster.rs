@@ -15,7 +15,7 @@ use kernel::time::{Duration, Time};
 use super::Handler;
 use super::topics::{Change, Topics, Version};
 use crate::blocks::terms;
-use crate::model;
+use crate::model::{self, Acks};
 use crate::runtime::message::Message;
 use crate::runtime::timers::Timer;
 
@@ -208,8 +208,18 @@ impl Handler<'_, '_, '_> {
     /// Whether as many nodes have a change as producers wait for.
     pub(super) fn is_durable(&self, index: u64) -> bool {
         let Role::Leader { followers, .. } = &self.broker.role else { return false };
-        let copies = 1 + followers.iter().filter(|follower| follower.index >= Some(index)).count();
-        !self.declared.waits_for_followers() || copies >= majority(self.declared.replicas).into()
+        let has_it = |follower: &Follower| follower.index >= Some(index);
+        let copies = 1 + followers.iter().filter(|follower| has_it(follower)).count();
+        let has_majority = copies >= majority(self.declared.replicas).into();
+        // The old leader has not responded in this term, so its successor does not wait for it again.
+        let is_in_sync = |follower: &&Follower| {
+            follower.index.is_some() && self.cx.now.since(follower.heard) <= self.declared.failover
+        };
+        match self.declared.acks {
+            Acks::Leader => true,
+            Acks::Majority => has_majority,
+            Acks::InSync => has_majority && followers.iter().filter(is_in_sync).all(has_it),
+        }
     }
 
     pub(super) fn on_mirror(&mut self, from: NodeId, Mirror { term, round, content }: Mirror) {

@@ -24,6 +24,8 @@ pub struct Group {
     members: BTreeMap<NodeId, Member>,
     partitions: Vec<Partition>,
     is_rebalancing: bool,
+    /// Whether an eager rebalance waits for members to finish their polls.
+    awaits_polls: bool,
     /// The members whose process was replaced. A rebalance waits until their sessions have expired.
     awaited: Vec<NodeId>,
     pub rebalances: u32,
@@ -78,7 +80,14 @@ impl Group {
     pub fn new(partitions: u16) -> Group {
         let partitions = vec![Partition::default(); partitions.into()];
         let (members, awaited) = Default::default();
-        Group { members, awaited, partitions, is_rebalancing: false, rebalances: 0 }
+        Group {
+            members,
+            awaited,
+            partitions,
+            is_rebalancing: false,
+            awaits_polls: false,
+            rebalances: 0,
+        }
     }
 
     /// The number of events in the batches that are out, given the offset of each partition.
@@ -103,7 +112,9 @@ impl Group {
                     self.commit_if_due(batch.member, reader);
                     self.serve_skipped(batch.member, reader);
                 }
-                return self.serve(partition, reader);
+                if !self.awaits_polls {
+                    return self.serve(partition, reader);
+                }
             }
             News::Expired(partition) => match self.batch(partition as u16) {
                 Some(batch) => {
@@ -122,6 +133,8 @@ impl Group {
                 self.all().for_each(|index| self.go_back(index, Move::Rewind(index), reader))
             }
         }
+        self.awaits_polls =
+            self.awaits_polls && self.members.values().any(|member| member.batches > 0);
         self.all().for_each(|partition| self.serve(partition, reader));
     }
 
@@ -262,6 +275,7 @@ impl Group {
         if reader.cx.now >= Time::ZERO + POLL && !std::mem::replace(&mut self.is_rebalancing, true)
         {
             self.rebalances += 1;
+            self.awaits_polls = reader.declared.rebalances_eagerly;
             reader.cx.add_timer(Timer::Rebalance(reader.id), reader.declared.rebalance);
         }
     }
@@ -346,7 +360,8 @@ impl Group {
 
     /// Gives the member that has a partition its next batch, if it can get one.
     fn serve(&mut self, partition: u16, reader: &mut Reader) {
-        if self.is_rebalancing || !self.awaited.is_empty() || !self.has_work(partition, reader) {
+        let is_paused = self.is_rebalancing || self.awaits_polls || !self.awaited.is_empty();
+        if is_paused || !self.has_work(partition, reader) {
             return;
         }
         let Some(node) = self.owner(partition) else { return };

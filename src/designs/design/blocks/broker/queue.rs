@@ -1,8 +1,12 @@
 //! A consumer group of a queue. Each event goes to whichever consumer asks first, or is pushed to the next in turn. It
 //! stays invisible to the others until it is acknowledged, its consumer is gone, or its visibility timeout expires.
+//!
+//! A queue such as standard SQS also duplicates and reorders events by itself. Their offsets decide which, so every
+//! run has some, whatever its seed.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use kernel::action::Ppm;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::mechanisms::MessageState;
@@ -20,6 +24,10 @@ use crate::runtime::timers::Timer;
 const SHORTEST_DELIVERY: Duration = Duration::micros(500);
 /// By how much the end of a connection may overtake the last poll over it.
 const LINGER: Duration = Duration::millis(250);
+/// How long a reordered event is held back. A second or more would break the usual deadlines of promises.
+const HOLD: Duration = Duration::millis(500);
+/// The fractional part of the golden ratio, in millionths.
+const GOLDEN: u64 = 618_033;
 
 /// The events that a group has got and not acknowledged, by offset.
 pub type Taken = BTreeMap<u32, Pending>;
@@ -60,6 +68,8 @@ pub struct Group {
     closed: BTreeMap<NodeId, Time>,
     /// The taken events that can be delivered again.
     visible: BTreeSet<u32>,
+    /// The duplicates that are not delivered yet, with their offsets. Each can commit its event, but does not hold it.
+    copies: VecDeque<(u32, Event)>,
 }
 
 impl Group {
@@ -213,20 +223,28 @@ impl Group {
         deliveries.into_iter().for_each(|(to, batches)| reader.deliver(to, batches, false, None));
     }
 
-    /// The next event for a consumer: one that is delivered again, or else a new one.
+    /// The next event for a consumer: a duplicate, one that is delivered again, or else a new one.
     fn take(
         &mut self,
         node: NodeId,
         edge: EdgeId,
         reader: &mut Reader,
     ) -> Option<(Receipt, Vec<Event>)> {
-        let offset = self.visible.pop_first().or_else(|| reader.take_next(edge))?;
+        if let Some((offset, event)) = self.copies.pop_front() {
+            reader.cx.count_attempts(edge, node, 1);
+            return Some((reader.receipt(offset), vec![event]));
+        }
+
+        let offset = self.visible.pop_first().or_else(|| take_new(edge, reader))?;
         let receipt = reader.receipt(offset);
         let holder = Some(Holder { node, serial: receipt.serial, since: reader.cx.now });
         let pending = reader.taken().get_mut(&offset)?;
         let deliveries = pending.deliveries.saturating_add(1);
         *pending = Pending { deliveries, edge, holder, ..*pending };
         let event = pending.stored.event;
+        if deliveries == 1 && is_among(reader.declared.duplicates, offset) {
+            self.copies.push_back((offset, event));
+        }
 
         reader.cx.count_attempts(edge, node, 1);
         let timeout = reader.cx.policy(edge).timeout;
@@ -236,4 +254,21 @@ impl Group {
         }
         Some((receipt, vec![event]))
     }
+}
+
+/// Takes the next new event that is not held back, and returns its offset.
+fn take_new(edge: EdgeId, reader: &mut Reader) -> Option<u32> {
+    loop {
+        let offset = reader.take_next(edge)?;
+        if !is_among(reader.declared.reorders, offset) {
+            return Some(offset);
+        }
+        reader.cx.add_timer(Timer::Redelivery(reader.id, offset), HOLD);
+    }
+}
+
+/// Whether an event is among a share of all, which includes the first. Multiples of the golden ratio spread the share
+/// evenly, and without a short period that could match that of a load.
+fn is_among(share: Ppm, offset: u32) -> bool {
+    u64::from(offset) * GOLDEN % u64::from(Ppm::ONE.0) < u64::from(share.0)
 }

@@ -50,7 +50,7 @@ impl Handler<'_, '_, '_> {
             self.replica(),
             self.declared.replicas,
         );
-        self.cx.set_timer(Timer::Takeover, patience);
+        self.cx.set_timer(Timer::Takeover, patience + self.declared.election_time);
     }
 
     /// Takes in a higher term. An old primary loses its connections, and with them all that is not acknowledged.

@@ -82,7 +82,12 @@ impl Handler<'_, '_, '_> {
         session.is_blocked = true;
         self.it.locks.wait(Waiter { statement: handle, lock, since: now });
 
-        let expiry = self.declared.lock_timeout.map_or(Time::NEVER, |timeout| now + timeout);
+        let expiry = match self.declared.lock_timeout {
+            Some(timeout) if lock.row.is_some() || self.declared.times_out_table_locks => {
+                now + timeout
+            }
+            _ => Time::NEVER,
+        };
         let until = expiry.min(session.deadline);
         if until != Time::NEVER {
             self.cx.add_timer(Timer::Lock(handle), until.since(now));

@@ -55,8 +55,8 @@ impl Calls {
         let Some(call) = self.open.get_mut(handle) else { return };
         let (slot, policy, now) =
             (cx.model.edge(call.out.edge).slot, cx.policy(call.out.edge), cx.now);
-        let (client, left) =
-            (&mut self.clients[slot], call.out.deadline.min(call.out.abandoned).since(now));
+        let client = &mut self.clients[slot];
+        let left = call.expiry(policy).since(now);
         call.sent = now;
         // A call that is repeated until it gets through would count without end, and throttle all others for minutes.
         let throttle = policy.throttle.filter(|_| call.attempt == 1 || !call.is_persistent());
@@ -89,7 +89,7 @@ impl Calls {
     /// Sends the first or the second request of an attempt. Returns whether there is a node for it.
     pub(super) fn send(&mut self, handle: Handle, nth: usize, cx: &mut Context) -> bool {
         let Some(call) = self.open.get_mut(handle) else { return false };
-        let Outgoing { owner, edge, aim, origin, deadline, abandoned, .. } = call.out;
+        let Outgoing { owner, edge, aim, origin, deadline, .. } = call.out;
         let slot = cx.model.edge(edge).slot;
         let key = if let Body::Cache(query) = &call.out.body { query.key } else { origin.key };
         let endpoints = &mut self.clients[slot].endpoints;
@@ -115,7 +115,7 @@ impl Calls {
         // A hedged or redirected request has only what is left of its attempt's time.
         let expires = match policy.check {
             Some(checks) if owner == Owner::HealthCheck => call.sent + checks.timeout,
-            _ => (call.sent + policy.timeout).min(deadline).min(abandoned),
+            _ => (call.sent + policy.timeout).min(call.expiry(policy)),
         };
         let timeout = Unhashed(expires.since(cx.now));
         let body = call.out.body.clone();
@@ -306,7 +306,9 @@ impl Calls {
         if let (Some(breaker), Some(config), Some(permit)) =
             (&mut client.breaker, &policy.breaker, call.permit.take())
         {
-            breaker.report(config, permit, !is_healthy(&result), now.since(call.sent), now);
+            let has_failed =
+                if policy.fails_on_rejection { result.is_err() } else { !is_healthy(&result) };
+            breaker.report(config, permit, has_failed, now.since(call.sent), now);
         }
         let connection =
             call.connection.take_if(|_| call.out.connection != Connection::Kept || result.is_err());
@@ -324,11 +326,13 @@ impl Calls {
         let is_settled =
             reason.is_decision() && matches!(call.out.persistence, Persistence::UntilKnown(_));
         call.in_doubt = (call.in_doubt || in_doubt) && !is_settled && !reason.is_final();
+        // A persistent call would repeat a rejected request forever.
+        let retries_rejections = policy.fails_on_rejection && !call.is_persistent();
         // A conditional write has to be read again before it can succeed.
-        let is_futile = reason.is_final()
+        let is_futile = reason.is_final() && !retries_rejections
             || reason == Reason::Conflict && matches!(call.out.body, Body::Statement(_));
         let (attempt, previous, in_doubt, deadline) =
-            (call.attempt, call.waited, call.in_doubt, call.out.deadline.min(call.out.abandoned));
+            (call.attempt, call.waited, call.in_doubt, call.expiry(policy));
 
         let slot = cx.model.edge(edge).slot;
         let Client { endpoints, retrying, .. } = &self.clients[slot];

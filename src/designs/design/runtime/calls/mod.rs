@@ -25,7 +25,7 @@ use super::slots::{Handle, Slots};
 use super::statement::TransactionId;
 use super::timers::Timer;
 use super::workers::Workers;
-use crate::model::{Block, Capacity, EdgeId, Model};
+use crate::model::{Block, Capacity, EdgeId, Model, Policy};
 use circuit::Circuit;
 
 /// How many retries a caller has in reserve, if they have a budget.
@@ -199,6 +199,13 @@ impl Outgoing {
 }
 
 impl Call {
+    /// The time after which it makes no attempt, and waits for none.
+    fn expiry(&self, policy: &Policy) -> Time {
+        let is_limited = policy.times_whole_call && !self.is_persistent();
+        let timeout = if is_limited { self.began + policy.timeout } else { Time::NEVER };
+        timeout.min(self.out.deadline).min(self.out.abandoned)
+    }
+
     fn is_persistent(&self) -> bool {
         match self.out.persistence {
             Persistence::Always => true,

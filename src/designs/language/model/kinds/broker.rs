@@ -1,5 +1,6 @@
 //! The settings of a broker, with their defaults filled in.
 
+use kernel::action::Ppm;
 use kernel::time::Duration;
 
 use crate::keys;
@@ -18,6 +19,7 @@ pub struct Broker {
     pub retains: bool,
     pub session_timeout: Duration,
     pub rebalance: Duration,
+    pub rebalances_eagerly: bool,
     pub prefetch: Option<u16>,
     pub polling: Polling,
     pub poll_timeout_by: PollTimeoutBy,
@@ -25,6 +27,9 @@ pub struct Broker {
     pub membership: Membership,
     pub pushes: bool,
     pub redelivery: Redelivery,
+    /// The shares of its events that a queue delivers twice, and late.
+    pub duplicates: Ppm,
+    pub reorders: Ppm,
     pub has_idempotent_producers: bool,
     /// The number of events at which it blocks producers.
     pub capacity: Option<u32>,
@@ -59,17 +64,21 @@ impl Broker {
         let partitions = settings.optional(keys::PARTITIONS).or(retains.then_some(1));
         let events = |key| settings.optional(key).map(|count| count as u32);
         let overflow = settings.choice(keys::OVERFLOW);
+        let of_queue = |key| if partitions.is_none() { settings.get(key) } else { Ppm(0) };
         Broker {
             latency: settings.get(keys::LATENCY),
             partitions,
             retains,
             session_timeout: settings.get(keys::SESSION_TIMEOUT),
             rebalance: settings.get(keys::REBALANCE),
+            rebalances_eagerly: settings.flag(keys::EAGER_REBALANCE),
             prefetch: settings.optional(keys::PREFETCH),
             // A profile has these whether or not the design makes its log a queue, or its queue a log.
             polling: partitions.map_or(Polling::Parallel, |_| settings.choice(keys::POLL)),
             commit_interval: partitions.and(settings.optional(keys::COMMIT_INTERVAL)),
             pushes: partitions.is_none() && settings.flag(keys::PUSH),
+            duplicates: of_queue(keys::DUPLICATES),
+            reorders: of_queue(keys::REORDERS),
             poll_timeout_by: settings.choice(keys::POLL_TIMEOUT_BY),
             membership: settings.choice(keys::MEMBERSHIP),
             redelivery: settings.choice(keys::REDELIVERY),
@@ -98,7 +107,7 @@ impl Broker {
 
     /// Whether its leader needs other nodes to acknowledge an event.
     pub fn waits_for_followers(&self) -> bool {
-        self.replicas > 1 && self.acks == Acks::Majority
+        self.replicas > 1 && self.acks != Acks::Leader
     }
 
     /// The indexes of the subscriptions to an event.

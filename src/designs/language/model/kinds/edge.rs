@@ -19,6 +19,8 @@ pub use crate::text::tables::{
 pub struct Policy {
     pub timeout: Duration,
     pub has_default_timeout: bool,
+    /// Whether the timeout covers all attempts together.
+    pub times_whole_call: bool,
     pub retries: u16,
     /// Whether the design itself limits them. An outbox outlasts the retries of a client library.
     pub states_retries: bool,
@@ -32,6 +34,8 @@ pub struct Policy {
     pub concurrent_retries: Option<u16>,
     pub deadline: Option<Duration>,
     pub breaker: Option<BreakerPolicy>,
+    /// Whether a rejection is retried, and is a failure for the breaker.
+    pub fails_on_rejection: bool,
     pub bulkhead: Option<u16>,
     /// The number of connections, and how long a call waits for one.
     pub pool: Option<(u16, Duration)>,
@@ -159,7 +163,12 @@ impl Policy {
             settings.find(keys::SLOW_START).is_some() || route == Route::ActivePassive;
         let has_checks = needs_health && eject.is_none() || settings.find(keys::PROBE).is_some();
 
-        // A profile must not take the effect from a back-off or a budget that the design itself states.
+        // A profile must not take the effect from a timeout, a back-off or a budget that the design itself states.
+        let timeout_for =
+            match (settings.written(keys::TIMEOUT), settings.written(keys::TIMEOUT_FOR)) {
+                (Some(_), None) => tables::TimeoutFor::Attempt,
+                _ => settings.choice(keys::TIMEOUT_FOR),
+            };
         let backoff_for =
             match (settings.written(keys::BACKOFF), settings.written(keys::BACKOFF_FOR)) {
                 (Some(_), None) => BackoffFor::All,
@@ -181,6 +190,7 @@ impl Policy {
             concurrent_retries,
             timeout: settings.get(keys::TIMEOUT),
             has_default_timeout: settings.find(keys::TIMEOUT).is_none(),
+            times_whole_call: timeout_for == tables::TimeoutFor::Call,
             states_retries: settings.chosen(keys::RETRIES).is_some(),
             retries: settings.optional(keys::RETRIES).unwrap_or(0),
             backoff: settings.get(keys::BACKOFF),
@@ -189,6 +199,7 @@ impl Policy {
             budget: settings.optional(keys::BUDGET),
             deadline: settings.optional(keys::DEADLINE),
             breaker: BreakerPolicy::of(settings),
+            fails_on_rejection: settings.choice(keys::REJECTIONS) == tables::Rejections::Failure,
             bulkhead: settings.optional(keys::BULKHEAD),
             pool: settings
                 .optional(keys::POOL)

@@ -64,6 +64,8 @@ pub struct Scaling {
     pub up: Portion,
     /// How many it may add if that is a share, and less.
     pub up_min: u16,
+    /// To how many it may grow if that is a share, and allows fewer.
+    pub up_to: u16,
     /// How many it may remove.
     pub down: Portion,
     /// In cores.
@@ -136,6 +138,7 @@ impl Scaling {
             pace: settings.choice(keys::SCALING),
             up: settings.get(keys::SCALE_UP),
             up_min: settings.optional(keys::SCALE_UP_MIN).unwrap_or(0),
+            up_to: settings.get(keys::SCALE_UP_TO),
             down: settings.get(keys::SCALE_DOWN),
             cpu_request: settings.optional(keys::CPU_REQUEST),
         })

@@ -7,6 +7,7 @@ use crate::keys;
 use crate::model::EdgeId;
 use crate::quantity::Delay;
 use crate::text::settings::Settings;
+use crate::text::tables::LockTimeoutFor;
 pub use crate::text::tables::{
     Election, Mode, Promote, Serializable, Shipping, Storage, WriteConflict, WriteLock,
 };
@@ -29,10 +30,13 @@ pub struct Store {
     pub failover: Duration,
     pub promote: Promote,
     pub election: Election,
+    pub election_time: Duration,
     /// The edge to its arbiter.
     pub arbiter: Option<EdgeId>,
     pub sync_timeout: Duration,
+    /// How many connections its callers can have, which leaves out the reserved ones.
     pub max_connections: Option<u16>,
+    pub reserved_connections: u16,
     pub queue_timeout: Option<Duration>,
     pub capacity: Capacity,
     pub initial: i64,
@@ -42,6 +46,8 @@ pub struct Store {
     pub write_lock: WriteLock,
     pub deadlock_timeout: Option<Duration>,
     pub lock_timeout: Option<Duration>,
+    /// Whether that also ends a wait for the lock of a table.
+    pub times_out_table_locks: bool,
     pub transaction_timeout: Duration,
     pub reliability: Reliability,
     pub is_unique: bool,
@@ -59,9 +65,18 @@ impl Store {
             Shipping::Stream => (lag * 5).max(STREAM_FAILOVER),
         });
 
-        let max_connections = settings.optional(keys::MAX_CONNECTIONS);
+        let max_connections = Store::connection_limit(settings);
         let mut capacity = Capacity::of(settings);
         capacity.workers = capacity.workers.min(max_connections.unwrap_or(u16::MAX));
+
+        // A profile must not take the effect from a timeout that the design itself states.
+        let lock_timeout_for = match (
+            settings.written(keys::LOCK_TIMEOUT),
+            settings.written(keys::LOCK_TIMEOUT_FOR),
+        ) {
+            (Some(_), None) => LockTimeoutFor::All,
+            _ => settings.choice(keys::LOCK_TIMEOUT_FOR),
+        };
 
         Store {
             read: settings.get(keys::READ),
@@ -74,10 +89,15 @@ impl Store {
             shipping,
             failover,
             election: settings.choice(keys::ELECTION),
+            election_time: settings.optional(keys::ELECTION_TIME).unwrap_or_default(),
             arbiter: None,
             sync_timeout: settings.optional(keys::SYNC_TIMEOUT).unwrap_or(failover),
             promote: settings.choice(keys::PROMOTE),
             max_connections,
+            reserved_connections: settings
+                .optional(keys::MAX_CONNECTIONS)
+                .zip(max_connections)
+                .map_or(0, |(all, usable)| all - usable),
             queue_timeout: settings.optional(keys::QUEUE_TIMEOUT),
             capacity,
             initial: settings.get(keys::INITIAL),
@@ -87,12 +107,24 @@ impl Store {
             write_lock: settings.choice(keys::WRITE_LOCK),
             deadlock_timeout: settings.optional(keys::DEADLOCK_TIMEOUT),
             lock_timeout: settings.optional(keys::LOCK_TIMEOUT),
+            times_out_table_locks: lock_timeout_for == LockTimeoutFor::All,
             transaction_timeout: settings.get(keys::TRANSACTION_TIMEOUT),
             reliability: Reliability::of(settings),
             is_unique: settings.flag(keys::UNIQUE),
             has_fencing: settings.flag(keys::FENCING),
             projections: Vec::new(),
         }
+    }
+
+    /// How many connections the callers of a node with these settings can have.
+    pub fn connection_limit(settings: &Settings) -> Option<u16> {
+        let all = settings.optional(keys::MAX_CONNECTIONS)?;
+        Some(all.saturating_sub(settings.get(keys::RESERVED_CONNECTIONS)).max(1))
+    }
+
+    /// How long after its last sign of life a primary is replaced.
+    pub fn takeover(&self) -> Duration {
+        self.failover + self.election_time
     }
 
     /// Whether it has a primary and backups.

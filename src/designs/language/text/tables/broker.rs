@@ -71,6 +71,8 @@ choices! {
         Majority = "majority";
         /// Only the leader.
         Leader = "leader";
+        /// A majority, and every follower that has responded within the failover timeout.
+        InSync = "in-sync";
     }
 }
 
@@ -109,6 +111,11 @@ pub(super) const BROKER: &[Spec] = &[
         "How long a group gets no events after a consumer joins or leaves.",
     )
     .slider("10ms", "60s"),
+    flag(
+        keys::EAGER_REBALANCE,
+        "A rebalance also waits until every consumer has finished its poll.",
+    )
+    .since(7),
     count(keys::PREFETCH, "", 1, limits::COUNT, "The prefetch of consumers that state none.")
         .slider("1", "1000")
         .or(&["max-poll-records"]),
@@ -124,6 +131,20 @@ pub(super) const BROKER: &[Spec] = &[
     choice(keys::MEMBERSHIP, "Whether a restarted consumer of a log keeps its place."),
     flag(keys::PUSH, "A queue pushes its events to each consumer in turn, up to its prefetch."),
     choice(keys::REDELIVERY, "When a queue delivers a failed event again."),
+    spec(
+        keys::DUPLICATES,
+        "0%",
+        "The share of events that a queue delivers twice without any fault.",
+    )
+    .slider("0.1%", "100%")
+    .since(7),
+    spec(
+        keys::REORDERS,
+        "0%",
+        "The share of events that a queue holds back for 500 ms, so that later ones overtake them.",
+    )
+    .slider("0.1%", "100%")
+    .since(7),
     flag(
         keys::IDEMPOTENT_PRODUCERS,
         "The retries of one publish are stored once, but not a repeated request.",
@@ -133,7 +154,8 @@ pub(super) const BROKER: &[Spec] = &[
     choice(keys::OVERFLOW, "What a queue does at that length."),
     replicas(limits::REPLICAS, "The number of nodes, of which one leads.").slider("1", "9"),
     STORAGE,
-    choice(keys::ACKS, "Which nodes have an event before it is acknowledged."),
+    choice(keys::ACKS, "Which nodes have an event before it is acknowledged.")
+        .words_since(7, &["in-sync"]),
     spec(keys::FAILOVER, "2s", "How long the leader may be silent before another is elected.")
         .slider("100ms", "60s"),
     REGIONS,

@@ -98,6 +98,26 @@ choices! {
 }
 
 choices! {
+    /// What the timeout of an edge limits.
+    pub enum TimeoutFor {
+        /// Each attempt.
+        Attempt = "attempt";
+        /// All attempts together.
+        Call = "call";
+    }
+}
+
+choices! {
+    /// What a rejection is for the circuit breaker and the retries of an edge.
+    pub enum Rejections {
+        /// A response of a callee that works.
+        Response = "response";
+        /// A failure like any other.
+        Failure = "failure";
+    }
+}
+
+choices! {
     /// What closes a half-open circuit breaker.
     pub enum HalfOpen {
         /// All probes succeed. The first that fails opens it again.
@@ -163,6 +183,8 @@ pub const EDGE: &[Spec] = &[
     )
     .slider("1ms", "60s")
     .or(&["visibility", "visibility-timeout", "poll-timeout"]),
+    choice(keys::TIMEOUT_FOR, "Whether the timeout limits each attempt, or all of them together.")
+        .since(7),
     count(
         keys::RETRIES,
         "0",
@@ -212,6 +234,11 @@ pub const EDGE: &[Spec] = &[
         .slider("10ms", "60s"),
     spec(keys::SLOW_RATE, "100%", "The share of slow attempts that opens the breaker.")
         .slider("1%", "100%"),
+    choice(
+        keys::REJECTIONS,
+        "Whether a rejection is retried, and counts as a failure for the breaker.",
+    )
+    .since(7),
     count(
         keys::BULKHEAD,
         "",

@@ -90,6 +90,14 @@ pub(super) const SERVICE: &[Spec] = &[
     .or(&["cool-down", "stabilization-window"]),
     portion(keys::SCALE_UP, "100%", 0, "How many replicas it may add in a period: 2, or 50%."),
     count(keys::SCALE_UP_MIN, "4", 0, NODES, "How many it may add if that share is less."),
+    count(
+        keys::SCALE_UP_TO,
+        "0",
+        0,
+        NODES,
+        "To how many replicas it may grow if that share allows fewer.",
+    )
+    .since(7),
     portion(keys::SCALE_DOWN, "100%", 0, "How many it may remove in a period."),
     portion(
         keys::CPU_REQUEST,

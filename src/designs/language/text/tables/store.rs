@@ -49,6 +49,16 @@ choices! {
 }
 
 choices! {
+    /// Which waits the lock timeout ends.
+    pub enum LockTimeoutFor {
+        /// Every wait for a lock.
+        All = "all";
+        /// Only those for a row, not those for a table.
+        Rows = "rows";
+    }
+}
+
+choices! {
     /// How transactions are made serializable.
     pub enum Serializable {
         /// Strict two-phase locking.
@@ -116,8 +126,10 @@ pub(super) const STORE: &[Spec] = &[
         .slider("100ms", "60s"),
     choice(keys::PROMOTE, "Which replicas may be promoted automatically."),
     choice(keys::ELECTION, "Who decides that the primary has failed."),
+    spec(keys::ELECTION_TIME, "", "How much longer than the failover timeout a replica needs to take over.").slider("100ms", "60s").since(7),
     spec(keys::SYNC_TIMEOUT, "", "With an arbiter, how long writes wait for a silent replica; by default, the failover timeout.").slider("100ms", "60s"),
     count(keys::MAX_CONNECTIONS, "", 1, limits::COUNT, "How many connections a node accepts. It refuses further ones.").slider("1", "1000"),
+    count(keys::RESERVED_CONNECTIONS, "0", 0, limits::COUNT, "How many of these are kept for administrators. Callers always have at least one.").slider("1", "20").since(7),
     workers("20", "How many connections of a node work at a time."),
     QUEUE,
     spec(keys::QUEUE_TIMEOUT, "", "How long a request can wait for a worker.").slider("10ms", "600s"),
@@ -131,6 +143,7 @@ pub(super) const STORE: &[Spec] = &[
     choice(keys::WRITE_LOCK, "Whether a write holds its row lock until it is acknowledged."),
     spec(keys::DEADLOCK_TIMEOUT, "", "How long a transaction waits for a lock before it looks for a deadlock.").slider("10ms", "60s"),
     spec(keys::LOCK_TIMEOUT, "", "How long a statement waits for a lock.").slider("10ms", "60s"),
+    choice(keys::LOCK_TIMEOUT_FOR, "Whether that limits all waits, or only those for a row.").since(7),
     spec(keys::TRANSACTION_TIMEOUT, "60s", "When an open transaction is rolled back.")
         .slider("100ms", "600s"),
     ERRORS,

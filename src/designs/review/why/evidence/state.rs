@@ -83,6 +83,8 @@ pub enum Fate {
     Overdue,
     /// Another node has taken over the broker.
     FailedOver,
+    /// The queue has delivered a second copy by itself.
+    Duplicated,
     /// It has succeeded.
     Uncommitted,
 }

@@ -60,6 +60,10 @@ pub fn of_events(events: &Events, all: &[Finding], case: &Case) -> Options {
             let first = if times > 1 { vec![limited] } else { no_failure(all, case) };
             [first, no_repetition(edge, all, system)].concat()
         }
+        Events::Redelivered { edge, after: Delivery { fate: Fate::Duplicated, .. }, .. } => {
+            let single = Owner::Block(edge.from).set(keys::DUPLICATES, "0%");
+            [no_repetition(edge, all, system), vec![single]].concat()
+        }
         Events::Redelivered { edge, .. } | Events::Stranded { edge, .. } => {
             let sooner = supposing(Premise::QuickRedelivery(edge), quick_redelivery(edge, case));
             [no_repetition(edge, all, system), vec![no_crash(edge.to), sooner]].concat()

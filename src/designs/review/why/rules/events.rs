@@ -1,5 +1,7 @@
 //! Explains what has become of an event: why it is late, lost, or delivered again.
 
+use std::ops::Range;
+
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use language::model::Storage;
@@ -342,12 +344,14 @@ pub fn redelivery<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'
     let exit = since_start.find(|(_, change)| {
         matches!(change, Change::Down | Change::Process(Phase::Crashed | Phase::Stopped))
     });
-    let is_overdue = span.end > delivered + run.system.policy(edge)?.timeout;
+    let expiry = delivered + run.system.policy(edge)?.timeout;
+    let is_overdue = span.end > expiry;
     let takeover = delivery.and_then(|mark| run.last_takeover(mark.node, next));
     let fate = match (span.error.filter(|_| span.end <= next), exit) {
         (Some(error), _) if !has_died(run, span) && !error.is_final() => Fate::Failed(error),
         (_, Some((_, Change::Down))) => Fate::Crashed,
         (_, Some(_)) => Fate::Stopped,
+        _ if is_duplicated(run, span, edge, delivered..expiry, at) => Fate::Duplicated,
         _ if is_overdue => Fate::Overdue,
         _ if takeover.is_some_and(|(since, _)| since > delivered) => Fate::FailedOver,
         _ => Fate::Uncommitted,
@@ -369,4 +373,16 @@ pub fn redelivery<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'
             .map(|(since, _)| Events::Stranded { edge, request, member: node }.at(since)),
     };
     Some(Answer::new().shows(finding).shows(one_off(run, span.trace)).asks(cause))
+}
+
+/// Whether only the queue's own duplicates explain the deliveries of an event up to a time: all came while it should
+/// have been invisible, and nothing has happened to the broker.
+fn is_duplicated(run: &Run, span: SpanRef, edge: Edge, invisible: Range<Time>, at: Time) -> bool {
+    let mut deliveries = span.trace.marks.iter().filter(|mark| {
+        mark.at <= at
+            && matches!(mark.effect, Effect::Delivered(to) if run.system.block_of(to) == edge.to)
+    });
+    run.system.broker(edge.from).is_some_and(|broker| broker.duplicates.0 > 0)
+        && deliveries.all(|mark| mark.at < invisible.end)
+        && run.changes_in(edge.from, at).all(|(time, ..)| time <= invisible.start)
 }

@@ -161,9 +161,14 @@ impl Writer<'_> {
                 say!("{name} rejects calls of {operation} at its limit").note(limit)
             }
             Reason::TooManyConnections => {
-                let most =
-                    self.system.store(block).and_then(|store| store.max_connections).unwrap_or(0);
+                let store = self.system.store(block);
+                let most = store.and_then(|store| store.max_connections).unwrap_or(0);
+                let reserved = store.map_or(0, |store| store.reserved_connections);
                 say!("{} refuses connections beyond its maximum of {most}", self.node(node))
+                    .note(
+                        (reserved > 0)
+                            .then(|| clause!("it reserves {reserved} more for administrators")),
+                    )
                     .note(self.client_pools(block))
             }
             Reason::ReadOnly if !is_injected => {

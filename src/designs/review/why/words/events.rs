@@ -87,6 +87,11 @@ impl Writer<'_> {
                     (_, Fate::FailedOver) => {
                         clause!("{queue} delivers an event to {name} again after its failover")
                     }
+                    (_, Fate::Duplicated) => {
+                        clause!(
+                            "{queue} delivers some events to {name} twice, even without a fault"
+                        )
+                    }
                     (_, Fate::Overdue) => {
                         clause!(
                             "{queue} delivers an event again that {name} is still processing when its visibility timeout expires"
@@ -199,6 +204,9 @@ impl Writer<'_> {
             ),
             Fate::FailedOver => {
                 clause!("the new leader of {} has no commit for it", self.block(edge.from))
+            }
+            Fate::Duplicated => {
+                clause!("{} only guarantees at-least-once delivery", self.block(edge.from))
             }
             Fate::Uncommitted => {
                 clause!("{} has no commit for it from {name}", self.block(edge.from))

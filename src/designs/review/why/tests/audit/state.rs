@@ -166,6 +166,8 @@ impl Auditor<'_> {
                         Fate::FailedOver => log.changes.iter().any(|seen| seen.block == edge.from
                             && seen.at <= at
                             && matches!(seen.what, Change::Promoted | Change::Leads { .. })),
+                        Fate::Duplicated =>
+                            self.case.system.broker(edge.from).unwrap().duplicates.0 > 0,
                         Fate::Uncommitted =>
                             self.commits(edge, request).all(|(time, _)| time > first.start),
                     }

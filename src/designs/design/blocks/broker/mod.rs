@@ -52,6 +52,8 @@ pub struct Poll {
     pub room: u16,
     /// If it has a session: the serial numbers of the deliveries that it has, in order.
     pub held: Vec<u32>,
+    /// Whether that list is left out, because it is too long for every heartbeat.
+    pub omits_held: Unhashed<bool>,
     /// When its process became ready, which tells that from an earlier one.
     pub process: Unhashed<Time>,
 }

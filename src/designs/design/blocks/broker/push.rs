@@ -32,6 +32,9 @@ impl Connections {
         };
         known.prefetch = prefetch;
         known.heard = now;
+        if poll.omits_held.0 {
+            return Vec::new();
+        }
 
         // One heartbeat proves nothing: an acknowledgement may be just behind it, or a delivery may wait at a
         // consumer that was paused.

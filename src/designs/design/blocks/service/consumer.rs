@@ -16,6 +16,9 @@ use crate::runtime::message::{Event, Message, Outcome};
 use crate::runtime::runner::{Client, Task};
 use crate::runtime::timers::Timer;
 
+/// About how many deliveries a heartbeat lists on average, at most.
+const LISTED: usize = 256;
+
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Consumer {
     /// The deliveries that it has, by their serial numbers.
@@ -117,7 +120,9 @@ impl<'b> Handler<'_, 'b, '_> {
         let has_session = source.broker.has_sessions();
         let is_active = self.it.process.is_ready() && self.other_leader().is_none();
         let consumer = &mut self.it.consumers[usize::from(operation)];
+        let omits_held = source.broker.pushes && !is_list_due(consumer.batches.len(), self.cx.now);
         let (room, held) = match has_session {
+            true if omits_held => (prefetch, Vec::new()),
             true => (prefetch, consumer.batches.keys().copied().collect()),
             false => (prefetch.saturating_sub(consumer.batches.len() as u16), Vec::new()),
         };
@@ -127,7 +132,14 @@ impl<'b> Handler<'_, 'b, '_> {
         consumer.is_polling = has_session || room > 0;
         if consumer.is_polling {
             let process = *consumer.since.get_or_insert(self.cx.now);
-            let poll = Poll { subscription, edge, room, held, process: Unhashed(process) };
+            let poll = Poll {
+                subscription,
+                edge,
+                room,
+                held,
+                omits_held: Unhashed(omits_held),
+                process: Unhashed(process),
+            };
             self.cx.send(broker, Message::Poll(poll));
         }
     }
@@ -228,4 +240,11 @@ impl<'b> Handler<'_, 'b, '_> {
         }
         self.begin_buffered(operation);
     }
+}
+
+/// Whether the heartbeat of a consumer with this many deliveries lists them. Longer lists are sent less often, or the
+/// cost of a run would grow with the square of its backlog.
+fn is_list_due(held: usize, now: Time) -> bool {
+    let period = (held / LISTED).next_power_of_two() as u64;
+    (now.0 / POLL.0).is_multiple_of(period)
 }

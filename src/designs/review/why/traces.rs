@@ -100,6 +100,15 @@ pub struct Trace {
     pub marks: Vec<Mark>,
     pub loaded: Vec<Loaded>,
     pub stored: Vec<Stored>,
+    /// A redelivery loop gives one request a million spans, which are too many to search for each new mark.
+    latest: BTreeMap<NodeId, Latest>,
+}
+
+/// The indexes of the latest spans in which a node has worked on a request, calls aside.
+#[derive(Clone, Copy, Debug, Default)]
+struct Latest {
+    begun: usize,
+    ended: Option<(Time, usize)>,
 }
 
 /// A span with its trace.
@@ -230,18 +239,26 @@ impl Traces {
     }
 
     fn begin(&mut self, id: u64, span: Span) {
-        let Some(Trace { spans, .. }) = self.traces.get_mut(&id) else { return };
+        let Some(Trace { spans, latest, .. }) = self.traces.get_mut(&id) else { return };
         let index = spans.len();
         self.open.insert((span.node, span.serial), (id, index));
         span.parent.into_iter().for_each(|parent| spans[parent].children.push(index));
+        if span.callee().is_none() {
+            latest.entry(span.node).or_default().begun = index;
+        }
         spans.push(span);
         self.size += 1;
     }
 
     fn end(&mut self, id: (NodeId, u32), at: Time, error: Option<Reason>, is_miss: bool) {
-        let Some(span) = self.span(id.0, id.1) else { return };
+        let Some((trace, index)) = self.locate(id.0, id.1) else { return };
+        let span = &mut trace.spans[index];
         (span.end, span.error, span.is_miss) = (at, error, is_miss);
         span.settle(at, error);
+        if span.callee().is_none() {
+            let latest = trace.latest.entry(span.node).or_default();
+            latest.ended = latest.ended.max(Some((at, index)));
+        }
         self.open.remove(&id);
     }
 
@@ -309,9 +326,11 @@ impl Trace {
 
     /// The span in which a node works on the request: one that ends now, or else the last one that has begun.
     fn active_at(&self, node: NodeId, now: Time) -> Option<usize> {
-        let is_there = |it: &Span| it.node == node && it.callee().is_none();
-        let ending = self.spans.iter().rposition(|it| is_there(it) && it.end == now);
-        ending.or_else(|| self.spans.iter().rposition(is_there))
+        let latest = self.latest.get(&node)?;
+        Some(match latest.ended {
+            Some((end, index)) if end == now => index,
+            _ => latest.begun,
+        })
     }
 
     /// Its span with an index.

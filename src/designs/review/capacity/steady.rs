@@ -26,12 +26,22 @@ const AFTER_JOB: Duration = Duration::secs(5);
 const LAST_RESPONSES: Duration = Duration::secs(60);
 /// The utilisation in percent from which no run can tell a queue that keeps up from one that does not.
 const SATURATED: u64 = 99;
+/// How many times its expected records a run may take before it looks for a redelivery loop. Its length rests on the
+/// record rate of the warm-up, which a loop can multiply by a thousand.
+const OVERRUN: u64 = 2;
+/// In a loop, the deliveries are at least this many times the events.
+const LOOPING: u64 = 10;
+/// How many more events have to be stuck in a loop for a trend. A single one can be a job of the design.
+const STUCK: u32 = 3;
 
 pub(super) fn measure(mut run: WarmRun) -> Result<Measurement, String> {
     let (workload, order) = (run.workload, run.order);
     let stops_early = matches!(order.purpose, Purpose::Probe | Purpose::Confirm);
     let (targets, step) = (Target::all(workload, order), Duration(length(&run).0 / STEPS));
     let start = run.sim.statistics();
+    let expected = scale(run.record_rate, step.0 * STEPS, 1_000_000).max(order.records.into());
+    let affordable = u64::from(run.sim.position()) + OVERRUN * expected;
+    let mut runaway = None;
 
     let (mut backlogs, mut middle, mut end) = (Backlogs::default(), start.clone(), Vec::new());
     let (mut races, mut symptoms) = (Vec::new(), Vec::new());
@@ -42,7 +52,7 @@ pub(super) fn measure(mut run: WarmRun) -> Result<Measurement, String> {
         all.partition::<Vec<Symptom>, _>(|symptom| is_race(run, window, *symptom))
     };
     for done in 1..=STEPS {
-        run.sim.seek(run.sim.now() + step)?;
+        runaway = advance(&mut run, step, &start, affordable)?;
         end = run.sim.statistics();
         backlogs.sample(&workload.model, &end);
         if done == STEPS / 2 {
@@ -56,11 +66,15 @@ pub(super) fn measure(mut run: WarmRun) -> Result<Measurement, String> {
                 ..figures(&run, Window { start: &start, end: &end })
             });
         }
+        if runaway.is_some() {
+            break;
+        }
     }
 
     // An overload takes a while to show what it does to users.
     let (whole, late) = (Window { start: &start, end: &end }, Window { start: &middle, end: &end });
-    let overload = backlogs.growing().map(Symptom::Backlog).or_else(|| saturated(workload, late));
+    let growing = runaway.or_else(|| backlogs.growing());
+    let overload = growing.map(Symptom::Backlog).or_else(|| saturated(workload, late));
     let is_well = symptoms.is_empty() && overload.is_none();
     let mut measurement = figures(&run, if is_well { whole } else { late });
 
@@ -84,6 +98,45 @@ pub(super) fn measure(mut run: WarmRun) -> Result<Measurement, String> {
         measurement.records += 2 * u64::from(traced);
     }
     Ok(Measurement { symptoms, races, ..measurement })
+}
+
+/// Goes on for a step, unless the run has more records than it can afford because ever more events loop. Then it
+/// returns their broker, and corrects the run's record rate.
+fn advance(
+    run: &mut WarmRun,
+    step: Duration,
+    start: &[Statistics],
+    affordable: u64,
+) -> Result<Option<usize>, String> {
+    let until = run.sim.now() + step;
+    while run.sim.now() < until {
+        let before = run.sim.position();
+        let slice = until.since(run.sim.now()).min(Duration::secs(1));
+        run.sim.seek(run.sim.now() + slice)?;
+        if u64::from(run.sim.position()) > affordable
+            && let Some(broker) = looping_broker(run.workload, start, &run.sim.statistics())
+        {
+            let records = run.sim.position() - before;
+            run.record_rate = scale(records.into(), 1_000_000, slice.0).max(1);
+            return Ok(Some(broker));
+        }
+    }
+    Ok(None)
+}
+
+/// A broker that delivers its events again and again, and has ever more of them.
+fn looping_broker(workload: &Workload, start: &[Statistics], end: &[Statistics]) -> Option<usize> {
+    let model = &workload.model;
+    let mut edges = (model.declared_blocks().count()..).zip(model.declared_edges());
+    edges.find_map(|(part, edge)| {
+        let broker = usize::from(edge.from);
+        let deliveries = end[part].attempts?.saturating_sub(start[part].attempts?);
+        let events = end[part].requests.saturating_sub(start[part].requests);
+        let is_looping = matches!(model.block(edge.from).kind, Kind::Broker(_))
+            && deliveries > LOOPING * events
+            && end[broker].gauges().lag >= start[broker].gauges().lag + STUCK;
+        is_looping.then_some(broker)
+    })
 }
 
 /// How long a run is measured. A long one includes the bursts and jobs of the design, if that at most doubles it.

@@ -248,3 +248,14 @@ fn the_order_of_results_changes_nothing() {
     }
     assert_eq!(*search.report(), measure(&design, BRIEF));
 }
+
+/// Each poison event adds thousands of records a second, which no warm-up foresees.
+#[test]
+fn a_redelivery_loop_ends_its_runs_early_and_has_no_capacity() {
+    let design = "load users open 3/s\n  do publish jobs.run\nbroker jobs like=rabbitmq\n\
+        service worker\n  on jobs.run: work 10ms; fail if key < 100";
+    let report = measure(design, QUICK);
+    assert!(report.records < 30 * u64::from(QUICK.run_records), "{}", report.records);
+    assert_eq!(report.holds_today(), Some(false));
+    assert!(matches!(report.limit.unwrap().breach, Some(Breach::Backlog(_))));
+}

@@ -12,26 +12,6 @@ use crate::time::Duration;
 /// The maximum latency, except for the tail of [`Latency::LongTail`].
 pub const LONGEST_LATENCY: Duration = Duration::secs(60);
 
-/// Whether the points of a number stand where much of Europe separates thousands, as in `1.000` or `12.500.000`.
-pub fn has_thousands(number: &str) -> bool {
-    let Some((first, others)) = number.split_once('.') else { return false };
-    let is_digits = |group: &str| group.bytes().all(|byte| byte.is_ascii_digit());
-    matches!(first.parse::<u16>(), Ok(1..=999))
-        && !first.starts_with('0')
-        && others.split('.').all(|group| group.len() == 3 && is_digits(group))
-}
-
-/// Rejects a number such as the one in `1.500ms`, which may have decimals or thousands. Faultline writes no
-/// decimals that end with 0, so its own texts always pass.
-pub fn check_point(number: &str, unit: &str) -> Result<(), String> {
-    if !has_thousands(number) || !number.ends_with('0') {
-        return Ok(());
-    }
-    let decimal = number.trim_end_matches('0').trim_end_matches('.');
-    let thousands = number.replace('.', "");
-    Err(format!("“{number}{unit}” is ambiguous: write {thousands}{unit} or {decimal}{unit}"))
-}
-
 /// Parses `150..300ms`, `0.9..1.1s`, `900ms..1.1s`, or a single time for both ends.
 pub fn parse_range(text: &str) -> Result<(Duration, Duration), String> {
     let Some((from, to)) = text.split_once("..") else {

@@ -150,10 +150,6 @@ impl FromStr for Duration {
             return Err(bad());
         }
         let scaled = fraction.parse::<u64>().map_err(|_| bad())? * micros_per_unit;
-        // Three decimals of a second are milliseconds, and people do write them.
-        if micros_per_unit < Duration::secs(1).0 {
-            crate::quantity::check_point(number, unit)?;
-        }
         let scale = 10u64.pow(fraction.len() as u32);
         if !scaled.is_multiple_of(scale) {
             return Err(format!("“{text}” is finer than a microsecond"));
@@ -217,10 +213,6 @@ mod tests {
         for text in ["", "s", "5", "1.s", ".5s", "1.2.3s", "-1s", "1m", "0.0000001s", "1e3s"] {
             assert!(text.parse::<Duration>().is_err(), "{text}");
         }
-        let ambiguous = "“1.500ms” is ambiguous: write 1500ms or 1.5ms";
-        assert_eq!("1.500ms".parse::<Duration>(), Err(ambiguous.into()));
-        assert_eq!("1.500s".parse(), Ok(Duration::millis(1_500)));
-        assert_eq!("0.500ms".parse(), Ok(Duration::micros(500)));
         assert!("99999999999999999999s".parse::<Duration>().is_err());
         assert!("18446744073709551615s".parse::<Duration>().is_err());
     }

@@ -2,7 +2,6 @@
 
 use kernel::action::Ppm;
 use kernel::dist::Latency;
-use kernel::quantity::{check_point, has_thousands};
 use kernel::time::Duration;
 
 use super::scan::{Cursor, Read};
@@ -56,12 +55,27 @@ fn numeral<'a>(cursor: &Cursor<'a>) -> &'a str {
     rest.split(|c: char| !c.is_ascii_digit() && c != '.').next().unwrap_or_default()
 }
 
-/// Checks that the number at `start` can be read in only one way. Its unit ends at `end`.
+/// Whether the points of a numeral stand where much of Europe separates thousands, as in `1.000` or `12.500.000`.
+fn has_thousands(numeral: &str) -> bool {
+    let Some((first, others)) = numeral.split_once('.') else { return false };
+    (1..=3).contains(&first.len())
+        && !first.starts_with('0')
+        && others.split('.').all(|group| group.len() == 3)
+}
+
+/// Rejects a number such as the one in `1.500ms`, which may have decimals or thousands. It begins at `start`, and its unit
+/// ends at `end`. The printer writes no decimals that end with 0, so saved work and links always pass.
 fn unambiguous(start: Cursor, end: &Cursor) -> Read<()> {
-    let written = &start.rest()[..start.rest().len() - end.rest().len()];
     let numeral = numeral(&start);
-    let unit = written.get(numeral.len()..).unwrap_or_default().trim_end();
-    check_point(numeral, unit).map_err(|sentence| start.error(sentence))
+    if !has_thousands(numeral) || !numeral.ends_with('0') {
+        return Ok(());
+    }
+    let written = start.rest()[..start.rest().len() - end.rest().len()].trim_end();
+    let unit = written.get(numeral.len()..).unwrap_or_default();
+    let decimal = numeral.trim_end_matches('0').trim_end_matches('.');
+    let thousands = numeral.replace('.', "");
+    Err(start
+        .error(format!("“{written}” is ambiguous: write {thousands}{unit} or {decimal}{unit}")))
 }
 
 /// Takes `1.000` as a thousand, in billionths. That is what it means where there can be no decimals.

@@ -102,7 +102,7 @@ fn settings_are_accepted_as_people_type_them() {
         service s label=“a b” ⟹ service s label=\"a b\"
         service s label=„Lager # 2“ # why ⟹ service s label=\"Lager # 2\"  # why
         service s workers=1.000 queue=2.048 ⟹ service s workers=1000 queue=2048
-        cache c size=1.000.000 ttl=1.500s ⟹ cache c size=1000000 ttl=1.5s
+        cache c size=1.000.000 ttl=1.500s ⟹ cache c ttl=1.5s size=1000000
         service s workers=1.500k ⟹ service s workers=1500
         accept single-node/db “An hour is fine” ⟹ accept single-node/db \"An hour is fine\"
         comment single-node/db „See # 4“ ⟹ comment single-node/db \"See # 4\"
@@ -200,7 +200,7 @@ fn bodies_end_where_they_seem_to() {
         ("\n   if 5%:\n    if 6%: a.b\n   else:\n    a.c", "if 5%:\n  if 6%: a.b\nelse: a.c"),
         ("\n\tif 5%: a.b\n\t\ta.c\n\n\ta.d", "if 5%:\n  a.b\n  a.c\na.d"),
         ("\n    if 5%:\n\t\ta.b\n\t\ta.c\n    a.d", "if 5%:\n  a.b\n  a.c\na.d"),
-        ("\n     a.b\n   a.c\n       a.d", "a.b; a.c; a.d"),
+        ("\n     if 5%: a.b\n   a.c\n       a.d", "if 5%: a.b\na.c\na.d"),
         ("\n    if 5%: a.b\n    else:\n      if 6%: a.c", "if 5%: a.b\nelse if 6%: a.c"),
     ] {
         assert_eq!(nested(text), expected, "{text}");

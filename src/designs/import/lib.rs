@@ -50,7 +50,6 @@ pub use kind::Kind;
 pub use source::File;
 #[doc(hidden)]
 pub use source::{Reference, is_manifest, is_trace, kustomize_references};
-#[doc(hidden)]
 pub use urls::cited_reference;
 
 /// The result of [`import`].

@@ -311,7 +311,6 @@ impl Verdicts {
     }
 
     /// Whether this poll has to list what a liveness property waits for. Most polls skip a long backlog.
-    #[doc(hidden)]
     pub fn is_listing_due(&self, index: usize) -> bool {
         self.waits[index].next_listing <= self.polled
     }

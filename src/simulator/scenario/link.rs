@@ -101,7 +101,6 @@ impl Link {
     }
 
     /// The same with the whole text, for the user's own files.
-    #[doc(hidden)]
     pub fn encode_for_file(&self) -> Result<String, LinkError> {
         let packed = compress_to_vec_zlib(self.text.as_bytes(), 10);
         let (packed, hash) = (URL_SAFE_NO_PAD.encode(packed), hash(&self.text));

@@ -172,9 +172,12 @@ fn times(span: &Value) -> Option<(u64, u64)> {
             start / 1_000 + (end.saturating_sub(start) / 1_000).min(LONGEST),
         ));
     }
-    let (start, took) = (number("startTime timestamp"), number("duration"));
-    start.or(took)?;
-    let start = start.unwrap_or(0).min(u64::MAX / 1_000);
+    let start = field(span, "startTime timestamp").text().parse::<u64>().ok()?;
+    let took = number("duration");
+    if start == 0 && took.is_none() {
+        return None;
+    }
+    let start = start.min(u64::MAX / 1_000);
     Some((start, start + took.unwrap_or(0).min(LONGEST)))
 }
 

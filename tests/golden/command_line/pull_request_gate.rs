@@ -36,11 +36,15 @@ fn assert_verdict(repository: &Repository, args: &[&str], status: i32, headline:
 fn a_new_design_fails_if_it_is_broken_as_written_or_a_fault_damages_its_data() {
     const BROKEN: &str = "this change adds 1 broken promise";
     const VULNERABLE: &str = "1 new promise broken by single faults";
-    let volatile =
-        shop("store db storage=ephemeral\n").replace("bank.charge", "bank.charge; write db");
+    let volatile = shop("store db storage=ephemeral\nedge api -> db timeout=200ms\n")
+        .replace("bank.charge", "bank.charge; write db");
     let idle = shop("promise refunded at most once\n")
         .replace("    fact paid\n", "    fact paid\n  on refund: fact refunded\n");
+    let always_late = without_key(&shop("")).replace("timeout=200ms", "timeout=10ms");
+    let slowed = shop("").replace("until 5s", "at 1s input bank latency 1s\nuntil 15s");
     for (design, status, headline) in [
+        (always_late, 1, BROKEN),
+        (slowed, 0, "1 implied promise broken"),
         (charging_twice(&shop(ONCE)), 1, BROKEN),
         (shop(TOO_FAST), 1, BROKEN),
         (without_key(&shop(ONCE)), 1, BROKEN),
@@ -79,6 +83,9 @@ fn a_new_fence_or_branch_fails_unless_its_violation_is_expected() {
     assert_verdict(&repository, &[], 1, "this change adds 1 broken promise");
     repository.write("shop.md", &(second("expect=violation") + &first));
     assert_verdict(&repository, &[], 0, "1 promise broken as expected");
+    let late = without_key(&shop(ONCE)).replace("timeout=200ms", "timeout=10ms");
+    repository.write("shop.md", &(document("expect=promise-1", &late) + &first));
+    assert_verdict(&repository, &[], 0, "1 implied promise broken; 1 promise broken as expected");
 
     let repository = Repository::with(&[("shop.faultline", SHOP)]);
     repository.write("shop.faultline", &format!("{SHOP}branch Outage from 0s\nat 1s crash bank\n"));

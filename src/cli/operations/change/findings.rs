@@ -261,7 +261,7 @@ pub enum Label {
     Price,
     /// It is new or stricter, and only single faults break it, without damage to data.
     Vulnerable,
-    /// In a new scenario of a pattern, it is stuck, or breaks under other seeds than the scenario's own.
+    /// A new scenario only implies it, and breaks it in a way that `check` allows.
     Broken,
     /// It breaks when a new part fails.
     NewFailureMode,

@@ -17,7 +17,7 @@
 //! | the settings give a new finding about data | 1 |
 //! | a new or stricter promise, or one of a new design or branch, breaks as written or without any fault | 1 |
 //! | a single fault breaks such a promise by damaging data, other than in a new branch | 1 |
-//! | a new scenario of a pattern violates a property under its own seed | 1 |
+//! | a new scenario violates an implied property under its own seed, or a new design stays stuck after its faults | 1 |
 //! | the change resolves a finding, and what newly breaks under single faults is no graver, and not about data | 0, with a warning |
 //! | the design accepts the finding, and the base did not have it with the same reason | 0 |
 //! | `expect=` names the promise, or the block has `expect=violation` and the promise breaks as written | 0 |
@@ -456,9 +456,13 @@ fn as_written(it: &Match, samples: &Samples, version: &Version, is_trunk: bool) 
     let breaks_first = sides.map(|it| it.is_some_and(|(index, samples)| samples[0].breaks(index)));
     let is_clear = trend == Trend::Worse || runs[0].is_some_and(|it| it.broken == 0);
     let is_new = match &it.after {
-        Some(claim) if promise.is_new_claim && claim.is_own() => is_broken,
-        // A pattern's story is written for one seed, and may show what gets stuck.
-        Some(claim) if promise.is_new_claim => samples[1][0].violates(claim.index),
+        Some(claim) if promise.is_new_claim && claim.is_stated() => is_broken,
+        // As in `check`: a story is written for one seed, and may show what a lasting fault or an expected violation blocks.
+        Some(claim) if promise.is_new_claim => {
+            let stays_stuck = |sample: &Sample| sample.must_recover && sample.breaks(claim.index);
+            samples[1][0].violates(claim.index)
+                || version.expected().is_empty() && samples[1].iter().any(stays_stuck)
+        }
         _ => trend == Trend::Broke || is_clear && breaks_first == [false, true],
     };
     if is_new {

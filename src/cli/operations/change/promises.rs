@@ -33,9 +33,9 @@ impl Promise {
         }
     }
 
-    /// Whether it is the scenario's author who claims it, and not its pattern.
-    pub fn is_own(&self) -> bool {
-        self.declared.is_some() || self.is_required
+    /// Whether the scenario's text claims it. A pattern's properties and a design's recovery can be merely implied.
+    pub fn is_stated(&self) -> bool {
+        self.position().is_some() || self.is_required
     }
 
     /// How many statements of promises precede its own; `None` if it has none.

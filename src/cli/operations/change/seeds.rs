@@ -30,6 +30,8 @@ pub struct Sample {
     /// The result of each property.
     results: Vec<PropertyResult>,
     loads: Vec<Load>,
+    /// Whether it is a run of a design whose faults have all ended.
+    pub must_recover: bool,
     records: u64,
 }
 
@@ -83,6 +85,7 @@ pub fn sample(scenario: &Scenario, offset: u64) -> Result<Sample, String> {
     };
     scenario.end().reach(sim.as_mut())?;
     let loads = sim.statistics().iter().filter(|it| it.kind == "load").map(Load::of).collect();
+    let must_recover = drain::must_recover(scenario, sim.as_ref());
     let assessments = if scenario.goal.is_some() {
         drain::results(scenario, sim.as_ref())
     } else {
@@ -97,7 +100,7 @@ pub fn sample(scenario: &Scenario, offset: u64) -> Result<Sample, String> {
         result => result,
     });
     let results = results.collect();
-    Ok(Sample { seed, results, loads, records: sim.position().into() })
+    Ok(Sample { seed, results, loads, must_recover, records: sim.position().into() })
 }
 
 impl Sample {

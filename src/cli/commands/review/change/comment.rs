@@ -91,7 +91,7 @@ fn verdict(designs: &[&Design]) -> String {
     let labelled = |label| findings.iter().filter(|it| it.label == label).count();
     let bad_news = [
         (failed, "design", "could not be reviewed"),
-        (labelled(Label::Broken), "promise", "of a pattern stuck, or broken under other seeds"),
+        (labelled(Label::Broken), "implied promise", "broken"),
         (labelled(Label::BreaksMoreOften), "promise", "broken more often"),
         (labelled(Label::NewFailureMode), "promise", "with a new failure mode"),
         (labelled(Label::Vulnerable), "new promise", "broken by single faults"),

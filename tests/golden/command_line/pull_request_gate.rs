@@ -51,12 +51,27 @@ fn a_new_design_fails_if_it_is_broken_as_written_or_a_fault_damages_its_data() {
         (volatile, 1, "this change adds a finding: The data of db is not persistent"),
         (shop(ONCE), 0, "no promise is newly broken"),
         (shop(AVAILABLE), 0, VULNERABLE),
-        (idle, 0, "no promise is newly broken; 1 new promise not exercised"),
+        (idle.clone() + ONCE, 0, "no promise is newly broken; 1 new promise not exercised"),
+        (idle, 1, "1 design unproven; 1 new promise not exercised"),
     ] {
         let repository = Repository::with(&[("README.md", "")]);
         repository.write("shop.faultline", &design);
         assert_verdict(&repository, &[], status, headline);
     }
+}
+
+#[test]
+fn a_design_that_needs_an_old_default_fails_only_the_change_that_brings_it() {
+    const FLATTERED: &str = "faultline 2\npattern design\nload users open 30/s keys=1\n  do write likes 1\n\
+                             store likes write=50ms\npromise p99 of users < 500ms\nuntil 5s\n";
+    let repository = Repository::with(&[("README.md", "")]);
+    repository.write("likes.faultline", FLATTERED);
+    let (status, comment, _) = repository.review(FEW);
+    assert!(status == Some(1) && comment.contains("**Unproven:** passes only with"), "{comment}");
+
+    let repository = Repository::with(&[("likes.faultline", FLATTERED)]);
+    repository.write("likes.faultline", &FLATTERED.replace("30/s", "29/s"));
+    assert_eq!(repository.review(FEW).0, Some(0));
 }
 
 #[test]

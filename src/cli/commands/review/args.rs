@@ -175,7 +175,7 @@ It is 2 if a design cannot be reviewed. In the JSON output, each pair is
      "faults":[{"fault","property","name","trend","runs":pair of RUNS,"accepted","price","regression",
                 "link"}],
      "findings":[{"trend":"new"|"accepted","title","ids","reasons","regression"}],
-     "resolved":[titles],
+     "objections":[sentences, as from check],"resolved":[titles],
      "unmatched":[sentences],
      "single_faults":{"tried":pair,"breaking":pair,"not_counted"} or null,
      "metrics":[{"load","faults","seeds","success":SHIFT,"p99":SHIFT}],

@@ -97,6 +97,13 @@ impl Lab<'_> {
             true => designs.truncate(1),
             false => designs.retain(|it| !is_equivalent(it)),
         }
+        if !is_equivalent(&designs[0]) && designs.iter().all(|design| design.errors.is_empty()) {
+            let objections = version.objections(self.patterns);
+            let was_clear = || old.is_none_or(|old| old.objections(self.patterns).is_empty());
+            if !objections.is_empty() && was_clear() {
+                designs[0].objections = objections;
+            }
+        }
         designs
     }
 

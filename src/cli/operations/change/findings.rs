@@ -42,6 +42,8 @@ pub struct Design {
     /// The findings that are new or newly accepted.
     #[serde(rename = "findings")]
     pub finding_changes: Vec<FindingChange>,
+    /// Why `check` newly fails its file although no promise is broken. That fails the review too.
+    pub objections: Vec<String>,
     /// The titles of the base's findings that are gone.
     pub resolved: Vec<String>,
     /// A sentence for each decision that matches no finding.
@@ -350,7 +352,8 @@ impl Design {
     /// The number of its promises and findings that fail the review.
     pub fn regressions(&self) -> usize {
         let findings = self.finding_changes.iter().filter(|finding| finding.regression);
-        self.promises.iter().filter(|it| it.regression).count() + findings.count()
+        let promises = self.promises.iter().filter(|promise| promise.regression);
+        promises.count() + findings.count() + usize::from(!self.objections.is_empty())
     }
 
     /// The findings about its promises, the gravest first.

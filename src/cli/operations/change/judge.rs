@@ -18,6 +18,7 @@
 //! | a new or stricter promise, or one of a new design or branch, breaks as written or without any fault | 1 |
 //! | a single fault breaks such a promise by damaging data, other than in a new branch | 1 |
 //! | a new scenario violates an implied property under its own seed, or a new design stays stuck after its faults | 1 |
+//! | no run exercises any of its promises, or it needs an old default, unlike the base | 1 |
 //! | the change resolves a finding, and what newly breaks under single faults is no graver, and not about data | 0, with a warning |
 //! | the design accepts the finding, and the base did not have it with the same reason | 0 |
 //! | `expect=` names the promise, or the block has `expect=violation` and the promise breaks as written | 0 |

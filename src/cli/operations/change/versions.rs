@@ -17,13 +17,18 @@ use std::cell::{Cell, OnceCell};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
+use std::rc::Rc;
 
+use super::findings::place;
 use super::git::{Repository, normalised};
 use super::structure::{self, Structure};
 use super::tree::{Bytes, Tree};
+use crate::check::{self, Options, Request};
 use crate::document::{self, Block, Includes};
 use crate::environment::Patterns;
 use crate::problems::Problems;
+use crate::progress::Progress;
+use crate::source::Source;
 use crate::{contents, files};
 use scenario::Scenario;
 
@@ -37,6 +42,8 @@ pub struct Version {
     /// Its file's path in the repository.
     pub path: String,
     pub block: Option<Block>,
+    /// All blocks of its document.
+    fences: Rc<[Block]>,
     /// The error says why the file cannot be read.
     text: Result<String, String>,
     /// The lines of its design without their names.
@@ -168,6 +175,7 @@ impl Version {
         Version {
             path: path.into(),
             block,
+            fences: Rc::default(),
             text,
             structure: OnceCell::new(),
             may_hide_change: false,
@@ -190,13 +198,14 @@ impl Version {
             }
             text
         };
-        let version = |block: Block| {
-            let text = Ok(block.text.clone());
-            let version = Version::new(path, Some(block), text);
-            Version { may_hide_change: has_missed_change.get() && !version.is_sound(), ..version }
+        let fences: Rc<[Block]> =
+            document::blocks(&text, Includes { document: Path::new(path), read }).into();
+        let version = |block: &Block| {
+            let version = Version::new(path, Some(block.clone()), Ok(block.text.clone()));
+            let may_hide_change = has_missed_change.get() && !version.is_sound();
+            Version { may_hide_change, fences: Rc::clone(&fences), ..version }
         };
-        let blocks = document::blocks(&text, Includes { document: Path::new(path), read });
-        blocks.into_iter().map(version).collect()
+        fences.iter().map(version).collect()
     }
 
     pub fn parse(&self, patterns: Patterns) -> Result<Scenario, Problems> {
@@ -205,6 +214,26 @@ impl Version {
         }
         let contents = contents::Contents::of(&self.path, &self.text.clone()?, None)?;
         Ok(contents.only()?.parse(patterns)?.scenario)
+    }
+
+    /// Why `check` fails it although no promise is broken: it shows nothing, or needs an old default.
+    pub fn objections(&self, patterns: Patterns) -> Vec<String> {
+        let source = |block: Option<&Block>, scenario: Scenario| Source {
+            name: place(&self.path, block.map(|block| block.name.as_str())),
+            block: block.cloned(),
+            ..Source::named(&self.path, scenario)
+        };
+        let Ok(scenario) = self.parse(patterns) else { return Vec::new() };
+        let own = source(self.block.as_ref(), scenario);
+        let fences = self.fences.iter().filter(|block| !block.attributes.ignore);
+        let others: Vec<Source> = fences
+            .filter_map(|block| Some(source(Some(block), block.parse(&self.path, patterns).ok()?)))
+            .collect();
+
+        let task = Progress::default().spinner("checking");
+        let requests = Request::for_branches(&own, &others, None, Options::default());
+        let mut objections = requests.iter().flatten().map(|run| check::objections(run, &task));
+        objections.find(|sentences| !sentences.is_empty()).unwrap_or_default()
     }
 
     /// The name of its block.

@@ -146,6 +146,12 @@ pub fn run(request: &Request, task: &Task) -> Result<Report, Error> {
     Ok(finished.report(finished.objections(task)))
 }
 
+/// Only the [`Report::objections`] of a run; none if it cannot be run.
+pub(crate) fn objections(request: &Request, task: &Task) -> Vec<String> {
+    let (_, scenario) = request.source.scenario(request.branch);
+    request.finish(scenario, task).map(|finished| finished.objections(task)).unwrap_or_default()
+}
+
 /// Checks runs in parallel, and goes on after one has failed or panicked. `present` gets the name and the result of
 /// each, in order, as soon as it is known.
 pub fn run_all<E>(

@@ -16,6 +16,14 @@ pub fn print(design: &Design, out: &mut dyn Write) -> io::Result<()> {
         let line = error.line().or(design.line).unwrap_or(1);
         annotate(Level::Error, line, "Not reviewed", &error.to_string())?;
     }
+    if !design.objections.is_empty() {
+        annotate(
+            Level::Error,
+            design.line.unwrap_or(1),
+            "Unproven",
+            &design.objections.join("; "),
+        )?;
+    }
     for finding in design.findings() {
         let mut message =
             design.branch.iter().map(|it| format!("Branch {it}: ")).collect::<String>();

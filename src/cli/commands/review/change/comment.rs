@@ -91,6 +91,11 @@ fn verdict(designs: &[&Design]) -> String {
     let labelled = |label| findings.iter().filter(|it| it.label == label).count();
     let bad_news = [
         (failed, "design", "could not be reviewed"),
+        (
+            designs.iter().filter(|design| !design.objections.is_empty()).count(),
+            "design",
+            "unproven",
+        ),
         (labelled(Label::Broken), "implied promise", "broken"),
         (labelled(Label::BreaksMoreOften), "promise", "broken more often"),
         (labelled(Label::NewFailureMode), "promise", "with a new failure mode"),
@@ -168,8 +173,13 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
     // A new design has its single faults in one line, below.
     findings.retain(|it| design.status != Status::New || it.label != Label::Vulnerable);
     let errors = design.errors.iter().map(|error| labelled("Not reviewed", &error.to_string()));
+    let objections = (!design.objections.is_empty())
+        .then(|| labelled("Unproven", &design.objections.join("; ")));
     let mut items = capped(
-        errors.chain(findings.iter().map(|it| labelled(it.label.name(), &it.sentence))).collect(),
+        errors
+            .chain(objections)
+            .chain(findings.iter().map(|it| labelled(it.label.name(), &it.sentence)))
+            .collect(),
     );
     let is_quiet = items.is_empty() && design.status == Status::Changed;
     let mut causes = Vec::new();
@@ -202,7 +212,8 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
         )
     };
     let last_broken = findings.iter().rposition(|it| is_broken(it.label));
-    let at = last_broken.map_or(0, |it| it + 1).min(items.len());
+    let first = usize::from(!design.objections.is_empty());
+    let at = last_broken.map_or(0, |index| first + index + 1).min(items.len());
     items.splice(at..at, causes);
     if is_quiet {
         // A design that nearly everything breaks cannot get worse, and must not look sound for that.

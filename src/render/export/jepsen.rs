@@ -65,7 +65,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     for id in range.clone() {
         let record = &sim.records()[id as usize];
         while let Some(entry) = entries.next_if(|entry| entry.at < record.at) {
-            history.dequeue(entry, testimony.consumed_queue)?;
+            history.unrecorded(entry, testimony.consumed_queue)?;
         }
         match record.what {
             EventKind::Invoked(op) => {
@@ -105,7 +105,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
             | EventKind::Violated(_) => {}
         }
     }
-    entries.try_for_each(|entry| history.dequeue(entry, testimony.consumed_queue))
+    entries.try_for_each(|entry| history.unrecorded(entry, testimony.consumed_queue))
 }
 
 struct History<'a> {
@@ -173,17 +173,8 @@ impl History<'_> {
 
     /// `[:r :x 1] [:w :y 2]`, if the operation is a transaction.
     fn steps(&self, op: OpId, has_results: bool) -> Option<String> {
-        let text = |step: &Access| {
-            let (function, row, value) = match step {
-                Access::Read(row) => ("r", row, row.value.filter(|_| has_results)),
-                Access::Write(row) => ("w", row, row.value),
-            };
-            let name = String::from_utf8_lossy(&row.name);
-            let value = value.map_or("nil".into(), |value| value.to_string());
-            format!("[:{function} :{} {value}]", name.trim_end_matches('\0'))
-        };
         let steps = self.transactions.as_ref()?.get(&op).into_iter().flatten();
-        Some(steps.map(text).collect::<Vec<_>>().join(" "))
+        Some(steps.map(|step| access(step, has_results)).collect::<Vec<_>>().join(" "))
     }
 
     fn transaction(&mut self, at: Time, process: u32, kind: &str, steps: &str) -> io::Result<()> {
@@ -191,9 +182,17 @@ impl History<'_> {
         writeln!(self.out, ":process {process}, :type :{kind}, :f :txn, :value [{steps}]}}")
     }
 
-    /// Writes a dequeue that takes no time, if the entry says that an item of the queue was processed.
-    fn dequeue(&mut self, entry: &Entry, queue: Option<Key>) -> io::Result<()> {
-        if let Sighting::Effect(key, value) = entry.sighting
+    /// Writes an operation that takes no time, if the entry says that a row got its initial value, or that an item of the
+    /// queue was processed.
+    fn unrecorded(&mut self, entry: &Entry, queue: Option<Key>) -> io::Result<()> {
+        if let Sighting::Loaded(row) = entry.sighting {
+            // Checkers take every row to be nil at first.
+            let process = self.processes.begin(entry.node, UNRECORDED);
+            for kind in ["invoke", "ok"] {
+                self.transaction(entry.at, process, kind, &access(&Access::Write(row), true))?;
+            }
+            self.processes.end(UNRECORDED, true);
+        } else if let Sighting::Effect(key, value) = entry.sighting
             && Some(key) == queue
         {
             let process = self.processes.begin(entry.node, UNRECORDED);
@@ -256,6 +255,18 @@ impl History<'_> {
         self.index += 1;
         Ok(())
     }
+}
+
+/// `[:r :x 1]` or `[:w :y 2]`.
+fn access(step: &Access, has_result: bool) -> String {
+    let (function, row, value) = match step {
+        Access::Read(row) if !has_result => ("r", row, None),
+        Access::Read(row) => ("r", row, row.value),
+        Access::Write(row) => ("w", row, row.value),
+    };
+    let name = String::from_utf8_lossy(&row.name);
+    let value = value.map_or("nil".into(), |value| value.to_string());
+    format!("[:{function} :{} {value}]", name.trim_end_matches('\0'))
 }
 
 /// The process numbers of clients.

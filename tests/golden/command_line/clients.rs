@@ -229,6 +229,8 @@ fn a_checker_finds_the_harm_in_the_exported_history() {
             printed(&["check-history", "-", "--model", "rw-register"], &history).0,
             Some(status)
         );
+        let by_search = ["linearizable", "-", "--model", "multi-register", "--format", "edn"];
+        assert_eq!(printed(&by_search, &history).0, Some(status));
     }
     for (clock, status) in [("wall", 1), ("hybrid", 0)] {
         let history = history(&format!("clocks clock={clock} {SKEWED_WRITES}"));
@@ -242,7 +244,6 @@ fn a_checker_finds_the_harm_in_the_exported_history() {
 #[test]
 fn the_checkers_accept_the_export_of_a_sound_run_without_options() {
     let linearizable = |model| vec!["linearizable", "-", "--format", "edn", "--model", model];
-    let workload = |model| vec!["check-history", "-", "--model", model];
     for (scenario, checker) in [
         (
             "raft nodes=3 request_every=0ms\nat 1s input c0 get x\nat 2s input c0 put x=1",
@@ -252,8 +253,8 @@ fn the_checkers_accept_the_export_of_a_sound_run_without_options() {
         ("raft-kv-shards", linearizable("kv")),
         ("fencing", linearizable("mutex")),
         ("outbox", linearizable("set")),
-        ("cqrs read_models=0", workload("counter")),
-        ("isolation level=serializable", workload("rw-register")),
+        ("cqrs read_models=0", vec!["check-history", "-", "--model", "counter"]),
+        ("isolation level=serializable", linearizable("multi-register")),
     ] {
         out(&checker, &history(&format!("{scenario}\nuntil 8s")));
     }

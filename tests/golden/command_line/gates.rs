@@ -104,10 +104,7 @@ fn a_design_fails_if_no_run_exercises_a_promise() {
     check(&(SHOP.replace("bank.charge", "fail if 100%; bank.charge") + "until 2s\n"), 1);
 
     // One promise in one run is enough.
-    check(
-        &idle.replace("at 0s", "promise queue of bank < 5\npromise 1% of users succeed\nat 0.5s"),
-        0,
-    );
+    check(&idle.replace("at 0s", "promise queue of shop < 500\nat 0s crash bank\nat 1s"), 0);
     let branched = format!("{idle}branch Repaired from 1s\nat 1s restart shop\n");
     check(&branched, 0);
     assert_eq!(printed(&["check", "-", "--branch", "trunk"], &branched).0, Some(0));
@@ -115,6 +112,10 @@ fn a_design_fails_if_no_run_exercises_a_promise() {
     let healthy = format!("{SHOP}until 2s\n");
     check(&(fence("", &idle) + &fence("", &healthy)), 0);
     check(&(fence("", &idle) + &fence("", &healthy.replace("20/s", "10/s"))), 1);
+
+    // Without promises, recovery is all there is to check, and a lasting fault excuses it.
+    check(&format!("{}until 1s\n", STORM.replace("80/s", "8/s priority=low")), 1);
+    check(&format!("{STORM}at 0s crash api\nuntil 1s\n"), 0);
 
     check("faultline 3\npattern raft clients=0\nrequire linearizable\nuntil 1s\n", 1);
     check("faultline 3\npattern raft clients=0\nuntil 1s\n", 0);

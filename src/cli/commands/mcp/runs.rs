@@ -52,7 +52,8 @@ pub fn check(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     }
     // `why` and `fix` need a broken promise.
     if !passed && reports.iter().all(|(_, report)| report.passed || !report.objections.is_empty()) {
-        return Ok(answer.next("check again, once the scenario exercises its promises and states the old defaults that it needs."));
+        return Ok(answer
+            .next("check again, with a run that exercises a promise, or with the line above."));
     }
     Ok(answer.next(match (passed, has_design) {
         (true, true) => "review, since this run had only the faults that are written in it; or picture.",

@@ -370,11 +370,11 @@ impl FinishedRun<'_> {
         })
     }
 
-    /// Whether the subject of one of the scenario's own promises has occurred. A design without any has its recovery,
-    /// and a pattern without requirements need not show anything.
+    /// Whether the subject of one of the scenario's own promises has occurred. A scenario without any has to show
+    /// something only if it must recover.
     fn exercises_a_promise(&self) -> bool {
         let own = requirements::own(self.scenario);
-        if own.is_empty() && self.scenario.architecture().is_none() {
+        if own.is_empty() && !drain::must_recover(self.scenario, self.sim.as_ref()) {
             return true;
         }
         self.assessments.iter().any(|Assessment { property, result, .. }| {

@@ -206,7 +206,11 @@ fn judged(file: &Path) -> usize {
     let path = file.to_string_lossy();
     let text = fs::read_to_string(file).expect("a history is text");
     let read = match path.rsplit('.').next() {
-        Some("edn") => edn::read(&text),
+        // Knossos's own tests start these registers with 0.
+        Some("edn") => edn::read(&text).map(|mut history| {
+            history.initial = 0u32.into();
+            history
+        }),
         Some("log") => jepsen_log::read(&text),
         _ => kv_log::read(&text),
     };

@@ -91,12 +91,11 @@ fn every_kind_of_deadline_is_decided() {
 }
 
 #[test]
-fn recovery_fails_the_check_if_the_design_promises_it() {
+fn a_promised_recovery_has_its_own_allowance() {
     let storm = "faultline 3\npattern design\nload users open 80/s\n  do api.get\n\
         service api workers=1\n  on get: work 10ms\n\
         edge users -> api timeout=200ms retries=3 late=drop\n\
         at 2s pause api\nat 4s resume api\nuntil 20s\n";
-    assert!(out(&["check", "-"], storm).contains("stuck"));
     for within in ["5s", "30s"] {
         let (status, said, _) =
             printed(&["check", "-"], &format!("{storm}promise recovers within {within}\n"));

@@ -41,7 +41,7 @@ fn every_command_knows_an_added_pattern() {
         ),
         (&["shrink", "-", "--attempts", "5"], BOLD, 0, "# peace is violated"),
         (&["when", "-", "--moments", "2", "--seeds", "2"], BOLD, 0, "No node is bold"),
-        (&["explore", "toy", "--depth", "1"], "", 0, "distinct states"),
+        (&["explore", "toy", "--depth", "1"], "", 1, "inconclusive: this pattern reads clocks"),
         (&["explore", "-", "--depth", "2"], BOLD, 1, "# peace is violated after 1 steps"),
         (&["export", "-", "--as", "svg"], BOLD, 0, "<svg"),
         (&["export", "-", "--as", "mermaid", "--to", "0.1s"], BOLD, 0, "Greeting"),

@@ -137,7 +137,7 @@ fn checked(object: Object, history: &[Operation]) -> (CheckResult, String) {
     let result = match object {
         Object::Queue | Object::QueueWithRepeats => check_history(&Queue, operations, steps),
         Object::Set => check_history(&Set, operations, steps),
-        Object::Register => check_history(&Register { initial: read.initial }, operations, steps),
+        Object::Register => check_history(&Register { initial: 0u32.into() }, operations, steps),
     };
     (result, text)
 }

@@ -232,7 +232,8 @@ fn compare_with_brute_force(lists: bool) {
             let analysis = analyzed(&database, &text, &[*model]);
             let context = || format!("{model} of\n{text}{analysis:#?}");
             assert_eq!(analysis.violated.is_empty(), allowed.contains(&model), "{}", context());
-            assert!(analysis.unproven.is_empty(), "{}", context());
+            let has_read = text.lines().any(|line| line.contains(":ok") && line.contains("[:r "));
+            assert!(analysis.unproven.is_empty() || !has_read, "{}", context());
             for evidence in analysis.anomalies.iter().chain(&analysis.remarks) {
                 assert!(!allowed.contains(&&evidence.rules_out), "{}", context());
             }

@@ -36,11 +36,12 @@ pub fn prefetch(site: &Site) -> Sizes {
 
 /// Takes the diagnosed event out of a shared queue. Its `prefetch` then limits how many workers its jobs can take.
 pub fn own_queue(site: &Site) -> Sizes {
-    let Some(link) = site.deliveries().next() else { return Vec::new() };
     let [bulk] = Vec::from_iter(site.handlers())[..] else { return Vec::new() };
-    if bulk.operation.broker.is_none() || link.consumers().count() < 2 {
-        return Vec::new();
-    }
+    let delivers_it_and_others = |link: &&Link| {
+        bulk.operation.broker.as_ref().is_some_and(|broker| broker.text == link.from.name())
+            && link.consumers().count() > 1
+    };
+    let Some(link) = site.deliveries().find(delivers_it_and_others) else { return Vec::new() };
 
     let shared = link.from.block.settings.optional(keys::SHARED_QUEUE).unwrap_or_default();
     let mut others = Vec::from_iter(shared.iter().map(|event| event.text.as_str()));

@@ -262,9 +262,13 @@ proptest! {
             let new = Sizing::of(&Vec::from_iter(edited.iter().map(String::as_str)));
             let change = Vec::from_iter(edits.iter().map(Edit::printed));
 
-            let sets = |key: &str| change.iter().any(|edit| edit.key == key);
-            let extras = usize::from(sets("idempotent")) + usize::from(sets("retries") && sets("backoff"));
-            prop_assert!(edits.len() <= 3 + extras, "{change:?}");
+            let counted = change.iter().filter(|edit| edit.key != "idempotent" && edit.key != "backoff");
+            let mut subjects = Vec::from_iter(counted.map(|edit| &edit.subject));
+            // A failover is one change, and so are the retries that bridge it.
+            if change.iter().any(|edit| edit.key == "mode") {
+                subjects.dedup();
+            }
+            prop_assert!(subjects.len() <= 3, "{change:?}");
             prop_assert!(new.connections <= old.connections.max(new.limit), "{change:?}");
             prop_assert!(new.attempts <= old.attempts.max(new.outer), "{change:?}");
             let is_consumer = design.contains("on bus.placed");

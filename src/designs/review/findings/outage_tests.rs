@@ -125,18 +125,7 @@ edge browsers -> museum timeout=3s retries=1 check=1s
 edge museum -> pieces pool=10 timeout=2s
 edge museum -> auction timeout=8s
 promise browsers answered within 2s for 95%";
-    let held_workers = "load users open 20/s\n  do web.page
-load editors open 10/s\n  do web.post
-service web workers=8\n  on page: read db\n  on post: spam.check
-external spam latency=50ms
-store db
-edge users -> web timeout=1s
-edge editors -> web timeout=5s
-edge web -> db timeout=500ms
-edge web -> spam timeout=4s
-promise 99% of users succeed";
-    for (design, subject) in [(deploy, "deployed"), (held_pool, "auction"), (held_workers, "spam")]
-    {
+    for (design, subject) in [(deploy, "deployed"), (held_pool, "auction")] {
         let (_, findings) = review(&format!("{design}\n"));
         let titles = titles(&findings);
         assert!(

@@ -57,7 +57,7 @@ fn why(finding: &Finding) -> &str {
 }
 
 #[test]
-fn findings_are_ranked_by_harm_and_missing_timeouts_come_last() {
+fn own_flaws_are_ranked_by_harm_before_single_nodes_and_missing_timeouts() {
     let (_, findings) = review(
         "load buyers every 200ms\n  do api.buy\nload visitors every 100ms\n  do api.browse
 service api workers=4\n  on buy: bank.charge\n  on browse: work 1ms; read db
@@ -66,11 +66,11 @@ edge buyers -> api timeout=1s\nedge visitors -> api timeout=1s\nedge api -> bank
 promise charged at most once\npromise 95% of visitors succeed\npromise p99 of buyers < 1ms\n",
     );
     let harms: Vec<Harm> = findings.list.iter().map(|finding| finding.harm).collect();
-    let all = [Harm::WithoutFault, Harm::Data, Harm::SinglePoint, Harm::Spreads, Harm::NoRecovery];
+    let all = [Harm::WithoutFault, Harm::Data, Harm::Spreads, Harm::SinglePoint, Harm::NoRecovery];
     assert_eq!(harms, all, "{:?}", titles(&findings));
 
-    assert_eq!(findings.list[2].title, "api and db are single points of failure");
-    assert_eq!(why(&findings.list[3]), "calls to bank hold every worker of api");
+    assert_eq!(why(&findings.list[2]), "calls to bank hold every worker of api");
+    assert_eq!(findings.list[3].title, "api and db are single points of failure");
     assert_eq!(findings.list[4].title, "A timeout is missing or too long on api -> db");
 }
 

@@ -1,4 +1,4 @@
-//! CRDTs, as the page and the command line know them. The data types and their replication are in `protocol.rs`.
+//! CRDTs, as the page and the command line know them. The data types and their replication are in `protocol`.
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
@@ -6,7 +6,6 @@ mod figure;
 mod properties;
 mod protocol;
 mod testimony;
-mod text;
 mod view;
 
 pub use protocol::{Contents, Disk, Kind, Message, Node, State, Timer};

@@ -41,7 +41,7 @@ enum Edit {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Text {
+pub(crate) struct Text {
     /// All edits in the order of their arrival, so each follows those that it depends on.
     edits: Blocks<Operation<Edit>>,
     /// How many edits of each replica these are.
@@ -69,26 +69,26 @@ impl Hash for Text {
 
 impl Text {
     /// Types a letter at the end of the visible text.
-    pub(super) fn type_letter(&mut self, params: &Crdt, node: NodeId, letter: char) {
+    pub(crate) fn type_letter(&mut self, params: &Crdt, node: NodeId, letter: char) {
         let stamp = (self.clock + 1, node);
         let character = Character { stamp, parent: self.left_of_gap(), letter, deleted: false };
         self.edit(params, node, Edit::Insert(character));
     }
 
     /// Deletes the last visible letter.
-    pub(super) fn erase(&mut self, params: &Crdt, node: NodeId) {
+    pub(crate) fn erase(&mut self, params: &Crdt, node: NodeId) {
         if let Some(last) = self.left_of_gap() {
             self.edit(params, node, Edit::Delete(last));
         }
     }
 
     /// Whether a merge with another text would change nothing.
-    pub(super) fn includes(&self, theirs: &Text) -> bool {
+    pub(crate) fn includes(&self, theirs: &Text) -> bool {
         self.known.covers(&theirs.known)
     }
 
     /// The union of the characters. One that either side has deleted stays deleted.
-    pub(super) fn merge(&mut self, theirs: &Text, params: &Crdt) {
+    pub(crate) fn merge(&mut self, theirs: &Text, params: &Crdt) {
         let is_new = |edit: &&Operation<Edit>| edit.id.number > self.known.get(edit.id.node);
         let count = theirs.known.count_beyond(&self.known);
         let newest_first = collect(theirs.edits.iter().rev().filter(is_new).take(count));
@@ -99,12 +99,12 @@ impl Text {
     }
 
     /// The visible letters.
-    pub(super) fn letters(&self) -> impl DoubleEndedIterator<Item = char> {
+    pub(crate) fn letters(&self) -> impl DoubleEndedIterator<Item = char> {
         self.before.iter().filter(|character| !character.deleted).map(|character| character.letter)
     }
 
     /// Whether two texts have the same visible letters.
-    pub(super) fn reads_like(&self, other: &Text) -> bool {
+    pub(crate) fn reads_like(&self, other: &Text) -> bool {
         // Texts that differ mostly do so near their ends.
         self.fingerprint == other.fingerprint || self.letters().rev().eq(other.letters().rev())
     }

@@ -20,15 +20,17 @@
 //!
 //! `doc.md` says where this differs from its sources.
 
+mod text;
+
 use std::sync::Arc;
 
-use super::text::Text;
 use super::{Context, Crdt, Input, Metric, Type, testimony};
 use crate::shared::gossip::{self, OperationId};
 use crate::shared::lag;
 use crate::shared::versions::VersionVector;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
+use text::Text;
 
 messages! {
     /// A message between replicas.

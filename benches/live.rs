@@ -3,6 +3,9 @@
 //! Each runs for 30 s and for 300 s: without a fault, and with each of its nodes cut off for good. It runs as
 //! `faultline check` runs it, and as the page does. A pattern's ratio is the worst of these.
 //!
+//! Two designs have higher ceilings, because their own retries multiply the messages behind a cut: the sagas of `payment`
+//! retry forever, and the buyers of `api-resilience` for up to two minutes.
+//!
 //! `cargo bench --bench live`, or `cargo bench --bench live -- quorum crdt` for some patterns
 
 mod stopwatch;
@@ -37,7 +40,8 @@ fn main() {
     }
 
     let wanted: Vec<String> = std::env::args().skip(1).filter(|word| word != "--bench").collect();
-    let mut worst_memory: f64 = 0.0;
+    let mut pattern_memory: f64 = 0.0;
+    let mut design_memory: f64 = 0.0;
     for entry in catalogue::ALL {
         let id = entry.info.id;
         if !wanted.is_empty() && !wanted.iter().any(|word| word == id) {
@@ -45,6 +49,8 @@ fn main() {
         }
 
         let mut worst_time: f64 = 0.0;
+        let worst_memory =
+            if entry.language().is_some() { &mut design_memory } else { &mut pattern_memory };
         for case in cases(entry) {
             let checked = time(&case, check);
             let shown = time(&case, show);
@@ -56,15 +62,17 @@ fn main() {
             worst_time = worst_time.max(checked.growth()).max(shown.growth());
             // Not every system reports memory.
             if memory.short > 0.0 {
-                worst_memory = worst_memory.max(memory.growth());
+                *worst_memory = worst_memory.max(memory.growth());
             }
         }
         if worst_time > 0.0 {
             ratio(&format!("live/time-of-ten-times/{id}"), worst_time);
         }
     }
-    if worst_memory > 0.0 {
-        ratio("live/memory-of-ten-times/worst", worst_memory);
+    for (kind, worst) in [("patterns", pattern_memory), ("designs", design_memory)] {
+        if worst > 0.0 {
+            ratio(&format!("live/memory-of-ten-times/{kind}"), worst);
+        }
     }
 }
 
@@ -103,7 +111,7 @@ fn cases(entry: &Entry) -> Vec<Case> {
 fn check(scenario: &Scenario) {
     let source = Source::named("live", scenario.clone());
     let options = check::Options::default();
-    let requests = Request::for_branches(&source, None, options).expect("it has a trunk");
+    let requests = Request::for_branches(&source, [], None, options).expect("it has a trunk");
     let report = check::run(&requests[0], &Progress::default().spinner("checking"));
     assert!(report.is_ok_and(|report| report.stopped.is_none()), "the run reaches its end");
 }
@@ -145,7 +153,7 @@ fn time(case: &Case, run: fn(&Scenario)) -> Costs {
     let total = Stopwatch::start();
     let mut pairs = Vec::new();
     // Noise matters little in long runs.
-    while pairs.len() < PAIRS && total.seconds() < 0.5 {
+    while pairs.len() < PAIRS && total.seconds() < 2.0 {
         let [short, long] = scenarios.each_ref().map(|scenario| {
             let stopwatch = Stopwatch::start();
             run(scenario);

@@ -196,9 +196,10 @@ fn autoscale(scaler: &Object, most: u16, component: &mut Component) {
             scaler.at("spec.minReplicas").place().or(scaler.at("kind").place()),
         );
     }
-    // Any `behavior` brings the default policies with it, one of which adds four pods.
-    if !scaler.at("spec.behavior").fields().is_empty() {
-        component.settings.push(Setting::new(keys::SCALE_UP_MIN, 4));
+    // Only with a `behavior` may it always add four pods. Without one it doubles them, or grows to four.
+    if scaler.at("spec.behavior").fields().is_empty() && least < 4 && most > 4 {
+        component.settings.push(Setting::new(keys::SCALE_UP_MIN, 0));
+        component.settings.push(Setting::new(keys::SCALE_UP_TO, 4));
     }
     let window = seconds(scaler.at("spec.behavior.scaleDown.stabilizationWindowSeconds"));
     component.settings.push(Setting::new(

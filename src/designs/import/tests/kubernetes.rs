@@ -159,7 +159,11 @@ fn autoscalers_have_the_defaults_of_kubernetes() {
         let spec = format!("spec: {{scaleTargetRef: {{name: web}}, maxReplicas: 9, {spec}}}");
         read(&[&app("web", "", ""), &object("HorizontalPodAutoscaler", "web", &spec)])
     };
-    expect(&scaled(""), "service web", "autoscale=1..9 80% !cooldown !guess");
+    expect(
+        &scaled(""),
+        "service web",
+        "autoscale=1..9 80% scale-up-min=0 scale-up-to=4 !cooldown !guess",
+    );
     expect(
         &scaled("minReplicas: 2, targetCPUUtilizationPercentage: 50"),
         "service web",
@@ -167,7 +171,7 @@ fn autoscalers_have_the_defaults_of_kubernetes() {
     );
     expect(&scaled("metrics: [{resource: {name: memory}}]"), "service web", "guess");
     let fast = "behavior: {scaleDown: {stabilizationWindowSeconds: 0}}, targetCPUUtilizationPercentage: 400";
-    expect(&scaled(fast), "service web", "cooldown=1s 100% scale-up-min=4");
+    expect(&scaled(fast), "service web", "cooldown=1s 100% !scale-up");
 }
 
 #[test]

@@ -123,7 +123,7 @@ fn repeatable_read_loses_updates_only_if_it_overwrites() {
 #[test]
 fn connections_are_refused_or_wait() {
     for (settings, served, longest) in [
-        ("like=postgres", 100, 100.0),
+        ("like=postgres", 97, 100.0),
         ("like=postgres max-connections=200", 120, 100.0),
         ("like=pgbouncer", 100, 500.0),
         ("like=pgbouncer queue-timeout=150ms", 40, 200.0),

@@ -177,9 +177,11 @@ fn excess_connections(read: &mut Evidence) -> Option<String> {
         read.cite(caller, &[key_name::ROLLOUT]);
     }
     read.cite(block, &[key]);
+    let has_reserve = matches!(&block.kind, Kind::Store(store) if store.reserved_connections > 0);
+    let besides = if has_reserve { " besides the reserved ones" } else { "" };
     (total > limit).then(|| {
         format!(
-            "{name} accepts {}, and its callers' pools allow {}: {}.",
+            "{name} accepts {}{besides}, and its callers' pools allow {}: {}.",
             count(limit, "connection"),
             number(total),
             list(&terms)

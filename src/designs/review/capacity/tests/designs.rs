@@ -249,13 +249,26 @@ fn the_order_of_results_changes_nothing() {
     assert_eq!(*search.report(), measure(&design, BRIEF));
 }
 
-/// Each poison event adds thousands of records a second, which no warm-up foresees.
+/// The warm-up has no poison event, so a long run is planned. Each then adds hundreds of records a second.
 #[test]
-fn a_redelivery_loop_ends_its_runs_early_and_has_no_capacity() {
-    let design = "load users open 3/s\n  do publish jobs.run\nbroker jobs like=rabbitmq\n\
-        service worker\n  on jobs.run: work 10ms; fail if key < 100";
-    let report = measure(design, QUICK);
-    assert!(report.records < 30 * u64::from(QUICK.run_records), "{}", report.records);
-    assert_eq!(report.holds_today(), Some(false));
-    assert!(matches!(report.limit.unwrap().breach, Some(Breach::Backlog(_))));
+fn a_growing_redelivery_loop_ends_its_run_early() {
+    use crate::capacity::load::Level;
+    use crate::capacity::order::{Order, Purpose, Symptom, perform};
+
+    let design = "load users open 1/s\n  do publish jobs.run\nbroker jobs like=rabbitmq\n\
+        service worker\n  on jobs.run: work 10ms; fail if request > 200";
+    let order = Order {
+        purpose: Purpose::Sample,
+        level: Level(1_000),
+        seed: 0,
+        records: QUICK.run_records,
+        down: Vec::new(),
+        replicas: Vec::new(),
+        ignored: Vec::new(),
+        usual_failures: Vec::new(),
+        residence: 0,
+    };
+    let measured = perform(&order, &parse(design)).unwrap();
+    assert_eq!(measured.symptoms, [Symptom::Backlog(1)]);
+    assert!(measured.records < 3 * u64::from(order.records), "{}", measured.records);
 }

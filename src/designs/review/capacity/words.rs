@@ -178,7 +178,8 @@ impl Report {
                 .map_or(String::new(), |(load, breach)| format!("Even at {load}, {breach}."));
         };
 
-        let subject = match (self.has_promises, self.unrelated.is_empty()) {
+        let is_unchecked = self.remarks.iter().any(|remark| matches!(remark, Remark::Unchecked(_)));
+        let subject = match (self.has_promises && !is_unchecked, self.unrelated.is_empty()) {
             _ if !self.assumed.is_empty() => "As modelled, the design keeps up with",
             (true, true) => "The promises hold up to",
             (_, false) => "Otherwise the design keeps up with",

@@ -391,7 +391,7 @@ remedies! {
         "The call stays in effect until then. A transaction over the writes is not enough, because it rolls back only the record of the call.";
     TRANSACTION "transaction" "payment/no-2pc" Edits(correctness::transaction)
         "Commit the writes in one transaction"
-        "Locks are held until all of them are done." "The stores are one database, or support two-phase commit.";
+        "Locks are held until all of them are done. A rollback does not undo the calls before them." "The stores are one database, or support two-phase commit.";
     CHANGE_FEED "change feed" "outbox/one-transaction" Advice(correctness::writes_two_systems)
         "Write one store only, and update the other from its outbox or change log, with retries"
         "The second store lags behind, and has to ignore duplicates.";

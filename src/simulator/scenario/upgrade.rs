@@ -37,6 +37,6 @@ pub(super) fn from_version_2(
 }
 
 /// Whether an upgrade has added settings to the statements of a scenario.
-pub fn has_old_defaults(scenario: &Scenario) -> bool {
+pub(super) fn has_old_defaults(scenario: &Scenario) -> bool {
     scenario.setup.statements.iter().any(|line| line.contains(UPGRADE_MARK))
 }

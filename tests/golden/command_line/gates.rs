@@ -138,9 +138,13 @@ fn a_search_fails_if_no_schedule_exercises_a_promise() {
 
 #[test]
 fn a_design_that_needs_an_old_default_fails_until_its_author_states_it() {
-    for (text, keyword, setting) in
-        [(HOT_ROW, "store", "write-lock=instant"), (LATE, "edge", "late=accept")]
-    {
+    const ALWAYS_HITS: &str = "faultline 1\npattern design\nload users open 50/s\n  do read db via hot\n\
+                               cache hot\nstore db read=20ms\npromise p50 of users < 10ms\nuntil 3s\n";
+    for (text, keyword, setting) in [
+        (HOT_ROW, "store", "write-lock=instant"),
+        (LATE, "edge", "late=accept"),
+        (ALWAYS_HITS, "load", "keys=1"),
+    ] {
         let out = check(text, 1);
         assert!(out.contains(&format!("passes only with “{setting}”")), "{out}");
         check(&text.parse::<Scenario>().unwrap().to_string(), 1);

@@ -13,7 +13,7 @@ pub fn objections(
     scenario: &Scenario,
     failure: impl Fn(&Scenario) -> Option<String>,
 ) -> Vec<String> {
-    if !scenario::upgrade::has_old_defaults(scenario) {
+    if scenario.architecture().is_none() {
         return Vec::new();
     }
     let lines: Vec<&str> = places::without(scenario).iter().map(String::as_str).collect();

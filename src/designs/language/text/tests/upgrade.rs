@@ -16,11 +16,14 @@ fn the_defaults_of_version_1_are_spelled_out() {
         ("load u open 1/s   # keys=5", "load u open 1/s keys=1   # keys=5"),
         ("load u 80rps;", "load u 80rps; keys=1"),
         ("load keys closed 5 label=\"keys=5 #\"", "load keys closed 5 label=\"keys=5 #\" keys=1"),
-        ("db s instances: 3", "db s instances: 3 reads=any"),
-        ("store s replicas=3 mode=quorum mode=sync", "store s replicas=3 mode=sync reads=any"),
+        ("db s instances: 3", "db s instances: 3 reads=any  # version 1 had reads=any"),
+        (
+            "store s replicas=3 mode=quorum mode=sync",
+            "store s replicas=3 mode=sync reads=any  # version 1 had reads=any",
+        ),
         (
             "store s\nload u once keys=2\n do s.lock",
-            "store s transaction-timeout=5s\nload u once keys=2\n do s.lock",
+            "store s transaction-timeout=5s  # version 1 had transaction-timeout=5s\nload u once keys=2\n do s.lock",
         ),
         ("edge a>b retry=1 hedge=1s retry=2 retries=0 # x", "edge a>b hedge=1s retries=0 # x"),
         (

@@ -9,6 +9,15 @@ use crate::text::tables::Mode;
 use crate::text::tree::{Claim, Kind, Request};
 use crate::text::{normalise, reader};
 
+/// The defaults of version 1 that can flatter a design: a cache always hits, replicas share the reads, and a forgotten
+/// lock is soon released.
+pub(super) const FLATTERING: [&str; 3] = ["keys=1", "reads=any", "transaction-timeout=5s"];
+
+/// The comment that tells such a default from a value that the author has chosen.
+pub(super) fn mark(setting: &str) -> String {
+    format!("version 1 had {setting}")
+}
+
 /// Returns one line for each line. The spellings of version 1 are replaced, its defaults are appended, and of what was
 /// said twice the last one stays. A line with an error gets no settings.
 pub fn from_version_1(lines: &[&str]) -> Vec<String> {
@@ -39,6 +48,7 @@ pub fn from_version_1(lines: &[&str]) -> Vec<String> {
     let requests = tree.all_steps().flat_map(|it| it.act.requests());
     let locks = requests.filter(|it| matches!(it, Request::Lock { .. } | Request::LockTable(_)));
     let locked: BTreeSet<&str> = locks.map(|it| it.block().text.as_str()).collect();
+    let mut marks = vec![String::new(); code.len()];
     for block in tree.blocks.iter().filter(|it| !wrong.contains(&it.name.position.line)) {
         let (settings, is_store) = (&block.settings, block.kind == Kind::Store);
         let has_primary = settings.choice(keys::MODE) != Mode::Quorum;
@@ -59,13 +69,19 @@ pub fn from_version_1(lines: &[&str]) -> Vec<String> {
             ),
         ] {
             if applies && settings.stated(key).is_none() {
-                code[block.name.position.line] += &format!(" {key}={value}");
+                let (line, setting) = (block.name.position.line, format!("{key}={value}"));
+                code[line] += &format!(" {setting}");
+                // Without a cache, a single key only adds contention.
+                if FLATTERING.contains(&&*setting) && (is_store || !caches.is_empty()) {
+                    marks[line] += &format!("  # {}", mark(&setting));
+                }
             }
         }
     }
     code.into_iter()
         .zip(lines)
         .zip(old)
-        .map(|((code, line), old)| code + &line[old.len()..])
+        .zip(marks)
+        .map(|(((code, line), old), marks)| code + &line[old.len()..] + &marks)
         .collect()
 }

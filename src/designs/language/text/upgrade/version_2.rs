@@ -13,6 +13,7 @@ use run::diagnostic::Located;
 use run::parser::UPGRADE_MARK;
 
 use super::changes::{CHANGED_DEFAULTS, ChangedDefault};
+use super::version_1;
 use crate::editor::graph;
 use crate::limits;
 use crate::text::lines::comment_start;
@@ -198,12 +199,27 @@ pub fn warnings(tree: &Tree) -> Vec<Located> {
     kept(tree).chunk_by(|a, b| std::ptr::eq(a.change, b.change)).filter_map(warning).collect()
 }
 
+/// The defaults of both old versions that a design has kept, as they are written, and where.
+fn kept_settings(tree: &Tree) -> Vec<(&'static str, Position)> {
+    let mut all = Vec::from_iter(kept(tree).iter().map(|kept| (kept.change.old, kept.position)));
+    for Block { settings, comments, .. } in &tree.blocks {
+        for old in version_1::FLATTERING {
+            let mut texts = comments.above.iter().chain(&comments.after);
+            if texts.any(|comment| comment.contains(&version_1::mark(old))) {
+                let setting = settings.given.iter().find(|given| print::setting(given) == old);
+                all.extend(setting.map(|setting| (old, setting.position)));
+            }
+        }
+    }
+    all
+}
+
 /// The old defaults that canonical statements have kept, each with the statements that have it, without their comments.
 pub fn old_defaults<'a>(lines: &[&'a str]) -> BTreeMap<&'static str, Vec<&'a str>> {
     let mut defaults: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for Kept { change, position, .. } in kept(&parse(lines, &[]).0) {
+    for (old, position) in kept_settings(&parse(lines, &[]).0) {
         let line = lines[position.line];
-        defaults.entry(change.old).or_default().push(line[..comment_start(line)].trim_end());
+        defaults.entry(old).or_default().push(line[..comment_start(line)].trim_end());
     }
     defaults
 }
@@ -211,12 +227,14 @@ pub fn old_defaults<'a>(lines: &[&'a str]) -> BTreeMap<&'static str, Vec<&'a str
 /// Canonical statements with the present defaults in place of some of their [`old_defaults`].
 pub fn without_old_defaults(lines: &[&str], removed: &[&str]) -> Vec<String> {
     let (mut tree, _) = parse(lines, &[]);
-    let mut dropped = kept(&tree);
-    dropped.retain(|kept| removed.contains(&kept.change.old));
+    let mut dropped = kept_settings(&tree);
+    dropped.retain(|(old, _)| removed.contains(old));
 
     let blocks = tree.blocks.iter_mut().map(|block| &mut block.settings);
     for settings in blocks.chain(tree.edges.iter_mut().map(|edge| &mut edge.settings)) {
-        settings.given.retain(|given| dropped.iter().all(|kept| kept.position != given.position));
+        settings
+            .given
+            .retain(|given| dropped.iter().all(|(_, position)| *position != given.position));
     }
     print(&tree)
 }

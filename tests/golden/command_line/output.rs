@@ -153,7 +153,7 @@ mod unix {
 
     #[test]
     #[ignore = "needs sh"]
-    fn a_backup_is_whole_and_as_private_as_its_file_or_is_not_written() {
+    fn a_write_that_fails_halfway_leaves_no_partial_backup() {
         let folder = Folder::new();
         let old = "%% A remark\n".repeat(1_000);
         fs::write(folder.path("out.mmd"), &old).expect("it can be written");

@@ -1,8 +1,7 @@
 //! What the page knows of its saved scenarios. [`crate::storage::update`] uses it.
 
-use super::entry::{Documents, Entry};
+use super::entry::{Documents, Entry, Saving};
 use super::recent::Recent;
-use super::unsaved::Unsaved;
 
 /// The state of saving.
 #[derive(Default)]
@@ -21,7 +20,33 @@ pub struct SavedWork {
     pub(super) dragged: bool,
 }
 
+/// A scenario or a draft that is only in memory.
+pub(super) struct Unsaved {
+    /// The write to repeat.
+    pub saving: Saving,
+    /// The older version that is stored under its key.
+    pub replaces: Option<String>,
+    pub is_downloaded: bool,
+}
+
 impl SavedWork {
+    /// Whether the latest value of a key is only in memory.
+    pub fn is_unsaved(&self, key: &str) -> bool {
+        self.unsaved.iter().any(|unsaved| unsaved.saving.entry.key == key)
+    }
+
+    /// Notes that the user has a file with the value of a key.
+    pub(super) fn mark_downloaded(&mut self, key: &str) {
+        for unsaved in &mut self.unsaved {
+            unsaved.is_downloaded |= unsaved.saving.entry.key == key;
+        }
+    }
+
+    pub(super) fn take_unsaved(&mut self, key: &str) -> Option<Unsaved> {
+        let index = self.unsaved.iter().position(|unsaved| unsaved.saving.entry.key == key)?;
+        Some(self.unsaved.remove(index))
+    }
+
     pub fn recent(&self) -> Option<&Recent> {
         self.recent.as_ref()
     }

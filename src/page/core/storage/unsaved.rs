@@ -10,38 +10,10 @@ use crate::model::Model;
 use crate::notices::Notice;
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::{self, Entry, Saving};
-use crate::storage::known::SavedWork;
+use crate::storage::known::Unsaved;
 
 const REFUSED: &str = "This browser does not save your work, or its storage is full: download what you want to keep, \
                        or remove recent scenarios.";
-
-/// A scenario or a draft that is only in memory.
-pub(super) struct Unsaved {
-    /// The write to repeat.
-    saving: Saving,
-    /// The older version that is stored under its key.
-    replaces: Option<String>,
-    is_downloaded: bool,
-}
-
-impl SavedWork {
-    /// Whether the latest value of a key is only in memory.
-    pub fn is_unsaved(&self, key: &str) -> bool {
-        self.unsaved.iter().any(|unsaved| unsaved.saving.entry.key == key)
-    }
-
-    /// Notes that the user has a file with the value of a key.
-    pub(super) fn mark_downloaded(&mut self, key: &str) {
-        for unsaved in &mut self.unsaved {
-            unsaved.is_downloaded |= unsaved.saving.entry.key == key;
-        }
-    }
-
-    fn take_unsaved(&mut self, key: &str) -> Option<Unsaved> {
-        let index = self.unsaved.iter().position(|unsaved| unsaved.saving.entry.key == key)?;
-        Some(self.unsaved.remove(index))
-    }
-}
 
 impl Model {
     /// Whether closing the page would lose work.

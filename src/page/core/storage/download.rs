@@ -77,9 +77,9 @@ fn files_in(entry: Entry) -> Vec<File> {
         return Vec::new();
     }
     match format::decode(&entry.value) {
-        Ok(saved) => files_of(&saved),
-        // Another version of the page may be able to open it as it is.
-        Err(_) => vec![File { stem: "kept".into(), extension: "faultline", text: entry.value }],
+        Ok(saved) if format::is_encoded(&entry.value) => files_of(&saved),
+        // It could not be converted to this format. Another version of the page may open it as it is.
+        _ => vec![File { stem: "kept".into(), extension: "faultline", text: entry.value }],
     }
 }
 

@@ -272,6 +272,11 @@ fn unreadable_values_are_reported_and_kept() {
     tab.name("Mine");
     assert_eq!(storage.get("faultline.work.9-9").as_deref(), Some(newer));
     assert_eq!(storage.get("faultline.work.8-8").as_deref(), Some(damaged));
+
+    for value in [newer, damaged, "faultline 9 from the future\n# kept 9"] {
+        tab.keep(StorageCommand::DownloadValue(Entry { key: PREFIX.into(), value: value.into() }));
+        assert_eq!(tab.downloads.pop().as_deref(), Some(value));
+    }
 }
 
 #[test]

@@ -47,7 +47,7 @@ test("the marks of the timeline stay in place after a presentation, and after th
         return Math.round(x + width / 2);
       }),
     );
-  await page.locator("#timeline").press("End");
+  await page.locator(".run-step").last().click();
   await expect(page.locator(".run-step").last()).toHaveClass(/is-current/);
   const before = await lefts();
 
@@ -60,6 +60,6 @@ test("the marks of the timeline stay in place after a presentation, and after th
   await choose(page, "More", "Present");
   await expect(page.locator("#deck")).toBeVisible();
   for (const key of ["End", "Escape"]) await page.keyboard.press(key);
-  await page.locator(".step-track").press("End");
+  await page.locator(".run-step").last().click();
   await expect.poll(lefts).toEqual(before);
 });

@@ -139,7 +139,7 @@ fn a_search_fails_if_no_schedule_exercises_a_promise() {
 #[test]
 fn a_design_that_needs_an_old_default_fails_until_its_author_states_it() {
     const ALWAYS_HITS: &str = "faultline 1\npattern design\nload users open 50/s\n  do read db via hot\n\
-                               cache hot\nstore db read=20ms\npromise p50 of users < 10ms\nuntil 3s\n";
+                               cache hot\nstore db read=100ms\npromise p50 of users < 80ms\nuntil 3s\n";
     for (text, keyword, setting) in [
         (HOT_ROW, "store", "write-lock=instant"),
         (LATE, "edge", "late=accept"),

@@ -76,7 +76,7 @@ load users closed 50 keys=1
 service api
   on ask: limit.check; read rows via cache; write rows undo read rows if 5%
   on other: lock rows; write rows
-store rows transaction-timeout=5s
+store rows transaction-timeout=5s  # version 1 had transaction-timeout=5s
 edge users -> api retries=2 backoff=fixed(1ms)";
     assert_eq!(canonical(&upgraded(text)), expected);
 }

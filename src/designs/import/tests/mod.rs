@@ -223,9 +223,14 @@ fn replicas_are_reduced_until_all_nodes_fit() {
 #[test]
 fn times_with_a_decimal_point_are_read() {
     let trace = |duration: &str| {
-        let span = format!(r#"{{"spanID": "1", "duration": {duration}, "tags": [{SERVER}]}}"#);
+        let span = format!(
+            r#"{{"spanID": "1", "startTime": 1, "duration": {duration}, "tags": [{SERVER}]}}"#
+        );
         import(&format!(r#"{{"spans": [{span}]}}"#)).expect("it is a trace").scenario
     };
     const SERVER: &str = r#"{"key": "span.kind", "value": "server"}"#;
     assert!(trace("730000.0").contains("measured=730ms"), "{}", trace("730000.0"));
+
+    let unstarted = import(r#"{"spans": [{"spanID": "1", "startTime": null, "duration": 5}]}"#);
+    assert!(unstarted.is_err_and(|sentence| sentence.contains("have no times")));
 }

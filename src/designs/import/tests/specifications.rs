@@ -101,7 +101,8 @@ fn pasted_files_are_read_as_they_were_typed() {
     let compose = "services:\n  web:\n    image: \"acme/web\"\n    ports: [\"80:80\", '443']\n    scale: \"3\"
     environment:\n      - \"DB_HOST=db\" # it's here\n  db:\n    image: 'postgres:16'\n";
     let manifest = calling("shop", "DB_URL", "postgres://db/shop?a=1, b");
-    let trace = r#"[{"traceId":"1","id":"1","name":"get","kind":"SERVER","duration": 900}]"#;
+    let trace =
+        r#"[{"traceId":"1","id":"1","name":"get","kind":"SERVER","timestamp":1,"duration": 900}]"#;
     let diagram = "flowchart LR\n  web[\"Web (EU)\"] -->|\"reads\"| db[(\"Orders\")]\n";
     let curled = |text: &str| {
         let curl = |(index, c): (usize, char)| {

@@ -25,7 +25,11 @@ impl NoteEdit {
     }
 
     /// Applies the change; the error says why that is impossible.
-    pub fn make(self, document: &mut Scenario, branch: BranchId) -> Result<(), String> {
+    pub fn make(mut self, document: &mut Scenario, branch: BranchId) -> Result<(), String> {
+        // Pasted text brings invisible characters, which its author could not find and remove.
+        if let NoteEdit::Write(note) | NoteEdit::Rewrite(_, note) = &mut self {
+            note.text.retain(|c| !run::syntax::refused(c));
+        }
         match self {
             NoteEdit::Write(note) => document.write_note(branch, note),
             NoteEdit::Rewrite(index, note) => document.rewrite_note(branch, index, note),

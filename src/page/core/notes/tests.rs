@@ -68,15 +68,21 @@ fn an_undo_below_the_form_does_not_redirect_it_to_another_note() {
 }
 
 #[test]
-fn refused_text_stays_with_its_reason() {
-    let model = after([Write(None), typed("1s", "x\u{202e}"), Close].map(Command::Notes).into());
-    let form = model.notes.form().expect("still open");
-    assert!(form.fields.text == "x\u{202e}" && form.error.is_some());
+fn invisible_characters_do_not_cost_the_note() {
+    let model = after([Write(None), typed("1s", "x\u{202e}y"), Close].map(Command::Notes).into());
+    assert_eq!(texts(&model), "A B xy C");
+}
 
-    let model =
-        after(vec![Command::Share, Command::Sharing(ShareCommand::Note("x\u{202e}".into()))]);
+#[test]
+fn refused_text_stays_with_its_reason() {
+    let long = "x".repeat(scenario::limits::NOTE_CHARS + 1);
+    let model = after([Write(None), typed("1s", &long), Close].map(Command::Notes).into());
+    let form = model.notes.form().expect("still open");
+    assert!(form.fields.text == long && form.error.is_some());
+
+    let model = after(vec![Command::Share, Command::Sharing(ShareCommand::Note(long.clone()))]);
     let refused = model.sharing.shared().and_then(|shared| shared.refused_note.as_ref());
-    assert_eq!(refused.expect("a refusal").text, "x\u{202e}");
+    assert_eq!(refused.expect("a refusal").text, long);
     assert_eq!(texts(&model), "A B C");
 }
 

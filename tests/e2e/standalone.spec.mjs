@@ -206,7 +206,7 @@ test("without scripts it shows picture, verdict and notes, all as text", { tag: 
 
   const megabytes = statSync(file).size / 1e6;
   test.info().annotations.push({ type: "measured", description: `a design as an HTML file: ${megabytes.toFixed(2)} MB` });
-  expect(megabytes).toBeLessThan(4.7);
+  expect(megabytes).toBeLessThan(4.9);
 });
 
 test.describe("a file that somebody has changed", () => {

@@ -6,7 +6,7 @@ use crate::{browser, page};
 /// The arguments of `cargo test` for the settings, the cures, the experiments on real servers, and the outputs of commands.
 const GENERATORS: [&str; 2] = [
     "--lib -- text::tests::reference:: tactics::tests:: tests::fidelity::",
-    "--test golden -- --include-ignored manual:: command_line::help command_line::example mcp::topics::todays",
+    "--test golden -- --include-ignored manual:: command_line::help command_line::example",
 ];
 
 pub fn regenerate() -> Result<()> {

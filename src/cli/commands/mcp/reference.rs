@@ -16,38 +16,10 @@ use run::entry::Entry;
 use run::syntax::{nearest, quoted, unknown_name_error};
 use scenario::{address, stories};
 
-/// Sections that a release has listed as topics, and where their content is now.
-const MOVED: [(&str, &str); 19] = [
-    ("design-language#version-4", "design-language#versions-4-and-5"),
-    ("verdicts#parameters-that-are-changed", "verdicts#settings-and-inputs-without-effect"),
-    ("review#why", "why"),
-    ("review#following-a-request", "why#following-a-request"),
-    ("review#what-fixes-it", "fix"),
-    ("review#what-a-repair-has-to-keep", "fix#when-an-edit-is-a-repair"),
-    ("review#how-changes-are-found", "fix#when-there-is-an-edit"),
-    ("review#how-well-it-works", "fix"),
-    ("fix#the-ranking", "fix#when-there-is-an-edit"),
-    ("fix#how-changes-are-found", "fix#when-there-is-an-edit"),
-    ("fix#optional-calls", "fix#when-there-is-an-edit"),
-    ("fix#what-a-repair-has-to-keep", "fix#when-an-edit-is-a-repair"),
-    ("fix#the-review-of-a-repair", "fix#when-an-edit-is-a-repair"),
-    ("import#compose", "import-formats#compose"),
-    ("import#mermaid", "import-formats#mermaid"),
-    ("import#traces", "import-formats#traces"),
-    ("import#kubernetes", "import-formats#kubernetes"),
-    ("import#files", "import-formats#files"),
-    ("designs#start-from-the-files-that-you-have", "import"),
-];
-
-/// The present name of a topic. A link in the manual, such as `../reference/scenarios.md#links`, is a topic too.
+/// A topic in its plain form. A link in the manual, such as `../reference/scenarios.md#links`, is a topic too.
 fn resolve(topic: &str) -> String {
     let topic = topic.trim().trim_start_matches('#').to_lowercase().replace(' ', "-");
-    let topic = topic.trim_start_matches("../guides/").trim_start_matches("../reference/");
-
-    let section = topic.replace(".md#", "#");
-    let anchor = format!("#{topic}");
-    let moved = MOVED.iter().find(|(old, _)| *old == section || old.ends_with(&anchor));
-    moved.map_or(topic, |(_, new)| new).to_string()
+    topic.trim_start_matches("../guides/").trim_start_matches("../reference/").to_string()
 }
 
 pub fn reference(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
@@ -108,9 +80,7 @@ fn search(call: Call, similar: Option<&str>, cx: &Context) -> Result<Answer, Fai
             Err(lookup::ambiguity(words, &patterns).into())
         }
         (_, Some(meant)) => Err(unknown_name_error("topic", words, [meant]).into()),
-        (_, None) => {
-            Err(format!("There is no topic {}; omit the topic for a list", quoted(words)).into())
-        }
+        (_, None) => Err(format!("There is no topic {}. {}", quoted(words), topics()).into()),
     }
 }
 
@@ -123,15 +93,21 @@ fn index() -> Answer {
     for (_, example) in tutorial.filter(|it| it.0 == "write-it-down") {
         answer = answer.line(format!("\n{example}"));
     }
-    answer = answer.line("\n## Topics\n\nAsk for a PAGE, a SECTION, or PAGE#SECTION:");
-    for (name, page) in PAGES {
-        let headings: Vec<String> = sections(page).into_iter().map(|it| it.0).collect();
-        answer = answer.line(format!("- {name}: {}", headings.join(", ")));
-    }
     answer
-        .line("- like=PRODUCT: the settings of one of the products, such as like=postgres")
-        .line("- patterns: the built-in patterns, combinations and incidents")
+        .line(format!("\n## Topics\n\n{}", topics()))
         .next("reference with services, steps, edges or promises, or design-language and design-settings for all of them; then check.")
+}
+
+/// All topics, with a line for each page.
+fn topics() -> String {
+    let mut lines = vec!["Ask for a PAGE, a SECTION, or PAGE#SECTION:".to_string()];
+    for (name, page) in PAGES {
+        let anchors: Vec<String> = sections(page).into_iter().map(|(anchor, _)| anchor).collect();
+        lines.push(format!("- {name}: {}", anchors.join(", ")));
+    }
+    lines.push("- like=PRODUCT: the settings of one of the products, such as like=postgres".into());
+    lines.push("- patterns: the built-in patterns, combinations and incidents".into());
+    lines.join("\n")
 }
 
 /// A page, or its section with this anchor.

@@ -1,6 +1,6 @@
 //! The limits of a call. Its work really stops, and the server goes on.
 
-use faultline::cli::{self, Io};
+use cli::{self, Io};
 use serde_json::{Value, json};
 
 use super::{DESIGN, Session, has, starts};

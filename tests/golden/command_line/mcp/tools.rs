@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use faultline::catalogue::ALL;
+use catalogue::ALL;
 use rmcp::model::ResourceContents;
 use serde_json::json;
 

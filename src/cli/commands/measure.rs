@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use crate::context::{Context, Exit, Failure};
 use crate::flags;
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use compare::measured::{
     Column, ComparisonTable, Grid, Measurement, RUNS, Summary, TABLES, Unit, strategy_of,
 };
@@ -47,13 +47,9 @@ the runs in which the measured event occurred, and null if it never did. The val
 median, and the scenario is that of its run. Times are in microseconds. The conclusion is that
 of the whole table. The strategy names the row if a pattern has several, and is otherwise null."#;
 
-/// Reads the id of a table, also with the ending `-compared`.
 fn tables() -> impl TypedValueParser<Value = &'static ComparisonTable> {
-    let values =
-        TABLES.iter().map(|it| PossibleValue::new(it.id).alias(format!("{}-compared", it.id)));
-    PossibleValuesParser::new(values).try_map(|given| {
-        TABLES.iter().find(|it| given.trim_end_matches("-compared") == it.id).ok_or("unknown name")
-    })
+    PossibleValuesParser::new(TABLES.iter().map(|table| table.id))
+        .try_map(|given| TABLES.iter().find(|table| table.id == given).ok_or("unknown name"))
 }
 
 /// The width of the text below the table.

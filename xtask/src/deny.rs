@@ -1,18 +1,10 @@
-//! Checks the licences and sources of the dependencies against `deny.toml`.
-//!
-//! [`check`] runs the small program in `xtask/licences` with every change. [`thorough`] runs
-//! cargo-deny, which takes minutes to compile, so only the soak does that.
+//! Runs cargo-deny with `deny.toml`. It takes minutes to compile, so only the soak does that.
 
 use crate::sh::{self, Result};
 use crate::tools;
 
-/// Compares the lock file with the rules.
+/// Checks the licences and sources of the dependencies.
 pub fn check() -> Result<()> {
-    sh::run(sh::cargo().args(["run", "--quiet", "--package", "licences"]))
-}
-
-/// Runs cargo-deny, which is fetched if it is missing.
-pub fn thorough() -> Result<()> {
     let program = tools::CARGO_DENY.ensure()?;
     sh::run(sh::command(program).args(["--workspace", "check", "licenses", "sources", "bans"]))
 }

@@ -25,7 +25,7 @@ const UNRELEASED: &str = "## [Unreleased]";
 /// Releases the project as it is checked out.
 pub fn run(version: &str) -> Result<()> {
     let root = sh::root();
-    release(&root, version, &today(&root)?, link)?;
+    release(&root, version, &jiff::Timestamp::now().strftime("%F").to_string(), link)?;
     println!(
         "Version {version} is committed on main and has the tag v{version}. Nothing was pushed.\n\n\
          Look at it:     git show v{version}\n\
@@ -190,13 +190,6 @@ fn link(scenario: &str) -> Result<String> {
     sh::answer(program.args(["--at", end])).ok_or_else(|| "`faultline link` failed.".to_string())
 }
 
-/// Today's date. The standard library cannot format dates, so this lets git make a commit and reads
-/// its date. The commit belongs to no branch, and git removes it later.
-fn today(root: &Path) -> Result<String> {
-    let commit = git(root, &["commit-tree", "HEAD^{tree}", "-m", "Today"])?;
-    git(root, &["show", "--no-patch", "--format=%cs", &commit])
-}
-
 /// The texts of the `faultline` blocks in a document.
 pub fn stories(document: &str) -> impl Iterator<Item = &str> {
     let blocks = document.split("```faultline").skip(1);
@@ -328,9 +321,6 @@ mod tests {
         assert_eq!(repository.git(&["status", "--porcelain"]), "");
         assert_eq!(repository.git(&["log", "--format=%s"]), "Release 0.2.0\nBegin");
         assert_eq!(repository.git(&["cat-file", "-t", "v0.2.0"]), "tag");
-        let date = repository.git(&["show", "--no-patch", "--format=%cs"]);
-        // They are equal unless midnight has passed between the two calls.
-        assert!(today(&repository.0).is_ok_and(|it| it.len() == date.len() && it >= date));
         assert_eq!(
             repository.git(&["rev-parse", "v0.2.0^{}"]),
             repository.git(&["rev-parse", "HEAD"])

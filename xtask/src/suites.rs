@@ -4,7 +4,7 @@ use std::process::{Command, ExitCode};
 
 use crate::report::Report;
 use crate::sh::{self, Result};
-use crate::{book, browser, deny, javascript, packages, page, programs, python, rustup};
+use crate::{book, browser, javascript, packages, page, programs, python, rustup};
 
 /// Whether browser tests run.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,7 +50,6 @@ pub fn test(extent: Extent) -> ExitCode {
         report.check(name, || lint(args));
     }
     report.check("Documentation", documentation);
-    report.check("Licences and sources", deny::check);
     report.tests("Tests", &mut native_tests(&[]));
     programs::test(&mut report);
     if let Some(page) = page {

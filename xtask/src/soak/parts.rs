@@ -101,7 +101,7 @@ pub const ALL: &[Part] = &[
     part("bench/native", bench::check_native),
     part("bench/page", bench::check_page).needing(browser::missing_for_scripts),
     part("sizes", |report| _ = report.check("Sizes", sizes::print)),
-    part("deny", |report| _ = report.check("cargo-deny, without advisories", deny::thorough)),
+    part("deny", |report| _ = report.check("cargo-deny, without advisories", deny::check)),
     part("package", |report| {
         let package = ["package", "--workspace", "--exclude", "token-ring", "--allow-dirty"];
         report.check("Packages", || sh::run(sh::cargo().args(package).envs(sh::UNOPTIMISED)));

@@ -6,13 +6,13 @@
 mod entries;
 mod stopwatch;
 
+use compare::compare;
 use entries::RAFT;
-use faultline::compare::compare;
-use faultline::kernel::action::{Action, Timed};
-use faultline::kernel::ids::NodeId;
-use faultline::kernel::time::{Duration, Time};
-use faultline::run::Sim;
-use faultline::run::entry::Setup;
+use kernel::action::{Action, Timed};
+use kernel::ids::NodeId;
+use kernel::time::{Duration, Time};
+use run::Sim;
+use run::entry::Setup;
 use stopwatch::{Stopwatch, ratio};
 
 const RECORDS: u32 = 1_000_000;

@@ -12,7 +12,7 @@ mod stopwatch;
 use std::process::Command;
 
 use entries::DESIGN;
-use faultline::scenario::Scenario;
+use scenario::Scenario;
 use stopwatch::{Stopwatch, peak_kibibytes, ratio};
 
 const CHECKOUT: &str = "faultline 3

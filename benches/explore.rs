@@ -13,9 +13,9 @@ use std::thread::available_parallelism;
 use std::time::Instant;
 
 use entries::RAFT;
-use faultline::explore::breadth_first;
-use faultline::run::exploration::{Bounds, Budget, ExplorationOptions, Progress};
-use faultline::scenario::Scenario;
+use explore::breadth_first;
+use run::exploration::{Bounds, Budget, ExplorationOptions, Progress};
+use scenario::Scenario;
 use stopwatch::{Stopwatch, ratio};
 use two_phase::TwoPhase;
 

@@ -14,18 +14,18 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use check::history::{Call, NEVER, Operation, Outcome, Value};
+use check::import::{edn, jepsen_log, kv_log};
+use check::linearizability::{CheckResult, check_history};
+use check::model::{Mutex, Queue, Register, Registers, Set};
+use check::online::OnlineChecker;
+use check::workloads::isolation::ConsistencyModel;
+use check::workloads::{list_append, rw_register};
 use database::{Database, Dice};
-use faultline::check::history::{Call, NEVER, Operation, Outcome, Value};
-use faultline::check::import::{edn, jepsen_log, kv_log};
-use faultline::check::linearizability::{CheckResult, check_history};
-use faultline::check::model::{Mutex, Queue, Register, Registers, Set};
-use faultline::check::online::OnlineChecker;
-use faultline::check::workloads::isolation::ConsistencyModel;
-use faultline::check::workloads::{list_append, rw_register};
-use faultline::kernel::history as simulated;
-use faultline::kernel::history::{HistoryChecker, Key};
-use faultline::kernel::ids::{NodeId, OpId, RecordId, Seed};
-use faultline::kernel::rng::{Purpose, Rng};
+use kernel::history as simulated;
+use kernel::history::{HistoryChecker, Key};
+use kernel::ids::{NodeId, OpId, RecordId, Seed};
+use kernel::rng::{Purpose, Rng};
 use stopwatch::{Stopwatch, peak_kibibytes, ratio};
 
 fn main() {

@@ -17,19 +17,19 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::hint::black_box;
 
-use faultline::kernel::action::LinkSettings;
-use faultline::kernel::ids::{NodeId, Seed};
-use faultline::kernel::record::Record;
-use faultline::kernel::time::{Duration, Time};
-use faultline::pattern::declare::{
+use kernel::action::LinkSettings;
+use kernel::ids::{NodeId, Seed};
+use kernel::record::Record;
+use kernel::time::{Duration, Time};
+use pattern::declare::{
     Diagram, Glyph, Info, InputSpec, MessageKind, ParamSpec, Property, Role, Safeguard, State,
     TimerKind, Tone,
 };
-use faultline::pattern::view::{MessageView, NodeView};
-use faultline::pattern::{Cx, HasKind, Pattern};
-use faultline::run::Run;
-use faultline::run::Sim;
-use faultline::run::entry::Setup;
+use pattern::view::{MessageView, NodeView};
+use pattern::{Cx, HasKind, Pattern};
+use run::Run;
+use run::Sim;
+use run::entry::Setup;
 use stopwatch::{Stopwatch, ratio};
 
 const INTERVAL: Duration = Duration::millis(50);

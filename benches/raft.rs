@@ -7,11 +7,11 @@ mod entries;
 mod stopwatch;
 
 use entries::RAFT;
-use faultline::kernel::time::{Duration, Time};
-use faultline::pattern::value::Value;
-use faultline::run::entry::Setup;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
+use kernel::time::{Duration, Time};
+use pattern::value::Value;
+use run::entry::Setup;
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
 use stopwatch::{Stopwatch, ratio};
 
 fn main() {

@@ -12,12 +12,12 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use entries::RAFT;
-use faultline::kernel::time::Time;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
-use faultline::search::shard::Shard;
-use faultline::search::shrink::Shrink;
-use faultline::search::trial;
+use kernel::time::Time;
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
+use search::shard::Shard;
+use search::shrink::Shrink;
+use search::trial;
 use stopwatch::{Stopwatch, ratio};
 
 fn main() {

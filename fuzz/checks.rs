@@ -1,18 +1,18 @@
 //! What must hold for every text from outside. `cargo xtask soak` looks for inputs that break it, and
 //! the tests try those in `corpus`, with a folder for each function.
 
-use faultline::catalogue::ALL;
-use faultline::check::import::{edn, jepsen_log, kv_log};
-use faultline::check::linearizability::check_history;
-use faultline::check::model::{Queue, Register, Set};
-use faultline::check::workloads::isolation::ConsistencyModel;
-use faultline::check::workloads::{counter, list_append, long_fork, rw_register, set};
-use faultline::export::{Excerpt, FORMATS};
-use faultline::import::{File, Options, import_files};
-use faultline::kernel::time::Time;
-use faultline::run::syntax::refused;
-use faultline::scenario::Scenario;
-use faultline::scenario::link::{ComparedScenario, Link, fragment};
+use catalogue::ALL;
+use check::import::{edn, jepsen_log, kv_log};
+use check::linearizability::check_history;
+use check::model::{Queue, Register, Set};
+use check::workloads::isolation::ConsistencyModel;
+use check::workloads::{counter, list_append, long_fork, rw_register, set};
+use export::{Excerpt, FORMATS};
+use import::{File, Options, import_files};
+use kernel::time::Time;
+use run::syntax::refused;
+use scenario::Scenario;
+use scenario::link::{ComparedScenario, Link, fragment};
 
 /// The number of records of a run.
 const RECORDS: u32 = 1_000;

@@ -80,11 +80,6 @@
 //! [`prelude`] has what a pattern needs, and [`testing`] the tests that it must pass. Add it to a
 //! [`Catalogue`], and [`command_line`] runs every command with it. `examples/own-pattern` in the repository is
 //! a complete project.
-//!
-//! # Internals
-//!
-//! Version 0.3.0 also exported the crates that Faultline consists of, such as `faultline::kernel`. Those paths
-//! keep working, but they are hidden from this documentation, and none is added.
 
 mod facade;
 
@@ -119,14 +114,13 @@ pub use {
 
 /// What a pattern needs: `use faultline::prelude::*;`, and implement [`Pattern`](prelude::Pattern).
 pub mod prelude {
-    // The prelude of that crate, without its deprecated names.
     #[doc(inline)]
     pub use pattern::prelude::{
-        Arrangement, Check, Cluster, Context, Cx, Duration, Fault, Info, InputSpec, MessageView,
-        Network, NodeId, NodeView, Outline, ParamSpec, Pattern, Ppm, Property, RecordId, Role,
-        Room, Safeguard, Scope, StoryPanel, Time, Tone, Unused, Verdict, charts, choices, collect,
-        inputs, join, kinds, longer, messages, metrics, ms, params, percent, properties, roles,
-        secs, states, timers, wiring,
+        Arrangement, Check, Cluster, Context, Cx, Duration, Fault, Info, InputKind, InputSpec,
+        MessageView, Network, NodeId, NodeView, Outline, ParamSpec, Pattern, Ppm, Property,
+        RecordId, Role, Room, Safeguard, Scope, StoryPanel, Time, Tone, Unused, Verdict, charts,
+        choices, collect, inputs, join, kinds, longer, messages, metrics, ms, params, percent,
+        properties, roles, secs, states, timers, wiring,
     };
 }
 
@@ -146,12 +140,8 @@ pub mod testing {
     };
 }
 
-#[doc(hidden)]
-pub use facade::released::{
-    catalogue, check, cli, compare, explore, export, import, kernel, pattern, patterns, run,
-    scenario, search, view,
-};
-
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use facade::released::compact;
+/// Makes a design of Compose files, Kubernetes manifests, Mermaid diagrams or traces, as `faultline import` does.
+pub mod import {
+    #[doc(inline)]
+    pub use ::import::{ArrowKind, Connection, File, Kind, Options, Part, Report, import_files};
+}

@@ -3,9 +3,9 @@
 // Each benchmark uses one of them.
 #![allow(dead_code)]
 
-use faultline::explore::explore;
-use faultline::patterns::raft::WithOptions as Raft;
-use faultline::run::entry::Entry;
+use consensus::raft::WithOptions as Raft;
+use explore::explore;
+use run::entry::Entry;
 
 pub const RAFT: &Entry = &Entry::of::<Raft>().explored_by(explore::<Raft>);
 

@@ -9,10 +9,10 @@ use std::path::Path;
 
 use super::{folder, is_tested, is_variant};
 use crate::common::{seeds, stories};
-use faultline::catalogue::ALL;
-use faultline::run::entry::Entry;
-use faultline::scenario::stories::attributes;
+use catalogue::ALL;
 use faultline::testing::{Check, Conformance};
+use run::entry::Entry;
+use scenario::stories::attributes;
 
 /// Lists the types of the patterns, in the order of the catalogue. Their variants come last.
 macro_rules! for_each_type {
@@ -169,19 +169,4 @@ fn every_story_has_an_id_and_every_protocol_a_figure() {
         sim.illustrate().unwrap();
         assert_eq!(sim.figure().is_some(), story.architecture().is_none(), "{id}");
     }
-}
-
-/// The catalogue runs the current editions of these patterns, but programs may test the released types.
-#[test]
-fn released_editions_catch_their_planted_bugs() {
-    let entry = |id: &str| ALL.iter().find(|entry| entry.info.id == id).expect("an entry");
-    let suites = [
-        Conformance::of_entry::<patterns::kafka::Kafka>(entry("kafka")),
-        Conformance::of_entry::<patterns::paxos::Paxos>(entry("paxos")),
-        Conformance::of_entry::<patterns::replication::Replication>(entry("replication")),
-        Conformance::of_entry::<patterns::write_ahead_log::WriteAheadLog>(entry("write-ahead-log")),
-    ];
-    let failures = suites.iter().filter_map(|suite| suite.check(Check::Properties).err());
-    let failures: Vec<String> = failures.map(|failure| failure.to_string()).collect();
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

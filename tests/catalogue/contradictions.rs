@@ -3,16 +3,16 @@
 use crate::common::{scenario, seeds, stories};
 use crate::figures::{Shown, shown, shown_now};
 use crate::is_asked;
-use faultline::catalogue::ALL;
-use faultline::kernel::host::Status;
-use faultline::kernel::time::Time;
-use faultline::pattern::fault::Fault;
-use faultline::pattern::figure::{Content, Figure};
-use faultline::run::entry::Entry;
-use faultline::run::frame::{Frame, NodeFrame, PropertyFrame, PropertyStatus};
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
-use faultline::view::figure::draw;
+use catalogue::ALL;
+use kernel::host::Status;
+use kernel::time::Time;
+use pattern::fault::Fault;
+use pattern::figure::{Content, Figure};
+use run::entry::Entry;
+use run::frame::{Frame, NodeFrame, PropertyFrame, PropertyStatus};
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
+use view::figure::draw;
 
 /// How often each random run is looked at.
 const MOMENTS: u64 = 16;

@@ -1,12 +1,12 @@
 //! Demand: users who keep arriving, whatever becomes of the nodes, and give up at their deadline.
 
-use faultline::kernel::time::{Duration, Time};
-use faultline::run::Sim;
-use faultline::scenario::Scenario;
+use kernel::time::{Duration, Time};
 use observer::{Headline, Kind, Service, Tone};
+use run::Sim;
+use scenario::Scenario;
 
 fn parse(lines: &str) -> Result<Scenario, String> {
-    Scenario::parse(&format!("faultline 5\n{lines}\n"), faultline::catalogue::ALL)
+    Scenario::parse(&format!("faultline 5\n{lines}\n"), catalogue::ALL)
         .map_err(|error| error.message)
 }
 

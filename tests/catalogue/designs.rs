@@ -5,12 +5,12 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::is_asked;
 use crate::common::{scenario, seeds};
-use faultline::catalogue::ALL;
-use faultline::kernel::ids::Seed;
-use faultline::kernel::rng::{Purpose, Rng};
-use faultline::pattern::fault::Fault;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
+use catalogue::ALL;
+use kernel::ids::Seed;
+use kernel::rng::{Purpose, Rng};
+use pattern::fault::Fault;
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
 
 /// A run is followed up to so many records. Retries can multiply them without limit.
 const RECORDS: u32 = 40_000;

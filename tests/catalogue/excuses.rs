@@ -2,17 +2,17 @@
 
 use super::{assessment, is_tested};
 use crate::common::{run, scenario, stories};
-use faultline::catalogue::ALL;
-use faultline::kernel::action::Action;
+use catalogue::ALL;
 use faultline::prelude::{NodeId, Time, ms, secs};
-use faultline::run::Sim;
-use faultline::run::assessment::Assessment;
-use faultline::run::assessment::PropertyResult::{
+use kernel::action::Action;
+use run::Sim;
+use run::assessment::Assessment;
+use run::assessment::PropertyResult::{
     self, Holds, Limitation, OutsideFaultModel, Stuck, Violated,
 };
-use faultline::run::entry::Entry;
-use faultline::scenario::Scenario;
-use faultline::search::violation::{find_violations, run_until_decided};
+use run::entry::Entry;
+use scenario::Scenario;
+use search::violation::{find_violations, run_until_decided};
 
 fn protocols() -> impl Iterator<Item = &'static Entry> {
     ALL.iter().copied().filter(|entry| is_tested(entry) && entry.editor.is_none())

@@ -1,8 +1,8 @@
 //! Every numbered list is true of the records, is in the pattern's own words, and has its numbers on any stage: in all
 //! stories, and under lasting faults.
 
+use catalogue::ALL;
 use export::design::calls_of;
-use faultline::catalogue::ALL;
 use kernel::record::{EventKind, Loss};
 use kernel::time::Time;
 use observer::Story;

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use crate::common::{run, stories};
-use faultline::catalogue::ALL;
-use faultline::kernel::ids::NodeId;
-use faultline::kernel::time::Time;
+use catalogue::ALL;
+use kernel::ids::NodeId;
+use kernel::time::Time;
 
 /// Whether a fact has a word or gives a key its value, and needs no legend.
 fn is_plain(fact: &str) -> bool {

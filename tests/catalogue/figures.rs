@@ -1,13 +1,13 @@
 //! Figures mark the evidence of a failure, only of a failure, and explain partitions that no story has.
 
 use crate::common::{pattern, scenario, stories};
-use faultline::catalogue::ALL;
-use faultline::kernel::time::Time;
-use faultline::run::Sim;
-use faultline::scenario::Scenario;
-use faultline::view::drawing::{Colour, Element};
-use faultline::view::figure::{SMALLEST, defects, draw};
+use catalogue::ALL;
+use kernel::time::Time;
+use run::Sim;
+use scenario::Scenario;
 use scenario::stories::{Attributes, StoryRole, attributes};
+use view::drawing::{Colour, Element};
+use view::figure::{SMALLEST, defects, draw};
 
 /// A pattern, a story in which it fails, and what its figure says at the last note.
 const EVIDENCE: &[(&str, &str, &str)] = &[

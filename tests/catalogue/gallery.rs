@@ -2,11 +2,11 @@
 
 use super::{broken, is_tested, is_variant};
 use crate::common::{is_soak, seeds, stories};
-use faultline::catalogue::ALL;
-use faultline::pattern::fault::Fault;
-use faultline::run::entry::Entry;
-use faultline::search::random::{Options, RandomSearch};
-use faultline::search::trial;
+use catalogue::ALL;
+use pattern::fault::Fault;
+use run::entry::Entry;
+use search::random::{Options, RandomSearch};
+use search::trial;
 
 /// The designs of a family that are to be tested.
 fn family(name: &str) -> impl Iterator<Item = &'static Entry> {

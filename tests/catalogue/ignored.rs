@@ -3,15 +3,15 @@
 use super::conformance::UNUSED;
 use super::is_tested;
 use crate::common::{run, scenario, seeds, stories};
-use faultline::catalogue::ALL;
-use faultline::kernel::action::Action;
-use faultline::kernel::record::EventKind;
-use faultline::pattern::value::{ParamKind, Value};
+use catalogue::ALL;
 use faultline::prelude::{NodeId, Time, Unused, percent, secs};
-use faultline::run::Sim;
-use faultline::run::entry::{Entry, ParamInfo};
-use faultline::run::idle::idle;
-use faultline::scenario::Scenario;
+use kernel::action::Action;
+use kernel::record::EventKind;
+use pattern::value::{ParamKind, Value};
+use run::Sim;
+use run::entry::{Entry, ParamInfo};
+use run::idle::idle;
+use scenario::Scenario;
 
 fn param(entry: &Entry, key: &str) -> ParamInfo {
     let found = (entry.params)().into_iter().find(|param| param.key == key);

@@ -1,8 +1,8 @@
 //! Settings that cannot run are rejected, and runs that grow without bound are stopped.
 
 use crate::common::scenario;
-use faultline::catalogue::ALL;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
+use scenario::Scenario;
 
 #[test]
 fn parameters_that_contradict_each_other_are_refused_by_name() {

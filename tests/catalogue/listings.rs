@@ -2,12 +2,12 @@
 
 use super::{broken, is_tested};
 use crate::common::{pattern, stories};
-use faultline::catalogue::ALL;
-use faultline::kernel::action::Action;
-use faultline::scenario::Scenario;
-use faultline::scenario::stories::attributes;
-use faultline::search::random::{Options, RandomSearch};
-use faultline::search::trial;
+use catalogue::ALL;
+use kernel::action::Action;
+use scenario::Scenario;
+use scenario::stories::attributes;
+use search::random::{Options, RandomSearch};
+use search::trial;
 
 /// The patterns with listings, and the number of flaws in each.
 const FLAWS: &[(&str, usize)] = &[

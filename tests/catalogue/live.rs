@@ -1,6 +1,6 @@
 //! The users of live runs: they give up at a deadline, and are served whatever the settings.
 
-use faultline::catalogue::ALL;
+use catalogue::ALL;
 use kernel::action::Action;
 use kernel::time::{Duration, Time};
 use observer::{Headline, Tone};

@@ -2,8 +2,8 @@
 
 use super::assessment;
 use crate::common::run;
-use faultline::kernel::history::{Call, Outcome};
-use faultline::run::assessment::PropertyResult::Holds;
+use kernel::history::{Call, Outcome};
+use run::assessment::PropertyResult::Holds;
 
 /// Expects a violation with this text, and none if the nodes crash with their disks.
 fn assert_lost_disk_breaks(property: &str, text: &str, lines: &str) {

@@ -1,11 +1,11 @@
 //! A picture shows the state machine that matters, as the settings allow it, and marks the node that did the harm.
 
 use crate::common::{pattern, run, stories};
-use faultline::catalogue::ALL;
-use faultline::kernel::time::Time;
-use faultline::run::Sim;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
+use kernel::time::Time;
 use pattern::figure::Content;
+use run::Sim;
+use scenario::Scenario;
 use scenario::stories::attributes;
 use view::diagram::{Graph, Heading, Machine, focus, measures, roles};
 use view::drawing::colours::Owners;

@@ -30,7 +30,6 @@ mod listings;
 mod live;
 mod lost_disks;
 mod machines;
-mod released;
 mod states;
 mod template;
 mod truth;
@@ -38,12 +37,12 @@ mod undecided;
 
 use std::path::{Path, PathBuf};
 
-use faultline::catalogue::{ALL, FAMILIES};
-use faultline::run::Sim;
-use faultline::run::assessment::Assessment;
-use faultline::run::entry::Entry;
-use faultline::run::frame::PropertyStatus;
-use faultline::scenario::Scenario;
+use catalogue::{ALL, FAMILIES};
+use run::Sim;
+use run::assessment::Assessment;
+use run::entry::Entry;
+use run::frame::PropertyStatus;
+use scenario::Scenario;
 
 /// The folder with the documentation of an entry.
 fn folder(entry: &Entry) -> PathBuf {

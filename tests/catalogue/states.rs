@@ -1,8 +1,8 @@
 //! Conditions accept the released names of states. `states.txt` has those of each role of each pattern, in order.
 
-use faultline::catalogue::ALL;
-use faultline::run::condition::Condition;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
+use run::condition::Condition;
+use scenario::Scenario;
 
 fn state(scenario: &str, name: &str) -> &'static str {
     let text = format!("{scenario}\nuntil any is {name} or 1s\n");

@@ -8,13 +8,13 @@
 #[path = "../../xtask/templates/pattern/mod.rs"]
 mod pattern;
 
-use faultline::cli::report;
-use faultline::kernel::record::EventKind;
-use faultline::pattern::declare::Info;
-use faultline::run::entry::Entry;
-use faultline::run::frame::PropertyStatus;
-use faultline::scenario::Scenario;
+use ::pattern::declare::Info;
+use export::jsonl;
 use faultline::testing::{Check, Conformance};
+use kernel::record::EventKind;
+use run::entry::Entry;
+use run::frame::PropertyStatus;
+use scenario::Scenario;
 
 const GOLDEN: &str = include_str!("../../xtask/templates/pattern/golden.txt");
 const NOTES: &str = include_str!("../../xtask/templates/pattern/notes.txt");
@@ -79,7 +79,7 @@ fn its_golden_run_has_the_expected_records() {
             | EventKind::Lost { kind, .. } => sim.info().messages[usize::from(kind)].name,
             _ => "",
         };
-        if show.contains(&report::kind(&record.what)) || show.contains(&message) {
+        if show.contains(&jsonl::kind(&record.what)) || show.contains(&message) {
             printed += &format!("{line}\n");
         }
     }

@@ -2,7 +2,7 @@
 //!
 //! The checks share no code with the story. They rerun by deleting lines of text, and find ancestors by Lamport's happens-before.
 
-use faultline::catalogue::ALL;
+use catalogue::ALL;
 use kernel::ids::{NodeId, Seed};
 use kernel::record::{EventKind, Record};
 use kernel::rng::{Purpose, Rng};

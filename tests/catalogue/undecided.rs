@@ -2,8 +2,8 @@
 
 use super::assessment;
 use crate::common::run;
-use faultline::run::assessment::Assessment;
-use faultline::run::assessment::PropertyResult::{Holds, Pending};
+use run::assessment::Assessment;
+use run::assessment::PropertyResult::{Holds, Pending};
 
 fn linearizability(lines: &str) -> Assessment {
     assessment(run(lines).as_ref(), "linearizable")

@@ -5,10 +5,10 @@
 
 pub mod program;
 
-use faultline::catalogue::ALL;
-use faultline::run::Sim;
-use faultline::run::entry::Entry;
-use faultline::scenario::{Scenario, stories};
+use catalogue::ALL;
+use run::Sim;
+use run::entry::Entry;
+use scenario::{Scenario, stories};
 
 /// The pattern with this id.
 #[track_caller]

@@ -2,13 +2,13 @@
 //! first difference of two patterns.
 
 use crate::common::{pattern, scenario};
-use faultline::catalogue::ALL;
-use faultline::compare::statistics::{RunStatistics, Statistic, Unit, statistics};
-use faultline::compare::{Side, VisibleDifference, visible_difference};
-use faultline::kernel::time::Time;
-use faultline::run::Sim;
-use faultline::run::syntax;
-use faultline::scenario::{Counterparts, Scenario};
+use catalogue::ALL;
+use compare::statistics::{RunStatistics, Statistic, Unit, statistics};
+use compare::{Side, VisibleDifference, visible_difference};
+use kernel::time::Time;
+use run::Sim;
+use run::syntax;
+use scenario::{Counterparts, Scenario};
 
 fn run(scenario: &Scenario, until: Time) -> Box<dyn Sim> {
     let mut sim = scenario.start().expect("a run");
@@ -28,7 +28,7 @@ fn counted(a: &dyn Sim, b: &dyn Sim) -> Vec<Statistic> {
 }
 
 fn of<'a>(figures: &'a [Statistic], what: &str) -> &'a Statistic {
-    figures.iter().find(|it| it.what == what).unwrap_or_else(|| panic!("no figure “{what}”"))
+    figures.iter().find(|it| it.name.key == what).unwrap_or_else(|| panic!("no figure “{what}”"))
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn nodes_of_one_name_stand_for_each_other_and_inputs_go_where_they_are_understoo
 #[test]
 fn every_message_sent_is_delivered_lost_or_on_its_way() {
     for entry in ALL {
-        let scenario = faultline::search::trial(entry, [], ALL).expect("a trial");
+        let scenario = search::trial(entry, [], ALL).expect("a trial");
         let sim = run(&scenario, Time(2_000_000).min(scenario.until));
         let counted = counted(&*sim, &*sim);
         let value = |what: &str| of(&counted, what).sides[0].expect("counted");
@@ -121,7 +121,7 @@ fn a_crashed_leader_is_time_without_one() {
 #[test]
 fn runs_of_two_patterns_first_differ_for_their_users() {
     let commit = scenario("pattern two-phase-commit\nseed 3\nat 0.8s crash k0\nuntil 3s\n");
-    let saga = faultline::search::trial(pattern("saga-orchestration"), [], ALL).expect("a trial");
+    let saga = search::trial(pattern("saga-orchestration"), [], ALL).expect("a trial");
     let (saga, _) = commit.same_faults(saga).expect("well");
     let (a, b) = (run(&commit, commit.until), run(&saga, commit.until));
     let Some(VisibleDifference::Answered { at, client, sides, .. }) = visible_difference(&*a, &*b)

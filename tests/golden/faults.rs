@@ -2,11 +2,11 @@
 //! slow, lossy, duplicating, reordering and ordered links, one-way and partial cuts.
 
 use crate::common;
-use faultline::kernel::ids::MessageId;
-use faultline::kernel::record::{EventKind, Loss};
-use faultline::kernel::time::{Duration, Time};
-use faultline::run::Sim;
-use faultline::run::idle::idle;
+use kernel::ids::MessageId;
+use kernel::record::{EventKind, Loss};
+use kernel::time::{Duration, Time};
+use run::Sim;
+use run::idle::idle;
 
 /// Runs Raft for 3 s in a scenario with these lines.
 fn run(lines: &str) -> Box<dyn Sim> {
@@ -19,7 +19,7 @@ fn arrivals(sim: &dyn Sim, from: &str, to: &str) -> Vec<(MessageId, Time, Time)>
     let records = sim.records();
     let id = |name| sim.names().find(name).expect("a node");
     let (from, to) = (id(from), id(to));
-    let of = |record: &&faultline::kernel::record::Record| {
+    let of = |record: &&kernel::record::Record| {
         let on_link = record.message().is_some_and(|it| (it.from, it.to) == (from, to));
         on_link && matches!(record.what, EventKind::Delivered { .. })
     };

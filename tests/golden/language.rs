@@ -1,12 +1,12 @@
 //! Every pattern of the catalogue in the scenario language and in links.
 
 use crate::common::{self, stories};
-use faultline::catalogue::ALL;
-use faultline::kernel::REVISION;
-use faultline::kernel::action::Action;
-use faultline::kernel::time::Time;
-use faultline::scenario::Scenario;
-use faultline::scenario::link::{Link, LinkTarget, Stamp};
+use catalogue::ALL;
+use kernel::REVISION;
+use kernel::action::Action;
+use kernel::time::Time;
+use scenario::Scenario;
+use scenario::link::{Link, LinkTarget, Stamp};
 
 /// Some tools cut longer links when they are pasted.
 const SAFE_CHARS: usize = 2_000;

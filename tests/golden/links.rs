@@ -4,16 +4,16 @@
 use std::fs;
 use std::path::Path;
 
-use faultline::catalogue;
-use faultline::kernel::REVISION;
-use faultline::kernel::time::Time;
-use faultline::scenario::Scenario;
-use faultline::scenario::link::{
+use catalogue;
+use kernel::REVISION;
+use kernel::time::Time;
+use proptest::prelude::*;
+use scenario::Scenario;
+use scenario::link::{
     ComparedScenario, LINK_CHARS, Link, LinkError, LinkTarget, Stamp, embedded, fragment,
     is_embedded,
 };
-use faultline::scenario::stories::is_edited;
-use proptest::prelude::*;
+use scenario::stories::is_edited;
 
 const TEXT: &str = "\
 faultline 1

@@ -1,12 +1,12 @@
 //! Programs written against 0.3.0 get usable results from the items whose behaviour has changed since.
 
-use faultline::catalogue::ALL;
-use faultline::pattern::editor::Change;
-use faultline::scenario::Scenario;
-use faultline::view::architecture::plan::{Folding, Plan};
-use faultline::view::architecture::readings::Readings;
-use faultline::view::architecture::scene::{Overlay, scene};
-use faultline::view::geometry::Rect;
+use catalogue::ALL;
+use pattern::editor::Change;
+use scenario::Scenario;
+use view::architecture::plan::{Folding, Plan};
+use view::architecture::readings::Readings;
+use view::architecture::scene::{Overlay, scene};
+use view::geometry::Rect;
 
 /// A design in the language of 0.3.0.
 fn design(statements: &str) -> Scenario {

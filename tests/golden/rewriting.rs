@@ -1,8 +1,8 @@
 //! An edit of a design changes only its own lines in the user's text.
 
-use faultline::catalogue::ALL;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
 use operations::save::rewrite;
+use scenario::Scenario;
 
 const TYPED: &str = "\
 # Our shop, under faultline 3

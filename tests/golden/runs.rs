@@ -16,13 +16,13 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use faultline::catalogue;
-use faultline::cli::report;
-use faultline::kernel::record::{EventKind, Record};
-use faultline::kernel::time::Time;
-use faultline::run::Sim;
-use faultline::run::assessment::PropertyResult;
-use faultline::scenario::Scenario;
+use catalogue;
+use export::jsonl;
+use kernel::record::{EventKind, Record};
+use kernel::time::Time;
+use run::Sim;
+use run::assessment::PropertyResult;
+use scenario::Scenario;
 
 /// A longer file shows more than one situation.
 const LINES_MAX: usize = 80;
@@ -131,7 +131,7 @@ impl<'a> Golden<'a> {
         let mut open = sim.assess();
         open.retain(|it| !quiet.contains(&it.result));
         for property in &open {
-            printed += &format!("{}\n", report::result(property));
+            printed += &format!("{}\n", operations::verdicts::result(property));
         }
         if open.is_empty() {
             printed += "no property is broken or pending\n";
@@ -149,7 +149,7 @@ impl<'a> Golden<'a> {
     }
 
     fn shows(&self, record: &Record, sim: &dyn Sim) -> bool {
-        let kind = report::kind(&record.what);
+        let kind = jsonl::kind(&record.what);
         let Some(show) = &self.show else {
             return !["sent", "delivered", "expired"].contains(&kind);
         };

@@ -3,15 +3,15 @@
 
 use crate::common::{self, pattern};
 use crate::shell::Shell;
-use faultline::catalogue::ALL;
-use faultline::kernel::action::{Action, Ppm};
-use faultline::kernel::time::Time;
-use faultline::pattern::fault::Fault;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
-use faultline::search::shrink::Shrink;
-use faultline::search::violation::{CheckReport, check_scenario, find_violations};
-use faultline::search::{Counterexample, trial};
+use catalogue::ALL;
+use kernel::action::{Action, Ppm};
+use kernel::time::Time;
+use pattern::fault::Fault;
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
+use search::shrink::Shrink;
+use search::violation::{CheckReport, check_scenario, find_violations};
+use search::{Counterexample, trial};
 
 /// Raft's trial without a safeguard.
 fn without(safeguard: &str) -> Scenario {

@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 
 use crate::common;
-use faultline::kernel::action::{Action, Timed};
-use faultline::kernel::ids::{MessageId, NodeId, Seed};
-use faultline::kernel::record::{EventKind, Loss, Record, Records};
-use faultline::kernel::rng::{Purpose, Rng};
-use faultline::kernel::time::{Duration, Time};
-use faultline::run::Sim;
+use kernel::action::{Action, Timed};
+use kernel::ids::{MessageId, NodeId, Seed};
+use kernel::record::{EventKind, Loss, Record, Records};
+use kernel::rng::{Purpose, Rng};
+use kernel::time::{Duration, Time};
+use run::Sim;
 
 /// How long each run is.
 const END: Time = Time(1_500_000);

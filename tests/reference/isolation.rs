@@ -1,10 +1,10 @@
 //! Isolation levels: the measured table equals the results that Hermitage publishes for PostgreSQL, and the
 //! properties of each level hold under contention and faults.
 
-use faultline::compare::measured::{ComparisonTable, TABLES};
-use faultline::run::Sim;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
+use compare::measured::{ComparisonTable, TABLES};
+use run::Sim;
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
 
 use crate::common::{pattern, run, scenario, seeds};
 

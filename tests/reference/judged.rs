@@ -1,9 +1,9 @@
 //! Runs of patterns in which a tick, or a silent success, would be wrong.
 
 use crate::common::run;
-use faultline::catalogue::ALL;
-use faultline::kernel::history::Outcome;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
+use kernel::history::Outcome;
+use scenario::Scenario;
 
 /// The result of a property at the end of a scenario, followed by what is wrong or missing.
 #[track_caller]

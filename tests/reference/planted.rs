@@ -1,15 +1,15 @@
 //! A pattern with one planted behaviour at a time: endless loops, broken invariants, and several uses of time.
 
-use faultline::explore::coverage::Coverage;
-use faultline::explore::explore_with_coverage;
-use faultline::kernel::action::{Action, Timed};
-use faultline::kernel::config::PropertyInfo;
-use faultline::kernel::record::EventKind;
-use faultline::pattern::prelude::*;
-use faultline::run::Sim;
-use faultline::run::assessment::PropertyResult;
-use faultline::run::entry::{Entry, Setup};
-use faultline::run::exploration::{ExplorationEnd, ExplorationOptions};
+use explore::coverage::Coverage;
+use explore::explore_with_coverage;
+use kernel::action::{Action, Timed};
+use kernel::config::PropertyInfo;
+use kernel::record::EventKind;
+use pattern::prelude::*;
+use run::Sim;
+use run::assessment::PropertyResult;
+use run::entry::{Entry, Setup};
+use run::exploration::{ExplorationEnd, ExplorationOptions};
 
 const NOTHING: u8 = 0;
 const DRAWS_FOREVER: u8 = 1;

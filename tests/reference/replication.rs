@@ -2,7 +2,7 @@
 //! `tests/catalogue` tests the default settings.
 
 use crate::common::{scenario, seeds};
-use faultline::search::random::{Options, RandomSearch};
+use search::random::{Options, RandomSearch};
 
 #[test]
 fn other_settings_than_the_default_ones_hold_under_faults() {

@@ -3,20 +3,20 @@
 //! incremental check of a run agrees with the check of a whole history.
 
 use crate::common::{pattern, scenario, seeds, stories};
-use faultline::check::history::of_run;
-use faultline::check::session;
-use faultline::check::session::GUARANTEES;
-use faultline::check::session::SessionChecker;
-use faultline::check::unique_writes::UniqueWrites;
-use faultline::kernel::history::{Call, HistoryChecker, Key, Operation, Outcome};
-use faultline::kernel::ids::{NodeId, OpId, RecordId, Seed};
-use faultline::patterns::session::primary::State::Replicated;
-use faultline::patterns::session::replica::State::Current;
-use faultline::run::entry::Setup;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
-use faultline::search::violation::{find_violations, violation_of};
+use check::history::of_run;
+use check::session;
+use check::session::GUARANTEES;
+use check::session::SessionChecker;
+use check::unique_writes::UniqueWrites;
+use consistency::session::primary::State::Replicated;
+use consistency::session::replica::State::Current;
+use kernel::history::{Call, HistoryChecker, Key, Operation, Outcome};
+use kernel::ids::{NodeId, OpId, RecordId, Seed};
 use proptest::prelude::*;
+use run::entry::Setup;
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
+use search::violation::{find_violations, violation_of};
 
 /// The stories, and the properties that each of them violates, with known limitations.
 const ENDINGS: &[(&str, &[&str])] = &[

@@ -2,12 +2,12 @@
 //! moves hardly delay clients; and the load of a shard follows its keys.
 
 use crate::common::{self, scenario, seeds};
-use faultline::kernel::ids::NodeId;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::{Duration, Time};
-use faultline::run::Sim;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
+use kernel::ids::NodeId;
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
+use run::Sim;
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
 
 fn story(title: &str) -> Scenario {
     common::story("sharding", title)
@@ -42,7 +42,7 @@ fn no_strategy_violates_properties_while_shards_change_under_faults() {
 
 /// The duration of each operation in the history.
 fn latencies(sim: &dyn Sim) -> Vec<Duration> {
-    let at = |record: faultline::kernel::ids::RecordId| sim.records()[record.index()].at;
+    let at = |record: kernel::ids::RecordId| sim.records()[record.index()].at;
     let answered = sim.history().iter().filter_map(|it| Some((it.invoked, it.answer.as_ref()?.0)));
     answered.map(|(from, to)| at(to).since(at(from))).collect()
 }

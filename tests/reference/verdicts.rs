@@ -2,7 +2,7 @@
 //! is not held against anybody, and what is broken is told.
 
 use crate::common::run;
-use faultline::run::frame::PropertyStatus;
+use run::frame::PropertyStatus;
 
 /// How a property stands at the end of a scenario.
 #[track_caller]

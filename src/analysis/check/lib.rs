@@ -18,7 +18,6 @@
 
 pub mod causal;
 mod collections;
-mod compat;
 pub mod convergence;
 #[cfg_attr(target_arch = "wasm32", allow(dead_code, reason = "the workloads use the rest"))]
 mod graph;

@@ -87,7 +87,7 @@ impl Model for AnyCluster {
 }
 
 /// The configuration after all nodes have booted, one after the other.
-pub(crate) fn booted(handlers: &dyn Handlers) -> AnyConfiguration {
+fn booted(handlers: &dyn Handlers) -> AnyConfiguration {
     let Terms { config, seed, budget, .. } = handlers.terms();
     let machine = |id| handlers.new_machine(Rng::stream(*seed, Purpose::Node(id)));
     let mut initial = AnyConfiguration {
@@ -105,7 +105,7 @@ pub(crate) fn booted(handlers: &dyn Handlers) -> AnyConfiguration {
 type EachStep<'a> = dyn FnMut(Step, AnyConfiguration) + 'a;
 
 /// Calls `each` with every possible step and its result: those of the nodes, then those of the messages.
-pub(crate) fn steps(handlers: &dyn Handlers, now: &AnyConfiguration, each: &mut EachStep) {
+fn steps(handlers: &dyn Handlers, now: &AnyConfiguration, each: &mut EachStep) {
     for id in handlers.terms().config.names.ids() {
         node_steps(handlers, now, id, each);
     }

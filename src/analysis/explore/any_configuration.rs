@@ -5,7 +5,9 @@ use std::any::Any;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use crate::configuration::Machine;
 use kernel::ids::{MessageId, NodeId, Numbers};
+use pattern::Pattern;
 use run::exploration::Budget;
 
 /// A configuration of any pattern's cluster.
@@ -20,7 +22,7 @@ pub struct AnyConfiguration {
     pub broken: Option<Arc<(&'static str, String)>>,
 }
 
-/// What the steps need to know of a [`Machine`](crate::configuration::Machine).
+/// What the steps need to know of a [`Machine`].
 pub(crate) trait AnyMachine: Any + Send + Sync {
     fn print(&self) -> u64;
     fn is_running(&self) -> bool;
@@ -34,7 +36,7 @@ pub(crate) trait AnyMemory: Any + Send + Sync {
     fn print(&self) -> u64;
 }
 
-/// Any pattern's [`Flight`](crate::configuration::Flight).
+/// A message in flight, with the number of its last copy and the fingerprint of its content.
 #[derive(Clone)]
 pub(crate) struct AnyFlight {
     pub id: MessageId,
@@ -49,11 +51,21 @@ pub(crate) fn typed<T: Any>(part: &dyn Any) -> &T {
 }
 
 /// Puts equal messages on the same link next to each other, in the order of their sending.
-pub(crate) fn flight_order(id: MessageId, print: u64) -> (NodeId, NodeId, u64, u32, u8) {
+fn flight_order(id: MessageId, print: u64) -> (NodeId, NodeId, u64, u32, u8) {
     (id.to, id.from, print, id.nth, id.copy)
 }
 
 impl AnyConfiguration {
+    /// A node, with the types of the cluster's pattern.
+    pub fn machine<P: Pattern>(&self, id: NodeId) -> &Machine<P> {
+        typed(&*self.machines[id.index()])
+    }
+
+    /// The number of messages in flight.
+    pub fn in_flight(&self) -> usize {
+        self.flights.len()
+    }
+
     /// A copy that shares all nodes and messages.
     pub(crate) fn fork(&self) -> AnyConfiguration {
         AnyConfiguration {

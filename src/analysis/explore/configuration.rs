@@ -6,34 +6,13 @@
 //! random numbers. These values are still stored, as they are on the first path to the
 //! configuration, so that the kernel can replay that path action by action.
 
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use super::any_configuration::{AnyMachine, AnyMemory, flight_order};
+use super::any_configuration::{AnyMachine, AnyMemory};
 use super::fingerprint::fingerprint;
-use kernel::ids::{MessageId, Numbers};
 use kernel::order::by_key;
 use kernel::rng::Rng;
 use pattern::{HasKind, Pattern};
-use run::exploration::Budget;
-
-/// All nodes and messages, and the remaining budget. Successive configurations share the parts that
-/// have not changed.
-#[derive(Clone)]
-pub struct Configuration<P: Pattern> {
-    /// The nodes, by id.
-    pub machines: Vec<Arc<Machine<P>>>,
-    /// The messages in flight, sorted.
-    pub flights: Vec<Flight<P>>,
-    /// The remaining budget of timers and faults.
-    pub left: Budget,
-    /// What the checks remember.
-    pub memory: Arc<Memory<P>>,
-    /// The number of operations that clients have begun.
-    pub numbers: Numbers,
-    /// The violated property, with the reason.
-    pub broken: Option<Arc<(&'static str, String)>>,
-}
 
 /// A node.
 #[derive(Clone)]
@@ -52,19 +31,6 @@ pub struct Machine<P: Pattern> {
     /// The number of messages that it has sent to each node.
     pub sent: Vec<u32>,
     /// The fingerprint of everything that influences the future.
-    pub print: u64,
-}
-
-/// A message in flight.
-#[derive(Clone)]
-pub struct Flight<P: Pattern> {
-    /// Its link and its number there.
-    pub id: MessageId,
-    /// The number of its last copy.
-    pub copies: u8,
-    /// The content.
-    pub msg: Arc<P::Msg>,
-    /// The fingerprint of the content.
     pub print: u64,
 }
 
@@ -121,44 +87,5 @@ impl<P: Pattern> AnyMachine for Machine<P> {
 impl<P: Pattern> AnyMemory for Memory<P> {
     fn print(&self) -> u64 {
         self.print
-    }
-}
-
-impl<P: Pattern> Flight<P> {
-    /// A message that is being sent.
-    pub fn new(id: MessageId, msg: P::Msg) -> Flight<P> {
-        let print = fingerprint(&msg);
-        Flight { id, copies: 0, msg: Arc::new(msg), print }
-    }
-
-    /// Whether two messages are equal and on the same link, so that it makes no difference which
-    /// one arrives.
-    pub fn is_like(&self, other: &Flight<P>) -> bool {
-        (self.id.to, self.id.from, self.print) == (other.id.to, other.id.from, other.print)
-    }
-}
-
-impl<P: Pattern> Configuration<P> {
-    /// Adds a message.
-    pub fn launch(&mut self, flight: Flight<P>) {
-        let order = |flight: &Flight<P>| flight_order(flight.id, flight.print);
-        let before = self.flights.partition_point(|other| order(other) < order(&flight));
-        self.flights.insert(before, flight);
-    }
-
-    /// The distinct messages, with their indexes: of equal ones on the same link only the first.
-    pub fn distinct_flights(&self) -> impl Iterator<Item = (usize, &Flight<P>)> {
-        let mut index = 0;
-        self.flights.chunk_by(Flight::is_like).map(move |alike| {
-            let first = index;
-            index += alike.len();
-            (first, &alike[0])
-        })
-    }
-}
-
-impl<P: Pattern> Hash for Configuration<P> {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.erased().hash(state);
     }
 }

@@ -22,7 +22,6 @@ pub mod any_cluster;
 mod any_configuration;
 pub mod breadth_first;
 pub mod cluster;
-mod compat;
 pub mod configuration;
 pub mod coverage;
 pub mod fingerprint;

@@ -10,7 +10,6 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod campaign;
-mod compat;
 pub mod coverage;
 mod lasting;
 pub mod random;

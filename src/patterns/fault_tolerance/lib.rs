@@ -4,7 +4,6 @@
 pub mod bulkhead;
 pub mod cascading_failure;
 pub mod circuit_breaker;
-mod compat;
 pub mod load_balancer;
 pub mod rate_limiter;
 pub mod retry;

@@ -38,8 +38,6 @@ pub mod capacity;
 pub mod charts;
 #[doc(hidden)]
 pub mod cluster;
-#[doc(hidden)]
-pub mod compat;
 pub mod diagram;
 #[doc(hidden)]
 pub mod drawing;

@@ -33,7 +33,6 @@ mod checker;
 #[doc(hidden)]
 pub mod clients;
 mod cluster;
-mod compat;
 pub mod config;
 pub mod context;
 pub mod declare;

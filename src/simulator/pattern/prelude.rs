@@ -23,11 +23,3 @@ pub use kernel::action::Ppm;
 pub use kernel::ids::{NodeId, RecordId};
 pub use kernel::time::{Duration, Time};
 pub use kernel::verdicts::Verdict;
-
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use {
-    crate::compat::{gathered, joined},
-    crate::declare::StoryPanel as Telling,
-    kernel::time::Duration as Span,
-};

@@ -3,7 +3,7 @@
 //! A [`Condition`] becomes true with a certain record. This module defines the conditions and their
 //! syntax, such as `n0 is Leader`; [`crate::watch`] searches a run for them.
 
-use crate::compat;
+use crate::earlier_states;
 use crate::syntax;
 use crate::syntax::{SyntaxError, Token, Tokens};
 use kernel::ids::{Names, NodeId};
@@ -125,7 +125,7 @@ fn read_state(
     let states: Vec<&'static str> =
         roles.flat_map(|role| role.diagram.states.iter().map(|state| state.name)).collect();
     let state = states.iter().find(|state| is_spelled(word, state));
-    let mut renamed = compat::STATES.iter().filter(|(old, _)| is_spelled(word, old));
+    let mut renamed = earlier_states::STATES.iter().filter(|(old, _)| is_spelled(word, old));
     let state = state.or_else(|| renamed.find_map(|(_, new)| states.iter().find(|it| *it == new)));
     state.copied().ok_or_else(|| syntax::unknown(word, "state", states))
 }

@@ -25,9 +25,9 @@
 pub mod assessment;
 mod checkpoint;
 mod circumstances;
-mod compat;
 pub mod condition;
 pub mod diagnostic;
+mod earlier_states;
 pub mod entry;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod exploration;

@@ -1,12 +1,12 @@
 //! Pending means in flight: work that is lost is a violation, and work behind a lasting fault is blocked.
 
-use faultline::catalogue::ALL;
-use faultline::kernel::time::{Duration, Time};
-use faultline::run::assessment::{Assessment, PropertyResult};
-use faultline::scenario::Scenario;
+use catalogue::ALL;
+use kernel::time::{Duration, Time};
+use run::assessment::{Assessment, PropertyResult};
 use run::assessment::{label, loss};
 use run::condition::Condition;
 use run::watch::{Watch, WatchResult};
+use scenario::Scenario;
 
 const DEPOSED: &str =
     "kafka acks=1\nrequire weak-acks-lose\nat 2s partition p0 b0 | c0 b1 b2 k0 k1 g0";

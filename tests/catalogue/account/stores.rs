@@ -1,9 +1,9 @@
 //! Replicated stores and transactions: what counts as a request, and what a wipe loses.
 
-use faultline::catalogue::ALL;
-use faultline::kernel::time::{Duration, Time};
-use faultline::scenario::Scenario;
+use catalogue::ALL;
+use kernel::time::{Duration, Time};
 use observer::{Harm, Report, Service};
+use scenario::Scenario;
 
 fn start(lines: &str) -> Box<dyn run::Sim> {
     let text = format!("faultline 1\npattern {lines}\nuntil 8s\n");

@@ -1,8 +1,8 @@
 //! What the users of balancers, breakers, limiters and shards got, in the ledger and in pictures.
 
-use faultline::catalogue::ALL;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
 use observer::{Harm, Report, Service};
+use scenario::Scenario;
 
 const DEAD_BALANCER: &str = "load-balancer clients=2 servers=3\nat 0.6s crash b0";
 

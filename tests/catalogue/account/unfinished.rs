@@ -3,8 +3,8 @@
 use crate::assessment;
 use crate::common::run;
 use compare::statistics::{RunStatistics, statistics};
-use faultline::run::assessment::PropertyResult::{Holds, Limitation, Pending};
 use observer::Headline;
+use run::assessment::PropertyResult::{Holds, Limitation, Pending};
 
 fn headline(lines: &str) -> String {
     let sim = run(&format!("pattern {lines}\nuntil 20s"));

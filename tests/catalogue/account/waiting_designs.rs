@@ -1,11 +1,11 @@
 //! The requests of designs in the ledger, and those that still wait in success rates and percentiles.
 
-use faultline::catalogue::ALL;
-use faultline::run::Sim;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
 use kernel::time::Duration;
 use pattern::ledger;
 use pattern::statistics::{outcomes, outcomes_of_loads};
+use run::Sim;
+use scenario::Scenario;
 
 use crate::common::program::out;
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use faultline::catalogue::ALL;
+use catalogue::ALL;
 use kernel::record::EventKind;
 use kernel::time::Time;
 use pattern::fault::Fault;

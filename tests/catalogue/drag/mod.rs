@@ -22,7 +22,7 @@ mod judge;
 pub mod oracle;
 pub mod responses;
 
-use faultline::catalogue::ALL;
+use catalogue::ALL;
 use kernel::time::Duration;
 use observer::{Headline, Tone};
 

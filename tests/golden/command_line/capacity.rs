@@ -86,7 +86,7 @@ fn markdown_shows_the_plot_and_keeps_names_as_text() {
         plot.starts_with("<svg ") && plot.contains(">all up: 0.4") && plot.contains("0 down: 0."),
         "{plot}"
     );
-    assert!(plot.contains(faultline::view::image::svg::DARK.paper));
+    assert!(plot.contains(view::image::svg::DARK.paper));
 }
 
 #[test]

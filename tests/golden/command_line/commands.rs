@@ -124,7 +124,7 @@ fn links_are_made_opened_and_run() {
     assert_eq!(out(&["unlink", bare.trim_end()], ""), BROKEN);
     let link = out(&["link", "-", "--at", "0.7s", "--base", "https://example.org/"], BROKEN);
     let digest = out(&["digest", "-"], BROKEN);
-    let stamp = format!("&t=0.7s&e={}&d={digest}", faultline::kernel::REVISION);
+    let stamp = format!("&t=0.7s&e={}&d={digest}", kernel::REVISION);
     assert!(link.starts_with("https://example.org/#1") && link.ends_with(&stamp), "{link}");
     assert_eq!(out(&["digest", link.trim_end()], ""), digest);
     let opened = out(&["unlink", link.trim_end()], "");
@@ -254,7 +254,7 @@ fn a_link_opens_with_a_branch_and_the_trunk_where_there_is_no_such() {
     let text = branched();
     let link = out(&["link", "-", "--branch", "No memory", "--at", "0.7s"], &text);
     let broken = out(&["digest", "-"], BROKEN);
-    let stamp = format!("&b=1&t=0.7s&e={}&d={broken}", faultline::kernel::REVISION);
+    let stamp = format!("&b=1&t=0.7s&e={}&d={broken}", kernel::REVISION);
     assert!(link.ends_with(&stamp), "{link}");
     assert_eq!(out(&["digest", link.trim_end()], ""), broken);
     assert!(out(&["unlink", link.trim_end()], "").starts_with("# Opens at 0.7s of branch 1; "));

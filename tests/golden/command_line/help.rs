@@ -23,7 +23,7 @@ fn help_and_version_have_several_spellings() {
         assert_eq!(out(&[before, "run"], ""), out(&["run", after], ""));
         assert_eq!(out(&["run", "--records", "many", after], ""), out(&["run", after], ""));
     }
-    let (version, engine) = (env!("CARGO_PKG_VERSION"), faultline::kernel::REVISION);
+    let (version, engine) = (env!("CARGO_PKG_VERSION"), kernel::REVISION);
     for flag in ["--version", "-V"] {
         assert_eq!(out(&[flag], ""), format!("faultline {version}, engine {engine}\n"));
     }

@@ -5,8 +5,8 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::process::{Command, Stdio};
 
-use faultline::kernel::REVISION;
-use faultline::scenario::checkpoints::Fingerprint;
+use kernel::REVISION;
+use scenario::checkpoints::Fingerprint;
 
 use super::repository::{Printed, Repository, SHOP, command, printed};
 use crate::common::program::BROKEN;

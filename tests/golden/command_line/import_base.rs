@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use faultline::scenario::link::Link;
+use scenario::link::Link;
 use tempfile::TempDir;
 
 use super::repository::{command, printed};

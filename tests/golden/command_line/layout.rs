@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use faultline::catalogue::{ALL, FAMILIES};
+use catalogue::{ALL, FAMILIES};
 
 use crate::common::program::{BROKEN, out, printed, refusal};
 

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use faultline::catalogue::ALL;
+use catalogue::ALL;
 use operations::change::{self, findings::Design};
 use operations::environment::Environment;
 use operations::review::{Options, Request, Settings, Stage};

@@ -1,8 +1,8 @@
 //! The command line with a catalogue that has a pattern of another program.
 
-use faultline::catalogue::{ALL, Catalogue};
-use faultline::cli::{Io, main_with};
-use faultline::run::toy::Toy;
+use catalogue::{ALL, Catalogue};
+use cli::{Io, main_with};
+use run::toy::Toy;
 
 const BOLD: &str =
     "faultline 1\npattern toy nodes=2\nwithout modesty\nat 0.1s input n0 bold\nuntil 1s\n";
@@ -65,7 +65,7 @@ fn only_the_patterns_of_the_catalogue_are_known() {
 
 #[test]
 fn a_pattern_replaces_the_one_with_its_id() {
-    let catalogue = Catalogue::builtin().with::<faultline::patterns::bully::Bully>();
+    let catalogue = Catalogue::builtin().with::<coordination::bully::Bully>();
     assert_eq!(catalogue.entries().len(), ALL.len());
     assert_eq!(catalogue.entries()[0].info.id, "bully");
     assert_eq!(catalogue.with::<Toy>().with::<Toy>().entries().len(), ALL.len() + 1);

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use faultline::catalogue::ALL;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
 use proptest::prelude::{Just, Strategy};
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
+use scenario::Scenario;
 
 use super::repository::{Printed, Repository};
 use crate::common::program::printed;

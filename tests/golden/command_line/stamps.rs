@@ -1,6 +1,6 @@
 //! Commands warn if the run of a link differs from the one that it was made with.
 
-use faultline::kernel::REVISION;
+use kernel::REVISION;
 
 use crate::common::program::{BROKEN, out, printed};
 

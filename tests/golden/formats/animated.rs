@@ -1,9 +1,9 @@
 //! Animated pictures of every pattern: their keyframes are sorted, and every message is visible on
 //! its way.
 
-use faultline::catalogue::ALL;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::Time;
+use catalogue::ALL;
+use kernel::record::EventKind;
+use kernel::time::Time;
 
 use super::played::Played;
 

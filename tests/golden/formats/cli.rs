@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use faultline::export::{FORMATS, Format};
+use export::{FORMATS, Format};
 
 use crate::common::program::{self, printed};
 use crate::common::story;

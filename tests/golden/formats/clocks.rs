@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use faultline::export::clocks::Clocks;
-use faultline::kernel::record::{EventKind, Record, Records};
+use export::clocks::Clocks;
+use kernel::record::{EventKind, Record, Records};
 
 use super::played::Played;
 
@@ -66,7 +66,7 @@ fn clocks_agree_with_the_ways_from_cause_to_effect() {
 #[test]
 fn a_node_counts_its_own_events_without_a_gap() {
     let mut played = Played::with_faults(3, 4);
-    let from = faultline::kernel::time::Time(1_000_000);
+    let from = kernel::time::Time(1_000_000);
     let log = played.export("shiviz", from);
     let mut lines = log.lines();
     assert_eq!(lines.next(), Some(r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})"));

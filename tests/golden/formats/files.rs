@@ -4,8 +4,8 @@
 use std::fs;
 use std::path::Path;
 
-use faultline::export::{FORMATS, Subject};
-use faultline::kernel::time::Time;
+use export::{FORMATS, Subject};
+use kernel::time::Time;
 
 use super::played::Played;
 

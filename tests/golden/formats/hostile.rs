@@ -1,11 +1,11 @@
 //! User texts in titles and notes stay plain text in every format.
 
-use faultline::catalogue::ALL;
-use faultline::export::FORMATS;
-use faultline::kernel::ids::NodeId;
-use faultline::kernel::time::Time;
-use faultline::scenario::{Note, Scenario};
+use catalogue::ALL;
+use export::FORMATS;
+use kernel::ids::NodeId;
+use kernel::time::Time;
 use proptest::prelude::*;
+use scenario::{Note, Scenario};
 
 use super::played::Played;
 
@@ -124,7 +124,7 @@ proptest! {
                 let counts = [&picture, &harmless].map(|it| markup(it).matches(bracket).count());
                 prop_assert_eq!(counts[0], counts[1]);
             }
-            prop_assert!(!picture.chars().any(faultline::run::syntax::refused));
+            prop_assert!(!picture.chars().any(run::syntax::refused));
         }
     }
 }

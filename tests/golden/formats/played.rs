@@ -1,11 +1,11 @@
 //! Runs to export: from a text, or with random faults.
 
-use faultline::catalogue::ALL;
-use faultline::export::{Excerpt, FORMATS};
-use faultline::kernel::time::Time;
-use faultline::run::Sim;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
+use catalogue::ALL;
+use export::{Excerpt, FORMATS};
+use kernel::time::Time;
+use run::Sim;
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
 
 /// A scenario and its run to the scenario's end.
 pub struct Played {

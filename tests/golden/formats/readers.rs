@@ -1,8 +1,8 @@
 //! Pictures as the reader of a document sees them: their moment, their totals and the size of their text.
 
-use faultline::catalogue::ALL;
-use faultline::export::FORMATS;
-use faultline::kernel::time::Time;
+use catalogue::ALL;
+use export::FORMATS;
+use kernel::time::Time;
 
 use super::played::Played;
 use crate::common::program::out;

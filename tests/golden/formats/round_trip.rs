@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline::catalogue::ALL;
-use faultline::import::import;
-use faultline::kernel::time::Time;
-use faultline::pattern::architecture::Kind;
-use faultline::scenario::Scenario;
+use catalogue::ALL;
+use import::import;
+use kernel::time::Time;
+use pattern::architecture::Kind;
+use scenario::Scenario;
 
 use super::played::Played;
 use crate::common::stories;

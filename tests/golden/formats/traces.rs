@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline::check::import::edn;
-use faultline::check::linearizability::{CheckResult, check_history};
-use faultline::check::model::Register;
-use faultline::export::FORMATS;
-use faultline::export::sequence::{Arrow, End, Sequence, Step};
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::Time;
+use check::import::edn;
+use check::linearizability::{CheckResult, check_history};
+use check::model::Register;
+use export::FORMATS;
+use export::sequence::{Arrow, End, Sequence, Step};
+use kernel::record::EventKind;
+use kernel::time::Time;
 use serde_json::Value;
 
 use super::played::Played;

@@ -4,10 +4,10 @@
 //! form of the parsed examples. So a new kind of step, promise or condition fails here until the
 //! reference shows it.
 
-use faultline::run::syntax::VERBS;
-use faultline::scenario::Scenario;
 use language::input::INPUTS;
 use language::text::STATEMENTS;
+use run::syntax::VERBS;
+use scenario::Scenario;
 
 use super::pages::{fences, path, read};
 use crate::common::{self, program};

@@ -1,8 +1,8 @@
 //! The handbook's measured comparisons are those of `faultline measure`.
 
-use faultline::catalogue::ALL;
-use faultline::compare::measured::{ComparisonTable, TABLES};
-use faultline::patterns::common::placement::{hash, jump, modulo, position, ring, successor};
+use catalogue::ALL;
+use common::placement::{hash, jump, modulo, position, ring, successor};
+use compare::measured::{ComparisonTable, TABLES};
 use serde_json::Value;
 
 use super::pages::{assert_current, document_link, path};

@@ -1,6 +1,6 @@
 //! The tables of patterns, products and limits agree with the code.
 
-use faultline::catalogue::{ALL, FAMILIES};
+use catalogue::{ALL, FAMILIES};
 
 use super::pages::{assert_current, document_link, path, read};
 use crate::common;
@@ -56,9 +56,9 @@ fn the_table_of_products_names_each_pattern_once() {
 #[test]
 fn the_documented_limits_are_those_of_the_code() {
     use design::limits as designs;
-    use faultline::import::limits as imports;
-    use faultline::kernel::limits::{FORGOTTEN_MAX, RECORDS_MAX};
-    use faultline::scenario::{limits, link};
+    use import::limits as imports;
+    use kernel::limits::{FORGOTTEN_MAX, RECORDS_MAX};
+    use scenario::{limits, link};
 
     let manual = read(&path("docs/reference/limits.md"));
     for (row, limit) in [

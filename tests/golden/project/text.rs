@@ -44,10 +44,7 @@ fn files(places: &[&str], endings: &[&str]) -> Vec<File> {
 }
 
 fn rust() -> Vec<File> {
-    files(
-        &["src", "xtask/src", "xtask/bindgen", "xtask/licences", "tests", "benches", "fuzz"],
-        &[".rs"],
-    )
+    files(&["src", "xtask/src", "xtask/bindgen", "tests", "benches", "fuzz"], &[".rs"])
 }
 
 /// All texts for people.
@@ -181,8 +178,8 @@ fn documentation_is_taken_in_by_its_macro() {
 #[test]
 fn all_patterns_have_the_same_files() {
     const REQUIRED: [&str; 6] = ["bugs", "figure", "mod", "properties", "protocol", "view"];
-    const OPTIONAL: [&str; 3] = ["compat", "options", "testimony"];
-    const NOT_IN_PROTOCOLS: [&str; 4] = ["NodeView", "MessageView", "pattern::figure", "Edition"];
+    const OPTIONAL: [&str; 1] = ["testimony"];
+    const NOT_IN_PROTOCOLS: [&str; 3] = ["NodeView", "MessageView", "pattern::figure"];
 
     let mut complaints = Vec::new();
     for document in files(&["src/patterns"], &["doc.md"]) {

@@ -44,7 +44,7 @@ fn the_version_changes_when_the_engine_does() {
     let announcement = format!("the engine revision is now {}", engine + 1);
     let is_announced = unreleased.is_some_and(|section| section.contains(&announcement));
     assert_eq!(
-        faultline::kernel::REVISION,
+        kernel::REVISION,
         engine + u32::from(is_announced),
         "write “{announcement}” under Unreleased; a release adds it to ENGINES, with a new version"
     );

@@ -1,7 +1,7 @@
 //! Cache invalidation under faults that no story has, each with and without its remedy.
 
 use crate::common::run;
-use faultline::run::assessment::PropertyResult::{self, Holds, Violated};
+use run::assessment::PropertyResult::{self, Holds, Violated};
 
 #[track_caller]
 fn result(header: &str, actions: &str, id: &str) -> PropertyResult {

@@ -1,12 +1,10 @@
 //! Raft, and the services that replicate their logs with it: ZooKeeper, etcd and the groups of shards.
 
 use crate::common::{pattern, run, scenario, seeds};
-use faultline::kernel::ids::NodeId;
-use faultline::run::Sim;
-use faultline::run::assessment::PropertyResult::{
-    self, Holds, Limitation, NotExercised, Pending, Stuck,
-};
-use faultline::search::random::{Options, RandomSearch};
+use kernel::ids::NodeId;
+use run::Sim;
+use run::assessment::PropertyResult::{self, Holds, Limitation, NotExercised, Pending, Stuck};
+use search::random::{Options, RandomSearch};
 
 fn result(sim: &dyn Sim, id: &str) -> PropertyResult {
     sim.assess().into_iter().find(|it| it.property.id == id).expect("it is declared").result

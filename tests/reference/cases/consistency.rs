@@ -1,13 +1,13 @@
 //! Deletes, repair and staleness of quorums, the modes of CAP, and the other options of the patterns of consistency.
 
 use crate::common::{run, scenario, seeds};
-use faultline::kernel::history::Outcome;
-use faultline::run::Sim;
-use faultline::run::assessment::PropertyResult::{
+use kernel::history::Outcome;
+use run::Sim;
+use run::assessment::PropertyResult::{
     self, Holds, Limitation, NotApplicable, OutsideFaultModel, Violated,
 };
-use faultline::search::random::{Options, RandomSearch};
-use faultline::view::figure::{describe, draw};
+use search::random::{Options, RandomSearch};
+use view::figure::{describe, draw};
 
 #[track_caller]
 fn result(sim: &dyn Sim, id: &str) -> PropertyResult {

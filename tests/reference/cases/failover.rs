@@ -1,7 +1,7 @@
 //! A primary with replicas: what each mode costs, and which failures it survives.
 
 use crate::common::run;
-use faultline::run::assessment::PropertyResult::{self, Holds, NotExercised, Pending};
+use run::assessment::PropertyResult::{self, Holds, NotExercised, Pending};
 
 #[track_caller]
 fn result(lines: &str, id: &str) -> PropertyResult {

@@ -1,11 +1,11 @@
 //! Locks, elections and failure detectors in runs that are easily judged wrongly, each from both sides.
 
 use crate::common::{pattern, run, stories, story};
-use faultline::kernel::action::Action;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::Time;
-use faultline::run::assessment::Assessment;
-use faultline::run::assessment::PropertyResult::{
+use kernel::action::Action;
+use kernel::record::EventKind;
+use kernel::time::Time;
+use run::assessment::Assessment;
+use run::assessment::PropertyResult::{
     Holds, Limitation, NotApplicable, OutsideFaultModel, Pending, Violated,
 };
 
@@ -113,7 +113,7 @@ fn a_busy_server_that_restarts_gives_no_fencing_token_again() {
     let busy = "pattern redis-lock workers=1 work=0ms rest=1..1ms fsync=no\nnetwork latency=100us
 at 3s crash r0\nat 3s restart r0\nuntil 3.6s";
     let sim = run(busy);
-    let rejected = faultline::patterns::redis_lock::Kind::Stale as u8;
+    let rejected = coordination::redis_lock::Kind::Stale as u8;
     let is_rejected = |what| matches!(what, EventKind::Sent { kind, .. } if kind == rejected);
     assert!(!sim.records().iter().any(|record| is_rejected(record.what)));
 }

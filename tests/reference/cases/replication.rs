@@ -1,14 +1,14 @@
 //! Verdicts of the patterns of replication and of the Paxos family, at settings and faults that no story has.
 
 use crate::common::{run, scenario, seeds};
-use faultline::kernel::history::{Call, Outcome};
-use faultline::kernel::record::EventKind;
-use faultline::run::Sim;
-use faultline::run::assessment::PropertyResult::{
+use kernel::history::{Call, Outcome};
+use kernel::record::EventKind;
+use run::Sim;
+use run::assessment::PropertyResult::{
     Holds, Limitation, NotApplicable, NotExercised, OutsideFaultModel, Pending, Stuck, Violated,
 };
-use faultline::run::assessment::{Assessment, PropertyResult};
-use faultline::search::random::{Options, RandomSearch};
+use run::assessment::{Assessment, PropertyResult};
+use search::random::{Options, RandomSearch};
 
 #[track_caller]
 fn assessed(sim: &dyn Sim, id: &str) -> Assessment {

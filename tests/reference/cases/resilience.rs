@@ -1,11 +1,11 @@
 //! Retries, limiters, balancers, deadlines, service discovery and tracing.
 
 use crate::common::{run, scenario, seeds};
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::Time;
-use faultline::run::Sim;
-use faultline::run::assessment::{Assessment, PropertyResult};
-use faultline::view::charts::series::ChartData;
+use kernel::record::EventKind;
+use kernel::time::Time;
+use run::Sim;
+use run::assessment::{Assessment, PropertyResult};
+use view::charts::series::ChartData;
 
 #[track_caller]
 fn assess(sim: &dyn Sim, id: &str) -> Assessment {

@@ -2,9 +2,9 @@
 //! nothing gets done.
 
 use crate::common::run;
-use faultline::kernel::history::Outcome;
-use faultline::kernel::record::EventKind;
-use faultline::run::assessment::PropertyResult::{self, Holds, NotApplicable, OutsideFaultModel};
+use kernel::history::Outcome;
+use kernel::record::EventKind;
+use run::assessment::PropertyResult::{self, Holds, NotApplicable, OutsideFaultModel};
 
 #[track_caller]
 fn result(lines: &str, id: &str) -> PropertyResult {

@@ -3,9 +3,9 @@
 //! The oracle tries every order of the operations on objects of its own: it shares neither the reader
 //! nor the models with the checker.
 
-use faultline::check::import::edn;
-use faultline::check::linearizability::{CheckResult, check_history};
-use faultline::check::model::{Queue, Register, Set};
+use check::import::edn;
+use check::linearizability::{CheckResult, check_history};
+use check::model::{Queue, Register, Set};
 
 use super::database::{Dice, End};
 use crate::common::seeds;

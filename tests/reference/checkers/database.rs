@@ -3,8 +3,8 @@
 
 use std::fmt::Write;
 
-use faultline::kernel::ids::Seed;
-use faultline::kernel::rng::{Purpose, Rng};
+use kernel::ids::Seed;
+use kernel::rng::{Purpose, Rng};
 
 /// A step of a transaction.
 #[derive(Clone, Debug)]

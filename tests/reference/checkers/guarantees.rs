@@ -4,13 +4,13 @@
 use std::collections::BTreeSet;
 
 use crate::common::seeds;
-use faultline::check::causal;
-use faultline::check::causal::CausalModel;
-use faultline::check::convergence;
-use faultline::check::history::{Access, Call, NEVER, Operation, Outcome, Value};
-use faultline::check::session;
-use faultline::check::session::{GUARANTEES, Guarantee};
-use faultline::check::unique_writes::{Anomaly, UniqueWrites};
+use check::causal;
+use check::causal::CausalModel;
+use check::convergence;
+use check::history::{Access, Call, NEVER, Operation, Outcome, Value};
+use check::session;
+use check::session::{GUARANTEES, Guarantee};
+use check::unique_writes::{Anomaly, UniqueWrites};
 use proptest::prelude::*;
 use proptest::sample::Index;
 

@@ -3,9 +3,9 @@
 //! The oracle knows no dependency graph. It tries every subset of the transactions of unknown outcome
 //! and every commit order, executes them, and asks whether each read saw a state that the model allows.
 
-use faultline::check::import::edn;
-use faultline::check::workloads::isolation::{Analysis, ConsistencyModel};
-use faultline::check::workloads::{list_append, rw_register};
+use check::import::edn;
+use check::workloads::isolation::{Analysis, ConsistencyModel};
+use check::workloads::{list_append, rw_register};
 
 use super::database::{Database, Dice, End, Step, Transaction};
 use crate::common::seeds;

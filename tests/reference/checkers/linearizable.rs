@@ -7,13 +7,13 @@ use std::fmt::Debug;
 
 use super::store::{KINDS, Kind, history, moves};
 use crate::common::seeds;
-use faultline::check::history::{Call, NEVER, Operation, Outcome, Value, of_run};
-use faultline::check::linearizability::{CheckResult, check_history};
-use faultline::check::model::{Model, Mutex, Queue, Register, Set};
-use faultline::check::online::OnlineChecker;
-use faultline::kernel::history as simulated;
-use faultline::kernel::history::{HistoryChecker, Key};
-use faultline::kernel::ids::{NodeId, OpId, RecordId};
+use check::history::{Call, NEVER, Operation, Outcome, Value, of_run};
+use check::linearizability::{CheckResult, check_history};
+use check::model::{Model, Mutex, Queue, Register, Set};
+use check::online::OnlineChecker;
+use kernel::history as simulated;
+use kernel::history::{HistoryChecker, Key};
+use kernel::ids::{NodeId, OpId, RecordId};
 use proptest::prelude::*;
 
 fn verdict(kind: Kind, history: &[Operation]) -> CheckResult {

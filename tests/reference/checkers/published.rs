@@ -1,10 +1,10 @@
 //! Histories of other systems with known results: the check gets the same results, and finds the
 //! same operation as Knossos.
 
-use faultline::check::history::Operation;
-use faultline::check::import::{History, edn, jepsen_log, kv_log};
-use faultline::check::linearizability::{CheckResult, check_history};
-use faultline::check::model::{Mutex, Register, Registers};
+use check::history::Operation;
+use check::import::{History, edn, jepsen_log, kv_log};
+use check::linearizability::{CheckResult, check_history};
+use check::model::{Mutex, Register, Registers};
 
 use crate::corpora;
 

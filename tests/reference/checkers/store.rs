@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline::check::history::{Call, NEVER, Operation, Outcome, Value};
+use check::history::{Call, NEVER, Operation, Outcome, Value};
 use proptest::prelude::*;
 
 /// The kind of objects in a store.

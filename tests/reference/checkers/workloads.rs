@@ -1,9 +1,9 @@
 //! Histories of Jepsen's workloads with known verdicts, from the tests of elle-cli.
 
-use faultline::check::import::edn;
-use faultline::check::import::pairing::Recorded;
-use faultline::check::workloads::isolation::ConsistencyModel;
-use faultline::check::workloads::{Report, bank, counter, list_append, rw_register, set};
+use check::import::edn;
+use check::import::pairing::Recorded;
+use check::workloads::isolation::ConsistencyModel;
+use check::workloads::{Report, bank, counter, list_append, rw_register, set};
 
 use crate::corpora;
 

@@ -1,7 +1,7 @@
 //! A small model of Babaoglu and Toueg's atomic commitment: with a simple broadcast, with a
 //! reliable one (non-blocking), and with a timeout instead, which is wrong.
 
-use faultline::explore::model::Model;
+use explore::model::Model;
 
 /// The number of participants, at most three, and the way in which they get the decision.
 #[derive(Clone, Copy, Debug)]

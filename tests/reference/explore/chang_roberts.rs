@@ -1,7 +1,7 @@
 //! A small model of Chang and Roberts' election on a ring: each node forwards smaller numbers
 //! than its own. Any set of nodes may start an election.
 
-use faultline::explore::model::Model;
+use explore::model::Model;
 
 /// The number of nodes, at most eight; the number of a node is its position in the ring.
 pub struct ChangRoberts(pub usize);

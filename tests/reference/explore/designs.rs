@@ -2,10 +2,10 @@
 
 use super::{explore, miniature, steps};
 use crate::common;
-use faultline::catalogue::ALL;
-use faultline::run::exploration::{Bounds, Budget, ExplorationEnd};
-use faultline::scenario::Scenario;
-use faultline::search::violation::find_violations;
+use catalogue::ALL;
+use run::exploration::{Bounds, Budget, ExplorationEnd};
+use scenario::Scenario;
+use search::violation::find_violations;
 
 /// Every order of the events of one request, with a message that may be lost and a node that may crash.
 #[test]

@@ -1,7 +1,7 @@
 //! A small model of Dijkstra's EWD 840: a token that goes round a ring detects that all nodes are
 //! idle.
 
-use faultline::explore::model::Model;
+use explore::model::Model;
 
 /// The number of nodes, at most eight.
 pub struct Ewd840(pub u8);

@@ -2,9 +2,9 @@
 //! states, and depth. If the explorer missed a state or counted one twice, the numbers would
 //! differ.
 
-use faultline::explore::breadth_first::{ErrorTrace, StopReason, explore};
-use faultline::explore::model::Model;
-use faultline::run::exploration::Bounds;
+use explore::breadth_first::{ErrorTrace, StopReason, explore};
+use explore::model::Model;
+use run::exploration::Bounds;
 
 use super::atomic_commit::{AtomicCommit, Broadcast, Step};
 use super::chang_roberts::ChangRoberts;

@@ -13,8 +13,8 @@ mod transaction_commit;
 mod two_phase;
 
 use crate::common::{self, pattern};
-use faultline::run::exploration::{Bounds, Budget, Exploration, ExplorationOptions};
-use faultline::scenario::{Scenario, VERSION};
+use run::exploration::{Bounds, Budget, Exploration, ExplorationOptions};
+use scenario::{Scenario, VERSION};
 
 /// The smallest cluster, with some safeguards switched off.
 fn miniature(id: &str, without: &[&str]) -> Scenario {

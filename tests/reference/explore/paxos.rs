@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use faultline::explore::model::Model;
+use explore::model::Model;
 
 /// Ballots from 0 to the first number, and the number of values.
 pub struct Paxos {

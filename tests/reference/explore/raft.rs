@@ -5,19 +5,20 @@
 //! three elections and about twenty steps. The search with random faults finds it.
 
 use super::{explore, miniature, steps};
-use faultline::explore::cluster::{ClusterModel, Step};
-use faultline::explore::model::Model;
-use faultline::kernel::action::{LinkSettings, Timed};
-use faultline::kernel::dist::Latency;
-use faultline::kernel::ids::Seed;
-use faultline::kernel::rng::{Purpose, Rng};
-use faultline::kernel::time::{Duration, Time};
-use faultline::pattern::Pattern;
-use faultline::patterns::raft::Raft;
-use faultline::run::Run;
-use faultline::run::Sim;
-use faultline::run::entry::Setup;
-use faultline::run::exploration::{Bounds, Budget, ExplorationEnd, ExplorationOptions};
+use consensus::raft::Raft;
+use explore::any_cluster::AnyCluster;
+use explore::cluster::{ClusterModel, Step};
+use explore::model::Model;
+use kernel::action::{LinkSettings, Timed};
+use kernel::dist::Latency;
+use kernel::ids::Seed;
+use kernel::rng::{Purpose, Rng};
+use kernel::time::{Duration, Time};
+use pattern::Pattern;
+use run::Run;
+use run::Sim;
+use run::entry::Setup;
+use run::exploration::{Bounds, Budget, ExplorationEnd, ExplorationOptions};
 
 /// Everything that can follow from one timeout, one command and one crash.
 #[test]
@@ -61,42 +62,44 @@ fn the_kernel_and_the_explorer_agree_after_the_same_steps() {
         let asked = Setup { seed: Seed(seed), ..scenario.setup };
         let budget = Budget { crashes: 3, drops: 3, duplicates: 3, ..Budget::default() };
         let question = ExplorationOptions { budget, ..ExplorationOptions::default() };
-        let branch_ids =
-            ClusterModel::<Raft>::new(&asked, &question).expect("the setup is in order");
+        let model = AnyCluster::of(
+            ClusterModel::<Raft>::new(&asked, &question).expect("the setup is in order"),
+        );
         let mut rng = Rng::stream(Seed(seed), Purpose::Faults);
-        let mut now = branch_ids.initial().swap_remove(0);
+        let mut now = model.initial().swap_remove(0);
         let mut taken: Vec<Step> = Vec::new();
         for _ in 0..150 {
             let mut ways = Vec::new();
-            branch_ids.successors(&now, |step, next| ways.push((step, next)));
+            model.successors(&now, |step, next| ways.push((step, next)));
             let way = rng.below(ways.len() as u64) as usize;
             let (step, next) = ways.swap_remove(way);
             taken.push(step);
             now = next;
         }
-        let run = replayed(&branch_ids, &asked, &taken);
+        let run = replayed(&model, &asked, &taken);
         let cluster = run.cluster::<Raft>().expect("it is Raft");
-        for (id, machine) in cluster.ids().zip(&now.machines) {
+        for id in cluster.ids() {
+            let machine = now.machine::<Raft>(id);
             assert_eq!(format!("{:?}", cluster.node(id)), format!("{:?}", machine.node.as_ref()));
             assert_eq!(format!("{:?}", cluster.disk(id)), format!("{:?}", machine.disk));
         }
         let flights = run.frame().flights.len();
-        assert_eq!(flights, now.flights.len(), "seed {seed}: {taken:?}");
+        assert_eq!(flights, now.in_flight(), "seed {seed}: {taken:?}");
     }
 }
 
 /// The kernel's run after these steps, which are a microsecond apart.
-fn replayed(branch_ids: &ClusterModel<Raft>, asked: &Setup, taken: &[Step]) -> Run {
+fn replayed(model: &AnyCluster, asked: &Setup, taken: &[Step]) -> Run {
     let times = (1..).map(Time);
     let actions = times.zip(taken);
     let network =
         LinkSettings { latency: Latency::Fixed(Duration::secs(60)), ..LinkSettings::default() };
     let setup = Setup {
         network,
-        actions: actions.map(|(at, step)| Timed { at, action: branch_ids.action(*step) }).collect(),
+        actions: actions.map(|(at, step)| Timed { at, action: model.action(*step) }).collect(),
         ..asked.clone()
     };
-    let pattern = faultline::run::entry::configure::<Raft>(&setup).expect("the setup is in order");
+    let pattern = run::entry::configure::<Raft>(&setup).expect("the setup is in order");
     assert_eq!(pattern.topology(), [3, 0]);
     let mut run = Run::start(pattern, &setup).expect("the actions are valid");
     run.seek(Time(taken.len() as u64)).expect("it does not run away");

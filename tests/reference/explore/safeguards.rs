@@ -3,9 +3,9 @@
 
 use super::{explore, miniature, steps};
 use crate::common::{self, pattern};
-use faultline::run::exploration::{Bounds, Budget, ErrorTrace, ExplorationEnd};
-use faultline::run::frame::PropertyStatus;
-use faultline::scenario::Scenario;
+use run::exploration::{Bounds, Budget, ErrorTrace, ExplorationEnd};
+use run::frame::PropertyStatus;
+use scenario::Scenario;
 
 #[test]
 fn without_a_safeguard_its_property_is_violated_in_so_many_steps() {

@@ -1,7 +1,7 @@
 //! A small model of Gray and Lamport's TCommit: what a committed transaction means, independent of
 //! the protocol.
 
-use faultline::explore::model::Model;
+use explore::model::Model;
 
 /// The number of resource managers, at most six.
 pub struct TransactionCommit(pub usize);

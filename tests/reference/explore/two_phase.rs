@@ -1,7 +1,7 @@
 //! A small model of Lamport's TwoPhase: a transaction manager commits a transaction of several
 //! resource managers. It follows the published description; messages stay in the network for ever.
 
-use faultline::explore::model::Model;
+use explore::model::Model;
 
 /// The number of resource managers, at most eight.
 pub struct TwoPhase(pub u8);

@@ -2,8 +2,8 @@
 //! of `n` nodes has failed, and only one node notices and starts an election.
 
 use crate::common;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::Time;
+use kernel::record::EventKind;
+use kernel::time::Time;
 
 /// The number of election messages after the leader has crashed and this node starts an election.
 fn messages(nodes: u16, notices: u16) -> usize {

@@ -2,10 +2,10 @@
 //! custom settings, and the sliding window of resilience4j.
 
 use crate::corpora::{self, number};
-use faultline::kernel::action::Ppm;
-use faultline::kernel::time::{Duration, Time};
-use faultline::patterns::common::breaker::{Breaker, Config, Counts, Permit, Refusal, State, Trip};
-use faultline::patterns::common::window::{Outcome, Window};
+use common::breaker::{Breaker, Config, Counts, Permit, Refusal, State, Trip};
+use common::window::{Outcome, Window};
+use kernel::action::Ppm;
+use kernel::time::{Duration, Time};
 use serde_json::Value;
 
 /// A breaker that is controlled by a script.

@@ -2,9 +2,9 @@
 //! the formulas.
 
 use crate::common;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::{Duration, Time};
-use faultline::run::Sim;
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
+use run::Sim;
 
 fn run(lines: &str) -> Box<dyn Sim> {
     let text = format!("faultline 1\n{lines}\n");

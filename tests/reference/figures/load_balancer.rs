@@ -2,9 +2,9 @@
 //! round robin without health checks serves 65 % of the requests.
 
 use crate::common;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::Time;
-use faultline::run::Sim;
+use kernel::record::EventKind;
+use kernel::time::Time;
+use run::Sim;
 
 /// The number of messages of a kind that were sent up to ten seconds, or up to the end.
 fn sent(sim: &dyn Sim, name: &str, until: Time) -> usize {

@@ -1,7 +1,7 @@
 //! The costs of Multi-Paxos, compared with the literature.
 
 use crate::common;
-use faultline::kernel::record::EventKind;
+use kernel::record::EventKind;
 
 /// Paxos takes 4(n − 1) messages for a choice, if the proposer accepts too. A stable leader saves the half of
 /// them for each command but the first.

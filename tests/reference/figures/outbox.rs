@@ -3,9 +3,9 @@
 //! acknowledgements.
 
 use crate::common;
-use faultline::kernel::record::EventKind;
-use faultline::patterns::outbox::Metric;
-use faultline::run::Sim;
+use kernel::record::EventKind;
+use run::Sim;
+use transactions::outbox::Metric;
 
 /// Four minutes of a client that sends a command three times a second. Its interval is no multiple
 /// of the relay's, so commits happen at any time between two polls; and it is long enough that

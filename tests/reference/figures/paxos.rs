@@ -1,7 +1,7 @@
 //! The costs of Paxos, compared with the literature.
 
 use crate::common;
-use faultline::kernel::record::EventKind;
+use kernel::record::EventKind;
 
 /// Four messages for each acceptor; the literature's 4(n − 1) has a proposer that is an acceptor too.
 #[test]

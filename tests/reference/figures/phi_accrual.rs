@@ -1,8 +1,8 @@
 //! φ compared with the tests of Akka's failure detector and with Cassandra's formula.
 
 use crate::corpora;
-use faultline::kernel::time::Duration;
-use faultline::patterns::common::detector::{Intervals, exponential, normal};
+use coordination::shared::detector::{Intervals, exponential, normal};
+use kernel::time::Duration;
 use serde_json::Value;
 
 /// A number of milliseconds.

@@ -4,9 +4,9 @@
 //! The key `z` belongs to `n2`, `n3` and `n4`. `n0` coordinates the writes, and `n1` the reads.
 
 use crate::common;
-use faultline::kernel::history::Outcome;
-use faultline::kernel::ids::Seed;
-use faultline::kernel::rng::{Purpose, Rng};
+use kernel::history::Outcome;
+use kernel::ids::Seed;
+use kernel::rng::{Purpose, Rng};
 
 /// What the read of `c1` returns, after these actions.
 fn read(read_quorum: u64, write_quorum: u64, actions: &str) -> Option<u32> {

@@ -2,11 +2,11 @@
 //! redis-cell's generic cell rate algorithm, and Uber's leaky bucket.
 
 use crate::corpora::{self, number};
-use faultline::kernel::time::{Duration, Time};
-use faultline::patterns::common::limiter::gcra::{Gcra, Quota};
-use faultline::patterns::common::limiter::leaky_bucket::{Leak, LeakyBucket};
-use faultline::patterns::common::limiter::rate::Rate;
-use faultline::patterns::common::limiter::token_bucket::{Bucket, TokenBucket};
+use common::limiter::gcra::{Gcra, Quota};
+use common::limiter::leaky_bucket::{Leak, LeakyBucket};
+use common::limiter::rate::Rate;
+use common::limiter::token_bucket::{Bucket, TokenBucket};
+use kernel::time::{Duration, Time};
 use serde_json::Value;
 
 fn list(value: &Value) -> &[Value] {

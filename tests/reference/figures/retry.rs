@@ -5,11 +5,11 @@
 //! The seeds are fixed, so the results do not change; each tolerance has a reason.
 
 use crate::{common, corpora};
-use faultline::kernel::ids::Seed;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::Duration;
-use faultline::patterns::common::backoff::{Backoff, Strategy};
-use faultline::scenario::Scenario;
+use ::common::backoff::{Backoff, Strategy};
+use kernel::ids::Seed;
+use kernel::record::EventKind;
+use kernel::time::Duration;
+use scenario::Scenario;
 
 /// The scenario with these lines and a seed.
 fn scenario(lines: &str, seed: u64) -> Scenario {
@@ -95,7 +95,7 @@ fn attempts_at_independent_failures_are_a_geometric_sum() {
         7,
     );
     let mut sim = scenario.start().expect("it starts");
-    sim.seek(faultline::kernel::time::Time(25_000_000)).expect("it ends");
+    sim.seek(kernel::time::Time(25_000_000)).expect("it ends");
     let attempts = sim
         .records()
         .iter()

@@ -2,10 +2,10 @@
 //! number of messages, how long others can see a partial saga, and how many sagas succeed if services fail.
 
 use crate::common;
-use faultline::kernel::record::EventKind;
-use faultline::patterns::saga_orchestration::Metric;
-use faultline::patterns::saga_orchestration::message::Kind;
-use faultline::run::Sim;
+use kernel::record::EventKind;
+use run::Sim;
+use transactions::saga_orchestration::Kind;
+use transactions::saga_orchestration::Metric;
 
 /// Runs one saga; the step `failing` is refused, or none if it is 0.
 fn run(model: &str, failing: usize) -> Box<dyn Sim> {

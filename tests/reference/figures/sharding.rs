@@ -5,9 +5,7 @@
 //! four standard errors, so that the test does not depend on the chosen numbers.
 
 use crate::corpora;
-use faultline::patterns::common::placement::{
-    Position, hash, jump, modulo, position, ring, successor,
-};
+use common::placement::{Position, hash, jump, modulo, position, ring, successor};
 
 const KEYS: u64 = 100_000;
 

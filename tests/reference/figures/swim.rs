@@ -2,11 +2,11 @@
 
 use crate::common;
 use crate::corpora::{self, number};
-use faultline::kernel::ids::NodeId;
-use faultline::kernel::record::{EventKind, Record};
-use faultline::kernel::time::{Duration, Time};
-use faultline::patterns::swim::{Kind, Swim};
-use faultline::run::Sim;
+use coordination::swim::{Kind, Swim};
+use kernel::ids::NodeId;
+use kernel::record::{EventKind, Record};
+use kernel::time::{Duration, Time};
+use run::Sim;
 
 const PERIOD: u64 = 1_000_000;
 

@@ -2,9 +2,9 @@
 //! the whole.
 
 use crate::common;
-use faultline::kernel::span::TraceSpan;
-use faultline::kernel::time::Duration;
-use faultline::run::Sim;
+use kernel::span::TraceSpan;
+use kernel::time::Duration;
+use run::Sim;
 
 /// A run with one request that the cache cannot answer. A message takes half a millisecond, and none
 /// between the client and the gateway.
@@ -17,7 +17,7 @@ fn request(lines: &str) -> Box<dyn Sim> {
 }
 
 fn lasts(sim: &dyn Sim, work: &TraceSpan) -> Duration {
-    let at = |record: faultline::kernel::ids::RecordId| sim.records()[record.index()].at;
+    let at = |record: kernel::ids::RecordId| sim.records()[record.index()].at;
     at(work.closed.expect("every span has ended").0).since(at(work.opened))
 }
 

@@ -2,9 +2,9 @@
 //! long rows stay locked with one.
 
 use crate::common;
-use faultline::kernel::record::{EventKind, Records};
-use faultline::patterns::two_phase_commit::Metric;
-use faultline::patterns::two_phase_commit::message::Kind;
+use kernel::record::{EventKind, Records};
+use transactions::two_phase_commit::Metric;
+use transactions::two_phase_commit::message::Kind;
 
 /// The records of a scenario with these lines.
 fn records(lines: &str) -> Records {

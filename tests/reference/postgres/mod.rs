@@ -10,11 +10,11 @@
 
 mod server;
 
-use faultline::kernel::action::Action;
-use faultline::kernel::ids::{NodeId, Seed};
-use faultline::kernel::rng::{Purpose, Rng};
-use faultline::kernel::time::Time;
-use faultline::scenario::Scenario;
+use kernel::action::Action;
+use kernel::ids::{NodeId, Seed};
+use kernel::rng::{Purpose, Rng};
+use kernel::time::Time;
+use scenario::Scenario;
 
 use crate::common::{pattern, scenario, seeds, stories};
 use crate::isolation::table;

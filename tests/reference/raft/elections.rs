@@ -3,14 +3,14 @@
 //! samples. The seeds are fixed, so the results do not change.
 
 use crate::common::pattern;
-use faultline::kernel::action::{Action, LinkSettings, Timed};
-use faultline::kernel::dist::Latency;
-use faultline::kernel::ids::{NodeId, Seed};
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::{Duration, Time};
-use faultline::pattern::value::Value;
-use faultline::patterns::raft::server::State;
-use faultline::run::entry::Setup;
+use consensus::raft::server::State;
+use kernel::action::{Action, LinkSettings, Timed};
+use kernel::dist::Latency;
+use kernel::ids::{NodeId, Seed};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
+use pattern::value::Value;
+use run::entry::Setup;
 
 const LEADER: u8 = State::Leader as u8;
 

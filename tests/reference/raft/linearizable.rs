@@ -2,14 +2,14 @@
 //! without a safeguard, some histories are not.
 
 use crate::common::{self, seeds};
-use faultline::check::history::of_run;
-use faultline::check::linearizability::{CheckResult, check_history};
-use faultline::check::model::Register;
-use faultline::kernel::time::Time;
-use faultline::kernel::verdicts::ViolationEvent;
-use faultline::run::Sim;
-use faultline::run::frame::PropertyStatus;
-use faultline::search::random::{Options, RandomSearch};
+use check::history::of_run;
+use check::linearizability::{CheckResult, check_history};
+use check::model::Register;
+use kernel::time::Time;
+use kernel::verdicts::ViolationEvent;
+use run::Sim;
+use run::frame::PropertyStatus;
+use search::random::{Options, RandomSearch};
 
 /// Runs to their ends: three clients and five servers, with faults for five seconds.
 fn runs(without: &str) -> impl Iterator<Item = Box<dyn Sim>> + use<> {

@@ -6,21 +6,21 @@
 
 use std::collections::BTreeSet;
 
-use faultline::kernel::action::{Action, Link, LinkSettings, Timed};
-use faultline::kernel::dist::Latency;
-use faultline::kernel::history::Key;
-use faultline::kernel::ids::NodeId;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::{Duration, Time};
-use faultline::patterns::raft::log::{Entry, Index, Log, Term};
-use faultline::patterns::raft::machine::{Command, Op, Session};
-use faultline::patterns::raft::message::Kind;
-use faultline::patterns::raft::server::{Role, Server};
-use faultline::patterns::raft::{Disk, Node, Raft};
-use faultline::run::Run;
-use faultline::run::Sim;
-use faultline::run::entry::Setup;
-use faultline::run::frame::PropertyStatus;
+use consensus::raft::log::{Entry, Index, Log, Term};
+use consensus::raft::machine::{Command, Op, Session};
+use consensus::raft::message::Kind;
+use consensus::raft::server::{Role, Server};
+use consensus::raft::{Disk, Node, Raft};
+use kernel::action::{Action, Link, LinkSettings, Timed};
+use kernel::dist::Latency;
+use kernel::history::Key;
+use kernel::ids::NodeId;
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
+use run::Run;
+use run::Sim;
+use run::entry::Setup;
+use run::frame::PropertyStatus;
 use serde_json::Value;
 
 use crate::corpora;

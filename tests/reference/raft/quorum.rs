@@ -1,10 +1,10 @@
 //! How much a configuration has committed, compared with the test tables of etcd's implementation
 //! of Raft: majorities, and the joint configurations of a transition.
 
-use faultline::kernel::ids::NodeId;
-use faultline::patterns::common::quorum::NodeSet;
-use faultline::patterns::raft::Raft;
-use faultline::patterns::raft::quorum::Config;
+use common::quorum::NodeSet;
+use consensus::raft::Raft;
+use consensus::raft::quorum::Config;
+use kernel::ids::NodeId;
 
 use crate::corpora;
 

@@ -5,16 +5,16 @@ use std::collections::BTreeMap;
 use std::hash::Hash;
 
 use crate::common::{self, pattern, seeds};
-use faultline::kernel::digest::Digest;
-use faultline::kernel::history::{Call, Key, Outcome};
-use faultline::pattern::Pattern;
-use faultline::pattern::declare::Check;
-use faultline::patterns::raft::Raft;
-use faultline::patterns::raft::properties::Audit;
-use faultline::run::entry::configure;
-use faultline::run::{Run, Sim};
-use faultline::search::Counterexample;
-use faultline::search::random::{Options, RandomSearch};
+use consensus::raft::Raft;
+use consensus::raft::properties::Audit;
+use kernel::digest::Digest;
+use kernel::history::{Call, Key, Outcome};
+use pattern::Pattern;
+use pattern::declare::Check;
+use run::entry::configure;
+use run::{Run, Sim};
+use search::Counterexample;
+use search::random::{Options, RandomSearch};
 
 /// Two clients, so that sessions interleave.
 const FIVE: &str = "pattern raft clients=2 request_every=100ms";

@@ -2,13 +2,13 @@
 //! of elections.
 
 use crate::common;
-use faultline::kernel::history::{Operation, Outcome};
-use faultline::kernel::ids::Seed;
-use faultline::kernel::record::EventKind;
-use faultline::kernel::time::Time;
-use faultline::patterns::raft::server::State;
-use faultline::run::frame::{Frame, PropertyStatus};
-use faultline::scenario::Scenario;
+use consensus::raft::server::State;
+use kernel::history::{Operation, Outcome};
+use kernel::ids::Seed;
+use kernel::record::EventKind;
+use kernel::time::Time;
+use run::frame::{Frame, PropertyStatus};
+use scenario::Scenario;
 
 fn story(title: &str) -> Scenario {
     common::story("raft", title)

@@ -2,12 +2,12 @@
 //! how soon an entry is committed with weighted quorums. These are means over many fixed seeds.
 
 use crate::common;
-use faultline::kernel::history::Outcome;
-use faultline::kernel::ids::{NodeId, Seed};
-use faultline::kernel::record::{EventKind, Record};
-use faultline::kernel::time::Time;
-use faultline::patterns::raft::server::State;
-use faultline::run::Sim;
+use consensus::raft::server::State;
+use kernel::history::Outcome;
+use kernel::ids::{NodeId, Seed};
+use kernel::record::{EventKind, Record};
+use kernel::time::Time;
+use run::Sim;
 
 const FOLLOWER: u8 = State::Follower as u8;
 const LEADER: u8 = State::Leader as u8;
@@ -83,7 +83,7 @@ fn commit_latency(lines: &str) -> f64 {
             let Some((answer, Outcome::Done(_))) = operation.answer else {
                 panic!("{operation:?} was not carried out");
             };
-            let at = |id: faultline::kernel::ids::RecordId| sim.records()[id.index()].at.0;
+            let at = |id: kernel::ids::RecordId| sim.records()[id.index()].at.0;
             took.push(at(answer) - at(operation.invoked));
         }
     }

@@ -414,11 +414,6 @@ mod tests {
         let room = Rect { left: 0.0, top: 0.0, right: 320.0, bottom: drawing.height };
         assert!(drawing.targets.iter().all(|(area, _)| room.covers(*area)));
         assert_eq!(crate::figure::defects::among(&drawing.elements, (320.0, drawing.height)), None);
-        let released = shown.draw(sim.names(), 320.0);
-        assert_eq!(
-            (released.shapes.len(), &released.targets),
-            (drawing.elements.len(), &drawing.targets)
-        );
         assert_eq!(drawing.targets.len(), shown.rows.len());
         let lanes = shown.keys.iter().flat_map(|it| &it.lanes);
         for lane in lanes {

@@ -187,8 +187,6 @@ fn tree(past: &[TraceSpan], own: &[usize]) -> Vec<(usize, usize)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::geometry::Rect;
-    use crate::shape::Shape;
     use kernel::record::{EventKind, Record};
 
     fn records(count: u64) -> Records {
@@ -292,19 +290,6 @@ mod tests {
             assert!(strips[3].description.ends_with("for a worker | a lock"));
             let elements: Vec<_> = strips.into_iter().flat_map(|strip| strip.elements).collect();
             assert_eq!(crate::figure::defects::among(&elements, (width, height)), None, "{width}");
-        }
-    }
-
-    #[test]
-    fn bars_stay_within_their_area() {
-        let room = Rect { left: 10.0, top: 0.0, right: 160.0, bottom: 10.0 };
-        let shown = at(40, Some(1));
-        for row in &shown.rows {
-            for shape in shown.bar(row, room) {
-                if let Shape::Box(area, ..) = shape {
-                    assert!(room.covers(area), "{}: {area:?}", row.name);
-                }
-            }
         }
     }
 }

@@ -59,7 +59,9 @@ fn illegible(layout: &Layout, info: &Info) -> Option<String> {
         let (measures, at, build) = (layout.measures, layout.at(*id), layout.build(*id));
         let states = info.roles[usize::from(layout.adjacency.role(*id))].diagram.states;
         let mut names = states.iter().map(|it| words(it.name)).chain(["paused".into()]);
-        if let Some(name) = names.find(|name| measures.state(build, name).2 != *name) {
+        let caption = measures.caption(at, build).unwrap_or_default();
+        let font = crate::drawing::Font::plain(measures.letters());
+        if let Some(name) = names.find(|name| font.shorten(name, caption.width()) != *name) {
             return Some(format!("{id:?} cannot show “{name}”"));
         }
         let parts = measures.parts(at, build);

@@ -1,7 +1,6 @@
 //! Tests lanes, moments and faults of small hand-written runs.
 
 use super::*;
-use crate::compat::is_fault;
 use crate::test_cluster::{INFO, roles};
 use kernel::action::{Action, Link};
 use kernel::ids::RecordId;
@@ -29,13 +28,6 @@ fn life() -> Records {
         record(900, EventKind::Booted),
     ];
     records.into_iter().collect()
-}
-
-#[test]
-fn an_input_is_a_fault_only_if_it_harms_its_node() {
-    let input = |text: &str| is_fault(&Action::Input(NodeId(0), text.into()));
-    assert!(!input("put x=1") && !input("request") && !input("rate 240/s"));
-    assert!(input("slow") && input("errors 50%") && is_fault(&Action::Crash(vec![NodeId(0)])));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Replays commands whose results were released: `released.cases` has their exit statuses and the shapes of their JSON.
+//! Replays commands whose results the manual documents: `json_shapes.cases` has their exit statuses and the shapes of their JSON.
 
 use std::fs;
 
@@ -6,36 +6,36 @@ use serde_json::Value;
 
 use super::repository::{Repository, command, printed};
 
-const CASES: &str = include_str!("released.cases");
+const CASES: &str = include_str!("json_shapes.cases");
 
 /// The paragraphs of the cases that begin with a mark, each as the rest of its first line and its other lines.
 fn paragraphs(mark: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
     CASES.split("\n\n").filter_map(move |paragraph| paragraph.strip_prefix(mark)?.split_once('\n'))
 }
 
-/// The first part of a released value that today's lacks or has with another type, as a path.
-fn lost(released: &Value, today: &Value) -> Option<String> {
-    match (released, today) {
+/// The first part of a documented value that today's lacks or has with another type, as a path.
+fn lost(documented: &Value, today: &Value) -> Option<String> {
+    match (documented, today) {
         (Value::Null, _) => None,
-        (Value::Object(released), Value::Object(today)) => {
-            released.iter().find_map(|(key, old)| {
+        (Value::Object(documented), Value::Object(today)) => {
+            documented.iter().find_map(|(key, old)| {
                 let rest =
                     today.get(key).map_or(Some(" is missing".into()), |new| lost(old, new))?;
                 Some(format!(".{key}{rest}"))
             })
         }
-        (Value::Array(released), Value::Array(today)) => {
+        (Value::Array(documented), Value::Array(today)) => {
             // How many sentences or names there are is no matter of shape.
-            let old = released.first().filter(|old| old.is_object() || !today.is_empty())?;
+            let old = documented.first().filter(|old| old.is_object() || !today.is_empty())?;
             lost_in_all(old, today.iter()).map(|rest| format!("[]{rest}"))
         }
-        _ if std::mem::discriminant(released) == std::mem::discriminant(today) => None,
+        _ if std::mem::discriminant(documented) == std::mem::discriminant(today) => None,
         _ => Some(format!(" is {today}")),
     }
 }
 
-fn lost_in_all<'a>(released: &Value, today: impl Iterator<Item = &'a Value>) -> Option<String> {
-    let losses: Option<Vec<String>> = today.map(|new| lost(released, new)).collect();
+fn lost_in_all<'a>(documented: &Value, today: impl Iterator<Item = &'a Value>) -> Option<String> {
+    let losses: Option<Vec<String>> = today.map(|new| lost(documented, new)).collect();
     Some(losses?.into_iter().next().unwrap_or(" is missing".into()))
 }
 
@@ -51,17 +51,17 @@ fn commands_keep_their_exit_statuses_and_the_shapes_of_their_json() {
     for (line, results) in paragraphs("$ ") {
         let mut program = command(env!("CARGO_BIN_EXE_faultline"), repository.path());
         let (status, output, err) = printed(program.args(line.split(' ')));
-        let (released_status, released_rows) = results.split_once('\n').expect(line);
-        if status.map(|status| format!("exit {status}")).as_deref() != Some(released_status) {
-            broken.push(format!("{line}: {status:?} instead of {released_status}. {err}"));
+        let (documented_status, documented_rows) = results.split_once('\n').expect(line);
+        if status.map(|status| format!("exit {status}")).as_deref() != Some(documented_status) {
+            broken.push(format!("{line}: {status:?} instead of {documented_status}. {err}"));
         }
 
         let rows = Vec::from_iter(
             output.lines().map(|row| serde_json::from_str::<Value>(row).expect(row)),
         );
-        for released in released_rows.lines().map(parse) {
-            let kind = &released["type"];
-            let loss = lost_in_all(&released, rows.iter().filter(|row| row["type"] == *kind));
+        for documented in documented_rows.lines().map(parse) {
+            let kind = &documented["type"];
+            let loss = lost_in_all(&documented, rows.iter().filter(|row| row["type"] == *kind));
             broken.extend(loss.map(|path| format!("{line}: {kind}{path}")));
         }
     }

@@ -66,7 +66,7 @@ impl Planted for DbLockElection {
             property: "assignments-fenced",
             what: "A worker does not keep the highest term across a restart.",
             scenario: "pattern db-lock-election instances=2 workers=2\nat 1.5s cut d0-i0\n\
-                       at 5.5s crash w0\nat 5.6s restart w0\nuntil 8s\n# needs options",
+                       at 5.5s crash w0\nat 5.6s restart w0\nuntil 8s",
             mutation: Mutation::<Self>::After(|_, node, disk, (), _| {
                 if let Node::Instance(Instance { duty: Duty::Worker(worker), .. }) = node
                     && worker.leader.is_none()
@@ -78,7 +78,7 @@ impl Planted for DbLockElection {
         Bug {
             property: "partitions-assigned",
             what: "The leader never notices that a worker's heartbeats have stopped.",
-            scenario: "pattern db-lock-election workers=2\nat 1.5s crash w0\nuntil 20s\n# needs options",
+            scenario: "pattern db-lock-election workers=2\nat 1.5s crash w0\nuntil 20s",
             mutation: Mutation::<Self>::After(|_, node, _, (), cx| {
                 if let Node::Instance(Instance { duty: Duty::Assigner(last_heard), .. }) = node {
                     last_heard.fill(cx.monotonic());

@@ -48,7 +48,7 @@ impl Illustrator<DbLockElection> for LeaderRow {
     fn figure(&self, params: &DbLockElection, cluster: &Cluster) -> Figure {
         let owner = valid_lease(cluster).map(|lease| lease.holder);
         let caption = shared_partition(params, cluster)
-            .or_else(|| workers(cluster).find_map(|id| worker_trouble(cluster, id)))
+            .or_else(|| workers(params).find_map(|id| worker_trouble(params, cluster, id)))
             .or_else(|| self.incident.clone())
             .unwrap_or_else(|| {
                 tenure::sentence(&self.tenures, cluster, (THE_DATABASE, owner), "lease")
@@ -58,10 +58,10 @@ impl Illustrator<DbLockElection> for LeaderRow {
         let mut lanes = collect(nodes.map(|id| Lane::new(id, cluster.name(id))));
         lanes.push(Lane::new(RESULTS_LANE, "results"));
         let timeline = self.tenures.timeline.show(lanes, params.lease * 2);
-        if cluster.options().workers == 0 {
+        if params.workers == 0 {
             return Figure::new(TITLE, timeline, caption);
         }
-        Figure::new("Partitions, and who assigned them", grid(cluster), caption)
+        Figure::new("Partitions, and who assigned them", grid(params, cluster), caption)
             .and(TITLE, timeline)
     }
 }
@@ -146,29 +146,29 @@ fn hue_of(instance: NodeId) -> Hue {
 }
 
 /// A row for each worker and a column for each partition. A partition without exactly one worker is outlined.
-fn grid(cluster: &Cluster) -> Content {
+fn grid(params: &DbLockElection, cluster: &Cluster) -> Content {
     let column = |partition: u16| Column::new(partition.into(), format_args!("p{partition}"));
     let mut grid = Grid {
-        columns: collect((0..cluster.options().partitions).map(column)),
+        columns: collect((0..params.partitions).map(column)),
         letters: 2,
-        rows: collect(workers(cluster).map(|id| worker_row(cluster, id))),
+        rows: collect(workers(params).map(|id| worker_row(params, cluster, id))),
         ..Grid::default()
     };
-    for Ownership { partition, owners } in ownerships(cluster) {
+    for Ownership { partition, owners } in ownerships(params, cluster) {
         let (text, hue) = match owners.len() {
             0 => ("no worker|none", Hue::Bad),
             1 => continue,
             _ => ("processed twice|twice", Hue::Violation),
         };
         let rows =
-            workers(cluster).enumerate().filter(|(_, id)| owners.is_empty() || owners.contains(id));
+            workers(params).enumerate().filter(|(_, id)| owners.is_empty() || owners.contains(id));
         grid.outline(partition.into(), collect(rows.map(|(row, _)| row)), text, hue);
     }
     Content::Grid(grid)
 }
 
 /// Each partition of the worker shows the leader that has assigned it.
-fn worker_row(cluster: &Cluster, id: NodeId) -> Row {
+fn worker_row(params: &DbLockElection, cluster: &Cluster, id: NodeId) -> Row {
     let worker = worker(cluster, id);
     let cell = |partition| {
         let leader = worker?.leader?.id;
@@ -185,13 +185,13 @@ fn worker_row(cluster: &Cluster, id: NodeId) -> Row {
     let rejected = worker.and_then(|worker| worker.rejected);
     let note =
         rejected.map(|leader| (format!("term {} rejected|rejected", leader.term), Hue::Good));
-    let cells = collect((0..cluster.options().partitions).map(cell));
+    let cells = collect((0..params.partitions).map(cell));
     Row { status, note, ..Row::of(id, cluster.name(id), cells) }
 }
 
 /// The caption if two workers process the same partition.
 fn shared_partition(params: &DbLockElection, cluster: &Cluster) -> Option<String> {
-    let shared = ownerships(cluster).find(|ownership| ownership.owners.len() > 1)?;
+    let shared = ownerships(params, cluster).find(|ownership| ownership.owners.len() > 1)?;
     let first = followed(cluster, shared.owners[0])?.id;
     let second = followed(cluster, shared.owners[1])?.id;
     let shared = describe_ownership(params, cluster, shared);
@@ -203,7 +203,7 @@ fn shared_partition(params: &DbLockElection, cluster: &Cluster) -> Option<String
 }
 
 /// The caption if a worker rejects a replaced leader, or is about to lose its partitions.
-fn worker_trouble(cluster: &Cluster, id: NodeId) -> Option<String> {
+fn worker_trouble(params: &DbLockElection, cluster: &Cluster, id: NodeId) -> Option<String> {
     let name = cluster.name(id);
     let worker = worker(cluster, id);
     if let Some(Leader { id: from, term }) = worker.and_then(|worker| worker.rejected)
@@ -225,7 +225,7 @@ fn worker_trouble(cluster: &Cluster, id: NodeId) -> Option<String> {
     let has_partitions = match worker {
         Some(worker) => worker.partitions.count() > 0,
         // A worker that is down has forgotten its partitions, which have no owner until they move.
-        None => ownerships(cluster).any(|ownership| ownership.owners.is_empty()),
+        None => ownerships(params, cluster).any(|ownership| ownership.owners.is_empty()),
     };
     let outcome = "its partitions will move after a lease without heartbeats";
     has_partitions.then(|| format!("{name} {reason}, so {outcome}"))

@@ -3,13 +3,11 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Disk, Instance, Kind, Leading, Message, Node, Timer};
 
 use pattern::prelude::*;
@@ -32,6 +30,10 @@ params! {
         job_every: Duration = secs(5), "Job interval", in ms(10)..=secs(600);
         /// How long a job works before it writes its result.
         job_time: Duration = ms(300), "Job duration", in Duration::ZERO..=secs(60);
+        /// How many workers the leader assigns partitions to; with 0, it only runs the job.
+        workers: u16 = 0, "Workers", in 0..=6;
+        /// How many partitions the workers share.
+        partitions: u16 = 6, "Partitions", in 1..=12;
     }
     safeguards {
         /// An instance takes the row from a running leader.
@@ -40,6 +42,8 @@ params! {
         checks_rows = "rows-affected", "Affected rows check", breaks "steps-down";
         /// A leader that was replaced stores the result of a job that the next leader has run too.
         fencing = "term-check", "Term check", breaks "job-once";
+        /// Workers that ignore the term of an assignment follow a replaced leader as well as the current one.
+        checks_term = "assignment-term", "Term check at workers", breaks "assignments-fenced";
     }
 }
 
@@ -90,12 +94,12 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(DbLockElection);
 
 impl Pattern for DbLockElection {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::PROPERTIES,
         figure: figure::LeaderRow,
         state: view::state,
@@ -118,7 +122,7 @@ impl Pattern for DbLockElection {
     }
 
     fn topology(&self) -> Vec<u16> {
-        vec![1, self.instances, 0]
+        vec![1, self.instances, self.workers]
     }
 }
 

@@ -80,20 +80,20 @@ properties! {
 
     /// A worker never returns to the assignment of an earlier term
     "assignments-fenced" from "Kleppmann 2016, How to do distributed locking": always(assignments_fenced)
-        .only_with("only with workers", |_, options| options.workers > 0)
+        .only_if("only with workers", |params| params.workers > 0)
         .exercised_when(is_assigned).until_then("no partition has been assigned");
 
     /// Every partition ends up with exactly one worker
     "partitions-assigned" from "Gray and Cheriton 1989, section 2":
         eventually(unmet: misassigned, sentence: describe_ownership, within: assigned_within, backlog: overhang)
-        .only_with("only with workers", |_, options| options.workers > 0)
+        .only_if("only with workers", |params| params.workers > 0)
         .exercised_when(is_assigned).until_then("no partition has been assigned")
         .assumes(keeps_its_lease)
         .also_under_faults_if(can_assign);
 
     /// No partition is processed by two workers at once
     "one-worker" from "Kleppmann 2016, How to do distributed locking": always(one_worker)
-        .only_with("only with several workers", |_, options| options.workers > 1)
+        .only_if("only with several workers", |params| params.workers > 1)
         .exercised_when(is_assigned).until_then("no partition has been assigned"),
         limitation "a worker keeps its partitions until a new assignment reaches it, so whatever it writes to \
                     has to check the term too",
@@ -279,26 +279,29 @@ pub(super) struct Ownership {
     pub(super) owners: Vec<NodeId>,
 }
 
-pub(super) fn ownerships(cluster: &Cluster) -> impl Iterator<Item = Ownership> {
-    (0..cluster.options().partitions).map(|partition| {
+pub(super) fn ownerships(
+    params: &DbLockElection,
+    cluster: &Cluster,
+) -> impl Iterator<Item = Ownership> {
+    (0..params.partitions).map(|partition| {
         let owns = |id: &NodeId| {
             worker(cluster, *id).is_some_and(|worker| worker.partitions.contains(partition))
         };
-        Ownership { partition, owners: collect(workers(cluster).filter(owns)) }
+        Ownership { partition, owners: collect(workers(params).filter(owns)) }
     })
 }
 
-fn misassigned(_: &DbLockElection, _: &Audit, cluster: &Cluster) -> Option<Ownership> {
-    ownerships(cluster).find(|ownership| ownership.owners.len() != 1)
+fn misassigned(params: &DbLockElection, _: &Audit, cluster: &Cluster) -> Option<Ownership> {
+    ownerships(params, cluster).find(|ownership| ownership.owners.len() != 1)
 }
 
 fn one_worker(params: &DbLockElection, _: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
-    let shared = ownerships(cluster).find(|ownership| ownership.owners.len() > 1);
+    let shared = ownerships(params, cluster).find(|ownership| ownership.owners.len() > 1);
     cluster.violation_if(shared, |shared| describe_ownership(params, cluster, shared))
 }
 
 pub(super) fn describe_ownership(
-    _: &DbLockElection,
+    params: &DbLockElection,
     cluster: &Cluster,
     wrong: Ownership,
 ) -> String {
@@ -307,7 +310,7 @@ pub(super) fn describe_ownership(
         let (a, b) = (cluster.name(a), cluster.name(b));
         return format!("{a} and {b} both process partition {partition}");
     }
-    workers(cluster).for_each(|id| cluster.blame(id));
+    workers(params).for_each(|id| cluster.blame(id));
     format!("no worker processes partition {partition}")
 }
 
@@ -322,7 +325,7 @@ fn can_assign(params: &DbLockElection, _: &Audit, cluster: &Cluster) -> bool {
     cluster.has_only_crashes()
         && is_up(THE_DATABASE)
         && params.instance_ids().any(is_up)
-        && workers(cluster).any(is_up)
+        && workers(params).any(is_up)
 }
 
 // The state of the nodes, for the checks and the figure.
@@ -352,9 +355,8 @@ pub(super) fn worker<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Worker>
 }
 
 /// The workers, which are the last nodes.
-pub(super) fn workers(cluster: &Cluster) -> impl Iterator<Item = NodeId> + use<> {
-    let count = cluster.ids().count() as u16;
-    (count - cluster.options().workers..count).map(NodeId)
+pub(super) fn workers(params: &DbLockElection) -> impl Iterator<Item = NodeId> + use<> {
+    (params.instances + 1..=params.instances + params.workers).map(NodeId)
 }
 
 /// The leader whose assignment a worker follows.

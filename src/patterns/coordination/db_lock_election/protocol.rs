@@ -33,6 +33,8 @@
 //! that it has lost the row. So one that is paused or cut off goes on beside its successor, and both may run a job,
 //! although only one result is stored. `doc.md` says where this differs from real services.
 
+use std::hash::{Hash, Hasher};
+
 use super::{Context, DATABASE, INSTANCE, Metric, THE_DATABASE, WORKER, testimony};
 use common::lease::Lease;
 use pattern::clients::{Sighting, witness};
@@ -46,8 +48,8 @@ pub(super) const NO_TERM: Term = 0;
 pub(super) type Job = u32;
 
 messages! {
-    /// A statement of an instance, or the answer of the database.
-    #[derive(Clone, Copy, Debug, Hash)]
+    /// A statement of an instance, the answer of the database, or a message between an instance and a worker.
+    #[derive(Clone, Copy, Debug)]
     pub enum Message as Kind {
         /// An instance that does not lead asks the database for the row.
         Insert = "INSERT", Wedge, Trying;
@@ -63,6 +65,27 @@ messages! {
         Result(Term, Job) = "Job result", Dart, Leading;
         /// The database has stored the result.
         Stored(Job) = "Stored", Ring, Good;
+        /// A worker tells every instance that it is running.
+        Heartbeat = "Heartbeat", Dot, Quiet;
+        /// The leader tells a worker which partitions to process, and names its term.
+        Assign(Term, Partitions) = "Assign", Dart, Leading;
+    }
+}
+
+/// Stored links hold digests of exactly these words. A derived hash would number the variants differently.
+impl Hash for Message {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        match self {
+            Message::Insert => 0u8.hash(state),
+            Message::Inserted(term, job) => (1u8, term, job).hash(state),
+            Message::Update(term) => (2u8, term).hash(state),
+            Message::Updated(term) => (3u8, term).hash(state),
+            Message::NoRow(term) => (4u8, term).hash(state),
+            Message::Result(term, job) => (5u8, term, job).hash(state),
+            Message::Stored(job) => (6u8, job).hash(state),
+            Message::Heartbeat => (u8::MAX, 0u8).hash(state),
+            Message::Assign(term, partitions) => (u8::MAX, 1u8, term, partitions).hash(state),
+        }
     }
 }
 
@@ -74,6 +97,8 @@ timers! {
         Job = "next job";
         /// The job has done its work.
         Work = "job", ring;
+        /// A worker's next heartbeat is due.
+        Heartbeat = "heartbeat";
     }
 }
 
@@ -153,9 +178,15 @@ impl Node {
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
-        match self {
-            Node::Database => execute(from, message, cx),
-            Node::Instance(instance) => instance.on_response(message, cx),
+        match (self, message) {
+            (Node::Database, _) => execute(from, message, cx),
+            (Node::Instance(instance), Message::Heartbeat) => instance.duty.on_heartbeat(from, cx),
+            (Node::Instance(instance), Message::Assign(term, partitions)) => {
+                if let Duty::Worker(worker) = &mut instance.duty {
+                    worker.on_assign(Leader { id: from, term }, partitions, cx);
+                }
+            }
+            (Node::Instance(instance), _) => instance.on_response(message, cx),
         }
     }
 
@@ -167,6 +198,7 @@ impl Node {
             Timer::Renew => instance.acquire_or_renew(cx),
             Timer::Job => instance.start_due_job(cx),
             Timer::Work => instance.finish_job(cx),
+            Timer::Heartbeat => send_heartbeat(cx),
         }
     }
 }
@@ -212,10 +244,8 @@ fn execute(from: NodeId, statement: Message, cx: &mut Context) {
             Message::Stored(job)
         }
 
-        // These messages are for instances.
-        Message::Inserted(..) | Message::Updated(_) | Message::NoRow(_) | Message::Stored(_) => {
-            return;
-        }
+        // These messages are for instances and workers.
+        _ => return,
     };
     cx.send(from, response);
 }
@@ -296,25 +326,7 @@ impl Instance {
     }
 }
 
-// Partition assignment. It has its own messages and timer, and its parameters are in `cx.options()`.
-
-messages! {
-    /// A message between an instance and a worker.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Added as AddedKind {
-        /// A worker tells every instance that it is running.
-        Heartbeat = "Heartbeat", Dot, Quiet;
-        /// The leader tells a worker which partitions to process, and names its term.
-        Assign(Term, Partitions) = "Assign", Dart, Leading;
-    }
-}
-
-timers! {
-    pub enum AddedTimer {
-        /// The worker's next heartbeat is due.
-        Heartbeat = "heartbeat";
-    }
-}
+// Partition assignment.
 
 states! {
     /// The state of a worker.
@@ -381,18 +393,11 @@ impl Duty {
         Duty::Assigner(collect(cx.nodes(WORKER).map(|_| cx.monotonic())))
     }
 
-    pub(super) fn on_message(&mut self, from: NodeId, message: Added, cx: &mut Context) {
-        match (self, message) {
-            (Duty::Assigner(last_heard), Added::Heartbeat) => {
-                if let Some(index) = cx.nodes(WORKER).position(|worker| worker == from) {
-                    last_heard[index] = cx.monotonic();
-                }
-            }
-            (Duty::Worker(worker), Added::Assign(term, partitions)) => {
-                worker.on_assign(Leader { id: from, term }, partitions, cx);
-            }
-            // These messages are for the other role.
-            (Duty::Assigner(_), Added::Assign(..)) | (Duty::Worker(_), Added::Heartbeat) => {}
+    fn on_heartbeat(&mut self, from: NodeId, cx: &mut Context) {
+        if let Duty::Assigner(last_heard) = self
+            && let Some(index) = cx.nodes(WORKER).position(|worker| worker == from)
+        {
+            last_heard[index] = cx.monotonic();
         }
     }
 
@@ -406,7 +411,7 @@ impl Duty {
         // Each partition has a home worker, so a live worker never loses its own partitions.
         let mut shares = vec![Partitions::default(); workers.len()];
         let mut substitutes = live.iter().copied().cycle();
-        for (partition, home) in (0..cx.options().partitions).zip(workers.cycle()) {
+        for (partition, home) in (0..cx.params().partitions).zip(workers.cycle()) {
             let worker = if live.contains(&home) { Some(home) } else { substitutes.next() };
             if let Some(worker) = worker {
                 shares[worker].insert(partition);
@@ -414,7 +419,7 @@ impl Duty {
         }
 
         for (worker, share) in cx.nodes(WORKER).zip(shares) {
-            cx.send_added(worker, Added::Assign(term, share));
+            cx.send(worker, Message::Assign(term, share));
         }
     }
 }
@@ -422,7 +427,7 @@ impl Duty {
 impl Worker {
     fn on_assign(&mut self, leader: Leader, partitions: Partitions, cx: &mut Context) {
         // Without the safeguard, the worker follows a replaced leader and the current one by turns.
-        if leader.term < cx.disk.highest_term && cx.options().checks_term {
+        if leader.term < cx.disk.highest_term && cx.params().checks_term {
             self.rejected = Some(leader);
             return;
         }
@@ -436,10 +441,10 @@ impl Worker {
 }
 
 /// A worker does not know who leads, so it reports to every instance.
-pub(super) fn send_heartbeat(cx: &mut Context) {
+fn send_heartbeat(cx: &mut Context) {
     let interval = cx.params().renew;
-    cx.set_added_timer(AddedTimer::Heartbeat, interval);
+    cx.set_timer(Timer::Heartbeat, interval);
     for instance in cx.nodes(INSTANCE) {
-        cx.send_added(instance, Added::Heartbeat);
+        cx.send(instance, Message::Heartbeat);
     }
 }

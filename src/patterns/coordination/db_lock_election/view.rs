@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::protocol::{Added, Duty, Leader, NO_TERM, Partitions, RunningJob, Worker};
+use super::protocol::{Duty, Leader, NO_TERM, Partitions, RunningJob, Worker};
 use super::{DbLockElection, Disk, Instance, Leading, Message, Node, Processing, Storing};
 use common::{fact, facts};
 use pattern::prelude::*;
@@ -81,19 +81,17 @@ pub(super) fn disk(params: &DbLockElection, disk: &Disk) -> NodeView {
 
 pub(super) fn message(_: &DbLockElection, message: &Message) -> MessageView {
     match message {
-        Message::Insert | Message::NoRow(NO_TERM) => MessageView::default(),
+        Message::Insert | Message::NoRow(NO_TERM) | Message::Heartbeat => MessageView::default(),
         Message::Inserted(term, _)
         | Message::Update(term)
         | Message::Updated(term)
         | Message::NoRow(term) => MessageView::labelled(format_args!("term {term}")),
         Message::Result(term, job) => MessageView::labelled(format_args!("job {job}, term {term}")),
         Message::Stored(job) => MessageView::labelled(format_args!("job {job}")),
+        Message::Assign(term, partitions) => {
+            MessageView::new(format_args!("term {term}"), &[("partitions", partitions)])
+        }
     }
-}
-
-pub(super) fn assignment(message: &Added) -> MessageView {
-    let Added::Assign(term, partitions) = message else { return MessageView::default() };
-    MessageView::new(format_args!("term {term}"), &[("partitions", partitions)])
 }
 
 /// `p0 p3`, or `none`.

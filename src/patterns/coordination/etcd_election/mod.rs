@@ -3,12 +3,10 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Candidate, DeletedFrom, Disk, Electing, Key, Kind, Node, Put, Reply};
 
 use crate::shared::connection::excessive_drift;
@@ -33,6 +31,8 @@ params! {
         ttl: Duration = secs(3), "Time to live (TTL)", in ms(100)..=secs(60);
         /// How often the leading server sends a heartbeat to the others.
         heartbeat: Duration = ms(200), "Heartbeat", in ms(10)..=secs(2);
+        /// How often a candidate renews its lease; with 0ms, after a third of the TTL, like etcd's clients.
+        keep_alive: Duration = Duration::ZERO, "Keep-alive interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Each candidate overwrites the key of the last one.
@@ -93,12 +93,12 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(EtcdElection);
 
 impl Pattern for EtcdElection {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
         figure: figure::Election,

@@ -1,6 +1,5 @@
 //! What the election guarantees: the key has one owner at a time, and a running candidate only leads while it has it.
 
-use super::options::Options;
 use super::{Cluster, Electing, EtcdElection, Key, Kind, Node};
 use crate::shared::connection::usable;
 use crate::shared::lock::one_at_most;
@@ -42,7 +41,7 @@ properties! {
     /// Some candidate leads
     "leader-found" from "etcd API: Lease": eventually(unmet: vacant, sentence: describe_vacancy, within: elected_within)
         .exercised_when(|_, _, cluster, id| leads(cluster, id)).until_then("no candidate has led")
-        .assumes_with(|params, options, network| renews_in_time(params, &options, network))
+        .assumes(renews_in_time)
         .also_under_faults_if(|params, _, cluster| params.sessions().is_available(cluster))
         .limitation_if(|params, _, cluster| params.sessions().limitation(cluster));
 
@@ -116,15 +115,11 @@ fn elected_within(params: &EtcdElection) -> Duration {
 }
 
 /// Assumes that there is time left to renew a lease. A forwarded request takes three round trips, and two must fit.
-fn renews_in_time(
-    params: &EtcdElection,
-    options: &Options,
-    network: Network,
-) -> Result<(), String> {
+fn renews_in_time(params: &EtcdElection, network: Network) -> Result<(), String> {
     // `suit` covers keep-alive intervals up to the default, a third of the TTL. A longer one is checked below.
     params.sessions().suit(["heartbeat", "ttl"], network)?;
     let ttl = params.ttl;
-    let interval = params.keep_alive(options);
+    let interval = params.renewal_interval();
     if interval <= Duration(ttl.0 / 3) || interval + network.round_trip() * 6 < usable(ttl) {
         return Ok(());
     }

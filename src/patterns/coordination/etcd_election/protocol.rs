@@ -21,7 +21,6 @@
 //!
 //! A paused leader still believes it leads until it resumes. `doc.md` says where this differs from etcd.
 
-use super::options::Options;
 use super::{Context, EtcdElection, Input, Metric, SERVER};
 use crate::shared::connection::{Connection, SessionEvent};
 use crate::shared::service::{Answer, Command, DiskOf, MessageOf, Request, Server};
@@ -250,7 +249,7 @@ impl Candidate {
 
     fn on_answer(&mut self, from: NodeId, lease: Session, answer: Answer<Reply>, cx: &mut Context) {
         self.check_lease(cx);
-        let interval = cx.params().keep_alive(cx.options());
+        let interval = cx.params().renewal_interval();
         match self.connection.on_answer_renewing(interval, from, lease, answer, cx) {
             Some(SessionEvent::Opened) => self.campaign(cx),
             // A reply says nothing about the present once the lease may have expired.
@@ -314,7 +313,7 @@ impl Candidate {
             // Without the safeguard, the candidate repeats its transaction in place of each keep-alive.
             Timer::Request if !params.keeps_alive && self.state != Electing::Joining => {
                 self.campaign(cx);
-                cx.set_timer(Timer::Request, params.keep_alive(cx.options()));
+                cx.set_timer(Timer::Request, params.renewal_interval());
             }
             // A keep-alive is due, or another request for the lease.
             Timer::Request => self.connection.on_request_due(cx),
@@ -352,8 +351,8 @@ impl EtcdElection {
     }
 
     /// How long a candidate waits after a renewal before it asks for the next.
-    pub(super) fn keep_alive(&self, options: &Options) -> Duration {
-        match options.keep_alive {
+    pub(super) fn renewal_interval(&self) -> Duration {
+        match self.keep_alive {
             Duration::ZERO => Duration(self.ttl.0 / 3),
             interval => interval,
         }

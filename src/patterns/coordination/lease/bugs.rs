@@ -1,6 +1,5 @@
 //! Planted bugs, which the properties must catch.
 
-use super::options::Options;
 use super::{Lease, Message, Node};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -35,12 +34,8 @@ impl Planted for Lease {
             property: "leases-disjoint",
             what: "TrueTime reports a tenth of the real uncertainty.",
             scenario: "pattern lease clock=truetime\nat 0s clock s0 offset=+190ms\n\
-                       at 0s clock c0 offset=-190ms\nuntil 5s\n# needs options",
-            mutation: Mutation::Options(|options| {
-                if let Some(options) = options.downcast_mut::<Options>() {
-                    options.uncertainty = ms(20);
-                }
-            }),
+                       at 0s clock c0 offset=-190ms\nuntil 5s",
+            mutation: Mutation::Params(|params| params.uncertainty = ms(20)),
         },
     ];
 }

@@ -24,14 +24,14 @@ pub(super) struct Validity {
 impl Illustrator<Lease> for Validity {
     fn observe(&mut self, params: &Lease, cluster: &Cluster, step: &Step<Lease>) {
         match step.node {
-            THE_SERVER => self.observe_server(cluster, step),
+            THE_SERVER => self.observe_server(params, cluster, step),
             _ => self.observe_client(params, cluster, step),
         }
     }
 
     fn figure(&self, params: &Lease, cluster: &Cluster) -> Figure {
-        let caption = self.caption(cluster);
-        if cluster.options().has_truetime() {
+        let caption = self.caption(params, cluster);
+        if params.has_truetime() {
             return Figure::new(
                 "The lease, in true time",
                 self.with_intervals(params, cluster),
@@ -45,16 +45,16 @@ impl Illustrator<Lease> for Validity {
 }
 
 impl Validity {
-    fn observe_server(&mut self, cluster: &Cluster, step: &Step<Lease>) {
+    fn observe_server(&mut self, params: &Lease, cluster: &Cluster, step: &Step<Lease>) {
         let lease = *cluster.disk(THE_SERVER);
         let holder = lease.map(|lease| (lease.holder, cluster.name(lease.holder)));
-        let clock = now_at(cluster, THE_SERVER).earliest;
+        let clock = now_at(params, cluster, THE_SERVER).earliest;
         let due = lease.map(|lease| cluster.after(THE_SERVER, lease.until.since(clock)));
         self.tenures.grant(TERMS, (THE_SERVER, cluster.now), holder, due);
 
         // Only an event ends a lease by the clock. A step without one is a fault or a repair.
         if lease.is_none() && step.event.is_some() {
-            self.add_interval(cluster, THE_SERVER, "certainly expired|expired");
+            self.add_interval(params, cluster, THE_SERVER, "certainly expired|expired");
         }
         self.expiry = lease.map(|lease| lease.until);
     }
@@ -78,26 +78,26 @@ impl Validity {
         } else if has_held && until.is_none() && is_granted && step.event.is_some() {
             // The client has given the lease up while the server still counts it as the holder.
             self.tenures.mark(here, "stops in time|stops", Hue::Good);
-            self.add_interval(cluster, client, "may have expired");
+            self.add_interval(params, cluster, client, "may have expired");
         }
 
         let text = until.map(|_| "valid by its own clock|valid".into());
-        let clock = now_at(cluster, client).latest;
+        let clock = now_at(params, cluster, client).latest;
         let due = until.map(|until| cluster.after(client, until.since(clock)));
         self.tenures.believe(TERMS, here, text, due);
     }
 
     /// With TrueTime, draws the expiry and the interval by which a node has just acted on it.
-    fn add_interval(&mut self, cluster: &Cluster, node: NodeId, text: &str) {
-        let (Some(at), true) = (self.expiry, cluster.options().has_truetime()) else { return };
+    fn add_interval(&mut self, params: &Lease, cluster: &Cluster, node: NodeId, text: &str) {
+        let (Some(at), true) = (self.expiry, params.has_truetime()) else { return };
         let timeline = &mut self.tenures.timeline;
         if self.marked.replace(at) != Some(at) {
             let chip = Chip::new("expiry", Hue::Quiet, Fill::Dashed);
             timeline.add(Entry { shape: Shape::Band, from: at, to: at, chip });
         }
-        if cluster.options().uses_interval {
+        if params.uses_interval {
             let chip = Chip::new(text, Hue::Trying, Fill::Light);
-            timeline.add(now_at(cluster, node).bar(interval_lane(node), chip));
+            timeline.add(now_at(params, cluster, node).bar(interval_lane(node), chip));
         }
     }
 
@@ -107,21 +107,21 @@ impl Validity {
         let mut lanes = Vec::new();
         for id in cluster.ids() {
             lanes.push(Lane::new(id, cluster.name(id)));
-            if cluster.options().uses_interval {
+            if params.uses_interval {
                 lanes.push(Lane::new(interval_lane(id), "TT.now()|TT"));
             }
             let watches_expiry = id == THE_SERVER || self.tenures.holders.contains(&id);
             if watches_expiry && cluster.node(id).is_some() {
                 let chip = Chip::new("±ε", Hue::Quiet, Fill::Dashed);
-                timeline.add(now_at(cluster, id).bar(interval_lane(id), chip));
+                timeline.add(now_at(params, cluster, id).bar(interval_lane(id), chip));
             }
         }
-        timeline.show(lanes, params.ttl * 2 + cluster.options().longest_gap())
+        timeline.show(lanes, params.ttl * 2 + params.longest_gap())
     }
 
-    fn caption(&self, cluster: &Cluster) -> String {
+    fn caption(&self, params: &Lease, cluster: &Cluster) -> String {
         // Only an interval of TrueTime is wide enough to contain the expiry.
-        let clock = now_at(cluster, THE_SERVER);
+        let clock = now_at(params, cluster, THE_SERVER);
         let is_waiting = self.tenures.holders.is_empty() && stopped(cluster, THE_SERVER).is_none();
         match self.expiry {
             Some(at) if is_waiting && clock.earliest < at && at <= clock.latest => format!(

@@ -3,15 +3,14 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Client, Granting, Holding, Kind, Message, Node, Timer};
 
 use crate::shared::lock::Holders as Audit;
+use common::truetime::beyond_uncertainty;
 use kernel::action::Action;
 use pattern::fault_model::drift_above;
 use pattern::prelude::*;
@@ -33,6 +32,10 @@ params! {
         hold: Duration = secs(2), "Renewed for", in Duration::ZERO..=secs(60);
         /// How fast or slow a clock may run. Real clocks drift by less than 0.1%.
         max_drift: Ppm = percent(20), "Maximum clock drift";
+        /// Whether each side measures the TTL on its own clock, or both compare one expiry time with TrueTime.
+        clock: Clock = Clock::Monotonic, "Clock";
+        /// How far a clock may be from the true time, as TrueTime assumes. In Spanner it is a few milliseconds.
+        uncertainty: Duration = ms(200), "TrueTime uncertainty (ε)", in ms(1)..=secs(5);
     }
     safeguards {
         /// A holder that uses the whole TTL still holds its lease by a slow clock when the server
@@ -42,6 +45,19 @@ params! {
         /// response was delayed.
         counts_from_request = "count-from-request", "Counting from the request",
             breaks "leases-disjoint";
+        /// If both sides treat their time of day as exact, a server with a fast clock grants the lease again
+        /// while its holder still uses it.
+        uses_interval = "uncertainty-interval", "Uncertainty interval", breaks "leases-disjoint";
+    }
+}
+
+choices! {
+    /// What decides that a lease has expired.
+    pub enum Clock {
+        /// A clock that is never set, but may drift.
+        Monotonic = "monotonic";
+        /// The time of day, as an interval that contains the true time.
+        TrueTime = "truetime";
     }
 }
 
@@ -86,12 +102,12 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Lease);
 
 impl Pattern for Lease {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::PROPERTIES,
         figure: figure::Validity,
         state: view::state,
@@ -109,7 +125,10 @@ impl Pattern for Lease {
     ];
 
     fn excludes(&self, fault: &Action) -> Option<String> {
-        drift_above("max_drift", self.max_drift, fault)
+        match self.clock {
+            Clock::Monotonic => drift_above("max_drift", self.max_drift, fault),
+            Clock::TrueTime => beyond_uncertainty(self.uncertainty, fault),
+        }
     }
 
     fn topology(&self) -> Vec<u16> {

@@ -1,7 +1,6 @@
 //! What a lease guarantees: no two are valid at once by their holders' clocks, and a failed holder blocks nobody for
 //! long. A paused client can still believe it holds a lease that has ended.
 
-use super::options::Options;
 use super::{Client, Cluster, Holding, Lease, Node, THE_SERVER};
 use crate::shared::lock::{Holders, serves_all_it_hears};
 use common::truetime::Interval;
@@ -26,10 +25,10 @@ properties! {
             unmet: vacant,
             sentence: describe_vacancy,
             within: granted_within,
-            backlog: |_, cluster: &Cluster| cluster.options().longest_gap() * 2,
+            backlog: |params: &Lease, _| params.longest_gap() * 2,
         )
         .exercised_when(is_held).until_then("no client has held the lease")
-        .assumes_with(|params, options, network| outlasts_its_grant(params, &options, network))
+        .assumes(outlasts_its_grant)
         .also_under_faults_if(|_, _, cluster| serves_all_it_hears(cluster, THE_SERVER));
 
     /// At most one client believes it holds the lease
@@ -50,22 +49,27 @@ pub(super) fn held_until(cluster: &Cluster, id: NodeId) -> Option<Time> {
 }
 
 /// What a node would know of the time if it read its clock now: the earliest and the latest that it can be.
-pub(super) fn now_at(cluster: &Cluster, id: NodeId) -> Interval {
-    cluster.options().interval(cluster.monotonic(id), || cluster.clock(id))
+pub(super) fn now_at(params: &Lease, cluster: &Cluster, id: NodeId) -> Interval {
+    params.interval(cluster.monotonic(id), || cluster.clock(id))
 }
 
 /// Whether a client would find its lease valid if it read its clock now.
-fn is_valid(cluster: &Cluster, id: NodeId) -> bool {
-    held_until(cluster, id).is_some_and(|until| until > now_at(cluster, id).latest)
+fn is_valid(params: &Lease, cluster: &Cluster, id: NodeId) -> bool {
+    held_until(cluster, id).is_some_and(|until| until > now_at(params, cluster, id).latest)
 }
 
 fn is_held(_: &Lease, holders: &Holders, _: &Cluster, _: NodeId) -> bool {
     !holders.is_empty()
 }
 
-fn leases_disjoint(_: &Lease, holders: &mut Holders, cluster: &Cluster, id: NodeId) -> Verdict {
+fn leases_disjoint(
+    params: &Lease,
+    holders: &mut Holders,
+    cluster: &Cluster,
+    id: NodeId,
+) -> Verdict {
     let what = "hold a lease that is valid by their own clocks";
-    holders.at_most_one_of(cluster, id, &|id| is_valid(cluster, id), what)
+    holders.at_most_one_of(cluster, id, &|id| is_valid(params, cluster, id), what)
 }
 
 fn one_holder(_: &Lease, holders: &mut Holders, cluster: &Cluster, id: NodeId) -> Verdict {
@@ -73,8 +77,8 @@ fn one_holder(_: &Lease, holders: &mut Holders, cluster: &Cluster, id: NodeId) -
 }
 
 /// `Some` while no client has a valid lease.
-fn vacant(_: &Lease, _: &Holders, cluster: &Cluster) -> Option<()> {
-    (!cluster.ids().any(|id| is_valid(cluster, id))).then_some(())
+fn vacant(params: &Lease, _: &Holders, cluster: &Cluster) -> Option<()> {
+    (!cluster.ids().any(|id| is_valid(params, cluster, id))).then_some(())
 }
 
 fn describe_vacancy(_: &Lease, cluster: &Cluster, (): ()) -> String {
@@ -88,11 +92,11 @@ fn granted_within(params: &Lease) -> Duration {
 }
 
 /// Assumes that a lease is still usable when its grant arrives.
-fn outlasts_its_grant(params: &Lease, options: &Options, network: Network) -> Result<(), String> {
-    if options.has_truetime() {
+fn outlasts_its_grant(params: &Lease, network: Network) -> Result<(), String> {
+    if params.has_truetime() {
         return network.outlasts("ttl", params.ttl, 1);
     }
-    let term = params.usable_term(options);
+    let term = params.usable_term();
     let round_trip = network.round_trip();
     if term > round_trip {
         return Ok(());

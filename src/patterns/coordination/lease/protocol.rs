@@ -22,7 +22,7 @@
 //! keeps the lease on disk, and its clock runs on while it is down. A holder that is paused only notices the end of its
 //! lease when it resumes.
 
-use super::options::{Clock, Options};
+use super::Clock;
 use super::{Context, Lease, Metric, SERVER, THE_SERVER};
 use common::lease::{Lease as Grant, watch};
 use common::truetime::Interval;
@@ -139,7 +139,7 @@ fn on_request(client: NodeId, sent: Time, cx: &mut Context) {
     }
 
     // Only with TrueTime does the client's time mean anything to the server.
-    let start = if cx.options().has_truetime() { sent } else { now };
+    let start = if cx.params().has_truetime() { sent } else { now };
     // A request that was overtaken must not shorten the lease.
     let until = cx.disk.map_or(Time::ZERO, |lease| lease.until).max(start + cx.params().ttl);
     *cx.disk = Some(Grant { holder: client, until });
@@ -160,7 +160,7 @@ impl Client {
         let now = read_clock(cx).latest;
         if timer == Timer::Request && !has_stopped {
             self.request(now, cx);
-        } else if self.state == Holding::Holder && cx.options().has_truetime() {
+        } else if self.state == Holding::Holder && cx.params().has_truetime() {
             // The lease timer has expired but the lease has not, so the clock was set back.
             cx.set_timer(Timer::Lease, self.until.since(now));
         }
@@ -183,7 +183,7 @@ impl Client {
         let now = read_clock(cx).latest;
         // Without the safeguard, a delayed grant lasts beyond the end of the server's lease.
         let start = if cx.params().counts_from_request { sent } else { now };
-        let until = start + cx.params().usable_term(cx.options());
+        let until = start + cx.params().usable_term();
         // The grant has come too late to be used, or after that of a later request.
         if until <= now.max(self.until) {
             return;
@@ -207,7 +207,7 @@ impl Client {
             ledger::close(cx, REQUEST, Outcome::Failed);
             self.state = Holding::Waiting;
             // The client does not ask again before the lease has ended at the server too, so that another gets a turn.
-            cx.set_timer(Timer::Request, cx.params().ttl + cx.options().longest_gap());
+            cx.set_timer(Timer::Request, cx.params().ttl + cx.params().longest_gap());
             cx.measure(Metric::Holders, 0);
         }
         has_expired
@@ -217,23 +217,16 @@ impl Client {
 impl Lease {
     /// How long a holder may use its lease: even on the slowest clock, this passes before the fastest has shown a TTL.
     /// The paper subtracts a fixed margin instead.
-    pub(super) fn usable_term(&self, options: &Options) -> Duration {
+    pub(super) fn usable_term(&self) -> Duration {
         // Without the safeguard, a slow holder outlasts its lease. TrueTime has its margin in the interval.
-        if !self.drift_margin || options.has_truetime() {
+        if !self.drift_margin || self.has_truetime() {
             return self.ttl;
         }
         let one = u64::from(Ppm::ONE.0);
         let drift = u64::from(self.max_drift.0);
         Duration(self.ttl.0 * (one - drift) / (one + drift))
     }
-}
 
-/// The holder goes by the latest possible time and the server by the earliest, so that the holder stops first.
-fn read_clock(cx: &Context) -> Interval {
-    cx.options().interval(cx.monotonic(), || cx.now())
-}
-
-impl Options {
     pub(super) fn has_truetime(&self) -> bool {
         self.clock == Clock::TrueTime
     }
@@ -254,4 +247,9 @@ impl Options {
     pub(super) fn longest_gap(&self) -> Duration {
         if self.has_truetime() { self.uncertainty * 4 } else { Duration::ZERO }
     }
+}
+
+/// The holder goes by the latest possible time and the server by the earliest, so that the holder stops first.
+fn read_clock(cx: &Context) -> Interval {
+    cx.params().interval(cx.monotonic(), || cx.now())
 }

@@ -1,6 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::options::{Options, ReadRepair};
+use super::ReadRepair;
 use super::versions::Siblings;
 use super::{Message, Quorum};
 use pattern::bugs::{Bug, Mutation, Planted};
@@ -71,12 +71,8 @@ at 0.45s crash n0 n1
 at 0.5s heal
 at 0.5s restart n1
 at 0.6s input c2 get x
-until 1s\n# needs options",
-            mutation: Mutation::Options(|options| {
-                if let Some(options) = options.downcast_mut::<Options>() {
-                    options.read_repair = ReadRepair::Background;
-                }
-            }),
+until 1s",
+            mutation: Mutation::Params(|params| params.read_repair = ReadRepair::Background),
         },
         Bug {
             property: "stays-deleted",
@@ -87,10 +83,12 @@ at 0.1s input c0 put x=1
 at 0.2s crash n2
 at 0.3s input c0 delete x
 at 1.2s restart n2
-until 4s\n# needs options",
+until 4s",
             mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
+                if !matches!(timer, super::Timer::Repair | super::Timer::Compaction) {
                 disk.versions.retain(|_, versions| !versions.live().0.is_empty());
                 disk.hints.retain(|_, versions| !versions.live().0.is_empty());
+                }
                 params.on_timer(node, disk, timer, cx);
             }),
         },

@@ -3,7 +3,6 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 pub mod properties;
 mod protocol;
 mod testimony;
@@ -12,26 +11,13 @@ mod view;
 pub use protocol::{Copy, Disk, Kind, Message, Node, Op, Timer, client, replica, versions};
 
 use common::client::parse_call;
+use kernel::action::{Action, LinkChange, LinkSettings};
 use kernel::history::{Call, Key};
 use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Quorum>;
 type Cluster<'a> = pattern::declare::Cluster<'a, Quorum>;
-
-/// The pattern with its options, as the catalogue lists it.
-#[doc(hidden)]
-pub type WithOptions = Extended<Quorum>;
-
-choices! {
-    /// Which nodes count for a quorum.
-    pub enum Quorums {
-        /// Only replicas of the key.
-        Strict = "strict";
-        /// The next nodes of the ring, too, if replicas do not respond.
-        Sloppy = "sloppy";
-    }
-}
 
 params! {
     /// The parameters.
@@ -57,6 +43,15 @@ params! {
         request_every: Duration = ms(400), "Request interval", in Duration::ZERO..=secs(60);
         /// How long a client waits for its coordinator before it asks another node.
         request_timeout: Duration = ms(300), "Request timeout", in ms(5)..=secs(60);
+        /// Whether a read repairs stale replicas in the background, or blocks until `W` replicas have its result.
+        read_repair: ReadRepair = ReadRepair::Background, "Read repair";
+        /// How often each node compares its Merkle tree with that of another replica; 0ms turns this off.
+        repair_every: Duration = Duration::ZERO, "Anti-entropy interval", in Duration::ZERO..=secs(864_000);
+        /// How long a replica keeps the tombstone of a deleted value; 0ms keeps it forever.
+        gc_grace: Duration = Duration::ZERO, "Tombstone grace period", in Duration::ZERO..=secs(864_000);
+        /// With mixed, each client reads and writes in turn. With probe, the first one only writes, and the others
+        /// read at random times, ten times as often, to measure staleness.
+        workload: Mix = Mix::Mixed, "Workload";
     }
     safeguards {
         /// The quorums shrink until `R` + `W` is not more than `N`. A read may then hear only from replicas
@@ -67,6 +62,39 @@ params! {
         vectors = "version-vectors", "Version vectors", breaks "keeps-siblings";
         /// A replica that missed a write stays stale until someone reads the key.
         hands_off = "hinted-handoff", "Hinted handoff", breaks "reaches-replicas";
+        /// Tombstones are dropped on schedule, even during an outage. A replica that has missed a delete then
+        /// brings the value back.
+        outlasts_outages = "grace-period", "Grace period outlasts every outage", breaks "stays-deleted";
+    }
+}
+
+choices! {
+    /// Which nodes count for a quorum.
+    pub enum Quorums {
+        /// Only replicas of the key.
+        Strict = "strict";
+        /// The next nodes of the ring, too, if replicas do not respond.
+        Sloppy = "sloppy";
+    }
+}
+
+choices! {
+    /// When a coordinator repairs the stale replicas that a read has found.
+    pub enum ReadRepair {
+        /// After it has responded.
+        Background = "background";
+        /// Before it responds.
+        Blocking = "blocking";
+    }
+}
+
+choices! {
+    /// What clients do by themselves.
+    pub enum Mix {
+        /// Each reads and writes in turn.
+        Mixed = "mixed";
+        /// The first writes, and the others read at random times.
+        Probe = "probe";
     }
 }
 
@@ -86,11 +114,13 @@ roles! {
 }
 
 inputs! {
-    pub enum Request {
+    pub enum Input {
         /// Writes a value, which replaces what this client has read or written before.
         Put(Key, u32) = "put x=1", for CLIENT;
         /// Reads the current values of a key.
         Get(Key) = "get x", for CLIENT;
+        /// Deletes the values of a key that this client has read or written before.
+        Delete(Key) = "delete x", for CLIENT;
     }
 }
 
@@ -142,14 +172,14 @@ at 1s input c0 get x",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Quorum);
 
 impl Pattern for Quorum {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
-        input: Request,
+        input: Input,
         figure: figure::Overlap,
         state: view::state,
         view: view::node,
@@ -184,6 +214,9 @@ impl Pattern for Quorum {
     }
 
     fn validate(&self) -> Result<(), String> {
+        if self.read_repair == ReadRepair::Blocking && self.quorums == Quorums::Sloppy {
+            return Err("read_repair=blocking needs quorums=strict".into());
+        }
         let Quorum { nodes, replicas, read_quorum, write_quorum, .. } = self;
         if replicas > nodes {
             return Err(format!("replicas={replicas} is more than nodes={nodes}"));
@@ -196,15 +229,47 @@ impl Pattern for Quorum {
         Ok(())
     }
 
+    /// A write that is still in flight when its tombstone is dropped cannot be told from a new one.
+    fn excludes(&self, fault: &Action) -> Option<String> {
+        let gc_grace = self.gc_grace;
+        let delay = match *fault {
+            _ if gc_grace == Duration::ZERO => return None,
+            Action::Fire(_, "next compaction") => {
+                return Some("an early compaction shortens the grace period".into());
+            }
+            Action::Delay(_, delay) | Action::Swizzle(_, delay) => delay,
+            Action::Shape(_, LinkChange { latency: Some(latency), .. }) => {
+                Network::from(LinkSettings { latency, ..LinkSettings::default() }).delay()
+            }
+            _ => return None,
+        };
+        (delay * 2 > gc_grace)
+            .then(|| format!("a message may be delayed for more than half of gc_grace={gc_grace}"))
+    }
+
+    /// State diagrams show each state or transition listed here only if its condition holds.
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        let purges = self.gc_grace > Duration::ZERO;
+        // The writes of a single client are never concurrent.
+        only_if!(role, edge; NODE in replica::State {
+            Siblings: self.vectors && self.clients > 1;
+            Agreed -> Empty: purges;
+            Siblings -> Empty: purges;
+        })
+    }
+
     fn topology(&self) -> Vec<u16> {
         vec![self.nodes, self.clients]
     }
 
-    fn parse_input(&self, text: &str) -> Result<Request, String> {
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        if let Some(&[letter @ b'a'..=b'z']) = text.strip_prefix("delete ").map(str::as_bytes) {
+            return Ok(Input::Delete(Key(letter)));
+        }
         match parse_call(text) {
-            Some(Call::Write(key, value)) => Ok(Request::Put(key, value)),
-            Some(Call::Read(key)) => Ok(Request::Get(key)),
-            _ => Err(Request::unknown(text)),
+            Some(Call::Write(key, value)) => Ok(Input::Put(key, value)),
+            Some(Call::Read(key)) => Ok(Input::Get(key)),
+            _ => Err(Input::unknown(text)),
         }
     }
 }

@@ -2,8 +2,7 @@
 
 use std::fmt::{self, Display, Formatter};
 
-use super::client::{Answered, Client, Command, Waiting};
-use super::protocol::maintenance::Maintenance;
+use super::client::{Answered, Client, Waiting};
 use super::versions::{Siblings, Version};
 use super::*;
 
@@ -72,11 +71,7 @@ fn requests(params: &Quorum, client: &Client) -> NodeView {
         view.field("waiting for", op.in_words());
     }
     view.field("coordinator", params.name(client.coordinator));
-    let queued = client.requests.queue().iter().map(|command| match command {
-        Command::Request(request) => request.call().to_string(),
-        Command::Delete(key) => format!("delete {key}"),
-    });
-    view.list("queued", queued);
+    view.list("queued", client.requests.queue().iter().map(Input::to_string));
     view
 }
 
@@ -98,19 +93,18 @@ pub(super) fn message(params: &Quorum, message: &Message) -> MessageView {
             let replica = params.name(*replica);
             MessageView::labelled(format_args!("{key}={versions} for {replica}"))
         }
-        Message::Read(_, _, key) => MessageView::labelled(key),
-    }
-}
-
-pub(super) fn maintenance(message: &Maintenance) -> MessageView {
-    MessageView::labelled(match message {
-        Maintenance::Hashes(hashes) => join(hashes.iter().map(|(_, hash)| short_hash(*hash)), " "),
-        Maintenance::Ranges(_, rows) if rows.is_empty() => "empty".into(),
-        Maintenance::Ranges(_, rows) => {
-            join(rows.iter().map(|(key, versions)| format!("{key}={versions}")), " ")
+        Message::Read(_, _, key) | Message::Tombstone { key, .. } | Message::Cleared(_, key, _) => {
+            MessageView::labelled(key)
         }
-        Maintenance::Tombstone { key, .. } | Maintenance::Cleared(_, key, _) => key.to_string(),
-    })
+        Message::Hashes(hashes) => {
+            MessageView::labelled(join(hashes.iter().map(|(_, hash)| short_hash(*hash)), " "))
+        }
+        Message::Ranges(_, rows) if rows.is_empty() => MessageView::labelled("empty"),
+        Message::Ranges(_, rows) => {
+            let rows = rows.iter().map(|(key, versions)| format!("{key}={versions}"));
+            MessageView::labelled(join(rows, " "))
+        }
+    }
 }
 
 /// The first byte of a Merkle hash, or `–` for an empty subtree.

@@ -1,7 +1,7 @@
 //! What the figure says about the key that it shows: the gravest thing that has happened to it, and the cause.
 
 use super::*;
-use crate::quorum::options::ReadRepair;
+use crate::quorum::ReadRepair;
 use crate::quorum::testimony::reachable;
 use common::steps::{named, obstacle};
 
@@ -215,7 +215,7 @@ impl Reach {
         }
 
         // With blocking read repair, a read needs a write quorum too.
-        let blocks = cluster.options().read_repair == ReadRepair::Blocking;
+        let blocks = params.read_repair == ReadRepair::Blocking;
         let what = match (can_read && !blocks, can_write) {
             (true, _) => "writes",
             (false, true) => "reads",

@@ -1,12 +1,11 @@
 //! The figure of quorum replication. It shows one key's preference list, with the replicas that
-//! acknowledged the last write and those that the last read heard from, and a [`caption`]. Depending on the options,
+//! acknowledged the last write and those that the last read heard from, and a [`caption`]. Depending on the parameters,
 //! the other panel is a table of requests, the chart of [`staleness`], or the Merkle [`trees`].
 
 mod caption;
 mod staleness;
 mod trees;
 
-use super::options::Mix;
 use super::properties::deletes::Deletes;
 use super::properties::{REACHES_REPLICAS, ValueAt, stored};
 use super::versions::{Siblings, Version};
@@ -96,7 +95,7 @@ impl Illustrator<Quorum> for Overlap {
         });
 
         // The probe workload measures all reads, so a single stale one is not urgent and needs no cause.
-        if cluster.options().workload == Mix::Probe {
+        if params.workload == Mix::Probe {
             let is_urgent = is_urgent && self.stale_read.is_none();
             let caption = if is_urgent { caption } else { self.staleness.caption() };
             let figure = Figure::new(staleness::TITLE, self.staleness.plot(), caption);
@@ -124,8 +123,14 @@ impl Overlap {
     /// Keeps track of which nodes have answered each open request.
     fn observe_coordinator(&mut self, cluster: &Cluster, step: &Step<Quorum>) {
         let Some(Node::Replica(replica)) = cluster.node(step.node) else { return };
+        if matches!(step.expired(), Some(Timer::Repair | Timer::Compaction)) {
+            return;
+        }
         let mut responder = step.node;
         match step.received() {
+            // Maintenance is no part of a request, which another coordinator may have taken over.
+            Some((_, Message::Hashes(_) | Message::Ranges(..))) => return,
+            Some((_, Message::Tombstone { .. } | Message::Cleared(..))) => return,
             // A retry starts without answers.
             Some((client, Message::Request(serial, _))) => {
                 if let Some(nodes) = self.responders((client, *serial)) {

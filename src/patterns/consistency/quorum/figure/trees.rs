@@ -52,7 +52,7 @@ impl Trees {
 
         // A comparison begins with the roots, at depth 0. The one that is shown stays for an interval of anti-entropy,
         // so that it can be followed to its end.
-        let every = cluster.options().repair_every;
+        let every = params.repair_every;
         let may_replace = self.last.as_ref().is_none_or(|last| last.began + every <= cluster.now);
         if depth == 0 && may_replace {
             let comparison = Comparison::of(params, cluster, pair);
@@ -69,11 +69,11 @@ impl Trees {
 
     /// The panel and its caption, unless anti-entropy is off or no two nodes share keys.
     pub(super) fn show(&self, params: &Quorum, cluster: &Cluster) -> Option<(Content, String)> {
-        if cluster.options().repair_every == Duration::ZERO {
+        if params.repair_every == Duration::ZERO {
             return None;
         }
         let shown = self.last.clone().or_else(|| most_telling(params, cluster))?;
-        let (result, caption) = shown.progress(cluster);
+        let (result, caption) = shown.progress(params, cluster);
         let trees = [0, 1].map(|side| HashTree {
             node: shown.pair[side],
             label: cluster.name(shown.pair[side]).into(),
@@ -109,12 +109,12 @@ impl Comparison {
     }
 
     /// The line below the trees, and the caption.
-    fn progress(&self, cluster: &Cluster) -> (Chip, String) {
+    fn progress(&self, params: &Quorum, cluster: &Cluster) -> (Chip, String) {
         let [a, b] = self.pair.map(|id| cluster.name(id));
         let levels = self.levels;
         let height = level(FIRST_LEAF) + 1;
         // A comparison takes a few round trips, and the next one begins after an interval.
-        let is_old = self.began + cluster.options().repair_every * 2 < cluster.now;
+        let is_old = self.began + params.repair_every * 2 < cluster.now;
         let is_stuck = is_old || !talk(cluster, self.pair[0], self.pair[1]);
 
         if levels == 0 && self.differs() {

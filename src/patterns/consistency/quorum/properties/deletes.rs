@@ -20,7 +20,7 @@ pub(crate) struct Deletes {
 
 impl Deletes {
     pub(crate) fn observe(&mut self, params: &Quorum, cluster: &Cluster, id: NodeId) {
-        if cluster.options().gc_grace == Duration::ZERO {
+        if params.gc_grace == Duration::ZERO {
             return;
         }
         let now = cluster.disk(id).versions.iter().as_slice();

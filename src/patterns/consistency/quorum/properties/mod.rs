@@ -3,8 +3,8 @@
 
 pub(super) mod deletes;
 
+use super::ReadRepair;
 use super::client::{Answered, Client, Waiting};
-use super::options::ReadRepair;
 use super::versions::{Siblings, Version};
 use super::*;
 use common::unhashed::Unhashed;
@@ -53,21 +53,21 @@ properties! {
 
     /// Linearizable reads: no read returns an older version than an earlier read did
     "reads-see-reads" from "Herlihy and Wing 1990; Attiya, Bar-Noy and Dolev 1995": always(sees_reads)
-        .only_with("only with read_repair=background", |_, options| options.read_repair == ReadRepair::Background)
+        .only_if("only with read_repair=background", |params| params.read_repair == ReadRepair::Background)
         .exercised_when(|_, audit, _, _| audit.has_read_after_read).until_then(NO_READ_AFTER_READ),
         limitation "quorums are not linearizable: a read responds without first writing its result back to a quorum";
 
     /// Monotonic quorum reads: no read returns an older version than an earlier read did
     "monotonic-reads" from "Attiya, Bar-Noy and Dolev 1995; ScyllaDB issue 3696": always(sees_reads)
-        .only_with("only with read_repair=blocking", |_, options| options.read_repair == ReadRepair::Blocking)
+        .only_if("only with read_repair=blocking", |params| params.read_repair == ReadRepair::Blocking)
         .exercised_when(|_, audit, _, _| audit.has_read_after_read).until_then(NO_READ_AFTER_READ)
         .assumes(overlapping);
 
     /// No resurrection: a deleted value does not come back after its tombstone is dropped
     "stays-deleted" from "ScyllaDB issue 3560": always(stays_deleted)
-        .only_with("only with a gc_grace above 0ms", |_, options| options.gc_grace > Duration::ZERO)
+        .only_if("only with a gc_grace above 0ms", |params| params.gc_grace > Duration::ZERO)
         .exercised_when(|_, audit, _, _| audit.deletes.has_purged()).until_then("no tombstone has been dropped")
-        .assumes_with(|_, options, network| network.outlasts("gc_grace", options.gc_grace, 4));
+        .assumes(|params, network| network.outlasts("gc_grace", params.gc_grace, 4));
 }
 
 /// What the checks remember.
@@ -360,7 +360,7 @@ fn quorums_are_reachable(params: &Quorum, _: &Audit, cluster: &Cluster) -> bool 
     let has_stand_ins = params.quorums == Quorums::Sloppy && waits;
     let usable = usize::from(if has_stand_ins { params.nodes } else { params.replicas });
     // Blocking read repair also needs a write quorum.
-    let blocks = cluster.options().read_repair == ReadRepair::Blocking;
+    let blocks = params.read_repair == ReadRepair::Blocking;
     let needed = |op| params.quorum(op).max(if blocks { params.write_quorum.into() } else { 0 });
     cluster.ids().all(|id| {
         let Some(waiting) = waiting(cluster, id) else { return true };

@@ -1,8 +1,10 @@
 //! A client: it makes one request at a time, and repeats it at one node after the other until it is
 //! answered. It remembers which writes it has seen, so that its own replace them.
 
+use std::fmt::{self, Display, Formatter};
+
 use super::*;
-use crate::quorum::options::Mix;
+use crate::quorum::Mix;
 use common::client::{Requests, Workload};
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
@@ -25,17 +27,10 @@ states! {
 /// The volatile state of a client.
 #[derive(Clone, Debug, Hash)]
 pub struct Client {
-    pub(crate) requests: Requests<Command, Waiting>,
+    pub(crate) requests: Requests<Input, Waiting>,
     pub(crate) coordinator: NodeId,
     /// For the checks and the view: the last request that was answered.
     pub(crate) last: Option<Answered>,
-}
-
-/// What a user or the workload asks a client to do.
-#[derive(Clone, Copy, Debug, Hash)]
-pub(crate) enum Command {
-    Request(Request),
-    Delete(Key),
 }
 
 /// A request without a response yet.
@@ -65,23 +60,21 @@ impl Client {
         Client { requests: Requests::default(), coordinator, last: None }
     }
 
-    pub(crate) fn enqueue(&mut self, command: Command, cx: &mut Context) {
-        let is_read = matches!(command, Command::Request(Request::Get(_)));
+    pub(crate) fn enqueue(&mut self, input: Input, cx: &mut Context) {
+        let is_read = matches!(input, Input::Get(_));
         ledger::enqueue(cx, if is_read { Class::Read } else { Class::Write });
-        self.requests.push(command);
+        self.requests.push(input);
         self.start_next(cx);
     }
 
-    /// Starts the oldest queued command, unless a request is in flight.
+    /// Starts the oldest queued input, unless a request is in flight.
     fn start_next(&mut self, cx: &mut Context) {
-        let Some(command) = self.requests.start_next() else { return };
+        let Some(input) = self.requests.start_next() else { return };
         cx.disk.serial += 1;
-        let op = match command {
-            Command::Request(Request::Get(key)) => Op::Get(key),
-            Command::Request(Request::Put(key, value)) => {
-                Op::Put(key, new_version(key, Some(value), cx))
-            }
-            Command::Delete(key) => Op::Put(key, new_version(key, None, cx)),
+        let op = match input {
+            Input::Get(key) => Op::Get(key),
+            Input::Put(key, value) => Op::Put(key, new_version(key, Some(value), cx)),
+            Input::Delete(key) => Op::Put(key, new_version(key, None, cx)),
         };
         let serial = cx.disk.serial;
         let id = cx.invoke(op.call());
@@ -134,7 +127,7 @@ impl Client {
     /// Makes the next automatic request, unless one is in flight. The mixed workload reads `x`, writes it, and does the
     /// same with `y`. In the probe workload, the first client only writes `x`, and the others only read it.
     pub(super) fn on_workload(&mut self, cx: &mut Context) {
-        let mix = cx.options().workload;
+        let mix = cx.params().workload;
         let is_first = cx.index() == 0;
         let mut workload = workload(cx.params());
         // Probing readers come at random times, on average ten times as often as the writer.
@@ -151,13 +144,13 @@ impl Client {
         let key = Key(if serial % 4 < 2 { b'x' } else { b'y' });
         let unique_value = serial * u32::from(cx.params().clients) + u32::from(cx.index()) + 1;
         let request = match mix {
-            Mix::Mixed if serial.is_multiple_of(2) => Request::Get(key),
-            Mix::Mixed => Request::Put(key, unique_value),
-            Mix::Probe if is_first => Request::Put(Key(b'x'), serial + 1),
-            Mix::Probe => Request::Get(Key(b'x')),
+            Mix::Mixed if serial.is_multiple_of(2) => Input::Get(key),
+            Mix::Mixed => Input::Put(key, unique_value),
+            Mix::Probe if is_first => Input::Put(Key(b'x'), serial + 1),
+            Mix::Probe => Input::Get(Key(b'x')),
         };
-        cx.workload(request.call().to_string());
-        self.enqueue(Command::Request(request), cx);
+        cx.workload(request.to_string());
+        self.enqueue(request, cx);
     }
 }
 
@@ -184,11 +177,13 @@ impl Op {
     }
 }
 
-impl Request {
-    pub(crate) fn call(self) -> Call {
-        match self {
-            Request::Get(key) => Call::Read(key),
-            Request::Put(key, value) => Call::Write(key, value),
+/// The input as a user would type it.
+impl Display for Input {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match *self {
+            Input::Get(key) => Call::Read(key).fmt(f),
+            Input::Put(key, value) => Call::Write(key, value).fmt(f),
+            Input::Delete(key) => write!(f, "delete {key}"),
         }
     }
 }

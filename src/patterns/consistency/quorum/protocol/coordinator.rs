@@ -4,7 +4,7 @@
 use super::replica::{State, keep, local_versions};
 use super::*;
 use crate::quorum::Quorums;
-use crate::quorum::options::ReadRepair;
+use crate::quorum::ReadRepair;
 
 /// A request that this node coordinates.
 #[derive(Clone, Debug, Hash)]
@@ -174,7 +174,7 @@ impl Coordinated {
                 return None;
             }
             let versions = self.merged_answers(cx.params());
-            let blocks = cx.options().read_repair == ReadRepair::Blocking;
+            let blocks = cx.params().read_repair == ReadRepair::Blocking;
             if !blocks || matches!(self.op, Op::Put(..)) || versions.0.is_empty() {
                 return Some(versions);
             }

@@ -42,7 +42,7 @@ impl Repairs {
         self.partner = others.find(|other| share_keys(params, [me, *other]));
         if let Some(partner) = self.partner {
             let root = tree(params, cx.disk, [me, partner])[0];
-            cx.send_added(partner, Maintenance::Hashes(vec![(0, root)]));
+            cx.send(partner, Message::Hashes(vec![(0, root)]));
         }
     }
 
@@ -64,12 +64,12 @@ impl Repairs {
         let response = if depth == level(LEAVES) {
             let mut rows = shared(cx.params(), cx.disk, pair);
             rows.retain(|(key, _)| differing.contains(&leaf(*key)));
-            Maintenance::Ranges(differing, rows)
+            Message::Ranges(differing, rows)
         } else {
             let children = differing.iter().flat_map(|index| [2 * index + 1, 2 * index + 2]);
-            Maintenance::Hashes(collect(children.map(|child| (child, own(child)))))
+            Message::Hashes(collect(children.map(|child| (child, own(child)))))
         };
-        cx.send_added(from, response);
+        cx.send(from, response);
     }
 }
 
@@ -91,7 +91,7 @@ pub(super) fn on_ranges(from: NodeId, leaves: &[Index], rows: &[Row], cx: &mut C
     lacking.retain(|(key, own)| leaves.contains(&leaf(*key)) && !sender_has(*key, own));
     // The reply names no leaves, which ends the exchange.
     if !lacking.is_empty() {
-        cx.send_added(from, Maintenance::Ranges(Vec::new(), lacking));
+        cx.send(from, Message::Ranges(Vec::new(), lacking));
     }
 }
 

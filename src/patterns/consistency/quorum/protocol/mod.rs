@@ -40,13 +40,15 @@ pub mod replica;
 pub(super) mod tombstones;
 pub mod versions;
 
-use super::{Context, Metric, NODE, Quorum, Request};
+use std::hash::{Hash, Hasher};
+
+use super::{Context, Input, Metric, NODE, Quorum};
 use crate::shared::versions::VersionVector;
-use client::{Client, Command};
+use client::Client;
 use common::quorum::NodeSet;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
-use maintenance::Maintenance;
+use merkle::Index;
 use pattern::prelude::*;
 use replica::Replica;
 use versions::{Siblings, Version};
@@ -77,7 +79,7 @@ pub struct Copy {
 // A request is identified by its client (`NodeId`) and that client's serial number (`u32`).
 messages! {
     /// A message between a client and its coordinator, or between nodes.
-    #[derive(Clone, Debug, Hash)]
+    #[derive(Clone, Debug)]
     pub enum Message as Kind {
         /// A client asks a node to coordinate its numbered read or write.
         Request(u32, Op), Square, Trying;
@@ -93,6 +95,37 @@ messages! {
         Read(NodeId, u32, Key), Wedge, Trying;
         /// A node sends its versions to a coordinator.
         Found(NodeId, u32, Siblings), Ring, Quiet;
+        /// A node sends hashes of its Merkle tree: first the root, then the children of those that differ.
+        Hashes(Vec<(Index, u32)>), Dot, Quiet;
+        /// A node sends its versions in the ranges that differ. The other one returns what it has beyond these.
+        Ranges(Vec<Index>, Vec<(Key, Siblings)>), Diamond, Leading;
+        /// During the grace period, a replica announces a tombstone to all nodes, in numbered rounds.
+        Tombstone { round: u32, key: Key, tombstone: Version, is_first: bool }, Dot, Trying;
+        /// A node confirms that it holds nothing that the tombstone replaces.
+        Cleared(u32, Key, Version), Dot, Good;
+    }
+}
+
+/// Stored links hold digests of exactly these words. A derived hash would number the variants differently.
+impl Hash for Message {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        match self {
+            Message::Request(serial, op) => (0u8, serial, op).hash(state),
+            Message::Response(serial, versions) => (1u8, serial, versions).hash(state),
+            Message::Store(copy) => (2u8, copy).hash(state),
+            Message::Hint(copy) => (3u8, copy).hash(state),
+            Message::Stored(copy) => (4u8, copy).hash(state),
+            Message::Read(client, serial, key) => (5u8, client, serial, key).hash(state),
+            Message::Found(client, serial, versions) => (6u8, client, serial, versions).hash(state),
+            Message::Hashes(hashes) => (u8::MAX, 0u8, hashes).hash(state),
+            Message::Ranges(leaves, rows) => (u8::MAX, 1u8, leaves, rows).hash(state),
+            Message::Tombstone { round, key, tombstone, is_first } => {
+                (u8::MAX, 2u8, round, key, tombstone, is_first).hash(state)
+            }
+            Message::Cleared(round, key, tombstone) => {
+                (u8::MAX, 3u8, round, key, tombstone).hash(state)
+            }
+        }
     }
 }
 
@@ -106,6 +139,10 @@ timers! {
         Request = "request timeout", ring;
         /// A client's next request of its own is due.
         Workload = "next request";
+        /// It is time to compare Merkle trees with the next replica.
+        Repair = "next repair";
+        /// It is time to look for tombstones that can be dropped.
+        Compaction = "next compaction";
     }
 }
 
@@ -150,15 +187,18 @@ impl Node {
             (Node::Replica(replica), Timer::Answers(client, serial)) => {
                 replica.on_timeout(client, serial, cx);
             }
+            (Node::Replica(replica), Timer::Repair | Timer::Compaction) => {
+                replica.on_task(timer, cx)
+            }
             (Node::Replica(_), _) => replica::hand_off(cx),
             (Node::Client(client), Timer::Workload) => client.on_workload(cx),
             (Node::Client(client), _) => client.on_timeout(cx),
         }
     }
 
-    pub(super) fn on_input(&mut self, input: &Request, cx: &mut Context) {
+    pub(super) fn on_input(&mut self, input: &Input, cx: &mut Context) {
         if let Node::Client(client) = self {
-            client.enqueue(Command::Request(*input), cx);
+            client.enqueue(*input, cx);
         }
     }
 }

@@ -61,6 +61,15 @@ impl Replica {
                     self.on_answer(slot, from, versions, cx);
                 }
             }
+            Message::Hashes(hashes) => self.repairs.on_hashes(from, &hashes, cx),
+            Message::Ranges(leaves, rows) => merkle::on_ranges(from, &leaves, &rows, cx),
+            Message::Tombstone { round, key, tombstone, is_first } => {
+                self.clear(key, &tombstone, is_first, cx);
+                cx.send(from, Message::Cleared(round, key, tombstone));
+            }
+            Message::Cleared(round, key, tombstone) => {
+                self.grace.on_cleared(from, round, key, &tombstone)
+            }
             // This is for clients.
             Message::Response(..) => {}
         }

@@ -49,7 +49,7 @@ impl Period {
 impl Replica {
     /// Drops the tombstones whose grace period is over, and begins the next round for the others.
     pub(super) fn compact(&mut self, cx: &mut Context) {
-        let outlasts_outages = cx.options().outlasts_outages;
+        let outlasts_outages = cx.params().outlasts_outages;
         let previous = std::mem::take(&mut self.grace.periods);
         let round = cx.rng().below(1 << u32::BITS) as u32;
         self.grace.round = round;
@@ -66,8 +66,8 @@ impl Replica {
                 let is_first = complete_rounds == 0;
                 self.clear(key, &tombstone, is_first, cx);
                 let message =
-                    Maintenance::Tombstone { round, key, tombstone: tombstone.clone(), is_first };
-                cx.peers().for_each(|node| cx.send_added(node, message.clone()));
+                    Message::Tombstone { round, key, tombstone: tombstone.clone(), is_first };
+                cx.peers().for_each(|node| cx.send(node, message.clone()));
                 let confirmed = NodeSet::of(cx.me());
                 self.grace.periods.push(Period { key, tombstone, complete_rounds, confirmed });
             }
@@ -106,15 +106,15 @@ impl Replica {
 /// Whether this is a tombstone that has nothing to replace here, and that the node may have dropped before.
 /// Storing it again would pass it back and forth between replicas forever.
 pub(super) fn is_spent(key: Key, version: &Version, cx: &Context) -> bool {
-    let options = cx.options();
+    let params = cx.params();
     version.is_tombstone
-        && options.gc_grace > Duration::ZERO
-        && (options.outlasts_outages || has_expired(version, cx))
+        && params.gc_grace > Duration::ZERO
+        && (params.outlasts_outages || has_expired(version, cx))
         && !cx.disk.versions.get(&key).is_some_and(|own| own.has_older(version, cx.params()))
 }
 
 fn has_expired(tombstone: &Version, cx: &Context) -> bool {
-    cx.now() >= tombstone.at + cx.options().gc_grace
+    cx.now() >= tombstone.at + cx.params().gc_grace
 }
 
 fn tombstones<K: Copy + Ord>(stored: &VecMap<K, Siblings>) -> Vec<(K, Version)> {

@@ -95,7 +95,7 @@ pattern bulkhead users=2 every=0ms payment=1 inventory=1 notification=1 queue=0
 at 1s input u0 request
 at 1s input u1 request",
     roles: ROLES,
-    messages: Kind::ALL,
+    messages: Kind::WITHOUT_CANCEL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),

@@ -87,7 +87,7 @@ pattern cascading-failure users=2 every=0ms threads=1 queue=0 failures=1
 at 1s input u0 request
 at 1s input u1 request",
     roles: ROLES,
-    messages: Kind::ALL,
+    messages: Kind::WITHOUT_CANCEL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),

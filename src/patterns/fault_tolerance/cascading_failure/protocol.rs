@@ -20,7 +20,7 @@
 //!
 //! `doc.md` says where this differs from its sources.
 
-pub(super) use crate::shared::blocking::handlers::{boot, on_message, on_timer};
+pub(super) use crate::shared::blocking::{boot, on_message, on_timer};
 
 use super::{CascadingFailure, Context, Input};
 use crate::shared::blocking::{Blocking, Node, RequestPolicy};

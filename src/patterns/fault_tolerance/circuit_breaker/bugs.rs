@@ -1,7 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
 use super::message::{Answer, Message};
-use super::options::Options;
 use super::{CircuitBreaker, Disk, Node, Timer};
 use common::breaker::{Permit, State};
 use pattern::bugs::{Bug, Mutation, Planted};
@@ -19,7 +18,7 @@ const QUEUED: &str = "\
 pattern circuit-breaker timeout=200ms reset=200ms fallback=queued fallback_queue=10
 at 1s cut d0>a0
 at 2s heal
-until 20s\n# needs options";
+until 20s";
 
 impl Planted for CircuitBreaker {
     const BUGS: &'static [Bug<CircuitBreaker>] = &[
@@ -86,12 +85,8 @@ until 5s",
         Bug {
             property: "client-errors-ignored",
             what: "The list of errors to ignore names the wrong type.",
-            scenario: "pattern circuit-breaker declined=20%\nuntil 3s\n# needs options",
-            mutation: Mutation::Options(|options| {
-                if let Some(options) = options.downcast_mut::<Options>() {
-                    options.classification = false;
-                }
-            }),
+            scenario: "pattern circuit-breaker declined=20%\nuntil 3s",
+            mutation: Mutation::Params(|params| params.classification = false),
         },
         Bug {
             property: "failed-probe-reopens",

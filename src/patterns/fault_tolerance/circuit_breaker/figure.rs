@@ -4,10 +4,10 @@
 //! `observe` records each step of the run in `Circuit`, and `figure` draws that record. The file has the recording,
 //! then the drawing, and last the caption. In a label, `|` separates shorter versions for narrow spaces.
 
+use super::Fallback;
 use super::caller::{Caller, Ending, Job};
 use super::dependency::{Dependency, Finished, Health, IdSet};
 use super::message::{Answer, Message};
-use super::options::Substitute;
 use super::properties::{caller, health, in_words};
 use super::protocol::{THE_CALLER, THE_DEPENDENCY};
 use super::{CircuitBreaker as Params, Node, Policy, Timer};
@@ -61,8 +61,7 @@ pub(super) struct Circuit {
     /// The breaker's generation, and the number of the last call before it.
     generation: u32,
     earlier_calls: u32,
-    /// How many of the caller's events and calls the figure has seen.
-    seen_events: u32,
+    /// How many of the caller's calls the figure has seen.
     seen_calls: u32,
 }
 
@@ -71,15 +70,14 @@ impl Illustrator<Params> for Circuit {
         let now = cluster.now;
         match cluster.node(step.node) {
             Some(Node::Caller(caller)) => {
-                // Messages and timers that only the options add have no `step.event`. The caller counts all its events,
-                // so its counter reveals those too.
-                if step.event.is_some() || caller.events.0 != self.seen_events {
-                    self.seen_events = caller.events.0;
+                let queued = cluster.disk(THE_CALLER).deferred.orders.len();
+                self.queued.step_to(now, queued as u32, AXIS_MAX);
+                if step.event.is_some() {
                     self.observe_responses(cluster, step);
                     self.observe_ended_call(params, caller, cluster);
                     self.observe_new_calls(params, caller, cluster);
                 }
-                if !cluster.options().reports_half_open {
+                if !params.reports_half_open {
                     self.timeline.hold(REPORTED, now, Some(reported_chip(caller)), None);
                 }
                 let due = caller.breaker.half_open_at().map(|at| cluster.when(THE_CALLER, at));
@@ -137,7 +135,6 @@ impl Circuit {
     /// Counts the fallbacks, errors and rejections that users get.
     fn observe_responses(&mut self, cluster: &Cluster, step: &Step) {
         let now = cluster.now;
-        self.queued.step_to(now, cluster.disk(THE_CALLER).deferred.orders.len() as u32, AXIS_MAX);
         let is_page = matches!(step.received(), Some((_, Message::Request { order: false, .. })));
         for (_, message) in step.sent() {
             match *message {
@@ -157,7 +154,7 @@ impl Circuit {
     fn observe_ended_call(&mut self, params: &Params, caller: &Caller, cluster: &Cluster) {
         let now = cluster.now;
         let Some(call) = caller.last_event.ended else { return };
-        let is_counted = !cluster.options().classification;
+        let is_counted = !params.classification;
         match caller.last_event.ending.0 {
             _ if self.unprotected.contains(&call) => self.unprotected.retain(|open| *open != call),
             Some(Ending::Declined) => self.declined.count(now, is_counted.into(), BIN),
@@ -196,7 +193,7 @@ impl Circuit {
                 State::Closed => false,
                 State::Open => true,
                 State::HalfOpen => {
-                    !has_limit && self.probes_before(call, caller, cluster) >= params.probes.into()
+                    !has_limit && self.probes_before(params, call, caller) >= params.probes.into()
                 }
             };
             if is_unprotected {
@@ -210,9 +207,9 @@ impl Circuit {
     }
 
     /// How many probes count towards the limit before a call. With a success threshold, only those in flight do.
-    fn probes_before(&self, call: u32, caller: &Caller, cluster: &Cluster) -> usize {
+    fn probes_before(&self, params: &Params, call: u32, caller: &Caller) -> usize {
         let probes = self.earlier_calls + 1..call;
-        if cluster.options().successes == 0 {
+        if params.successes == 0 {
             return probes.len();
         }
         let in_flight = caller.pool.busy().filter_map(|(_, job)| job.call);
@@ -223,10 +220,9 @@ impl Circuit {
 // The drawing.
 impl Circuit {
     fn lanes(&self, params: &Params, cluster: &Cluster) -> Vec<Lane> {
-        let options = cluster.options();
         let circuit = if params.breaker { "circuit" } else { "no breaker" };
         let mut lanes = vec![Lane::new(THE_CALLER, circuit)];
-        if !options.reports_half_open {
+        if !params.reports_half_open {
             lanes.push(Lane::new(REPORTED, "reported"));
         }
 
@@ -238,17 +234,17 @@ impl Circuit {
         ];
         lanes.push(Lane::new(CALLS, "calls").with(Chart::arrivals(classes, &self.calls)));
 
-        if options.declined > Ppm(0) {
+        if params.declined > Ppm(0) {
             let counted = solid("counted as failures|counted", Hue::Violation);
             let chart =
                 Chart::arrivals(vec![solid("ignored", Hue::Quiet), counted], &self.declined);
             lanes.push(Lane::new(DECLINED, "declined").with(chart));
         }
-        if options.fallback == Substitute::Cached {
+        if params.fallback == Fallback::Cached {
             let cached = solid("from the cache|cached", Hue::Trying);
             let chart = Chart::arrivals(vec![cached, solid("errors", Hue::Bad)], &self.fallbacks);
             lanes.push(Lane::new(FALLBACK, "fallback").with(chart));
-        } else if options.fallback == Substitute::Queued {
+        } else if params.fallback == Fallback::Queued {
             let curve = (Chip::new("", Hue::Leading, Fill::Light), self.queued.clone());
             lanes.push(Lane::new(FALLBACK, "queued").with(Chart::curves(vec![curve])));
         }
@@ -385,7 +381,7 @@ fn caption(params: &Params, cluster: &Cluster) -> String {
         State::HalfOpen => format!(
             "The circuit is half-open: {} of the {} probes needed to close it have succeeded",
             counts.consecutive_successes,
-            cluster.options().success_threshold(params)
+            params.success_threshold()
         ),
         State::Closed if fault(cluster).is_none() && queued > 0 => {
             format!(
@@ -402,16 +398,15 @@ fn caption(params: &Params, cluster: &Cluster) -> String {
         State::Closed => format!(
             "{cause}, but the circuit stays closed until {} of {} have failed",
             params.rate,
-            window_in_words(params, cluster)
+            window_in_words(params)
         ),
     }
 }
 
 /// The calls over which the failure rate is measured.
-fn window_in_words(params: &Params, cluster: &Cluster) -> String {
-    let options = cluster.options();
-    let least = if options.min_calls > 0 { options.min_calls } else { params.window };
-    match options.window_time {
+fn window_in_words(params: &Params) -> String {
+    let least = if params.min_calls > 0 { params.min_calls } else { params.window };
+    match params.window_time {
         Duration::ZERO if least == params.window => format!("the last {least} calls"),
         Duration::ZERO => format!("the last {least} to {} calls", params.window),
         period => format!("at least {least} calls in {period}"),

@@ -3,13 +3,11 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 pub mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Disk, Node, Timer, caller, dependency, message, user};
 
 use common::breaker;
@@ -54,8 +52,9 @@ params! {
         reset: Duration = secs(30), "Reset timeout", in ms(1)..=secs(300);
         /// How many calls a half-open circuit lets through; by default it closes if all of them succeed.
         probes: u16 = 2, "Probes", in 1..=20;
-        /// Whether users get a substitute response instead of an error when the dependency is unavailable.
-        fallback: Fallback = Fallback::Yes, "Fallback";
+        /// What users get instead of an error when the dependency is unavailable: nothing, a default value (yes), the
+        /// last good response, or the promise that a queued order will be processed later.
+        fallback: Fallback = Fallback::Default, "Fallback";
         /// How many calls the dependency can process concurrently.
         workers: u16 = 8, "Dependency workers", in 1..=200;
         /// How many calls can wait at the dependency; any more get an error.
@@ -64,6 +63,21 @@ params! {
         service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
         /// How long a call takes while the dependency is slow.
         slow_service: Duration = secs(10), "Service time when slow", in ms(1)..=secs(300);
+        /// How many successful probes close the circuit; the probes then limit only the calls in flight. With 0, all
+        /// probes have to succeed.
+        successes: u16 = 0, "Success threshold", in 0..=20;
+        /// How many calls the window needs before a rate counts; 0 means as many as the window holds.
+        min_calls: u16 = 0, "Minimum calls", in 0..=100;
+        /// Over what period a rate is measured; with 0ms it is measured over a number of calls.
+        window_time: Duration = Duration::ZERO, "Time window", in Duration::ZERO..=secs(300);
+        /// How long the circuit may stay half-open before it opens again; 0ms means no limit.
+        half_open_max: Duration = Duration::ZERO, "Half-open limit", in Duration::ZERO..=secs(300);
+        /// The share of calls that a working dependency declines, such as payments with an expired card (4xx).
+        declined: Ppm = percent(0), "Client errors";
+        /// How long the last good response may serve as a cached fallback.
+        cache_ttl: Duration = secs(60), "Cache TTL", in ms(1)..=secs(600);
+        /// How many orders the queued fallback can hold; any more fail.
+        fallback_queue: u16 = 100, "Fallback queue", in 1..=1_000;
     }
     safeguards {
         /// Every order still waits for a dependency that is known to be unresponsive; threads pile up,
@@ -77,6 +91,16 @@ params! {
         /// A call whose response is lost never ends: its thread stays blocked, and the breaker never learns
         /// of the failure.
         timeouts = "call-timeout", "Call timeout", breaks "calls-end";
+        /// Client errors count as failures, so a few users with bad requests open the circuit for everyone.
+        classification = "classification", "Ignore client errors", breaks "client-errors-ignored";
+        /// Every success closes the circuit, even that of a call that was sent before the outage.
+        stays_open = "stay-open", "Stay open until the reset timeout", breaks "generations-apart";
+        /// The count of failures starts again while half-open, and the probes are too few to reach the threshold.
+        reopens = "reopen", "A failed probe reopens", breaks "failed-probe-reopens";
+        /// The metric knows only closed and open, so operators see calls go through a circuit that seems open.
+        reports_half_open = "report-half-open", "Report the half-open state", breaks "state-reported";
+        /// A queued order is sent as a new request, although its first call may have been executed.
+        request_id = "request-id", "Queued orders keep their id", breaks "orders-once";
     }
 }
 
@@ -89,10 +113,12 @@ choices! {
 }
 
 choices! {
-    /// Whether there is a fallback.
+    /// What users get if the dependency is unavailable.
     pub enum Fallback {
         No = "no";
-        Yes = "yes";
+        Default = "yes";
+        Cached = "cached";
+        Queued = "queued";
     }
 }
 
@@ -200,18 +226,19 @@ at 1s input u1 order",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(CircuitBreaker);
 
 impl Pattern for CircuitBreaker {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
         input: Input,
         figure: figure::Circuit,
         state: view::state,
         view: view::node,
         view_disk: view::disk,
+        describe: view::message,
         observe: Audit::observe,
         testify: testimony::give,
     }
@@ -231,6 +258,17 @@ impl Pattern for CircuitBreaker {
         Unused::with_zero("declined").safeguards(&["classification"]),
         Unused::with_zero("every").params(&["orders"]),
     ];
+
+    fn adjust(&mut self) -> Vec<String> {
+        let CircuitBreaker { min_calls, window, .. } = *self;
+        if min_calls <= window || self.window_time > Duration::ZERO {
+            return Vec::new();
+        }
+        self.min_calls = window;
+        vec![format!(
+            "min_calls={min_calls} runs as min_calls={window}, because window={window} holds no more calls"
+        )]
+    }
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, self.users]
@@ -253,7 +291,16 @@ impl Pattern for CircuitBreaker {
         matches!(input, Input::Slow | Input::Fail).then(|| "recover".into())
     }
 
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe()
+    fn allows(&self, role: u8, edge: &Edge) -> bool {
+        only_if!(role, edge; CALLER in breaker::State {
+            Open -> Closed: !self.stays_open;
+        })
+    }
+}
+
+impl CircuitBreaker {
+    /// How many successful probes close the circuit.
+    fn success_threshold(&self) -> u16 {
+        if self.successes > 0 { self.successes } else { self.probes }
     }
 }

@@ -5,10 +5,10 @@
 //! each event, `Audit::observe` notes what the caller has done, and the safety checks judge that. They come first, then
 //! what the liveness properties wait for, and last the assumptions and time bounds of those.
 
+use super::Fallback;
 use super::caller::Caller;
 use super::dependency::{Finished, Health, IdSet};
-use super::message::{AddedKind, Kind};
-use super::options::{Options, Substitute};
+use super::message::Kind;
 use super::protocol::fallback::REPLAY_PAUSE;
 use super::protocol::{THE_CALLER, THE_DEPENDENCY};
 use super::{CircuitBreaker as Params, Node, Timer};
@@ -48,10 +48,10 @@ properties! {
     /// The circuit closes again when the dependency is healthy
     "closes-again" from "Nygard 2018, chapter 5: Circuit Breaker":
         eventually(unmet: open_circuit, sentence: closing_awaited, within: |_| Duration::ZERO, backlog: closes_within)
-        .only_with(WITH_ORDERS, |params, options| has_orders(params, &options))
+        .only_if(WITH_ORDERS, has_orders)
         .exercised_when(|_, audit, _, _| audit.event.0.has_closed)
         .until_then("the circuit has not closed after an outage")
-        .assumes_with(|params, options, network| probes_succeed(params, &options, network));
+        .assumes(probes_succeed);
 
     /// Orders are served while the dependency is healthy
     "orders-served" from "Nygard 2018, chapter 5: Circuit Breaker":
@@ -61,14 +61,14 @@ properties! {
             within: |params: &Params| idle(params.every),
             backlog: served_within,
         )
-        .only_with(WITH_ORDERS, |params, options| has_orders(params, &options))
+        .only_if(WITH_ORDERS, has_orders)
         .exercised_when(|_, _, cluster, id| orders_served(cluster, id) > 0).until_then("no order has been served")
-        .assumes_with(|params, options, network| orders_succeed(params, &options, network));
+        .assumes(orders_succeed);
 
     /// Client errors do not count against the dependency
     "client-errors-ignored" from "resilience4j: ignoreExceptions": always(client_errors_ignored)
-        .only_with("only if some calls are declined", |_, options| options.declined > Ppm(0))
-        .exercised_when(|_, _, cluster, _| cluster.received_added(AddedKind::Declined))
+        .only_if("only if some calls are declined", |params| params.declined > Ppm(0))
+        .exercised_when(|_, _, cluster, _| cluster.received(Kind::Declined))
         .until_then("no call has been declined");
 
     /// A failed probe opens the circuit again
@@ -83,7 +83,7 @@ properties! {
 
     /// A queued order is executed at most once
     "orders-once" from "Helland 2012: Idempotence Is Not a Medical Condition": always(orders_once)
-        .only_with("only with fallback=queued", |_, options| options.fallback == Substitute::Queued)
+        .only_if("only with fallback=queued", |params| params.fallback == Fallback::Queued)
         .exercised_when(|_, _, cluster, id| {
             finished(cluster, id).is_some_and(|order| !order.is_executed)
         })
@@ -92,16 +92,16 @@ properties! {
     /// Queued orders are processed while the dependency is healthy
     "queue-drains" from "Nygard 2018, chapter 5: Circuit Breaker":
         each(outstanding: next_replay, sentence: replay_awaited, within: |_| REPLAY_PAUSE, backlog: replayed_within)
-        .only_with("only with fallback=queued, and if users keep placing orders", |params, options| {
-            options.fallback == Substitute::Queued && has_orders(params, &options)
+        .only_if("only with fallback=queued, and if users keep placing orders", |params| {
+            params.fallback == Fallback::Queued && has_orders(params)
         })
-        .assumes_with(|params, options, network| orders_succeed(params, &options, network));
+        .assumes(orders_succeed);
 }
 
 const WITH_ORDERS: &str = "only if users keep placing orders";
 
-fn has_orders(params: &Params, options: &Options) -> bool {
-    params.every > Duration::ZERO && params.orders > Ppm(0) && options.declined < Ppm::ONE
+fn has_orders(params: &Params) -> bool {
+    params.every > Duration::ZERO && params.orders > Ppm(0) && params.declined < Ppm::ONE
 }
 
 /// What the checks remember of the caller. They tell generations apart by the states that they have seen, and do not
@@ -166,7 +166,7 @@ impl Audit {
                 (Some(State::Open), State::HalfOpen) => results > 0,
                 _ => self.state != Some(state) || results != self.results,
             };
-            self.observe_result(call, is_counted, cluster);
+            self.observe_result(params, call, is_counted, cluster);
         }
 
         if self.state != Some(state) {
@@ -181,9 +181,9 @@ impl Audit {
     }
 
     /// A call has ended. `is_counted` says whether that has affected the breaker.
-    fn observe_result(&mut self, call: u32, is_counted: bool, cluster: &Cluster) {
+    fn observe_result(&mut self, params: &Params, call: u32, is_counted: bool, cluster: &Cluster) {
         let event = &mut self.event.0;
-        let is_declined = cluster.received_added(AddedKind::Declined);
+        let is_declined = cluster.received(Kind::Declined);
         event.counted_error = (is_declined && is_counted).then_some(call);
 
         if call <= self.earlier_calls {
@@ -193,7 +193,7 @@ impl Audit {
             let has_failed = cluster.received(Kind::Error) || cluster.expired(Timer::Call(call));
             event.failed_probe = has_failed.then_some(call);
             // With a success threshold, the limit applies only to the probes in flight.
-            self.released_probes += u32::from(is_declined || cluster.options().successes > 0);
+            self.released_probes += u32::from(is_declined || params.successes > 0);
         }
     }
 
@@ -314,7 +314,7 @@ fn open_circuit(_: &Params, _: &Audit, cluster: &Cluster) -> Option<(State, u32)
 
 fn closing_awaited(params: &Params, cluster: &Cluster, (state, successes): (State, u32)) -> String {
     let name = cluster.name(THE_CALLER);
-    let probes = cluster.options().success_threshold(params);
+    let probes = params.success_threshold();
     match state {
         State::HalfOpen => format!("{successes} of the {probes} probes of {name} have succeeded"),
         State::Open | State::Closed => format!("the circuit of {name} is open"),
@@ -374,9 +374,8 @@ fn round_chance(calls: u16, network: Network) -> Ppm {
 }
 
 /// Assumes that a healthy dependency can pass its probes.
-fn probes_succeed(params: &Params, options: &Options, network: Network) -> Result<(), String> {
-    let Params { probes, workers, backlog, .. } = *params;
-    let Options { successes, half_open_max, .. } = *options;
+fn probes_succeed(params: &Params, network: Network) -> Result<(), String> {
+    let Params { probes, workers, backlog, successes, half_open_max, .. } = *params;
     let call = call_time(params, network);
     longer("timeout", params.timeout, "a probe may take", call)?;
     longer("slow_call", params.slow_call, "a probe may take", call)?;
@@ -392,47 +391,45 @@ fn probes_succeed(params: &Params, options: &Options, network: Network) -> Resul
         ));
     }
     if half_open_max > Duration::ZERO {
-        let probing = probing_time(params, options, network);
+        let probing = probing_time(params, network);
         longer("half_open_max", half_open_max, "the probes may take", probing)?;
     }
     dependency_capacity(params, network).suffices("workers")
 }
 
 /// Assumes also that users wait long enough, and that the caller has enough threads.
-fn orders_succeed(params: &Params, options: &Options, network: Network) -> Result<(), String> {
-    probes_succeed(params, options, network)?;
+fn orders_succeed(params: &Params, network: Network) -> Result<(), String> {
+    probes_succeed(params, network)?;
     let order = call_time(params, network) + network.round_trip();
     longer("patience", params.patience, "an order may take", order)?;
     caller_capacity(params, network).suffices("threads")
 }
 
 /// How long it may take until enough probes have been made and have succeeded.
-fn probing_time(params: &Params, options: &Options, network: Network) -> Duration {
+fn probing_time(params: &Params, network: Network) -> Duration {
     // In every period this many requests get a thread, however many of them are pages.
     let period = params.every + params.page;
     let started = params.users.min(params.threads);
     let requests_per_order = odds::attempts(both(params.orders, network.all_arrive(1)));
     let next_order = period * requests_per_order.div_ceil(started.into());
 
-    let success = (next_order + call_time(params, network)) * odds::attempts(not(options.declined));
-    success * options.success_threshold(params).into()
+    let success = (next_order + call_time(params, network)) * odds::attempts(not(params.declined));
+    success * params.success_threshold().into()
 }
 
 /// Time for the dependency's backlog, for a round of probes that fails because of it, and for as many more as
 /// lost messages may spoil.
 fn closes_within(params: &Params, cluster: &Cluster) -> Duration {
     let network = cluster.network();
-    let options = cluster.options();
     let backlog = dependency_capacity(params, network).drain(params.backlog.into());
-    let round = params.reset + params.timeout + probing_time(params, options, network);
-    let chance = round_chance(params.probes + options.successes, network).max(MIN_ROUND_CHANCE);
+    let round = params.reset + params.timeout + probing_time(params, network);
+    let chance = round_chance(params.probes + params.successes, network).max(MIN_ROUND_CHANCE);
     backlog + round * (1 + odds::attempts(chance))
 }
 
 /// The caller's queue may be full of requests whose users have given up, and queued orders take threads too.
 fn served_within(params: &Params, cluster: &Cluster) -> Duration {
-    let options = cluster.options();
-    let queued = if options.fallback == Substitute::Queued { options.fallback_queue } else { 0 };
+    let queued = if params.fallback == Fallback::Queued { params.fallback_queue } else { 0 };
     let backlog = caller_capacity(params, cluster.network()).drain((params.queue + queued).into());
     closes_within(params, cluster) + backlog
 }

@@ -5,7 +5,7 @@
 //! zero is not reported. The caller notes the two events below in the run's journal, which survives the disk.
 
 use super::CircuitBreaker as Params;
-use super::options::Substitute;
+use super::Fallback;
 use super::protocol::THE_CALLER;
 use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Testimony, count_as_loss};
@@ -16,8 +16,8 @@ pub(super) const QUEUED_UNSENT: Key = Key(b'q');
 /// The journal's key for the first call of such an order.
 pub(super) const FIRST_SENT: Key = Key(b's');
 
-pub(super) fn give(_: &Params, evidence: &Evidence<Params>, testimony: &mut Testimony) {
-    if evidence.cluster.options().fallback != Substitute::Queued {
+pub(super) fn give(params: &Params, evidence: &Evidence<Params>, testimony: &mut Testimony) {
+    if params.fallback != Fallback::Queued {
         return;
     }
     let [queued, sent] = [QUEUED_UNSENT, FIRST_SENT].map(|key| evidence.journal.effects(key).len());

@@ -1,7 +1,7 @@
 //! What cards and the inspector show of nodes, disks and messages.
 
 use super::caller::Caller;
-use super::message::{Added, Message, RequestId};
+use super::message::{Message, RequestId};
 use super::user::{State, User};
 use super::{CircuitBreaker, Disk, Node, Policy};
 use common::breaker::BreakerExt;
@@ -77,31 +77,18 @@ fn show_user(user: &User, disk: &Disk, view: &mut NodeView) {
     view.field("timed out", user.timed_out);
 }
 
-impl Message {
-    /// The message in words.
-    pub fn describe(&self) -> MessageView {
-        let (Message::Request { number, .. }
-        | Message::Response(number, _)
-        | Message::Call { number, .. }
-        | Message::CallResponse(number, _)) = self;
-        numbered(*number)
-    }
-}
-
-pub(super) fn added_message(message: &Added) -> MessageView {
-    match *message {
-        Added::Declined(call) => numbered(call),
-        Added::Replay(call, RequestId { key, .. }) => {
-            let mut view = numbered(call);
-            view.label.push_str(&format!(", request id {key}"));
-            view.field("request id", key);
-            view
-        }
-    }
-}
-
-fn numbered(number: u32) -> MessageView {
+pub(super) fn message(_: &CircuitBreaker, message: &Message) -> MessageView {
+    let (Message::Request { number, .. }
+    | Message::Response(number, _)
+    | Message::Call { number, .. }
+    | Message::CallResponse(number, _)
+    | Message::Declined(number)
+    | Message::Replay(number, _)) = message;
     let mut view = MessageView::labelled(format_args!("number {number}"));
     view.field("number", number);
+    if let Message::Replay(_, RequestId { key, .. }) = message {
+        view.label.push_str(&format!(", request id {key}"));
+        view.field("request id", key);
+    }
     view
 }

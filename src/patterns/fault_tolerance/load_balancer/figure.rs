@@ -117,8 +117,7 @@ impl Servers {
         let mut row = self.requests(params, cluster, id);
         let share = self.share(id, cluster.now);
         row.status = if is_weighted(params) {
-            let weight =
-                params.weight(cluster.options(), cluster.disk(THE_BALANCER), server_index(id));
+            let weight = params.weight_of(cluster.disk(THE_BALANCER), server_index(id));
             format!("weight {weight}, {share}% of the traffic|weight {weight}: {share}%|{share}%")
         } else {
             let queued = row.queue.as_ref().map_or(0, |(_, length)| *length);

@@ -3,20 +3,21 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Client, Disk, Kind, Message, Node, Server, Timer};
 pub use view::{Condition, Coverage, Outcome};
 
 use kernel::action::Action;
+use pattern::macros::unknown_input;
 use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, LoadBalancer>;
+
+const WEIGHT_MAX: u16 = 100;
 
 params! {
     /// The parameters.
@@ -50,6 +51,9 @@ params! {
         popular: Ppm = percent(0), "Hot key share";
         /// With hashing: how far a server's open requests may exceed the average.
         excess: Ppm = percent(25), "Load bound";
+        /// With weighted round robin: the weight of a normal server, where a slow one has 1; 0 means the slowdown
+        /// factor.
+        weight: u16 = 0, "Weight", in 0..=WEIGHT_MAX as u64;
     }
     safeguards {
         /// The balancer keeps sending requests to a dead server, which becomes a black hole.
@@ -104,6 +108,8 @@ inputs! {
         Fail = "fail", for SERVER;
         /// Makes the server healthy again.
         Recover = "recover", for SERVER;
+        /// Sets the weight of a server with balancing=weighted.
+        Weight(u16, u16) = "weight s0=5", for BALANCER;
     }
 }
 
@@ -155,12 +161,12 @@ at 1s input c0 request",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(LoadBalancer);
 
 impl Pattern for LoadBalancer {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
         figure: figure::Servers,
@@ -192,7 +198,7 @@ impl Pattern for LoadBalancer {
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
         match input {
-            Input::Request => InputKind::REQUEST,
+            Input::Request | Input::Weight(..) => InputKind::REQUEST,
             Input::Fail => InputKind::lasting_fault("failing"),
             Input::Recover => InputKind::repair(&["failing"]),
         }
@@ -207,12 +213,41 @@ impl Pattern for LoadBalancer {
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
+        let is_weighted = self.balancing == Balancing::Weighted;
+        match (text, text.strip_prefix("weight")) {
+            ("request", _) => Ok(Input::Request),
+            ("fail", _) => Ok(Input::Fail),
+            ("recover", _) => Ok(Input::Recover),
+            (_, Some(setting)) if is_weighted => self.parse_weight(text, setting),
+            (_, Some(_)) => Err("servers have weights only with balancing=weighted".into()),
+            _ if is_weighted => Err(Input::unknown(text)),
+            // The last input is the weight, which is no use to suggest here.
+            _ => Err(unknown_input(text, &Input::ALL[..Input::ALL.len() - 1])),
+        }
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {
         only_if!(role, edge; BALANCER in Coverage {
             Degraded: self.health_check;
         })
+    }
+}
+
+impl LoadBalancer {
+    /// Reads the input `text`, whose `setting` is what follows the word `weight`.
+    fn parse_weight(&self, text: &str, setting: &str) -> Result<Input, String> {
+        let number = |text: &str| if text.starts_with('+') { None } else { text.parse().ok() };
+        let parsed = setting.strip_prefix(" s").and_then(|rest| rest.split_once('='));
+        match parsed.map(|(server, weight)| (number(server), number(weight))) {
+            Some((Some(server), _)) if server >= self.servers => {
+                Err(format!("there is no server s{server}: the last one is s{}", self.servers - 1))
+            }
+            Some((Some(server), Some(weight @ 1..=WEIGHT_MAX))) => {
+                Ok(Input::Weight(server, weight))
+            }
+            _ => Err(format!(
+                "“{text}” needs a server and a weight from 1 to {WEIGHT_MAX}, such as weight s0=5"
+            )),
+        }
     }
 }

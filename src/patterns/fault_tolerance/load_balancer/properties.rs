@@ -174,7 +174,7 @@ fn dead_left_alone(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId)
 
 fn shares_by_weight(params: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some((_, chosen)) = choice(cluster, id) else { return Ok(()) };
-    let weight = |index| params.weight(cluster.options(), cluster.disk(id), index as u16);
+    let weight = |index| params.weight_of(cluster.disk(id), index as u16);
     let admitted = || audit.servers.iter().enumerate().filter(|(_, server)| !server.is_ejected);
     let weights: i64 = admitted().map(|(index, _)| weight(index)).sum();
     let requests: i64 = admitted().map(|(_, server)| i64::from(server.given)).sum();

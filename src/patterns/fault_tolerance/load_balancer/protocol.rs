@@ -16,7 +16,6 @@
 //!
 //! `doc.md` says where this differs from its sources.
 
-use super::options::Options;
 use super::{BALANCER, Balancing, Context, Input, LoadBalancer, Metric, SERVER};
 use common::balance;
 use common::placement::hash;
@@ -138,6 +137,9 @@ impl Node {
             (Node::Client(_), _request) => Client::send_request(cx),
             (Node::Server(server), Input::Fail) => server.fail(cx),
             (Node::Server(server), _recover) => server.is_failing = false,
+            (Node::Balancer(balancer), &Input::Weight(server, weight)) => {
+                balancer.set_weight(server, weight, cx)
+            }
             (Node::Balancer(_), _) => {}
         }
     }
@@ -294,7 +296,7 @@ impl Balancer {
         let params = cx.params();
         let mut total = 0;
         for &id in servers {
-            let weight = if params.weights { params.weight(cx.options(), cx.disk, id) } else { 1 };
+            let weight = if params.weights { params.weight_of(cx.disk, id) } else { 1 };
             self.backends[usize::from(id)].credit += weight;
             total += weight;
         }
@@ -304,7 +306,7 @@ impl Balancer {
         Some(chosen)
     }
 
-    pub(super) fn set_weight(&mut self, server: u16, weight: u16, cx: &mut Context) {
+    fn set_weight(&mut self, server: u16, weight: u16, cx: &mut Context) {
         self.last_event.0 = LastEvent { has_set_weight: true, ..LastEvent::default() };
         cx.disk.weights.insert(server, weight);
         self.reset_credits();
@@ -367,8 +369,8 @@ impl LoadBalancer {
     }
 
     /// The weight that an operator has set. Otherwise a slow server has 1, and a normal one its relative speed.
-    pub(super) fn weight(&self, options: &Options, balancer: &Disk, server: u16) -> i64 {
-        let normal = if options.weight == 0 { self.factor } else { options.weight };
+    pub(super) fn weight_of(&self, balancer: &Disk, server: u16) -> i64 {
+        let normal = if self.weight == 0 { self.factor } else { self.weight };
         let default = if self.is_slow(server) { 1 } else { normal };
         balancer.weights.get(&server).copied().unwrap_or(default).into()
     }

@@ -1,7 +1,7 @@
 //! What cards and the inspector show of nodes, disks and messages. The states are only for the diagrams.
 
 use super::protocol::{Backend, Balancer};
-use super::{Disk, LoadBalancer, Message, Node};
+use super::{Balancing, Disk, LoadBalancer, Message, Node};
 use pattern::prelude::*;
 
 states! {
@@ -61,7 +61,7 @@ pub(super) fn state(node: &Node) -> u8 {
     }
 }
 
-pub(super) fn node(_: &LoadBalancer, node: &Node, disk: &Disk) -> NodeView {
+pub(super) fn node(params: &LoadBalancer, node: &Node, disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
     match node {
         Node::Balancer(Balancer { backends, open, .. }) => {
@@ -71,6 +71,10 @@ pub(super) fn node(_: &LoadBalancer, node: &Node, disk: &Disk) -> NodeView {
             view.field("servers that get requests", format_args!("{admitted} of {all}"));
             view.field("open requests", open.len());
             view.list("open at each", backends.iter().enumerate().take(8).map(in_words));
+            if params.balancing == Balancing::Weighted {
+                let weight = |server| format!("s{server} {}", params.weight_of(disk, server));
+                view.list("weights", (0..params.servers).take(8).map(weight));
+            }
         }
         Node::Server(server) => {
             common::facts::pool(&mut view, &server.pool);

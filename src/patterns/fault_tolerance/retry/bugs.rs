@@ -1,9 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use std::any::Any;
-
 use super::message::{Error, Message};
-use super::options::Options;
 use super::{Node, Retry, Timer};
 use kernel::ids::Seed;
 use kernel::rng::{Purpose, Rng};
@@ -81,24 +78,20 @@ impl Planted for Retry {
         Bug {
             property: "host-budgeted",
             what: "The host's budget holds one retry too many.",
-            scenario: "pattern retry base=20ms errors=100% host_reserve=3\nuntil 2s\n# needs options",
-            mutation: Mutation::Options(|any| options(any).host_reserve += 1),
+            scenario: "pattern retry base=20ms errors=100% host_reserve=3\nuntil 2s",
+            mutation: Mutation::Params(|params| params.host_reserve += 1),
         },
         Bug {
             property: "retry-after-honoured",
             what: "Retry-After is read as milliseconds instead of seconds.",
-            scenario: "pattern retry base=20ms workers=1 queue=0 retry_after=1s\nuntil 3s\n# needs options",
-            mutation: Mutation::Options(|any| options(any).retry_after = ms(1)),
+            scenario: "pattern retry base=20ms workers=1 queue=0 retry_after=1s\nuntil 3s",
+            mutation: Mutation::Params(|params| params.retry_after = ms(1)),
         },
         Bug {
             property: "no-amplification",
             what: "The client library retries by default, in every service that uses it.",
-            scenario: "pattern retry clients=1 base=20ms every=0ms errors=100% hops=2\nat 1s input c0 call\nuntil 5s\n# needs options",
-            mutation: Mutation::Options(|any| options(any).one_layer = false),
+            scenario: "pattern retry clients=1 base=20ms every=0ms errors=100% hops=2\nat 1s input c0 call\nuntil 5s",
+            mutation: Mutation::Params(|params| params.one_layer = false),
         },
     ];
-}
-
-fn options(any: &mut dyn Any) -> &mut Options {
-    any.downcast_mut().expect("these bugs need options")
 }

@@ -3,18 +3,15 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 pub mod properties;
 mod protocol;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Disk, Node, Timer, client, message, server};
 
 use common::backoff::Strategy;
 use message::{Kind, Message};
 use pattern::clients::{Evidence, Rule, Testimony};
-use pattern::extension::Parameters;
 use pattern::prelude::*;
 use properties::Audit;
 
@@ -24,7 +21,7 @@ params! {
     /// The parameters.
     pub struct Retry {
         /// How many clients make calls.
-        clients: u16 = 10, "Clients", in 1..=1_000;
+        clients: u16 = 10, "Clients", in 1..=10_000;
         /// The server's capacity, or the version of one row, which they read and then write if
         /// it is unchanged.
         contend: Contention = Contention::Capacity, "Clients compete for";
@@ -60,6 +57,17 @@ params! {
         errors: Ppm = percent(0), "Transient errors";
         /// How long it takes until a restarted process accepts connections.
         restart: Duration = secs(1), "Restart time", in ms(1)..=secs(60);
+        /// Whether exponential back-off starts at twice the base delay, or at the base delay itself.
+        first_wait: FirstWait = FirstWait::Doubled, "First wait";
+        /// The most that additive jitter adds to a wait, even beyond the maximum delay.
+        spread: Duration = secs(1), "Additive jitter", in ms(1)..=secs(60);
+        /// How many retries fit into the budget that the server's host keeps for all its callers together; 0 turns
+        /// that budget off.
+        host_reserve: u16 = 0, "Host budget: reserve", in 0..=1_000;
+        /// How long a server with a full queue asks its callers to wait (429); with 0ms it responds with a plain 503.
+        retry_after: Duration = Duration::ZERO, "Retry-After", in Duration::ZERO..=secs(60);
+        /// How many hops a call takes to the server. With more than one, it passes through other services.
+        hops: u16 = 1, "Hops", in 1..=4;
     }
     safeguards {
         /// Clients that failed at the same moment wait equally long, and come back at the same
@@ -77,6 +85,10 @@ params! {
         attempt_limit = "attempt-limit", "Attempt limit", breaks "attempts-limited";
         /// When a message is lost, a client waits for the response forever.
         timeouts = "attempt-timeout", "Attempt timeout", breaks "calls-end";
+        /// A client that ignores Retry-After spends its attempts while the server is still overloaded.
+        honours_retry_after = "retry-after", "Honour Retry-After", breaks "retry-after-honoured";
+        /// Every layer of a call chain retries, so their attempts multiply: retry amplification.
+        one_layer = "one-layer", "Retry at one layer", breaks "no-amplification";
     }
 }
 
@@ -85,6 +97,14 @@ choices! {
     pub enum Contention {
         Capacity = "capacity";
         Versions = "versions";
+    }
+}
+
+choices! {
+    /// Where exponential back-off starts.
+    pub enum FirstWait {
+        Doubled = "doubled";
+        Base = "base";
     }
 }
 
@@ -187,18 +207,19 @@ at 1s input c1 call",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Retry);
 
 impl Pattern for Retry {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
         input: Input,
         figure: figure::Attempts,
         state: view::state,
         view: view::node,
         view_disk: view::disk,
+        describe: view::message,
         observe: Audit::observe,
     }
 
@@ -226,7 +247,8 @@ impl Pattern for Retry {
     }
 
     fn topology(&self) -> Vec<u16> {
-        self.topology_with(options::Options::DEFAULT)
+        let service = |nth| u16::from(nth < self.hops);
+        vec![1, self.clients, service(1), service(2), service(3)]
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
@@ -250,9 +272,5 @@ impl Pattern for Retry {
     fn testify(&self, evidence: &Evidence<Self>, testimony: &mut Testimony) {
         let executed = Rule::Duplicated(vec![evidence.journal.effects(protocol::CALLS)]);
         testimony.count("call", executed, &["effect-once"]).verb("executed more than once");
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe()
     }
 }

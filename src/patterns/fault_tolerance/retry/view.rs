@@ -1,7 +1,7 @@
 //! What cards and the inspector show of nodes, disks and messages.
 
 use super::client::{self, Client, Failure, Stage};
-use super::message::{Added, Attempt, Error, Forward, Message};
+use super::message::{Attempt, Error, Forward, Message};
 use super::server::{self, Job, Server};
 use super::{Contention, Disk, Node, Retry};
 use pattern::prelude::*;
@@ -117,50 +117,34 @@ impl Failure {
     }
 }
 
-impl Message {
-    /// The message in words.
-    pub fn describe(&self) -> MessageView {
-        let (attempt, version) = match self {
-            Message::Request { attempt, version, .. } => (attempt, *version),
-            Message::Row { attempt, version } => (attempt, Some(*version)),
-            Message::Read { attempt, .. }
-            | Message::Response(attempt)
-            | Message::Failure(attempt, _) => (attempt, None),
-            Message::Reset => return MessageView::default(),
-        };
-        let mut view = attempt.describe();
-        if let Some(version) = version {
-            view.label.push_str(&format!(", version {version}"));
-            view.field("version", version);
-        }
-        if let Message::Request { valid: false, .. } = self {
-            view.label.push_str(", invalid");
-        }
-        view
+pub(super) fn message(_: &Retry, message: &Message) -> MessageView {
+    let (attempt, version) = match message {
+        Message::Request { attempt, version, .. } => (attempt, *version),
+        Message::Row { attempt, version } => (attempt, Some(*version)),
+        Message::Read { attempt, .. }
+        | Message::Response(attempt)
+        | Message::Failure(attempt, _)
+        | Message::Forward(Forward { attempt, .. })
+        | Message::GatewayTimeout(attempt)
+        | Message::TooManyRequests(attempt, _)
+        | Message::DoNotRetry(attempt) => (attempt, None),
+        Message::Reset => return MessageView::default(),
+    };
+    let mut view = MessageView::labelled(attempt);
+    view.field("call", attempt.call);
+    view.field("attempt", attempt.nth);
+    if let Some(version) = version {
+        view.label.push_str(&format!(", version {version}"));
+        view.field("version", version);
     }
-}
-
-pub(super) fn added_message(message: &Added) -> MessageView {
-    let (Added::Forward(Forward { attempt, .. })
-    | Added::GatewayTimeout(attempt)
-    | Added::TooManyRequests(attempt, _)
-    | Added::DoNotRetry(attempt)) = message;
-    let mut view = attempt.describe();
-    if let Added::TooManyRequests(_, wait) = message {
+    if let Message::Request { valid: false, .. } = message {
+        view.label.push_str(", invalid");
+    }
+    if let Message::TooManyRequests(_, wait) = message {
         view.label.push_str(&format!(", retry after {wait}"));
         view.field("Retry-After", wait);
     }
     view
-}
-
-impl Attempt {
-    /// A message about this attempt in words.
-    fn describe(self) -> MessageView {
-        let mut view = MessageView::labelled(self);
-        view.field("call", self.call);
-        view.field("attempt", self.nth);
-        view
-    }
 }
 
 /// `call 3, attempt 2`.

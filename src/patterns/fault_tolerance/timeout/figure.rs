@@ -5,6 +5,7 @@
 //! one request, and has a `Stay` for each node that it has reached. `Deadlines` updates the traces at each step and
 //! chooses one, and `waterfall` draws it.
 
+use super::Input;
 use super::Timeout;
 use super::properties::begun;
 use crate::shared::blocking::figure::{self, Shown, ThreadPools};
@@ -13,6 +14,7 @@ use common::pool_figure::solid;
 use kernel::ids::OpId;
 use pattern::figure::waterfall::{Part, Span, Waterfall};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
+use pattern::handler::Event;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Timeout>;
@@ -159,13 +161,17 @@ impl Deadlines {
             match *message {
                 Message::Response(id) => end(&|stay| stay.is_of(caller, id), End::Served),
                 Message::Error(id) => end(&|stay| stay.is_of(caller, id), failure),
-                Message::Request(_) => {}
+                Message::Request(_) | Message::Cancel(_) => {}
             }
         }
+        // A cancellation, a departure or an action may drop a request without a response.
+        let may_drop = matches!(
+            step.event,
+            None | Some(Event::Message(_, Message::Cancel(_)) | Event::Input(Input::Leave))
+        );
         match cluster.node(step.node) {
             None => end(&|_| true, End::Crashed),
-            // Steps do not show cancellations and departures as events.
-            Some(node) if step.event.is_none() => self.end_cancelled(step.node, node, cluster.now),
+            Some(node) if may_drop => self.end_cancelled(step.node, node, cluster.now),
             Some(_) => {}
         }
     }

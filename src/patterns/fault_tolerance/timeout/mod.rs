@@ -3,12 +3,9 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod view;
-
-pub use options::WithOptions;
 
 use crate::shared::blocking::{Disk, Kind, Message, Metric, Node, Outcome, Threads, Timer};
 use pattern::prelude::*;
@@ -37,6 +34,8 @@ params! {
         work: (Duration, Duration) = (ms(10), ms(30)), "Service time", in ms(1)..=secs(10);
         /// How long a thread works on a request while its service hangs.
         slow: Duration = secs(60), "Service time when slow", in ms(1)..=secs(600);
+        /// Whether a user or a service that stops waiting cancels its request, which frees the threads behind it.
+        cancellation: Cancellation = Cancellation::Off, "Cancellation";
     }
     safeguards {
         /// A thread waits indefinitely. If a response is lost, it is blocked forever, and so is a thread in each
@@ -44,6 +43,14 @@ params! {
         timeouts = "timeouts", "Timeouts", breaks "threads-come-back";
         /// Each service knows only its own timeout, and starts on requests whose users have given up.
         deadlines = "deadlines", "Deadline propagation", breaks "nothing-too-late";
+    }
+}
+
+choices! {
+    /// Whether callers send cancellations.
+    pub enum Cancellation {
+        Off = "off";
+        On = "on";
     }
 }
 
@@ -65,6 +72,8 @@ inputs! {
         Slow = "slow", for GATEWAY, ORDERS, PAYMENTS, BANK;
         /// Restores the service's usual latency.
         Recover = "recover", for GATEWAY, ORDERS, PAYMENTS, BANK;
+        /// Gives up all open requests before their deadline, like a user who closes the page.
+        Leave = "leave", for USER;
     }
 }
 
@@ -108,12 +117,12 @@ at 1s input u0 request",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Timeout);
 
 impl Pattern for Timeout {
     wiring! {
         handlers: protocol,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
         figure: figure::Deadlines,
@@ -133,7 +142,7 @@ impl Pattern for Timeout {
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
         match input {
-            Input::Request => InputKind::REQUEST,
+            Input::Request | Input::Leave => InputKind::REQUEST,
             Input::Slow => InputKind::lasting_fault("slow"),
             Input::Recover => InputKind::repair(&["slow"]),
         }

@@ -21,21 +21,11 @@
 //!
 //! `doc.md` says where this differs from its sources.
 
-pub(super) use crate::shared::blocking::handlers::{boot, on_message, on_timer};
+pub(super) use crate::shared::blocking::{boot, on_message, on_timer};
 
-use super::options::Cancellation;
-use super::{Context, Input, Timeout};
+use super::{Cancellation, Context, Input, Timeout};
 use crate::shared::blocking::{Blocking, Node, RequestPolicy};
 use pattern::prelude::*;
-
-messages! {
-    /// The message for cancellation, with the number of the request at its sender.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Added as AddedKind {
-        /// A user or a service has stopped waiting, and tells the next service to drop the request.
-        Cancel(u32), Diamond, Trying;
-    }
-}
 
 impl Blocking for Timeout {
     /// There is one kind of request.
@@ -69,25 +59,8 @@ impl Blocking for Timeout {
         }
     }
 
-    /// A user or a service has stopped waiting for its request to `service`.
-    fn abandon(&self, service: NodeId, request: u32, cx: &mut Cx<Timeout>) {
-        if cx.options().cancellation == Cancellation::On {
-            cx.send_added(service, Added::Cancel(request));
-        }
-    }
-}
-
-/// A service drops the request without a response. If it has called the next service, it abandons that call in turn.
-pub(super) fn on_cancel(node: &mut Node, from: NodeId, request: u32, cx: &mut Context) {
-    if let Node::Service(service) = node {
-        service.cancel(from, request, cx);
-    }
-}
-
-/// A user gives up all its requests before their deadline.
-pub(super) fn on_leave(node: &mut Node, cx: &mut Context) {
-    if let Node::User(user) = node {
-        user.leave(cx);
+    fn sends_cancellations(&self) -> bool {
+        self.cancellation == Cancellation::On
     }
 }
 
@@ -95,5 +68,10 @@ pub(super) fn on_input(node: &mut Node, input: &Input, cx: &mut Context) {
     match input {
         Input::Request => node.ask(cx),
         Input::Slow | Input::Recover => node.set_slow(cx, *input == Input::Slow),
+        Input::Leave => {
+            if let Node::User(user) = node {
+                user.leave(cx);
+            }
+        }
     }
 }

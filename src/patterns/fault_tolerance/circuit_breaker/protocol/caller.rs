@@ -23,8 +23,6 @@ pub struct Caller {
     pub(super) cached_at: Option<Time>,
     /// Whether a queued order is in flight, or has just failed.
     pub(super) is_replaying: bool,
-    /// How many events the caller has handled, for the figure.
-    pub(crate) events: Unhashed<u32>,
 }
 
 /// A request that has a thread, or waits for one.
@@ -84,7 +82,6 @@ impl Caller {
             reported: State::Closed,
             cached_at: None,
             is_replaying: false,
-            events: Unhashed(0),
         };
         // The start is an event too, because queued orders may have survived a crash.
         caller.handle(cx, |_, _| {});
@@ -104,13 +101,10 @@ impl Caller {
             }
             Message::CallResponse(call, true) => caller.end_call(call, Ending::Reply, cx),
             Message::CallResponse(call, false) => caller.end_call(call, Ending::Error, cx),
+            Message::Declined(call) => caller.end_call(call, Ending::Declined, cx),
             // These go to users and to the dependency.
-            Message::Response(..) | Message::Call { .. } => {}
+            Message::Response(..) | Message::Call { .. } | Message::Replay(..) => {}
         });
-    }
-
-    pub(crate) fn on_declined(&mut self, call: u32, cx: &mut Context) {
-        self.handle(cx, |caller, cx| caller.end_call(call, Ending::Declined, cx));
     }
 
     pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context) {
@@ -127,23 +121,15 @@ impl Caller {
                 caller.breaker.state(&config(cx.params()), cx.monotonic());
                 caller.set_reset_timer(cx);
             }
+            Timer::HalfOpen => caller.breaker.stop_probing(&config(cx.params()), cx.monotonic()),
+            Timer::Replay => caller.is_replaying = false,
             _ => cx.bug("a timer of another role expired"),
-        });
-    }
-
-    pub(crate) fn on_added_timer(&mut self, timer: AddedTimer, cx: &mut Context) {
-        self.handle(cx, |caller, cx| match timer {
-            AddedTimer::HalfOpen => {
-                caller.breaker.stop_probing(&config(cx.params()), cx.monotonic())
-            }
-            AddedTimer::Replay => caller.is_replaying = false,
         });
     }
 
     /// Runs the handler of an event. Any event may free a thread for a queued order, or change the circuit's state.
     fn handle(&mut self, cx: &mut Context, handler: impl FnOnce(&mut Caller, &mut Context)) {
         self.last_event = LastEvent::default();
-        self.events.0 += 1;
         let gauges = self.gauges();
         let generation = self.breaker.generation();
 
@@ -192,7 +178,7 @@ impl Caller {
 
     /// There is no permit if the circuit is open, or is half-open and has used up its probes.
     pub(super) fn ask_breaker(&mut self, cx: &mut Context) -> Option<Permit> {
-        self.breaker.ask_with(&config(cx.params()), &tuning(cx), cx.monotonic()).ok()
+        self.breaker.ask_with(&config(cx.params()), &tuning(cx.params()), cx.monotonic()).ok()
     }
 
     /// Blocks a thread for a call, and returns the number of the call.
@@ -229,7 +215,7 @@ impl Caller {
 
         self.report_to_breaker(call, ending, cx);
         self.record_ending(call, ending, cx);
-        if ending == Ending::Reply && cx.options().fallback == Substitute::Cached {
+        if ending == Ending::Reply && cx.params().fallback == Fallback::Cached {
             self.cached_at = Some(cx.monotonic());
         }
 
@@ -256,7 +242,7 @@ impl Caller {
             Ending::Reply if now.since(call.began) >= params.slow_call => Outcome::Slow,
             Ending::Reply => Outcome::Success,
             // A client error says nothing about the dependency's health. Its permit is returned for another probe.
-            Ending::Declined if cx.options().classification => {
+            Ending::Declined if cx.params().classification => {
                 if let Some(permit) = call.permit {
                     self.breaker.ignore(permit);
                 }
@@ -265,7 +251,7 @@ impl Caller {
             Ending::Declined | Ending::Error | Ending::Timeout => Outcome::Failure,
         };
         if let Some(permit) = call.permit {
-            self.breaker.report_with(&config(params), &tuning(cx), permit, outcome, now);
+            self.breaker.report_with(&config(params), &tuning(params), permit, outcome, now);
         }
         if outcome != Outcome::Success {
             cx.measure(Metric::CallsFailed, 1);
@@ -281,10 +267,10 @@ impl Caller {
 
     /// Without this limit, a lost probe keeps the circuit half-open until its call times out.
     fn set_half_open_timer(&self, cx: &mut Context) {
-        match (cx.options().half_open_max, self.breaker.last_state()) {
+        match (cx.params().half_open_max, self.breaker.last_state()) {
             (Duration::ZERO, _) => {}
-            (limit, State::HalfOpen) => cx.set_added_timer(AddedTimer::HalfOpen, limit),
-            (_, State::Closed | State::Open) => cx.cancel_added_timer(AddedTimer::HalfOpen),
+            (limit, State::HalfOpen) => cx.set_timer(Timer::HalfOpen, limit),
+            (_, State::Closed | State::Open) => cx.cancel_timer(Timer::HalfOpen),
         }
     }
 
@@ -311,13 +297,13 @@ impl Caller {
 
     /// Reports the fallback queue, and the gauges that have changed in this event.
     fn report_metrics(&mut self, before: [(Metric, u32); 3], cx: &mut Context) {
-        if cx.options().fallback == Substitute::Queued {
+        if cx.params().fallback == Fallback::Queued {
             let queued = cx.disk.deferred.orders.len() as u64;
             ledger::backlog(cx, "queued order", 0, queued);
         }
         // Without the safeguard, operators see a half-open circuit as open.
         let state = self.breaker.last_state();
-        if state != State::HalfOpen || cx.options().reports_half_open {
+        if state != State::HalfOpen || cx.params().reports_half_open {
             self.reported = state;
         }
         for ((metric, value), (_, old_value)) in self.gauges().into_iter().zip(before) {
@@ -344,13 +330,12 @@ fn config(params: &CircuitBreaker) -> Config {
 }
 
 /// The breaker's optional settings, where zero means unset, and its flaws.
-fn tuning(cx: &Context) -> Tuning {
-    let options = cx.options();
+fn tuning(params: &CircuitBreaker) -> Tuning {
     Tuning {
-        successes: (options.successes > 0).then_some(options.successes.into()),
-        min_calls: (options.min_calls > 0).then_some(options.min_calls),
-        period: (options.window_time > Duration::ZERO).then_some(options.window_time),
-        closes_while_open: !options.stays_open,
-        failures_to_reopen: if options.reopens { 1 } else { cx.params().failures.into() },
+        successes: (params.successes > 0).then_some(params.successes.into()),
+        min_calls: (params.min_calls > 0).then_some(params.min_calls),
+        period: (params.window_time > Duration::ZERO).then_some(params.window_time),
+        closes_while_open: !params.stays_open,
+        failures_to_reopen: if params.reopens { 1 } else { params.failures.into() },
     }
 }

@@ -86,12 +86,12 @@ impl Dependency {
 
     /// A new order is executed or declined. A duplicate succeeds without being executed again.
     fn execute(&mut self, Job { call, caller, id }: Job, cx: &mut Context) {
-        let options = cx.options();
+        let params = cx.params();
         let is_new = !cx.disk.executed.contains(id.key);
-        if is_new && options.declined > Ppm(0) && cx.rng().chance(options.declined) {
-            return cx.send_added(caller, Added::Declined(call));
+        if is_new && params.declined > Ppm(0) && cx.rng().chance(params.declined) {
+            return cx.send(caller, Message::Declined(call));
         }
-        if options.fallback == Substitute::Queued {
+        if params.fallback == Fallback::Queued {
             cx.disk.executed.insert(id.key);
             self.finished.0 = Some(Finished { first_call: id.first_call.0, is_executed: is_new });
         }

@@ -6,7 +6,6 @@
 
 use super::caller::{Ending, Job};
 use super::*;
-use crate::circuit_breaker::Fallback;
 use crate::circuit_breaker::testimony::{FIRST_SENT, QUEUED_UNSENT};
 use common::pool::PoolExt;
 use common::queue::Queue;
@@ -27,18 +26,17 @@ pub(crate) struct Deferred {
 impl Caller {
     /// The response to an order whose call has failed, or was not made.
     pub(super) fn fall_back(&self, call: Option<u32>, cx: &mut Context) -> Answer {
-        let options = cx.options();
-        let has_fallback = match options.fallback {
-            Substitute::No | Substitute::Default => cx.params().fallback == Fallback::Yes,
-            Substitute::Cached => {
-                self.cached_at.is_some_and(|at| cx.monotonic() < at + options.cache_ttl)
+        let params = cx.params();
+        let has_fallback = match params.fallback {
+            Fallback::No => false,
+            Fallback::Default => true,
+            Fallback::Cached => {
+                self.cached_at.is_some_and(|at| cx.monotonic() < at + params.cache_ttl)
             }
-            Substitute::Queued
-                if cx.disk.deferred.orders.len() >= options.fallback_queue.into() =>
-            {
+            Fallback::Queued if cx.disk.deferred.orders.len() >= params.fallback_queue.into() => {
                 false
             }
-            Substitute::Queued => {
+            Fallback::Queued => {
                 cx.disk.deferred.orders.push(call);
                 if call.is_none() {
                     witness(cx, Sighting::Effect(QUEUED_UNSENT, 0));
@@ -72,9 +70,9 @@ impl Caller {
 
         // Without the safeguard each replay has a new key, so the dependency cannot recognise a duplicate.
         let first_call = *cx.disk.deferred.orders[0].get_or_insert(call);
-        let key = if cx.options().request_id { first_call } else { call };
+        let key = if cx.params().request_id { first_call } else { call };
         let id = RequestId { key, first_call: Unhashed(first_call) };
-        cx.send_added(THE_DEPENDENCY, Added::Replay(call, id));
+        cx.send(THE_DEPENDENCY, Message::Replay(call, id));
     }
 
     /// An order stays in the queue until the dependency has executed or declined it.
@@ -85,7 +83,7 @@ impl Caller {
                 cx.disk.deferred.done += 1;
                 self.is_replaying = false;
             }
-            Ending::Error | Ending::Timeout => cx.set_added_timer(AddedTimer::Replay, REPLAY_PAUSE),
+            Ending::Error | Ending::Timeout => cx.set_timer(Timer::Replay, REPLAY_PAUSE),
         }
     }
 }

@@ -1,15 +1,35 @@
 //! The messages between users, the caller and the dependency; [`Kind`] says who sends them, when and why.
 
+use std::hash::{Hash, Hasher};
+
 use super::*;
 
 /// Each message has the number of its request at the user, or of its call at the caller. Both count from 1.
 /// `context` is the user's span in the trace, and the flag of a `CallResponse` says whether the call has succeeded.
-#[derive(Clone, Debug, Hash)]
+#[derive(Clone, Debug)]
 pub enum Message {
     Request { number: u32, order: bool, context: SpanContext },
     Response(u32, Answer),
     Call { number: u32, probe: bool },
     CallResponse(u32, bool),
+    Declined(u32),
+    Replay(u32, RequestId),
+}
+
+/// Stored links hold digests of exactly these words. A derived hash would number the variants differently.
+impl Hash for Message {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        match self {
+            Message::Request { number, order, context } => {
+                (0u8, number, order, context).hash(state)
+            }
+            Message::Response(number, answer) => (1u8, number, answer).hash(state),
+            Message::Call { number, probe } => (2u8, number, probe).hash(state),
+            Message::CallResponse(number, succeeded) => (3u8, number, succeeded).hash(state),
+            Message::Declined(number) => (u8::MAX, 0u8, number).hash(state),
+            Message::Replay(number, id) => (u8::MAX, 1u8, number, id).hash(state),
+        }
+    }
 }
 
 /// What a user gets.
@@ -49,17 +69,10 @@ kinds! {
         Message::CallResponse(_, true) => Reply = "Reply", Ring, Good;
         /// The dependency reports that the call has failed.
         Message::CallResponse(_, false) => Error = "Error", BarredRing, Bad;
-    }
-}
-
-messages! {
-    /// The messages for client errors and for the fallback queue, each with the number of its call.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Added as AddedKind {
         /// The dependency works, but declines this call: a client error (4xx).
-        Declined(u32), HollowSquare, Quiet;
+        Message::Declined(_) => Declined, HollowSquare, Quiet;
         /// The caller sends an order from its fallback queue, with the id of its request.
-        Replay(u32, RequestId), Wedge, Leading;
+        Message::Replay(..) => Replay, Wedge, Leading;
     }
 }
 

@@ -36,14 +36,13 @@ pub(super) mod fallback;
 pub mod message;
 pub mod user;
 
-use super::options::Substitute;
-use super::{CALLER, CircuitBreaker, Context, DEPENDENCY, Input, Metric};
+use super::{CALLER, CircuitBreaker, Context, DEPENDENCY, Fallback, Input, Metric};
 use caller::Caller;
 use common::pool::{Admission, Pool};
 use common::spans::SpanContext;
 use common::unhashed::Unhashed;
 use dependency::{Dependency, Health};
-use message::{Added, Answer, Message, RequestId};
+use message::{Answer, Message, RequestId};
 use pattern::ledger;
 use pattern::prelude::*;
 use user::User;
@@ -66,11 +65,6 @@ timers! {
         Patience(u32) = "patience";
         /// A user's next request is due.
         Workload = "next request";
-    }
-}
-
-timers! {
-    pub enum AddedTimer {
         /// The circuit has been half-open for too long.
         HalfOpen = "half-open limit", ring;
         /// The caller may resend a queued order that has failed.
@@ -111,6 +105,9 @@ impl Node {
             (Node::Caller(caller), message) => caller.on_message(from, message, cx),
             (Node::Dependency(dependency), Message::Call { number, .. }) => {
                 dependency.on_call(from, number, RequestId::of_first_call(number), cx);
+            }
+            (Node::Dependency(dependency), Message::Replay(number, id)) => {
+                dependency.on_call(from, number, id, cx)
             }
             (Node::User(user), Message::Response(number, answer)) => {
                 user.on_response(number, answer, cx)

@@ -6,8 +6,8 @@ use common::backoff::Strategy;
 use common::pool_figure::silence;
 
 impl Attempts {
-    pub(super) fn caption(&self, policy: Policy, cluster: &Cluster) -> String {
-        if let Some(trouble) = outage(policy, cluster).or_else(|| self.overload(policy, cluster)) {
+    pub(super) fn caption(&self, params: &Retry, cluster: &Cluster) -> String {
+        if let Some(trouble) = outage(params, cluster).or_else(|| self.overload(params, cluster)) {
             return trouble;
         }
         let name = cluster.name(THE_SERVER);
@@ -15,9 +15,9 @@ impl Attempts {
         let [first, retries, ..] = self.requests.since(cluster.now - secs(1));
         let requests = first + retries;
         if let Some((id, call)) = oldest
-            && policy.params.clients <= LANES
+            && params.clients <= LANES
         {
-            describe_call(policy.params, cluster.name(id), call)
+            describe_call(params, cluster.name(id), call)
         } else if let Some(id) = self.repeated {
             let client = cluster.name(id);
             format!("{name} has executed a call twice, because {client} got no response in time")
@@ -31,12 +31,12 @@ impl Attempts {
         }
     }
 
-    fn overload(&self, policy: Policy, cluster: &Cluster) -> Option<String> {
+    fn overload(&self, params: &Retry, cluster: &Cluster) -> Option<String> {
         let name = cluster.name(THE_SERVER);
         let since = cluster.now - secs(1);
         let [first, retries, rejected, _] = self.requests.since(since);
         let [in_time, late, ..] = self.responses.since(since);
-        Some(if let Some(Origin { requests, .. }) = self.amplified(policy.params) {
+        Some(if let Some(Origin { requests, .. }) = self.amplified(params) {
             format!(
                 "Retry amplification: every layer retries, so {name} has got {requests} requests for one call"
             )
@@ -52,15 +52,14 @@ impl Attempts {
                 retries + rejected
             )
         } else {
-            let Herd { at, retries } = self.herds(policy).pop().filter(|herd| herd.at > since)?;
+            let Herd { at, retries } = self.herds(params).pop().filter(|herd| herd.at > since)?;
             format!("Thundering herd: {retries} retries reached {name} together at {at}")
         })
     }
 }
 
 /// Describes a server that does not respond, a caller that is cut off, or a service that has stopped.
-fn outage(policy: Policy, cluster: &Cluster) -> Option<String> {
-    let Policy { params, options } = policy;
+fn outage(params: &Retry, cluster: &Cluster) -> Option<String> {
     let name = cluster.name(THE_SERVER);
     let is_retried = params.strategy != Strategy::None
         && (params.max_attempts > 1 || !params.attempt_limit)
@@ -84,10 +83,10 @@ fn outage(policy: Policy, cluster: &Cluster) -> Option<String> {
         return Some(format!("{name} is restarting and refuses connections, so {result}"));
     }
 
-    let callee = |id| policy.callee(policy.layer(id));
+    let callee = |id| params.callee(params.layer(id));
     let is_cut = |id: &NodeId| silence(cluster, callee(*id), *id) == Some("is unreachable");
     if let Some(id) = cluster.ids().skip(FIRST_CLIENT.index()).find(is_cut) {
-        if options.hops > 1 && params.timeouts && !policy.retries(policy.layer(id)) {
+        if params.hops > 1 && params.timeouts && !params.retries(params.layer(id)) {
             result = "its calls time out, and this layer does not retry";
         }
         let [caller, callee] = [id, callee(id)].map(|id| cluster.name(id));
@@ -95,7 +94,7 @@ fn outage(policy: Policy, cluster: &Cluster) -> Option<String> {
     }
 
     // Layer 0 is the clients, and each further layer is a service between them and the server.
-    let mut services = cluster.ids().filter(|id| policy.layer(*id) > 0);
+    let mut services = cluster.ids().filter(|id| params.layer(*id) > 0);
     let (id, reason) = services.find_map(|id| Some((id, silence(cluster, id, id)?)))?;
     Some(format!("{} {reason}, so no new call reaches {name}", cluster.name(id)))
 }

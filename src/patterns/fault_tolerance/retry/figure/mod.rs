@@ -8,7 +8,7 @@ mod observe;
 
 use super::client::{Call, Stage};
 use super::protocol::THE_SERVER;
-use super::protocol::policy::{ClientCall, Policy};
+use super::protocol::policy::ClientCall;
 use super::server::State;
 use super::{Node, Retry};
 use common::pool_figure::{AXIS_MAX, BIN, axis, solid};
@@ -80,20 +80,19 @@ struct Herd {
 
 impl Illustrator<Retry> for Attempts {
     fn observe(&mut self, params: &Retry, cluster: &Cluster, step: &Step<Retry>) {
-        self.observe_step(Policy { params, options: cluster.options() }, cluster, step);
+        self.observe_step(params, cluster, step);
     }
 
     fn figure(&self, params: &Retry, cluster: &Cluster) -> Figure {
-        let policy = Policy { params, options: cluster.options() };
-        let caption = self.caption(policy, cluster);
-        if policy.options.hops > 1 {
-            return Figure::new("Attempts in each layer", self.chain(policy, cluster), caption);
+        let caption = self.caption(params, cluster);
+        if params.hops > 1 {
+            return Figure::new("Attempts in each layer", self.chain(params, cluster), caption);
         }
         let attempts = self.attempts(params, cluster);
         if params.clients <= LANES {
             return Figure::new("Attempts and back-off", attempts, caption);
         }
-        let load = Figure::new("Load on the server", self.load(policy, cluster), caption);
+        let load = Figure::new("Load on the server", self.load(params, cluster), caption);
         if params.clients > CROWD { load } else { load.and("Attempts and back-off", attempts) }
     }
 }
@@ -123,10 +122,10 @@ impl Attempts {
     }
 
     /// The server, and below it charts of its requests, its responses and its queue.
-    fn load(&self, policy: Policy, cluster: &Cluster) -> Content {
+    fn load(&self, params: &Retry, cluster: &Cluster) -> Content {
         let mut requests =
             vec![solid("first attempts|first", Hue::Quiet), solid("retries", Hue::Trying)];
-        if policy.options.host_reserve > 0 {
+        if params.host_reserve > 0 {
             requests.push(solid("rejected retries|rejected", Hue::Good));
         }
         let mut entries = self.server.ended.iter().chain(&self.server.open);
@@ -141,8 +140,8 @@ impl Attempts {
             lane(1, "requests", Chart::arrivals(requests, &self.requests)),
             lane(2, "responses", Chart::arrivals(responses, &self.responses)),
         ];
-        if policy.params.clients > CROWD {
-            let limit = policy.params.queue;
+        if params.clients > CROWD {
+            let limit = params.queue;
             let curve = (Chip::new("", Hue::Leading, Fill::Light), self.queue.clone());
             let chart =
                 Chart::curves(vec![curve]).threshold(limit.into(), format!("limit {limit}"));
@@ -150,7 +149,7 @@ impl Attempts {
         }
 
         let mut timeline = self.server.clone();
-        for Herd { at, retries } in self.herds(policy) {
+        for Herd { at, retries } in self.herds(params) {
             let chip = solid(format!("herd of {retries}|herd"), Hue::Violation);
             timeline.mark(THE_SERVER.into(), at, chip);
         }
@@ -158,10 +157,10 @@ impl Attempts {
     }
 
     /// The server, and below it the attempts of each layer, from its callers to the clients.
-    fn chain(&self, Policy { params, options }: Policy, cluster: &Cluster) -> Content {
+    fn chain(&self, params: &Retry, cluster: &Cluster) -> Content {
         let span = axis(cluster.now);
         let mut lanes = vec![Lane::new(THE_SERVER, cluster.name(THE_SERVER))];
-        for layer in (0..options.hops).rev() {
+        for layer in (0..params.hops).rev() {
             // Layer 0 is all clients. Each further layer is one service, and their ids follow those of the clients.
             let id = if layer == 0 { FIRST_CLIENT } else { NodeId(params.clients + layer) };
             let name = if layer == 0 && params.clients > 1 { "clients" } else { cluster.name(id) };
@@ -188,12 +187,12 @@ impl Attempts {
 
     /// The intervals in which many clients without jitter have retried after a lull. Many are a quarter of the clients,
     /// and at least ten. In a lull, each of the three intervals before had less than a quarter as many retries.
-    fn herds(&self, policy: Policy) -> Vec<Herd> {
-        let strategy = policy.backoff().strategy;
-        if strategy != strategy.without_jitter() || policy.spread() > Duration::ZERO {
+    fn herds(&self, params: &Retry) -> Vec<Herd> {
+        let strategy = params.backoff().strategy;
+        if strategy != strategy.without_jitter() {
             return Vec::new();
         }
-        let many = u32::from(policy.params.clients / 4).max(10);
+        let many = u32::from(params.clients / 4).max(10);
         let intervals =
             || self.requests.bins.iter().map(|&(at, counts)| Herd { at, retries: counts[RETRY] });
         let follows_lull = |herd: &Herd| {

@@ -21,11 +21,11 @@ pub(super) struct Counters {
 }
 
 impl Attempts {
-    pub(super) fn observe_step(&mut self, policy: Policy, cluster: &Cluster, step: &Step<Retry>) {
+    pub(super) fn observe_step(&mut self, params: &Retry, cluster: &Cluster, step: &Step<Retry>) {
         let now = cluster.now;
         match cluster.node(step.node) {
-            Some(Node::Server(server)) => self.observe_server(policy, server, now, step),
-            Some(Node::Client(client)) => self.observe_client(policy, client, now, step),
+            Some(Node::Server(server)) => self.observe_server(params, server, now, step),
+            Some(Node::Client(client)) => self.observe_client(params, client, now, step),
             // The node is down, so its bars end.
             None => {
                 self.clients.hold(step.node.into(), now, None, None);
@@ -47,8 +47,8 @@ impl Attempts {
         }
     }
 
-    fn observe_server(&mut self, policy: Policy, server: &Server, now: Time, step: &Step<Retry>) {
-        let chip = match policy.params.errors {
+    fn observe_server(&mut self, params: &Retry, server: &Server, now: Time, step: &Step<Retry>) {
+        let chip = match params.errors {
             _ if server.state == State::Restarting => Some(solid("restarting", Hue::Trying)),
             Ppm(0) => None,
             Ppm::ONE => Some(solid("fails every request|failing", Hue::Bad)),
@@ -65,11 +65,11 @@ impl Attempts {
             let class = if attempt.nth > 1 { RETRY } else { FIRST };
             self.requests.count(now, if server.has_shed.0 { REJECTED } else { class }, BIN);
             // With retries in one layer, only duplicates of the network can add requests.
-            if policy.options.hops > 1 && !policy.options.one_layer {
+            if params.hops > 1 && !params.one_layer {
                 self.count_request(context.trace(), now);
             }
         }
-        if step.event.is_some() && policy.params.clients <= LANES {
+        if step.event.is_some() && params.clients <= LANES {
             for call in &server.executed {
                 self.mark_execution(*call, now);
             }
@@ -98,37 +98,36 @@ impl Attempts {
         self.executed.drain(..self.executed.len().saturating_sub(REMEMBERED));
     }
 
-    fn observe_client(&mut self, policy: Policy, client: &Client, now: Time, step: &Step<Retry>) {
-        let Policy { params, options } = policy;
+    fn observe_client(&mut self, params: &Retry, client: &Client, now: Time, step: &Step<Retry>) {
         let Client { successes, events, attempts, .. } = client;
         let after = Counters { successes: successes.0, events: events.0, attempts: attempts.0 };
-        self.seen.resize(usize::from(params.clients + options.hops), Counters::default());
+        self.seen.resize(usize::from(params.clients + params.hops), Counters::default());
         let before = std::mem::replace(&mut self.seen[step.node.index()], after);
         if before.events == after.events {
             return;
         }
 
-        let layer = policy.layer(step.node);
+        let layer = params.layer(step.node);
         let has_succeeded = before.successes < after.successes;
         match step.received() {
             Some((THE_SERVER, Message::Response(_))) => {
                 self.responses.count(now, if has_succeeded { IN_TIME } else { LATE }, BIN);
             }
             Some((THE_SERVER, Message::Failure(..))) => self.responses.count(now, ERROR, BIN),
-            _ if is_throttled(client, step) && policy.callee(layer) == THE_SERVER => {
+            _ if is_throttled(client, step) && params.callee(layer) == THE_SERVER => {
                 self.responses.count(now, ERROR, BIN);
             }
             _ => {}
         }
 
         // A chain has a chart for each layer. Otherwise the first clients, whose ids start at 1, have a lane each.
-        if options.hops > 1 {
+        if params.hops > 1 {
             for _ in before.attempts..after.attempts {
                 self.layers[usize::from(layer)].count(now, 0, BIN);
             }
         } else if step.node.0 <= LANES && params.clients <= CROWD {
             self.hold_call(params, step.node, client.calls.first(), now);
-            for chip in marks(policy, client, has_succeeded, step) {
+            for chip in marks(params, client, has_succeeded, step) {
                 self.clients.mark(step.node.into(), now, chip);
             }
         }
@@ -158,15 +157,17 @@ impl Attempts {
     }
 }
 
-/// Whether an attempt has got a 429, or was rejected by the host. Steps do not show these messages as events.
+/// Whether an attempt has got a 429, or was rejected by the host.
 fn is_throttled(client: &Client, step: &Step<Retry>) -> bool {
-    step.event.is_none() && !client.decided.is_empty()
+    let is_rejection =
+        matches!(step.received(), Some((_, Message::TooManyRequests(..) | Message::DoNotRetry(_))));
+    is_rejection && !client.decided.is_empty()
 }
 
 /// The marks for the success and the failures in this event, unless the lane shows an older call. Among several
 /// clients, ordinary marks have no text, and the success of a first attempt has no mark.
-fn marks(policy: Policy, client: &Client, has_succeeded: bool, step: &Step<Retry>) -> Vec<Chip> {
-    let is_alone = policy.params.clients == 1;
+fn marks(params: &Retry, client: &Client, has_succeeded: bool, step: &Step<Retry>) -> Vec<Chip> {
+    let is_alone = params.clients == 1;
     let is_shown = |call| client.calls.first().is_none_or(|oldest| call <= oldest.attempt.call);
     let is_throttled = is_throttled(client, step);
     let mut marks = Vec::new();
@@ -180,7 +181,7 @@ fn marks(policy: Policy, client: &Client, has_succeeded: bool, step: &Step<Retry
     let shown = client.decided.iter().filter(|decision| is_shown(decision.failed.call));
     marks.extend(shown.map(|&Decision { failure, wait, .. }| match wait {
         None => solid("gave up", Hue::Bad),
-        Some(wait) if is_throttled && wait < policy.options.retry_after => {
+        Some(wait) if is_throttled && wait < params.retry_after => {
             solid("Retry-After ignored|ignored", Hue::Violation)
         }
         Some(_) if is_throttled => solid("429", Hue::Bad),

@@ -55,7 +55,6 @@ fn grain(retry_after: Duration) -> Duration {
 
 /// Fails if a retry that a client has just decided on joins a herd.
 pub(super) fn check(params: &Retry, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let policy = Policy { params, options: cluster.options() };
     let retry_after = retry_after(cluster, id);
     let grain = grain(retry_after);
     // Failures within a tenth of the base delay count as simultaneous.
@@ -63,10 +62,10 @@ pub(super) fn check(params: &Retry, audit: &mut Audit, cluster: &Cluster, id: No
     for (decision, backoff) in backoffs(cluster, id) {
         // Additive jitter does not grow with the wait, but bins do. So its random part is binned as if it had been
         // added to a wait that is no longer than the base.
-        let jitter = match policy.spread() {
+        let jitter = match params.added_jitter() {
             Duration::ZERO => backoff.0,
             spread => {
-                let fixed = policy.backoff().exponential(policy.doublings(decision.failed.nth));
+                let fixed = params.backoff().exponential(params.doublings(decision.failed.nth));
                 backoff.0.saturating_sub(fixed.0) + params.base.0.saturating_sub(spread.0)
             }
         };
@@ -86,22 +85,18 @@ pub(super) fn check(params: &Retry, audit: &mut Audit, cluster: &Cluster, id: No
 }
 
 /// Assumes that all waits are random.
-pub(super) fn has_jitter(
-    params: &Retry,
-    options: Options<Retry>,
-    _: Network,
-) -> Result<(), String> {
+pub(super) fn has_jitter(params: &Retry, _: Network) -> Result<(), String> {
     let Retry { strategy, base, cap, max_attempts, .. } = *params;
     // Decorrelated jitter may triple the wait with each retry.
     let longest = base * 3u64.saturating_pow(u32::from(max_attempts) - 1);
     let first = base.min(cap);
-    let retry_after = options.retry_after;
+    let retry_after = params.retry_after;
     match strategy {
         // Equal jitter has half of the back-off, which has to cover 32 bins.
         _ if retry_after > Duration::ZERO && first < grain(retry_after) * 64 => Err(format!(
             "a back-off of {first} is too short to spread the retries after retry_after={retry_after}"
         )),
-        _ if options.strategy == Waits::Additive => match options.spread {
+        Strategy::Additive => match params.spread {
             spread if spread < base => Err(format!("spread={spread} is shorter than base={base}")),
             _ => Ok(()),
         },

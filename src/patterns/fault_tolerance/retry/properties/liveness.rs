@@ -21,8 +21,8 @@ pub(super) fn call_awaited(_: &Retry, cluster: &Cluster, (id, call): (NodeId, u3
     format!("{} waits for its call {call}", cluster.name(id))
 }
 
-pub(super) fn ends_within(params: &Retry, cluster: &Cluster) -> Duration {
-    Policy { params, options: cluster.options() }.longest_call(0)
+pub(super) fn ends_within(params: &Retry, _: &Cluster) -> Duration {
+    params.longest_call(0)
 }
 
 /// The number of calls that have succeeded. Each new number ends the wait for the previous one.
@@ -54,20 +54,16 @@ fn capacity(params: &Retry, hops: u16, network: Network) -> Capacity {
 }
 
 /// Assumes that an attempt fits into its timeout, and that the workers keep up.
-pub(super) fn has_capacity(
-    params: &Retry,
-    options: Options<Retry>,
-    network: Network,
-) -> Result<(), String> {
+pub(super) fn has_capacity(params: &Retry, network: Network) -> Result<(), String> {
     let attempt = (network.round_trip() + params.service.1) * requests_per_attempt(params).into();
     longer("timeout", params.timeout, "an attempt may take", attempt)?;
-    capacity(params, options.hops, network).suffices("workers")
+    capacity(params, params.hops, network).suffices("workers")
 }
 
 /// Time for a restart, a full queue and the reserves of all budgets, and for calls that fail by chance.
 pub(super) fn succeeds_within(params: &Retry, cluster: &Cluster) -> Duration {
     let network = cluster.network();
-    let hops = cluster.options().hops;
+    let hops = params.hops;
     let requests = requests_per_attempt(params);
     let reserves = u64::from(params.clients * requests) * u64::from(params.reserve);
     let backlog = capacity(params, hops, network).drain(u64::from(params.queue) + reserves);

@@ -10,11 +10,11 @@
 mod herd;
 mod liveness;
 
+use super::FirstWait;
 use super::client::{Call, Client, Decision, Stage};
-use super::message::{AddedKind, Kind};
-use super::options::{FirstWait, Waits};
+use super::message::Kind;
 use super::protocol::THE_SERVER;
-use super::protocol::policy::{ClientCall, Policy};
+use super::protocol::policy::ClientCall;
 use super::{Node, Retry};
 use common::backoff::Strategy;
 use common::goodput::idle;
@@ -24,7 +24,6 @@ use herd::{Cohort, has_jitter};
 use kernel::prose::exact_duration;
 use kernel::vec_map::VecMap;
 use liveness::*;
-use pattern::extension::Options;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Retry>;
@@ -57,7 +56,7 @@ properties! {
         .only_if(WITH_RETRIES, retries)
         .exercised_when(|_, audit, _, _| audit.cohort.is_large())
         .until_then("fewer than ten calls have failed together")
-        .assumes_with(has_jitter);
+        .assumes(has_jitter);
 
     /// Retry budget: a running client never retries more than its reserve plus a share of its calls
     "retries-budgeted" from "Beyer et al. 2016, chapter 21: per-client retry budget":
@@ -90,27 +89,23 @@ properties! {
         })
         .exercised_when(|params, _, cluster, id| id.0 <= params.clients && successes(cluster, id) > 0)
         .until_then("no call has succeeded")
-        .assumes_with(has_capacity);
+        .assumes(has_capacity);
 
     /// Host budget: a running server admits no more retries than its reserve plus a share of the first attempts
     "host-budgeted" from "Beyer et al. 2016, chapter 21: Deciding to Retry": always(host_budgeted)
-        .only_with("only with retries and a host_reserve", |params, options| retries(params) && options.host_reserve > 0)
-        .exercised_when(|_, audit, cluster, _| {
-            exceeds(audit.host_debt + TOKEN, cluster.options().host_reserve)
-        })
+        .only_if("only with retries and a host_reserve", |params| retries(params) && params.host_reserve > 0)
+        .exercised_when(|params, audit, _, _| exceeds(audit.host_debt + TOKEN, params.host_reserve))
         .until_then("the host has not used up its budget");
 
     /// Retry-After: no retry comes sooner than the server has asked
     "retry-after-honoured" from "RFC 6585, section 4; RFC 9110, 10.2.3": always(retry_after_honoured)
-        .only_with("only with retries and a retry_after", |params, options| {
-            retries(params) && options.retry_after > Duration::ZERO
-        })
+        .only_if("only with retries and a retry_after", |params| retries(params) && params.retry_after > Duration::ZERO)
         .exercised_when(|_, _, cluster, id| throttled(cluster, id).is_some())
         .until_then("no call has been retried after a 429");
 
     /// No retry amplification: all layers together stay within the attempt limit of a call
     "no-amplification" from "Beyer et al. 2016, chapter 22: Retries": always(no_amplification)
-        .only_with("only with retries and several hops", |params, options| retries(params) && options.hops > 1)
+        .only_if("only with retries and several hops", |params| retries(params) && params.hops > 1)
         .exercised_when(|params, _, cluster, id| {
             id.0 > params.clients && is_out_of_attempts(params, cluster, id)
         })
@@ -217,7 +212,7 @@ fn is_out_of_attempts(params: &Retry, cluster: &Cluster, id: NodeId) -> bool {
 
 fn waits_in_bounds(params: &Retry, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     for (decision, wait) in backoffs(cluster, id) {
-        let (shortest, longest) = bounds(params, decision, cluster);
+        let (shortest, longest) = bounds(params, decision);
         if wait < shortest || wait > longest {
             let name = cluster.name(id);
             let [wait, shortest, longest] = [wait, shortest, longest].map(exact_duration);
@@ -230,17 +225,14 @@ fn waits_in_bounds(params: &Retry, _: &mut Audit, cluster: &Cluster, id: NodeId)
 }
 
 /// The shortest and the longest back-off. They are computed again from the article's formulas, not by the protocol.
-fn bounds(params: &Retry, decision: &Decision, cluster: &Cluster) -> (Duration, Duration) {
+fn bounds(params: &Retry, decision: &Decision) -> (Duration, Duration) {
     let Retry { base, cap, .. } = *params;
-    let options = cluster.options();
-    let doublings = decision.failed.nth - u16::from(options.first_wait == FirstWait::Base);
+    let doublings = decision.failed.nth - u16::from(params.first_wait == FirstWait::Base);
     let exponential = Duration(base.0.saturating_mul(1 << doublings.min(40))).min(cap);
     match params.strategy {
         Strategy::None | Strategy::Immediate => (Duration::ZERO, Duration::ZERO),
         Strategy::Fixed => (base, base),
-        Strategy::Exponential if options.strategy == Waits::Additive => {
-            (exponential, exponential + options.spread)
-        }
+        Strategy::Additive => (exponential, exponential + params.spread),
         Strategy::Exponential => (exponential, exponential),
         Strategy::Full => (Duration::ZERO, exponential),
         Strategy::Equal => (Duration(exponential.0 / 2), exponential),
@@ -283,7 +275,7 @@ fn is_budget_used_up(params: &Retry, audit: &Audit, _: &Cluster, id: NodeId) -> 
 
 fn host_budgeted(params: &Retry, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(Node::Server(server)) = cluster.node(id) else { return Ok(()) };
-    let reserve = cluster.options().host_reserve;
+    let reserve = params.host_reserve;
     let share = params.share;
     // A first attempt that the host admits pays back a share of a token, and a retry adds a whole one.
     match server.admitted.0 {
@@ -303,11 +295,11 @@ fn host_budgeted(params: &Retry, audit: &mut Audit, cluster: &Cluster, id: NodeI
 /// The wait of a call that has just got a 429.
 fn throttled(cluster: &Cluster, id: NodeId) -> Option<Duration> {
     let (_, wait) = waits(cluster, id).next()?;
-    cluster.received_added(AddedKind::TooManyRequests).then_some(wait)
+    cluster.received(Kind::TooManyRequests).then_some(wait)
 }
 
-fn retry_after_honoured(_: &Retry, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let asked = cluster.options().retry_after;
+fn retry_after_honoured(params: &Retry, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
+    let asked = params.retry_after;
     cluster.violation_if(throttled(cluster, id).filter(|wait| *wait < asked), |wait| {
         let [name, server] = [id, THE_SERVER].map(|id| cluster.name(id));
         let [wait, asked] = [wait, asked].map(exact_duration);

@@ -80,22 +80,22 @@ impl Call {
     /// Starts the timeout of the current attempt, and sends its first message.
     pub(super) fn send_attempt(&mut self, cx: &mut Context) {
         let attempt = self.attempt;
-        let policy = Policy::of(cx);
-        let layer = policy.layer(cx.me());
+        let params = cx.params();
+        let layer = params.layer(cx.me());
         self.spans.step(cx, format_args!("attempt {}", attempt.nth));
 
         // Without a timeout, a lost message leaves the call waiting forever.
         if cx.params().timeouts {
-            cx.set_timer(Timer::Attempt(attempt.call), policy.timeout(layer));
+            cx.set_timer(Timer::Attempt(attempt.call), params.attempt_timeout(layer));
         }
 
         self.stage = Stage::Requesting;
         let context = self.spans.context();
-        if policy.callee(layer) != THE_SERVER {
+        if params.callee(layer) != THE_SERVER {
             let op = Unhashed(self.op);
             let request =
                 Forward { attempt, valid: self.is_valid, retries: self.retries(), op, context };
-            cx.send_added(policy.callee(layer), Added::Forward(request));
+            cx.send(params.callee(layer), Message::Forward(request));
         } else if cx.params().contend == Contention::Versions {
             // Each attempt reads the row again, because another client may have written it.
             self.stage = Stage::Reading;

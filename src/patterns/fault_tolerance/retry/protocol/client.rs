@@ -89,8 +89,9 @@ impl Client {
     }
 
     /// A response counts only while its attempt is waited for. Others are duplicates, or come after the timeout.
-    pub fn on_message(&mut self, cx: &mut Context, message: Message) {
+    pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
         self.begin_event();
+        let busy = Failure::Error(Error::Unavailable);
         match message {
             Message::Row { attempt, version } => {
                 if let Some(index) = self.awaits(attempt, Stage::Reading) {
@@ -105,29 +106,25 @@ impl Client {
             Message::Failure(attempt, error) => {
                 self.on_error(attempt, Failure::Error(error), Advice::None, cx)
             }
+            Message::GatewayTimeout(attempt) => {
+                self.on_error(attempt, Failure::Timeout, Advice::None, cx)
+            }
+            Message::TooManyRequests(attempt, wait) => {
+                self.on_error(attempt, busy, Advice::RetryAfter(wait), cx)
+            }
+            Message::DoNotRetry(attempt) => self.on_error(attempt, busy, Advice::DoNotRetry, cx),
             Message::Reset => self.on_reset(cx),
+            Message::Forward(request) => {
+                let spans = Spans::below(cx, request.context, "forward");
+                let upstream = Some(Upstream { caller: from, request });
+                self.open(request.valid, request.op.0, spans, upstream, cx);
+            }
             // These messages are for the server.
             Message::Request { .. } | Message::Read { .. } => {}
         }
     }
 
-    pub(crate) fn on_added_message(&mut self, from: NodeId, message: Added, cx: &mut Context) {
-        self.begin_event();
-        let busy = Failure::Error(Error::Unavailable);
-        let (attempt, failure, advice) = match message {
-            Added::Forward(request) => {
-                let spans = Spans::below(cx, request.context, "forward");
-                let upstream = Some(Upstream { caller: from, request });
-                return self.open(request.valid, request.op.0, spans, upstream, cx);
-            }
-            Added::GatewayTimeout(attempt) => (attempt, Failure::Timeout, Advice::None),
-            Added::TooManyRequests(attempt, wait) => (attempt, busy, Advice::RetryAfter(wait)),
-            Added::DoNotRetry(attempt) => (attempt, busy, Advice::DoNotRetry),
-        };
-        self.on_error(attempt, failure, advice, cx);
-    }
-
-    pub fn on_timer(&mut self, cx: &mut Context, timer: Timer) {
+    pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context) {
         self.begin_event();
         match timer {
             Timer::Workload => self.on_workload(cx),
@@ -146,7 +143,7 @@ impl Client {
         }
     }
 
-    pub fn on_input(&mut self, cx: &mut Context, input: Input) {
+    pub(super) fn on_input(&mut self, input: Input, cx: &mut Context) {
         self.begin_event();
         match input {
             Input::Call | Input::CallInvalid => self.call(input == Input::Call, cx),
@@ -169,13 +166,13 @@ impl Client {
     /// Records a client's new call in the history and in a trace, and makes it.
     fn call(&mut self, is_valid: bool, cx: &mut Context) {
         let number = cx.disk.counter + 1;
-        let id = Policy::of(cx).call_id(ClientCall { client: cx.me(), number });
+        let id = cx.params().call_id(ClientCall { client: cx.me(), number });
         // The history has the call as an append, but to its user it is a request, not a write.
         ledger::enqueue(cx, Class::Request);
         let op = cx.invoke(history::Call::Append(CALLS, id));
 
         // Behind services, only the id of the trace says whose call a request belongs to.
-        let trace = if cx.options().hops > 1 { id } else { op.0 };
+        let trace = if cx.params().hops > 1 { id } else { op.0 };
         let spans = match cx.index() < TRACED_CLIENTS {
             true => Spans::begin(cx, Some(trace), format_args!("call {number}")),
             false => Spans::unsampled(trace),
@@ -250,9 +247,9 @@ impl Client {
         cx.cancel_timer(Timer::Attempt(failed.call));
 
         // The back-off comes on top of Retry-After, so that its jitter still spreads the retries.
-        let backoff = Policy::of(cx).draw_backoff(failed.nth, previous, cx.rng());
+        let backoff = cx.params().draw_backoff(failed.nth, previous, cx.rng());
         if let Advice::RetryAfter(wait) = advice
-            && cx.options().honours_retry_after
+            && cx.params().honours_retry_after
         {
             self.retry_after.0 = wait;
         }
@@ -325,7 +322,7 @@ impl Client {
         match outcome {
             Outcome::Done(_) => cx.send(caller, Message::Response(attempt)),
             Outcome::Failed => cx.send(caller, Message::Failure(attempt, error)),
-            _ => cx.send_added(caller, Added::GatewayTimeout(attempt)),
+            _ => cx.send(caller, Message::GatewayTimeout(attempt)),
         }
     }
 
@@ -348,10 +345,9 @@ impl Client {
 /// Whether a failed attempt may be retried, as far as anything but the budget is concerned.
 fn may_retry(failed: Attempt, failure: Failure, advice: Advice, cx: &Context) -> bool {
     let params = cx.params();
-    let policy = Policy::of(cx);
     let is_last = params.attempt_limit && failed.nth >= params.max_attempts;
     let is_hopeless = params.classification && !failure.is_transient();
-    policy.retries(policy.layer(cx.me()))
+    params.retries(params.layer(cx.me()))
         && advice != Advice::DoNotRetry
         && !is_last
         && !is_hopeless

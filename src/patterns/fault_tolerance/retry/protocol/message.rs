@@ -1,5 +1,7 @@
 //! The messages between clients, services and the server; [`Kind`] says who sends them, when and why.
 
+use std::hash::{Hash, Hasher};
+
 use super::*;
 
 /// One attempt at a call.
@@ -11,8 +13,8 @@ pub struct Attempt {
     pub nth: u16,
 }
 
-/// A message between a client and the server. `context` is the client's span in the trace.
-#[derive(Clone, Debug, Hash)]
+/// A message between a caller and the server or a service. `context` is the caller's span in the trace.
+#[derive(Clone, Debug)]
 pub enum Message {
     /// A client asks for its call to be executed.
     Request {
@@ -33,6 +35,34 @@ pub enum Message {
     Failure(Attempt, Error),
     /// The server's process has died, and its machine resets every connection.
     Reset,
+    /// A call to a service.
+    Forward(Forward),
+    /// A service has given up.
+    GatewayTimeout(Attempt),
+    /// A rejection, with the time to wait before a retry.
+    TooManyRequests(Attempt, Duration),
+    /// A rejection that asks for no more retries.
+    DoNotRetry(Attempt),
+}
+
+/// Stored links hold digests of exactly these words. A derived hash would number the variants differently.
+impl Hash for Message {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        match self {
+            Message::Request { attempt, valid, version, context } => {
+                (0u8, attempt, valid, version, context).hash(state)
+            }
+            Message::Read { attempt, context } => (1u8, attempt, context).hash(state),
+            Message::Row { attempt, version } => (2u8, attempt, version).hash(state),
+            Message::Response(attempt) => (3u8, attempt).hash(state),
+            Message::Failure(attempt, error) => (4u8, attempt, error).hash(state),
+            Message::Reset => 5u8.hash(state),
+            Message::Forward(request) => (u8::MAX, 0u8, request).hash(state),
+            Message::GatewayTimeout(attempt) => (u8::MAX, 1u8, attempt).hash(state),
+            Message::TooManyRequests(attempt, wait) => (u8::MAX, 2u8, attempt, wait).hash(state),
+            Message::DoNotRetry(attempt) => (u8::MAX, 3u8, attempt).hash(state),
+        }
+    }
 }
 
 /// Why the server has not executed a request, not even in part.
@@ -72,21 +102,14 @@ kinds! {
         Message::Failure(_, Error::BadRequest) => BadRequest, BarredRing, Bad;
         /// The row has changed since the client read it: another client was faster.
         Message::Failure(_, Error::Conflict) => Conflict, Ring, Bad;
-    }
-}
-
-messages! {
-    /// The messages of services, and the errors that give advice about retries.
-    #[derive(Clone, Copy, Debug, Hash)]
-    pub enum Added as AddedKind {
         /// A client or a service calls the next service on the way to the server.
-        Forward(Forward), Dart, Quiet;
+        Message::Forward(_) => Forward, Dart, Quiet;
         /// A service has given up, and does not know whether the server has executed the call (504).
-        GatewayTimeout(Attempt), BarredRing, Bad;
+        Message::GatewayTimeout(_) => GatewayTimeout, BarredRing, Bad;
         /// The server's queue is full, and it says how long to wait before a retry (429 with Retry-After).
-        TooManyRequests(Attempt, Duration), BarredRing, Trying;
+        Message::TooManyRequests(..) => TooManyRequests, BarredRing, Trying;
         /// The retry budget of the server's host is used up: it rejects a retry, and asks for no more.
-        DoNotRetry(Attempt), BarredRing, Bad;
+        Message::DoNotRetry(_) => DoNotRetry, BarredRing, Bad;
     }
 }
 

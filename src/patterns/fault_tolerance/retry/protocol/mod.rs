@@ -49,9 +49,9 @@ use common::spans::SpanContext;
 use common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::ids::OpId;
-use message::{Added, Attempt, Error, Forward, Message};
+use message::{Attempt, Error, Forward, Message};
 use pattern::prelude::*;
-use policy::{ClientCall, Policy};
+use policy::ClientCall;
 use server::Server;
 
 pub(super) const THE_SERVER: NodeId = NodeId(0);
@@ -101,22 +101,22 @@ impl Node {
 
     pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
         match self {
-            Node::Server(server) => server.on_message(cx, from, message),
-            Node::Client(client) => client.on_message(cx, message),
+            Node::Server(server) => server.on_message(from, message, cx),
+            Node::Client(client) => client.on_message(from, message, cx),
         }
     }
 
     pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context) {
         match self {
-            Node::Server(server) => server.on_timer(cx, timer),
-            Node::Client(client) => client.on_timer(cx, timer),
+            Node::Server(server) => server.on_timer(timer, cx),
+            Node::Client(client) => client.on_timer(timer, cx),
         }
     }
 
     pub(super) fn on_input(&mut self, input: &Input, cx: &mut Context) {
         match self {
-            Node::Server(server) => server.on_input(cx, *input),
-            Node::Client(client) => client.on_input(cx, *input),
+            Node::Server(server) => server.on_input(*input, cx),
+            Node::Client(client) => client.on_input(*input, cx),
         }
     }
 }

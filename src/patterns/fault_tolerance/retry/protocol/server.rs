@@ -67,13 +67,13 @@ impl Server {
             state: State::Serving,
             pool: Pool::new(cx.params().workers, cx.params().queue),
             executed: Vec::new(),
-            budget: Budget::full(cx.options().host_reserve),
+            budget: Budget::full(cx.params().host_reserve),
             admitted: Unhashed(None),
             has_shed: Unhashed(false),
         }
     }
 
-    pub fn on_message(&mut self, cx: &mut Context, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
         self.begin_event();
         let (attempt, is_valid, task, context) = match message {
             Message::Request { attempt, valid, version, context } => {
@@ -92,13 +92,13 @@ impl Server {
         } else if !is_valid {
             cx.send(from, Message::Failure(attempt, Error::BadRequest));
         } else if !is_paid && !self.charge_host_budget(attempt, cx) {
-            cx.send_added(from, Added::DoNotRetry(attempt));
+            cx.send(from, Message::DoNotRetry(attempt));
         } else {
             self.admit(Job { caller: from, attempt, task, context }, cx);
         }
     }
 
-    pub fn on_timer(&mut self, cx: &mut Context, timer: Timer) {
+    pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context) {
         self.begin_event();
         match timer {
             Timer::Service(worker) => {
@@ -112,7 +112,7 @@ impl Server {
         }
     }
 
-    pub fn on_input(&mut self, cx: &mut Context, input: Input) {
+    pub(super) fn on_input(&mut self, input: Input, cx: &mut Context) {
         self.begin_event();
         match input {
             Input::Restart if self.state == State::Restarting => cx.note("is already restarting"),
@@ -123,7 +123,7 @@ impl Server {
 
     /// First attempts fill the host's budget, and retries draw on it. Returns whether the attempt may go on.
     fn charge_host_budget(&mut self, attempt: Attempt, cx: &Context) -> bool {
-        if cx.params().budget && cx.options().host_reserve > 0 {
+        if cx.params().budget && cx.params().host_reserve > 0 {
             if attempt.nth == 1 {
                 self.budget.deposit(cx.params().share);
             } else if !self.budget.withdraw() {
@@ -141,11 +141,11 @@ impl Server {
             Admission::Queued => self.measure_queue(cx),
             Admission::Full(Job { caller, attempt, .. }) => {
                 self.state = State::Overloaded;
-                match cx.options().retry_after {
+                match cx.params().retry_after {
                     Duration::ZERO => {
                         cx.send(caller, Message::Failure(attempt, Error::Unavailable))
                     }
-                    wait => cx.send_added(caller, Added::TooManyRequests(attempt, wait)),
+                    wait => cx.send(caller, Message::TooManyRequests(attempt, wait)),
                 }
             }
         }
@@ -215,7 +215,7 @@ impl Server {
 
         self.state = State::Restarting;
         cx.set_timer(Timer::Restart, params.restart);
-        let last_layer = [CLIENT, GATEWAY, ORDERS, PAYMENTS][usize::from(cx.options().hops) - 1];
+        let last_layer = [CLIENT, GATEWAY, ORDERS, PAYMENTS][usize::from(cx.params().hops) - 1];
         for caller in cx.nodes(last_layer) {
             cx.send(caller, Message::Reset);
         }
@@ -229,13 +229,13 @@ impl Server {
 
     /// Tells the checks whose call was executed. Behind services, the id of the trace says so.
     fn record_execution(&mut self, job: &Job, cx: &mut Context) {
-        let policy = Policy::of(cx);
-        let call = match policy.layer(job.caller) {
+        let params = cx.params();
+        let call = match params.layer(job.caller) {
             0 => ClientCall { client: job.caller, number: job.attempt.call },
-            _ => policy.call_with_id(job.context.trace()),
+            _ => params.call_with_id(job.context.trace()),
         };
         self.executed.push(call);
-        witness(cx, Sighting::Effect(CALLS, policy.call_id(call)));
+        witness(cx, Sighting::Effect(CALLS, params.call_id(call)));
     }
 
     fn measure_queue(&self, cx: &mut Context) {

@@ -26,7 +26,11 @@ pub(crate) fn busy_threads<P: Blocking>(
 }
 
 /// The sentence about a thread that has not been released.
-pub fn awaited<P: Blocking>(_: &P, cluster: &Cluster<P>, (id, request): (NodeId, u32)) -> String {
+pub(crate) fn awaited<P: Blocking>(
+    _: &P,
+    cluster: &Cluster<P>,
+    (id, request): (NodeId, u32),
+) -> String {
     format!("a thread of {} is blocked by request {request}", cluster.name(id))
 }
 

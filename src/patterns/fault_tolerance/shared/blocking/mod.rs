@@ -10,15 +10,15 @@
 //! circuit breakers. This file passes each event to `service.rs` or `user.rs`.
 
 pub(crate) mod figure;
-pub(crate) mod handlers;
 pub(crate) mod liveness;
 mod service;
 mod user;
 pub(crate) mod view;
 
-pub use liveness::awaited;
 pub use service::{Job, LastEvent, Service};
 pub use user::User;
+
+use std::hash::{Hash, Hasher};
 
 use common::breaker::Config;
 use common::pool::Pool;
@@ -26,6 +26,7 @@ use common::spans::SpanContext;
 use common::unhashed::Unhashed;
 use kernel::ids::OpId;
 use pattern::context::Context;
+use pattern::declare::MessageKind;
 use pattern::prelude::*;
 use user::Ending;
 
@@ -46,9 +47,10 @@ pub trait Blocking: Pattern<Node = Node, Disk = Disk, Msg = Message, Timer = Tim
     /// How a service handles a kind of request, which is an index into [`Blocking::WANTED`].
     fn terms(&self, service: NodeId, kind: u8) -> RequestPolicy;
 
-    /// A user or a service has stopped waiting for its request to a service.
-    #[doc(hidden)]
-    fn abandon(&self, _service: NodeId, _request: u32, _cx: &mut Cx<Self>) {}
+    /// Whether a user or a service that stops waiting sends [`Message::Cancel`].
+    fn sends_cancellations(&self) -> bool {
+        false
+    }
 }
 
 /// How a service handles a request.
@@ -76,7 +78,7 @@ pub struct RequestPolicy {
 
 messages! {
     /// A message between users and services.
-    #[derive(Clone, Copy, Debug, Hash)]
+    #[derive(Clone, Copy, Debug)]
     pub enum Message as Kind {
         /// A user or a service calls a service, and waits for the response.
         Request(Request), Dart, Leading;
@@ -84,6 +86,25 @@ messages! {
         Response(u32), Ring, Good;
         /// The request was rejected or timed out, or a dependency has failed (503, 504).
         Error(u32), BarredRing, Bad;
+        /// A user or a service has stopped waiting, and tells the next service to drop the request.
+        Cancel(u32), Diamond, Trying;
+    }
+}
+
+impl Kind {
+    /// The kinds of a pattern that sends no cancellations.
+    pub const WITHOUT_CANCEL: &'static [MessageKind] = Kind::ALL.split_at(Kind::Cancel as usize).0;
+}
+
+/// Stored links hold digests of exactly these words. A derived hash would number the variants differently.
+impl Hash for Message {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        match self {
+            Message::Request(request) => (0u8, request).hash(state),
+            Message::Response(id) => (1u8, id).hash(state),
+            Message::Error(id) => (2u8, id).hash(state),
+            Message::Cancel(id) => (u8::MAX, id).hash(state),
+        }
     }
 }
 
@@ -175,31 +196,36 @@ pub struct Disk {
     counter: u32,
 }
 
+/// Users are the nodes of the last role.
+pub(crate) fn boot<P: Blocking>(cx: &mut Context<P>) -> Node {
+    let is_user = usize::from(cx.role()) + 1 == cx.params().info().roles.len();
+    if is_user { Node::User(User::boot(cx)) } else { Node::Service(Service::boot(cx)) }
+}
+
+pub(crate) fn on_message<P: Blocking>(
+    node: &mut Node,
+    from: NodeId,
+    message: Message,
+    cx: &mut Context<P>,
+) {
+    match (node, message) {
+        (Node::Service(service), message) => service.on_message(from, message, cx),
+        (Node::User(user), Message::Response(id)) => user.end(id, Ending::Served, cx),
+        (Node::User(user), Message::Error(id)) => user.end(id, Ending::Error, cx),
+        // Nobody sends these to a user.
+        (Node::User(_), Message::Request(_) | Message::Cancel(_)) => {}
+    }
+}
+
+pub(crate) fn on_timer<P: Blocking>(node: &mut Node, timer: Timer, cx: &mut Context<P>) {
+    match (node, timer) {
+        (Node::Service(service), timer) => service.on_timer(timer, cx),
+        (Node::User(user), Timer::Timeout(id)) => user.end(id, Ending::GaveUp, cx),
+        (Node::User(user), _) => user.on_workload(cx),
+    }
+}
+
 impl Node {
-    /// Users are the nodes of the last role.
-    pub fn boot<P: Blocking>(cx: &mut Context<P>) -> Node {
-        let is_user = usize::from(cx.role()) + 1 == cx.params().info().roles.len();
-        if is_user { Node::User(User::boot(cx)) } else { Node::Service(Service::boot(cx)) }
-    }
-
-    pub fn on_message<P: Blocking>(&mut self, cx: &mut Context<P>, from: NodeId, message: Message) {
-        match (self, message) {
-            (Node::Service(service), message) => service.on_message(from, message, cx),
-            (Node::User(user), Message::Response(id)) => user.end(id, Ending::Served, cx),
-            (Node::User(user), Message::Error(id)) => user.end(id, Ending::Error, cx),
-            // Nobody sends requests to a user.
-            (Node::User(_), Message::Request(_)) => {}
-        }
-    }
-
-    pub fn on_timer<P: Blocking>(&mut self, cx: &mut Context<P>, timer: Timer) {
-        match (self, timer) {
-            (Node::Service(service), timer) => service.on_timer(timer, cx),
-            (Node::User(user), Timer::Timeout(id)) => user.end(id, Ending::GaveUp, cx),
-            (Node::User(user), _) => user.on_workload(cx),
-        }
-    }
-
     /// Makes a user send a request.
     pub fn ask<P: Blocking>(&mut self, cx: &mut Context<P>) {
         if let Node::User(user) = self {

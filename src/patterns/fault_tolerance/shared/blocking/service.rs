@@ -75,6 +75,7 @@ impl Service {
             Message::Request(request) => self.admit(from, request, cx),
             Message::Response(id) => self.end_call(id, true, cx),
             Message::Error(id) => self.end_call(id, false, cx),
+            Message::Cancel(id) => self.cancel(from, id, cx),
         }
         self.measure(cx);
     }
@@ -208,9 +209,10 @@ impl Service {
             return job.respond(false, cx);
         }
         if job.is_calling
+            && cx.params().sends_cancellations()
             && let Some(next) = policy.next
         {
-            cx.params().abandon(next, id, cx);
+            cx.send(next, Message::Cancel(id));
         }
         match self.pools.iter_mut().find_map(|pool| pool.withdraw(|job| job.id == id)) {
             Some(queued) => queued.finish(false, cx),
@@ -219,15 +221,13 @@ impl Service {
     }
 
     /// A caller cancels its request, which ends like one that has timed out but gets no response.
-    pub(crate) fn cancel<P: Blocking>(&mut self, caller: NodeId, id: u32, cx: &mut Context<P>) {
-        self.begin_event();
+    fn cancel<P: Blocking>(&mut self, caller: NodeId, id: u32, cx: &mut Context<P>) {
         let job = self.jobs_mut().find(|job| job.caller == caller && job.request.id == id);
         if let Some(job) = job {
             job.is_answered = true;
             let own_id = job.id;
             self.time_out(own_id, cx);
         }
-        self.measure(cx);
     }
 
     /// Threads that are working start over at the new speed.

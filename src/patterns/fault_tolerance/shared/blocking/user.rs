@@ -97,8 +97,8 @@ impl User {
         cx.complete(op.0, outcome);
         trace.close(cx, if self.is_failing { Tone::Bad } else { Tone::Good });
 
-        if ending == Ending::GaveUp {
-            cx.params().abandon(FIRST, id, cx);
+        if ending == Ending::GaveUp && cx.params().sends_cancellations() {
+            cx.send(FIRST, Message::Cancel(id));
         }
     }
 }

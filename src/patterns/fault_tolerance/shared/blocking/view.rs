@@ -5,11 +5,20 @@ use common::breaker::State;
 use common::pool::PoolExt;
 
 pub(crate) fn node<P>(_: &P, node: &Node, _: &Disk) -> NodeView {
-    node.view()
+    let mut view = NodeView::default();
+    match node {
+        Node::Service(service) => show_service(service, &mut view),
+        Node::User(user) => show_user(user, &mut view),
+    }
+    view
 }
 
 pub(crate) fn message<P>(_: &P, message: &Message) -> MessageView {
-    message.describe()
+    let (Message::Request(Request { id, .. })
+    | Message::Response(id)
+    | Message::Error(id)
+    | Message::Cancel(id)) = message;
+    MessageView::labelled(format_args!("request {id}"))
 }
 
 impl Node {
@@ -23,25 +32,6 @@ impl Node {
             Node::User(user) if user.is_failing => Outcome::Failed as u8,
             Node::User(_) => Outcome::Served as u8,
         }
-    }
-
-    /// Its card and its fields in the inspector.
-    pub fn view(&self) -> NodeView {
-        let mut view = NodeView::default();
-        match self {
-            Node::Service(service) => show_service(service, &mut view),
-            Node::User(user) => show_user(user, &mut view),
-        }
-        view
-    }
-}
-
-impl Message {
-    /// The message in words.
-    pub fn describe(&self) -> MessageView {
-        let (Message::Request(Request { id, .. }) | Message::Response(id) | Message::Error(id)) =
-            self;
-        MessageView::labelled(format_args!("request {id}"))
     }
 }
 

@@ -3,7 +3,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-pub mod properties;
+mod properties;
 mod protocol;
 mod testimony;
 mod view;

@@ -44,12 +44,12 @@ fn requests_per_attempt(params: &Retry) -> u16 {
 }
 
 /// The server under the clients' calls and as many retries as their budgets allow in the long run.
-fn capacity(params: &Retry, hops: u16, network: Network) -> Capacity {
+fn capacity(params: &Retry, network: Network) -> Capacity {
     let share = if retries(params) { params.share } else { Ppm(0) };
     let calls = Load::of(params.clients * requests_per_attempt(params), params.every);
     let sent = calls.plus(share).times(not(params.invalid));
     // Each hop may duplicate requests.
-    let load = (0..hops).fold(sent, |load, _| load.over(network));
+    let load = (0..params.hops).fold(sent, |load, _| load.over(network));
     Capacity { workers: params.workers, service: params.service.1, load }
 }
 
@@ -57,7 +57,7 @@ fn capacity(params: &Retry, hops: u16, network: Network) -> Capacity {
 pub(super) fn has_capacity(params: &Retry, network: Network) -> Result<(), String> {
     let attempt = (network.round_trip() + params.service.1) * requests_per_attempt(params).into();
     longer("timeout", params.timeout, "an attempt may take", attempt)?;
-    capacity(params, params.hops, network).suffices("workers")
+    capacity(params, network).suffices("workers")
 }
 
 /// Time for a restart, a full queue and the reserves of all budgets, and for calls that fail by chance.
@@ -66,7 +66,7 @@ pub(super) fn succeeds_within(params: &Retry, cluster: &Cluster) -> Duration {
     let hops = params.hops;
     let requests = requests_per_attempt(params);
     let reserves = u64::from(params.clients * requests) * u64::from(params.reserve);
-    let backlog = capacity(params, hops, network).drain(u64::from(params.queue) + reserves);
+    let backlog = capacity(params, network).drain(u64::from(params.queue) + reserves);
 
     // A call succeeds if it is valid and passes the services both ways, and the server serves each of its requests.
     let passes = both(not(params.invalid), network.all_arrive(2 * (hops - 1)));

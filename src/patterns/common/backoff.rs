@@ -24,6 +24,8 @@ choices! {
         Equal = "equal";
         /// Waits for a random time between the base and three times the previous wait, up to the cap.
         Decorrelated = "decorrelated";
+        /// Waits as [`Strategy::Exponential`] does, and the caller adds a random time of its own.
+        Additive = "additive";
     }
 }
 
@@ -31,7 +33,9 @@ impl Strategy {
     /// The corresponding strategy without random waits.
     pub fn without_jitter(self) -> Strategy {
         match self {
-            Strategy::Full | Strategy::Equal | Strategy::Decorrelated => Strategy::Exponential,
+            Strategy::Full | Strategy::Equal | Strategy::Decorrelated | Strategy::Additive => {
+                Strategy::Exponential
+            }
             Strategy::None | Strategy::Immediate | Strategy::Fixed | Strategy::Exponential => self,
         }
     }
@@ -66,7 +70,7 @@ impl Backoff {
         match self.strategy {
             Strategy::None | Strategy::Immediate => (Duration::ZERO, Duration::ZERO),
             Strategy::Fixed => (self.base, self.base),
-            Strategy::Exponential => (exponential, exponential),
+            Strategy::Exponential | Strategy::Additive => (exponential, exponential),
             Strategy::Full => (Duration::ZERO, exponential),
             Strategy::Equal => (Duration(exponential.0 / 2), exponential),
             Strategy::Decorrelated => (self.base, Duration(previous.0.saturating_mul(3))),
@@ -88,7 +92,9 @@ impl Backoff {
             Strategy::None | Strategy::Immediate | Strategy::Fixed => {
                 self.range(retry, self.base).1
             }
-            Strategy::Exponential | Strategy::Full | Strategy::Equal => self.exponential(retry),
+            Strategy::Exponential | Strategy::Full | Strategy::Equal | Strategy::Additive => {
+                self.exponential(retry)
+            }
         }
     }
 }

@@ -108,7 +108,9 @@ fn backoff(cursor: &mut Cursor) -> Read<Backoff> {
         let base = units::moment(cursor)?;
         return Ok(Backoff { strategy: Strategy::Fixed, base, cap: base });
     }
-    let strategy = Strategy::ALL[cursor.choice("back-off", Strategy::WORDS)?];
+    // Additive jitter, the last strategy, needs a spread, which designs do not have.
+    let words = &Strategy::WORDS[..Strategy::Additive as usize];
+    let strategy = Strategy::ALL[cursor.choice("back-off", words)?];
     let (mut base, mut cap) = (Duration::millis(50), Duration::secs(1));
     if cursor.eat("(") {
         (base, cap) = units::range(cursor, (Duration::ZERO, Backoff::UNCAPPED))?;

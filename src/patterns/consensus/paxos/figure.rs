@@ -2,9 +2,8 @@
 //! that has chosen a value is outlined.
 //!
 //! `observe` reconstructs the ballots from the messages, and `figure` draws them. Of a text `long|short`, the first
-//! form that fits is drawn. An `Edition` is either type of this pattern, the released or the current one.
+//! form that fits is drawn.
 
-use super::options::{Edition, released};
 use super::protocol::{Value, own_value};
 use super::{Message, Node, Paxos, Proposal, Proposing};
 use common::ballot::Ballot;
@@ -42,20 +41,19 @@ struct Round {
     is_learned: bool,
 }
 
-impl<P: Edition> Illustrator<P> for Ballots {
+impl Illustrator<Paxos> for Ballots {
     /// The first message that a node has sent shows what it did.
-    fn observe(&mut self, edition: &P, _: &Cluster<P>, step: &Step<P>) {
-        // `released` gives a message of either edition as a `Message`.
-        let Some((_, sent)) = step.sent().find_map(released) else { return };
+    fn observe(&mut self, params: &Paxos, _: &Cluster<Paxos>, step: &Step<Paxos>) {
+        let Some((_, sent)) = step.sent().next() else { return };
         match *sent {
-            Message::Prepare(ballot) => self.start(edition.params(), ballot),
+            Message::Prepare(ballot) => self.start(params, ballot),
             Message::Accept(Proposal { ballot, value }) => self.round(ballot).value = Some(value),
             Message::Promise(ballot, _) => self.round(ballot).promised.insert(step.node),
             Message::Accepted(ballot) => self.round(ballot).accepted.insert(step.node),
             Message::Refused(ballot, _) => self.round(ballot).rejected.insert(step.node),
             Message::Chosen(_) => {}
         }
-        match (step.received().and_then(released), sent) {
+        match (step.received(), sent) {
             // A late Accept can bring back a ballot that was forgotten.
             (Some((_, &Message::Accept(Proposal { ballot, value }))), _) => {
                 self.round(ballot).value = Some(value);
@@ -67,8 +65,7 @@ impl<P: Edition> Illustrator<P> for Ballots {
         }
     }
 
-    fn figure(&self, edition: &P, cluster: &Cluster<P>) -> Figure {
-        let params = edition.params();
+    fn figure(&self, params: &Paxos, cluster: &Cluster<Paxos>) -> Figure {
         let mut grid = self.grid(params, cluster);
         let violation = self.outline(&mut grid, params, cluster);
         let sentence = violation.unwrap_or_else(|| self.caption(params, cluster));
@@ -102,7 +99,7 @@ impl Ballots {
         collect(self.rounds.iter().filter_map(|(_, round)| round.chosen(params)))
     }
 
-    fn grid(&self, params: &Paxos, cluster: &Cluster<impl Edition>) -> Grid {
+    fn grid(&self, params: &Paxos, cluster: &Cluster<Paxos>) -> Grid {
         let last = self.rounds.iter().next_back().map_or(0, |(ballot, _)| *ballot);
         let ballots = self.rounds.iter().map(|(ballot, _)| *ballot);
         let columns = ballots.chain(last + 1..=last + EMPTY_COLUMNS).map(|ballot| {
@@ -144,12 +141,7 @@ impl Ballots {
     }
 
     /// Outlines the majorities, and returns a caption if they show that safety is violated.
-    fn outline(
-        &self,
-        grid: &mut Grid,
-        params: &Paxos,
-        cluster: &Cluster<impl Edition>,
-    ) -> Option<String> {
+    fn outline(&self, grid: &mut Grid, params: &Paxos, cluster: &Cluster<Paxos>) -> Option<String> {
         let chosen = self.chosen(params);
         let second = chosen.iter().find(|value| **value != chosen[0]);
         let mut violation = second.map(|second| {
@@ -190,7 +182,7 @@ impl Ballots {
     }
 
     /// Names a proposer that is cut off, or else the chosen value, or else how far the latest ballot has come.
-    fn caption(&self, params: &Paxos, cluster: &Cluster<impl Edition>) -> String {
+    fn caption(&self, params: &Paxos, cluster: &Cluster<Paxos>) -> String {
         let chosen = self.chosen(params).first().copied();
         let quorum = if params.majorities { majority(params.acceptors) } else { 1 };
         for id in params.proposer_ids().filter(|id| !cluster.is_paused(*id)) {
@@ -213,7 +205,7 @@ impl Ballots {
     }
 
     /// The caption while no value is chosen: the state of the latest ballot.
-    fn progress(&self, params: &Paxos, cluster: &Cluster<impl Edition>) -> String {
+    fn progress(&self, params: &Paxos, cluster: &Cluster<Paxos>) -> String {
         let total = params.acceptors;
         let needed = majority(total);
         let Some((ballot, round)) = self.rounds.iter().next_back() else {

@@ -3,21 +3,18 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::{Current, Input};
 pub use protocol::{Accepting, Disk, Kind, Message, Node, Proposal, Proposer, Proposing, Timer};
 
 use common::ballot::{self, Ballot};
-use options::Edition;
 use pattern::prelude::*;
 use properties::Audit;
 
-type Context<'a, 'w> = pattern::context::Context<'a, 'w, Current>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Paxos>;
 
 params! {
     /// The parameters.
@@ -51,7 +48,7 @@ params! {
 metrics! { enum Metric { Informed = "informed"; } }
 
 inputs! {
-    pub enum Request {
+    pub enum Input {
         /// Makes a waiting proposer start a new ballot immediately.
         Propose = "propose", for PROPOSER;
         /// Makes a proposer run another ballot, even if it knows the chosen value, to confirm which one that is.
@@ -117,14 +114,14 @@ at 510ms restart a1",
     ..Info::EMPTY
 };
 
-common::entry!(Current);
+common::entry!(Paxos);
 
-impl Pattern for Current {
+impl Pattern for Paxos {
     wiring! {
         handlers: Node,
         info: &INFO,
         properties: properties::PROPERTIES,
-        input: Request,
+        input: Input,
         figure: figure::Ballots,
         state: view::state,
         view: view::node,
@@ -139,8 +136,8 @@ impl Pattern for Current {
         vec![self.proposers, self.acceptors]
     }
 
-    fn parse_input(&self, text: &str) -> Result<Request, String> {
-        Request::parse(text)
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        Input::parse(text)
     }
 }
 

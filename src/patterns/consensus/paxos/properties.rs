@@ -1,11 +1,10 @@
 //! The properties of Paxos: agreement on one value, that it was proposed, and that proposers learn it.
 //!
 //! A value is *chosen* once a majority of the acceptors has accepted it in one ballot. No node can see that by itself,
-//! so the checks record all acceptances in the `Audit`. An `Edition` is either of the two types of this pattern, the
-//! released one and the current one (`options.rs`); the checks serve both.
+//! so the checks record all acceptances in the `Audit`.
 
 use super::protocol::{Value, own_value};
-use super::{Edition, Node, Paxos, Proposal, Proposing};
+use super::{Node, Paxos, Proposal, Proposing};
 use common::ballot::Ballot;
 use common::quorum::{NodeSet, majority};
 use kernel::vec_map::VecMap;
@@ -30,8 +29,8 @@ struct ValueStatus {
 
 // `always` declares safety and `each` liveness, which must also hold during the faults that
 // `also_under_faults_if` admits. `exercised_when` says when a run has tested a property. See `Scope` for all clauses.
-common::edition_properties! {
-    for Paxos;
+properties! {
+    pub(super) const PROPERTIES: [Property<Paxos>];
 
     /// Agreement: at most one value is chosen
     "one-value" from "Lamport 2001, section 2.1: a single value is chosen": always(one_value)
@@ -47,7 +46,7 @@ common::edition_properties! {
         each(outstanding: uninformed, sentence: describe_uninformed, within: time_to_learn, backlog: retry_time)
         .exercised_when(|_, _, cluster, id| learned(cluster, id).is_some())
         .until_then("no proposer has learned a value")
-        .also_under_faults_if(|edition, _, cluster| can_some_proposer_finish(edition.params(), cluster))
+        .also_under_faults_if(|params, _, cluster| can_some_proposer_finish(params, cluster))
         .assumes(has_time_to_finish);
 
     /// Validity: only a value that has been proposed is chosen
@@ -56,7 +55,7 @@ common::edition_properties! {
 }
 
 /// Records the proposal that the node of the current event has accepted.
-fn observe(params: &Paxos, audit: &mut Audit, cluster: &Cluster<impl Edition>, id: NodeId) {
+fn observe(params: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId) {
     let Some(accepted) = cluster.disk(id).accepted else { return };
     let known = if accepted.ballot > audit.highest_ballot {
         None
@@ -90,17 +89,11 @@ fn chosen(params: &Paxos, audit: &Audit) -> impl Iterator<Item = Proposal> {
         .map(|(proposal, _)| *proposal)
 }
 
-fn has_chosen<P: Edition>(_: &P, audit: &Audit, _: &Cluster<P>, _: NodeId) -> bool {
+fn has_chosen(_: &Paxos, audit: &Audit, _: &Cluster<Paxos>, _: NodeId) -> bool {
     chosen_values(audit).next().is_some()
 }
 
-fn one_value<P: Edition>(
-    edition: &P,
-    audit: &mut Audit,
-    cluster: &Cluster<P>,
-    id: NodeId,
-) -> Verdict {
-    let params = edition.params();
+fn one_value(params: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId) -> Verdict {
     observe(params, audit, cluster, id);
     if chosen_values(audit).count() <= 1 {
         return Ok(());
@@ -114,13 +107,13 @@ fn one_value<P: Edition>(
     })
 }
 
-fn learned_is_chosen<P: Edition>(
-    edition: &P,
+fn learned_is_chosen(
+    params: &Paxos,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Paxos>,
     id: NodeId,
 ) -> Verdict {
-    observe(edition.params(), audit, cluster, id);
+    observe(params, audit, cluster, id);
     let is_chosen = |value| audit.values.get(&value).is_some_and(|status| status.is_chosen);
     cluster.violation_if(learned(cluster, id).filter(|value| !is_chosen(*value)), |value| {
         format!("{} has learned {value}, which no majority has accepted", cluster.name(id))
@@ -129,13 +122,7 @@ fn learned_is_chosen<P: Edition>(
 
 /// A value can be adopted only after an acceptor has accepted it. So a valid one was first accepted in a ballot of the
 /// proposer that wants it.
-fn validity<P: Edition>(
-    edition: &P,
-    audit: &mut Audit,
-    cluster: &Cluster<P>,
-    id: NodeId,
-) -> Verdict {
-    let params = edition.params();
+fn validity(params: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId) -> Verdict {
     observe(params, audit, cluster, id);
     if chosen_values(audit).all(|(_, status)| status.is_proposed) {
         return Ok(());
@@ -149,54 +136,50 @@ fn validity<P: Edition>(
     })
 }
 
-fn in_words(params: &Paxos, cluster: &Cluster<impl Edition>, proposal: Proposal) -> String {
+fn in_words(params: &Paxos, cluster: &Cluster<Paxos>, proposal: Proposal) -> String {
     let Proposal { ballot, value } = proposal;
     format!("{value} (ballot {ballot} of {})", cluster.name(params.proposer_of(ballot)))
 }
 
 /// The value that a proposer has learned.
-fn learned(cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Value> {
+fn learned(cluster: &Cluster<Paxos>, id: NodeId) -> Option<Value> {
     let Node::Proposer(proposer) = cluster.node(id)? else { return None };
     (proposer.state == Proposing::Informed).then_some(proposer.value)
 }
 
-fn reaches_majority(params: &Paxos, cluster: &Cluster<impl Edition>, proposer: NodeId) -> bool {
+fn reaches_majority(params: &Paxos, cluster: &Cluster<Paxos>, proposer: NodeId) -> bool {
     let reached = params.acceptor_ids().filter(|id| cluster.are_connected(proposer, *id));
     reached.count() >= majority(params.acceptors).into()
 }
 
-fn can_some_proposer_finish(params: &Paxos, cluster: &Cluster<impl Edition>) -> bool {
+fn can_some_proposer_finish(params: &Paxos, cluster: &Cluster<Paxos>) -> bool {
     params.proposer_ids().any(|id| reaches_majority(params, cluster, id))
 }
 
 /// The proposers that know no value although they reach a majority. While none reaches one, all are waited for.
-fn uninformed<P: Edition>(edition: &P, _: &Audit, cluster: &Cluster<P>) -> Vec<NodeId> {
-    let params = edition.params();
+fn uninformed(params: &Paxos, _: &Audit, cluster: &Cluster<Paxos>) -> Vec<NodeId> {
     let is_awaited =
         |id| reaches_majority(params, cluster, id) || !can_some_proposer_finish(params, cluster);
     collect(params.proposer_ids().filter(|id| learned(cluster, *id).is_none() && is_awaited(*id)))
 }
 
-fn describe_uninformed<P: Edition>(_: &P, cluster: &Cluster<P>, id: NodeId) -> String {
+fn describe_uninformed(_: &Paxos, cluster: &Cluster<Paxos>, id: NodeId) -> String {
     format!("{} does not know a chosen value", cluster.name(id))
 }
 
 /// The deadline of `value-learned`. Each proposer may need several ballots until the others back off for long enough.
-fn time_to_learn(edition: &impl Edition) -> Duration {
-    let params = edition.params();
+fn time_to_learn(params: &Paxos) -> Duration {
     let ballot = params.answer_timeout + params.back_off;
     (params.stagger + ballot * 4) * params.proposers.into() + secs(1)
 }
 
 /// Extra time on a lossy network. Nothing is resent within a ballot, so losing one of its four messages can fail it.
-fn retry_time<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
-    let params = edition.params();
+fn retry_time(params: &Paxos, cluster: &Cluster<Paxos>) -> Duration {
     (params.answer_timeout + params.back_off) * cluster.network().retries(4)
 }
 
 /// A phase has to fit into the timeout, and both phases into the back-off of the other proposers.
-fn has_time_to_finish(edition: &impl Edition, network: Network) -> Result<(), String> {
-    let params = edition.params();
+fn has_time_to_finish(params: &Paxos, network: Network) -> Result<(), String> {
     network.outlasts("answer_timeout", params.answer_timeout, 1)?;
     if params.proposers == 1 { Ok(()) } else { network.outlasts("back_off", params.back_off, 2) }
 }

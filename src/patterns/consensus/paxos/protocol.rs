@@ -21,7 +21,7 @@
 //! proposes it again. For that, acceptors keep their promises and accepted proposals on disk, and proposers their last
 //! ballot. Messages may be lost, delayed or duplicated. `doc.md` says where this differs from its source.
 
-use super::{ACCEPTOR, Context, Metric, Request};
+use super::{ACCEPTOR, Context, Input, Metric};
 use common::ballot::{self, Ballot};
 use common::quorum::{NodeSet, majority};
 use pattern::ledger::{self, Class, Outcome};
@@ -179,10 +179,10 @@ impl Node {
         }
     }
 
-    pub(super) fn on_input(&mut self, request: &Request, cx: &mut Context) {
+    pub(super) fn on_input(&mut self, input: &Input, cx: &mut Context) {
         let Node::Proposer(proposer) = self else { return };
         // A learner finds out which value is chosen by running another ballot (section 2.3).
-        if *request == Request::Learn && proposer.state == Proposing::Informed {
+        if *input == Input::Learn && proposer.state == Proposing::Informed {
             proposer.state = Proposing::Waiting;
         }
         proposer.prepare(cx);

@@ -1,11 +1,11 @@
 //! What Paxos tells the observer, which judges a run from the clients' side: the *obstacle* that explains an outage.
 //! The only one is that no proposer can exchange messages with a majority of the acceptors.
 
-use super::{Edition, Paxos};
+use super::Paxos;
 use common::quorum::{is_reached_by, majority};
 use pattern::clients::{Evidence, Testimony, obstacle};
 
-pub(super) fn give(params: &Paxos, evidence: &Evidence<impl Edition>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Paxos, evidence: &Evidence<Paxos>, testimony: &mut Testimony) {
     let cluster = evidence.cluster;
     let acceptors = params.acceptor_ids().collect();
     let quorum = majority(params.acceptors);

@@ -1,25 +1,17 @@
-//! Planted bugs, which the properties of both editions must catch.
+//! Planted bugs, which the properties must catch.
 
-use super::options::{Current, Edition, Wire};
 use super::{Message, Replication};
+use pattern::Pattern;
 use pattern::bugs::{Bug, Mutation, Planted};
 
-impl Planted for Current {
-    const BUGS: &'static [Bug<Current>] = &bugs();
-}
-
 impl Planted for Replication {
-    const BUGS: &'static [Bug<Replication>] = &bugs();
-}
-
-const fn bugs<P: Edition>() -> [Bug<P>; 2] {
-    [
+    const BUGS: &'static [Bug<Replication>] = &[
         Bug {
             property: "acknowledged-stay",
             what: "A replica acknowledges entries without storing them.",
             scenario: "pattern replication every=0ms\nat 0.3s input c0 write\nat 0.45s crash n0\nuntil 3s",
-            mutation: Mutation::<P>::Message(|edition, node, disk, (from, message), cx| {
-                edition.on_message(node, disk, from, message, cx);
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                params.on_message(node, disk, from, message, cx);
                 if disk.server.config.primary() != Some(cx.me()) {
                     disk.server.log.clear();
                 }
@@ -29,11 +21,11 @@ const fn bugs<P: Edition>() -> [Bug<P>; 2] {
             property: "writes-finish",
             what: "Clients keep writing to the first primary after a failover.",
             scenario: "pattern replication every=0ms\nat 0.5s crash n0\nat 0.6s input c0 write\nuntil 6s",
-            mutation: Mutation::<P>::Message(|edition, node, disk, (from, message), cx| {
-                if !matches!(message.as_released(), Some(Message::Primary(..))) {
-                    edition.on_message(node, disk, from, message, cx);
+            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
+                if !matches!(message, Message::Primary(..)) {
+                    params.on_message(node, disk, from, message, cx);
                 }
             }),
         },
-    ]
+    ];
 }

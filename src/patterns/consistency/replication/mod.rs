@@ -3,24 +3,20 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::{Current, Input};
 pub use protocol::{Disk, Kind, Managing, Message, Node, Serving, Timer, Writing};
 
-use crate::shared::reads;
-use options::{Edition, Packet};
-use pattern::macros::unknown_input;
+use common::client::parse_call;
+use kernel::history::{Call, Key};
 use pattern::prelude::*;
 use properties::Audit;
-use protocol::client::Request;
 use protocol::log::Write;
 
-type Context<'a, 'w, D = Disk> = pattern::context::Context<'a, 'w, Current, D>;
+type Context<'a, 'w, D = Disk> = pattern::context::Context<'a, 'w, Replication, D>;
 
 choices! {
     /// When a write is acknowledged.
@@ -33,6 +29,14 @@ choices! {
         Async = "async";
         /// When it has passed through all databases, one after the other.
         Chain = "chain";
+    }
+}
+
+choices! {
+    /// Which database serves reads.
+    pub enum ReadFrom {
+        Primary = "primary";
+        Replica = "replica";
     }
 }
 
@@ -58,6 +62,10 @@ params! {
         request_timeout: Duration = ms(300), "Request timeout", in ms(10)..=secs(60);
         /// How often each client writes; with 0ms, only on request.
         every: Duration = secs(1), "Write interval", in Duration::ZERO..=secs(60);
+        /// The share of a client's automatic requests that are reads.
+        reads: Ppm = percent(0), "Reads";
+        /// Where a client sends a read first. It retries at the primary.
+        read_from: ReadFrom = ReadFrom::Primary, "Read from";
     }
     safeguards {
         /// A primary that acknowledges a write before a replica has it takes the only copy with it when it fails.
@@ -100,6 +108,15 @@ const THE_MANAGER: NodeId = NodeId(0);
 /// The primary of the first epoch.
 const FIRST_PRIMARY: NodeId = NodeId(1);
 
+inputs! {
+    pub enum Input {
+        /// Makes the client's next write, once its earlier ones are acknowledged.
+        Write = "write", for CLIENT;
+        /// Reads the writes of a client: a stands for the first, b for the second.
+        Get(Key) = "get a", for CLIENT;
+    }
+}
+
 const INFO: Info = Info {
     id: "replication",
     name: "Primary and replicas",
@@ -113,7 +130,7 @@ const INFO: Info = Info {
     workload: "every=0ms",
     miniature: "pattern replication replicas=1 misses=1 clients=1 every=0ms\nat 1s input c0 write",
     roles: ROLES,
-    messages: &reads::kinds::<{ Kind::ALL.len() + 2 }>(Kind::ALL),
+    messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
     charts: charts! {
@@ -132,15 +149,14 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-common::entry!(Current);
+common::entry!(Replication);
 
-impl Pattern for Current {
+impl Pattern for Replication {
     wiring! {
         handlers: Node,
         info: &INFO,
         properties: properties::PROPERTIES,
-        message: Packet,
-        input: Request = options::INPUTS,
+        input: Input,
         figure: figure::Logs,
         state: view::state,
         view: view::node,
@@ -158,12 +174,12 @@ impl Pattern for Current {
     ];
 
     fn adjust(&mut self) -> Vec<String> {
-        let Replication { mode, acks, replicas, .. } = self.released;
+        let Replication { mode, acks, replicas, .. } = *self;
         if mode != Mode::SemiSync {
-            self.released.acks = 1;
-            self.released.fallback = Duration::ZERO;
+            self.acks = 1;
+            self.fallback = Duration::ZERO;
         } else if acks > replicas {
-            self.released.acks = replicas;
+            self.acks = replicas;
             return vec![format!(
                 "acks={acks} runs as acks={replicas}, because there are no more replicas"
             )];
@@ -175,16 +191,15 @@ impl Pattern for Current {
         vec![1, self.replicas + 1, self.clients]
     }
 
-    fn parse_input(&self, text: &str) -> Result<Self::Input, String> {
-        match reads::parse_get(text) {
-            Some(key) if u16::from(key.0 - b'a') < self.clients => Ok(Request::Get(key)),
-            Some(key) => Err(format!(
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        match parse_call(text) {
+            Some(Call::Read(key)) if u16::from(key.0 - b'a') < self.clients => Ok(Input::Get(key)),
+            Some(Call::Read(key)) => Err(format!(
                 "No client writes “{key}” with clients={}: the first writes a, the second b",
                 self.clients
             )),
-            None => {
-                Input::parse(text).map(Request::from).map_err(|_| unknown_input(text, Self::INPUTS))
-            }
+            _ if text == "write" => Ok(Input::Write),
+            _ => Err(Input::unknown(text)),
         }
     }
 

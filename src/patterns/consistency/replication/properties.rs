@@ -3,15 +3,15 @@
 
 use super::protocol::client::Pending;
 use super::protocol::log::{Logged, Write};
-use super::{Edition, FIRST_PRIMARY, Mode, Node, Replication, THE_MANAGER};
+use super::{FIRST_PRIMARY, Mode, Node, Replication, THE_MANAGER};
 use common::allowance::{fails_over, is_stopped};
 use common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
-common::edition_properties! {
-    for Replication;
+properties! {
+    pub(super) const PROPERTIES: [Property<Replication>];
 
     /// Durability: every new primary has all acknowledged writes
     "acknowledged-stay" from "Kleppmann 2017, chapter 5: Handling Node Outages": always(none_lost)
@@ -97,7 +97,7 @@ impl Default for Primary {
 
 impl Primary {
     /// Looks at a node. Returns whether writes may be gone: it is a new primary, or the primary's log has shrunk.
-    pub(super) fn observe(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) -> bool {
+    pub(super) fn observe(&mut self, cluster: &Cluster<Replication>, id: NodeId) -> bool {
         let disk = &cluster.disk(id).server;
         let length = disk.length();
         if disk.config.primary() == Some(id) && disk.config.epoch > self.epoch {
@@ -112,7 +112,7 @@ impl Primary {
         has_shrunk
     }
 
-    pub(super) fn lacks(self, cluster: &Cluster<impl Edition>, write: Logged) -> bool {
+    pub(super) fn lacks(self, cluster: &Cluster<Replication>, write: Logged) -> bool {
         !write.is_in(&cluster.disk(self.id).server.log)
     }
 }
@@ -128,7 +128,7 @@ impl Audit {
     pub(super) fn observe(
         &mut self,
         params: &Replication,
-        cluster: &Cluster<impl Edition>,
+        cluster: &Cluster<Replication>,
         id: NodeId,
     ) {
         // Earlier writes are checked again only if they may be gone.
@@ -143,7 +143,7 @@ impl Audit {
     }
 
     /// Remembers a write whose acknowledgement a client has just received.
-    fn observe_write(&mut self, params: &Replication, cluster: &Cluster<impl Edition>, id: NodeId) {
+    fn observe_write(&mut self, params: &Replication, cluster: &Cluster<Replication>, id: NodeId) {
         let Some(Node::Client(_)) = cluster.node(id) else { return };
         let client = usize::from(params.write(id, 0).client);
         let acknowledged = cluster.disk(id).client.acknowledged;
@@ -161,7 +161,7 @@ impl Audit {
         self.acknowledged.push(Acknowledged { logged, record: cluster.record, is_reused });
     }
 
-    fn observe_read(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) {
+    fn observe_read(&mut self, cluster: &Cluster<Replication>, id: NodeId) {
         let disk = &cluster.disk(id).client;
         let earlier = self.reads.remove(&id);
 
@@ -184,35 +184,33 @@ impl Audit {
     }
 
     /// About how many bytes it takes, together with the logs.
-    pub(super) fn memory(&self, params: &Replication, cluster: &Cluster<impl Edition>) -> u64 {
+    pub(super) fn memory(&self, params: &Replication, cluster: &Cluster<Replication>) -> u64 {
         let logs = params.servers().map(|id| size_of_val(&cluster.disk(id).server.log[..]));
         (logs.sum::<usize>() + size_of_val(&self.acknowledged[..])) as u64
     }
 }
 
-fn may_not_wait(edition: &impl Edition) -> bool {
-    let params = edition.params();
+fn may_not_wait(params: &Replication) -> bool {
     params.mode == Mode::Async || params.fallback > Duration::ZERO
 }
 
-fn waits_for_all(edition: &impl Edition) -> bool {
-    let params = edition.params();
+fn waits_for_all(params: &Replication) -> bool {
     params.mode == Mode::Sync
         || params.mode == Mode::SemiSync && params.acks == params.replicas && !may_not_wait(params)
 }
 
-fn has_failed_over<P: Edition>(_: &P, audit: &Audit, _: &Cluster<P>, _: NodeId) -> bool {
+fn has_failed_over(_: &Replication, audit: &Audit, _: &Cluster<Replication>, _: NodeId) -> bool {
     audit.primary.epoch > 1 && !audit.acknowledged.is_empty()
 }
 
-fn none_lost<P: Edition>(
-    edition: &P,
+fn none_lost(
+    params: &Replication,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Replication>,
     _: NodeId,
 ) -> Verdict {
     let Some(lost) = audit.lost else { return Ok(()) };
-    let client = cluster.name(edition.params().writer(lost.logged.write));
+    let client = cluster.name(params.writer(lost.logged.write));
     let primary = cluster.name(audit.primary.id);
     let reason = format!(
         "{} was acknowledged to {client}, but {primary}, the primary of epoch {}, does not have it",
@@ -222,7 +220,12 @@ fn none_lost<P: Edition>(
     cluster.violation_since(reason, Some(lost.record))
 }
 
-fn is_fresh<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, _: NodeId) -> Verdict {
+fn is_fresh(
+    _: &Replication,
+    audit: &mut Audit,
+    cluster: &Cluster<Replication>,
+    _: NodeId,
+) -> Verdict {
     let Some((reader, missed)) = audit.stale else { return Ok(()) };
     blame_sender(cluster);
     let reason = format!(
@@ -234,13 +237,13 @@ fn is_fresh<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, _: NodeI
 }
 
 /// The request that a client waits for.
-pub(super) fn request(cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Pending> {
+pub(super) fn request(cluster: &Cluster<Replication>, id: NodeId) -> Option<Pending> {
     let Node::Client(client) = cluster.node(id)? else { return None };
     client.requests.waiting().copied()
 }
 
 /// The writes that clients wait for.
-pub(super) fn pending(params: &Replication, cluster: &Cluster<impl Edition>) -> Vec<Write> {
+pub(super) fn pending(params: &Replication, cluster: &Cluster<Replication>) -> Vec<Write> {
     let writes = |id: &NodeId| request(cluster, *id).is_some_and(|pending| pending.read.is_none());
     collect(cluster.ids().filter(writes).map(|id| params.write(id, cluster.disk(id).client.writes)))
 }
@@ -252,15 +255,19 @@ enum Awaited {
     Read(NodeId, u32),
 }
 
-fn waiting<P: Edition>(edition: &P, audit: &Audit, cluster: &Cluster<P>) -> Vec<Awaited> {
-    let writes = pending(edition.params(), cluster).into_iter().map(Awaited::Write);
+fn waiting(params: &Replication, audit: &Audit, cluster: &Cluster<Replication>) -> Vec<Awaited> {
+    let writes = pending(params, cluster).into_iter().map(Awaited::Write);
     collect(writes.chain(audit.reads.iter().map(|(id, read)| Awaited::Read(*id, read.serial))))
 }
 
-fn not_acknowledged<P: Edition>(edition: &P, cluster: &Cluster<P>, awaited: Awaited) -> String {
+fn not_acknowledged(
+    params: &Replication,
+    cluster: &Cluster<Replication>,
+    awaited: Awaited,
+) -> String {
     match awaited {
         Awaited::Write(write) => {
-            let client = cluster.name(edition.params().writer(write));
+            let client = cluster.name(params.writer(write));
             format!("write “{write}” of {client} is not acknowledged")
         }
         Awaited::Read(id, serial) => {
@@ -270,15 +277,13 @@ fn not_acknowledged<P: Edition>(edition: &P, cluster: &Cluster<P>, awaited: Awai
 }
 
 /// A failover may have to wait for a second failure to be detected, and a chain catches up link by link.
-fn within(edition: &impl Edition) -> Duration {
-    let params = edition.params();
+fn within(params: &Replication) -> Duration {
     let heartbeats = 2 * params.misses + params.replicas + 2;
     params.heartbeat * u64::from(heartbeats) + params.request_timeout * 2 + secs(1)
 }
 
 /// Otherwise the manager can keep deposing primaries that work.
-fn detects_only_failures(edition: &impl Edition, network: Network) -> Result<(), String> {
-    let params = edition.params();
+fn detects_only_failures(params: &Replication, network: Network) -> Result<(), String> {
     if params.misses < 3 && network.retries(2) > 0 {
         return Err(format!("misses={} takes lost probes for failures", params.misses));
     }
@@ -288,7 +293,7 @@ fn detects_only_failures(edition: &impl Edition, network: Network) -> Result<(),
 }
 
 /// Whether the only faults are crashed or paused servers.
-fn has_only_stopped_servers(params: &Replication, cluster: &Cluster<impl Edition>) -> bool {
+fn has_only_stopped_servers(params: &Replication, cluster: &Cluster<Replication>) -> bool {
     let others =
         collect(cluster.ids().filter(|&id| !(params.is_server(id) && is_stopped(cluster, id))));
     fails_over(cluster, params.servers(), &others)
@@ -296,7 +301,7 @@ fn has_only_stopped_servers(params: &Replication, cluster: &Cluster<impl Edition
 }
 
 /// Whether the clients and the manager reach the primary, but its link with a replica is cut.
-fn has_lost_a_replica(params: &Replication, cluster: &Cluster<impl Edition>) -> bool {
+fn has_lost_a_replica(params: &Replication, cluster: &Cluster<Replication>) -> bool {
     let members = &cluster.disk(THE_MANAGER).manager.config.members;
     let Some((&primary, replicas)) = members.split_first() else { return false };
     let mut callers = cluster.ids().filter(|id| !params.is_server(*id));
@@ -305,7 +310,7 @@ fn has_lost_a_replica(params: &Replication, cluster: &Cluster<impl Edition>) -> 
 }
 
 /// Whether the running servers suffice for a failover, and for writes after it.
-fn has_enough_servers(params: &Replication, cluster: &Cluster<impl Edition>) -> bool {
+fn has_enough_servers(params: &Replication, cluster: &Cluster<Replication>) -> bool {
     let manager = &cluster.disk(THE_MANAGER).manager;
     let runs = |id: &NodeId| !is_stopped(cluster, *id);
     let is_complete = |id| manager.is_complete(id, cluster.disk(id).server.position());

@@ -2,12 +2,16 @@
 //! appends an `Item`, its number, to the list of its client. Each `count` names a harm, the rule that finds it, and the
 //! properties that deny it. `allowed_by` names a setting that accepts the harm.
 
-use super::{Current, Message, Mode};
+use super::{Message, Mode, Replication};
 use kernel::history::Key;
 use pattern::clients::{Evidence, Item, Rule, Testimony};
 use pattern::prelude::*;
 
-pub(super) fn give(params: &Current, evidence: &Evidence<Current>, testimony: &mut Testimony) {
+pub(super) fn give(
+    params: &Replication,
+    evidence: &Evidence<Replication>,
+    testimony: &mut Testimony,
+) {
     let log = surviving_log(params, evidence);
     let without_waiting = match params.mode {
         Mode::Async => Some("mode=async"),
@@ -30,15 +34,14 @@ pub(super) fn give(params: &Current, evidence: &Evidence<Current>, testimony: &m
 
 /// The log of the latest primary, while that is in charge or all servers agree. Otherwise it depends on the next
 /// failover which writes survive.
-fn surviving_log(params: &Current, evidence: &Evidence<Current>) -> Option<Vec<Item>> {
+fn surviving_log(params: &Replication, evidence: &Evidence<Replication>) -> Option<Vec<Item>> {
     let Evidence { cluster, audit, in_flight, .. } = evidence;
     let primary = audit.primary.id;
     let is_in_charge = cluster.node(primary).is_some()
         && cluster.disk(primary).server.config.epoch == audit.primary.epoch;
 
     let writes = |id| cluster.disk(id).server.log.iter().map(|entry| entry.write);
-    let is_shipping =
-        in_flight.iter().any(|packet| matches!(packet.released(), Some(Message::Append(..))));
+    let is_shipping = in_flight.iter().any(|message| matches!(message, Message::Append(..)));
     let is_settled = !is_shipping && params.servers().all(|id| writes(id).eq(writes(primary)));
 
     let items = writes(primary).map(|write| (Key(write.letter()), write.number));

@@ -1,7 +1,8 @@
 //! What a node's card and the inspector show.
 
 use super::protocol::log::Config;
-use super::{Disk, Message, Node, Packet, Replication, Writing};
+use super::{Disk, Message, Node, Replication, Writing};
+use crate::shared::reads;
 use pattern::prelude::*;
 
 pub(super) fn state(node: &Node) -> u8 {
@@ -57,8 +58,8 @@ pub(super) fn disk(params: &Replication, Disk { manager, server, client }: &Disk
     view
 }
 
-pub(super) fn message(params: &Replication, packet: &Packet) -> MessageView {
-    packet.view(|message| match message {
+pub(super) fn message(params: &Replication, message: &Message) -> MessageView {
+    match message {
         Message::Write(number) => MessageView::new(format!("#{number}"), &[("write", number)]),
         Message::Written(number, index) => {
             MessageView::new(format!("#{number}"), &[("write", number), ("index", index)])
@@ -83,5 +84,9 @@ pub(super) fn message(params: &Replication, packet: &Packet) -> MessageView {
             log.length,
             &[("epoch", epoch), ("epoch of the log", &log.epoch), ("entries", &log.length)],
         ),
-    })
+        Message::Get(serial, key) => MessageView::new(key, &[("request", serial)]),
+        Message::Value(serial, outcome) => {
+            MessageView::new(reads::label(outcome), &[("request", serial)])
+        }
+    }
 }

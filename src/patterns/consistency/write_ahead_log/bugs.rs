@@ -1,7 +1,7 @@
-//! Planted bugs, which the properties of both editions must catch.
+//! Planted bugs, which the properties must catch.
 
-use super::options::{Current, Edition};
 use super::{Context, Node, Timer, WriteAheadLog};
+use pattern::Pattern;
 use pattern::bugs::{Bug, Mutation, Planted};
 
 /// The second write arrives during the fsync of the first, and the power fails during its own.
@@ -14,26 +14,16 @@ at 0.4s crash c1
 at 0.5s restart s0
 until 2s";
 
-impl Planted for Current {
-    const BUGS: &'static [Bug<Current>] = &bugs();
-}
-
 impl Planted for WriteAheadLog {
-    const BUGS: &'static [Bug<WriteAheadLog>] = &bugs();
-}
-
-const fn bugs<P: Edition>() -> [Bug<P>; 4] {
-    [
+    const BUGS: &'static [Bug<WriteAheadLog>] = &[
         Bug {
             property: "durable",
             what: "An fsync also acknowledges the writes that arrived while it was running.",
             scenario: OVERLAP,
-            mutation: Mutation::<P>::Timer(|edition, node, disk, timer, cx| {
-                edition.on_timer(node, disk, timer, cx);
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
+                params.on_timer(node, disk, timer, cx);
                 if let (Node::Store(store), Timer::LogFsync) = (node, timer) {
-                    edition.as_current(cx, |current, cx| {
-                        store.acknowledge(0, &mut Context::new(current, &mut disk.files, cx));
-                    });
+                    store.acknowledge(0, &mut Context::new(params, &mut disk.files, cx));
                 }
             }),
         },
@@ -42,7 +32,7 @@ const fn bugs<P: Edition>() -> [Bug<P>; 4] {
             what: "A checkpoint discards the log before its pages are synced.",
             scenario: "pattern write-ahead-log every=0ms\nat 0.1s input c0 put x=1\n\
                        at 0.4s input s0 checkpoint\nat 0.42s crash s0\nat 0.5s restart s0\nuntil 2s",
-            mutation: Mutation::<P>::After(|_, node, disk, (), _| {
+            mutation: Mutation::<Self>::After(|_, node, disk, (), _| {
                 if matches!(node, Node::Store(store) if store.checkpoint.is_some()) {
                     disk.files.base += disk.files.records.drain(..).count() as u64;
                 }
@@ -52,9 +42,9 @@ const fn bugs<P: Edition>() -> [Bug<P>; 4] {
             property: "no-garbage",
             what: "Recovery replays a record first, and verifies its checksum afterwards.",
             scenario: OVERLAP,
-            mutation: Mutation::<P>::Timer(|edition, node, disk, timer, cx| {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
                 let last = disk.files.read().last();
-                edition.on_timer(node, disk, timer, cx);
+                params.on_timer(node, disk, timer, cx);
                 if let (Node::Store(store), Timer::Recovery, Some(last)) = (node, timer, last) {
                     store.table.insert(last.write.key, last.write);
                 }
@@ -64,10 +54,10 @@ const fn bugs<P: Edition>() -> [Bug<P>; 4] {
             property: "writes-acknowledged",
             what: "The store forgets an fsync that the disk has stalled.",
             scenario: "pattern write-ahead-log\nat 1s input s0 stall 1s\nuntil 8s",
-            mutation: Mutation::<P>::Timer(|edition, node, disk, timer, cx| match timer {
+            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| match timer {
                 Timer::Stall => disk.files.drive.stall = None,
-                _ => edition.on_timer(node, disk, timer, cx),
+                _ => params.on_timer(node, disk, timer, cx),
             }),
         },
-    ]
+    ];
 }

@@ -1,7 +1,6 @@
 //! The figure of a write-ahead log: a column for each write, and a row for each place that can hold it, from the
 //! client's acknowledgement down to the data file. The first write that is lost or garbled is outlined.
 
-use super::options::{Edition, released};
 use super::properties::{files, is_missing, lacks, left_on_disk, store};
 use super::protocol::files::{Files, Table};
 use super::protocol::store::{Store, records};
@@ -59,8 +58,13 @@ struct History {
     is_page_dropped: bool,
 }
 
-impl<P: Edition> Illustrator<P> for Layers {
-    fn observe(&mut self, edition: &P, cluster: &Cluster<P>, step: &Step<P>) {
+impl Illustrator<WriteAheadLog> for Layers {
+    fn observe(
+        &mut self,
+        params: &WriteAheadLog,
+        cluster: &Cluster<WriteAheadLog>,
+        step: &Step<WriteAheadLog>,
+    ) {
         if step.node != THE_STORE {
             return;
         }
@@ -90,13 +94,13 @@ impl<P: Edition> Illustrator<P> for Layers {
             }
         }
         if self.harmed.is_none() {
-            self.harmed = self.find_harm(edition.params(), cluster);
+            self.harmed = self.find_harm(params, cluster);
         }
     }
 
-    fn figure(&self, edition: &P, cluster: &Cluster<P>) -> Figure {
+    fn figure(&self, params: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>) -> Figure {
         let mut grid = self.grid(files(cluster), store(cluster));
-        let mut caption = self.caption(edition.params(), cluster);
+        let mut caption = self.caption(params, cluster);
         // After a wipe, the harmed write has no column.
         if let Some((write, harm)) = self.harmed
             && self.writes.iter().any(|history| history.write == write)
@@ -148,7 +152,7 @@ impl Layers {
     fn find_harm(
         &self,
         params: &WriteAheadLog,
-        cluster: &Cluster<impl Edition>,
+        cluster: &Cluster<WriteAheadLog>,
     ) -> Option<(Write, Harm)> {
         let recoverable = left_on_disk(params, cluster);
         let is_lost = |write| {
@@ -194,7 +198,7 @@ impl Layers {
         }
     }
 
-    fn caption(&self, params: &WriteAheadLog, cluster: &Cluster<impl Edition>) -> String {
+    fn caption(&self, params: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>) -> String {
         if self.is_wiped {
             return "The disk was wiped, so the writes that were acknowledged before are lost"
                 .into();
@@ -242,9 +246,9 @@ impl Layers {
 }
 
 impl History {
-    fn update(&mut self, files: &Files, store: Option<&Store>, step: &Step<impl Edition>) {
-        let mut sent = step.sent().filter_map(released);
-        self.is_acknowledged |= sent
+    fn update(&mut self, files: &Files, store: Option<&Store>, step: &Step<WriteAheadLog>) {
+        self.is_acknowledged |= step
+            .sent()
             .any(|(_, message)| matches!(*message, Message::Ack(_, write) if write == self.write));
         self.is_recovered |= step.expired() == Some(Timer::Recovery);
 

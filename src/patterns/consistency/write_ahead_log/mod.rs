@@ -3,26 +3,21 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::Current;
 pub use protocol::{Disk, Kind, Message, Node, Pending, State, Timer, Write};
 
-use crate::shared::reads;
 use common::client::parse_call;
 use common::disk::parse_stall;
 use kernel::history::{Call, Key};
-use options::{Packet, Request};
-use pattern::macros::unknown_input;
 use pattern::prelude::*;
 use properties::Audit;
 use protocol::Calling;
 
-type Context<'a, 'w, D = Disk> = pattern::context::Context<'a, 'w, Current, D>;
+type Context<'a, 'w, D = Disk> = pattern::context::Context<'a, 'w, WriteAheadLog, D>;
 
 params! {
     /// The parameters.
@@ -45,6 +40,8 @@ params! {
         sync_every: Duration = secs(2), "Background sync interval", in ms(10)..=secs(600);
         /// How long a client waits for an acknowledgement before it retries.
         request_timeout: Duration = ms(500), "Request timeout", in ms(5)..=secs(60);
+        /// The share of a client's automatic requests that are reads.
+        reads: Ppm = percent(0), "Reads";
     }
     safeguards {
         /// A write is acknowledged while it is only in the page cache, and a power failure loses it.
@@ -93,6 +90,8 @@ inputs! {
         FailFsync = "fail-fsync", for STORE;
         /// Flips a bit in the oldest record of the log on disk.
         Flip = "flip", for STORE;
+        /// Reads a key, and retries until the store responds.
+        Get(Key) = "get x", for CLIENT;
     }
 }
 
@@ -110,7 +109,7 @@ const INFO: Info = Info {
     miniature: "pattern write-ahead-log clients=1 every=0ms\n\
                 at 1s input c0 put x=1\nat 1s input s0 fail-fsync",
     roles: ROLES,
-    messages: &reads::kinds::<{ Kind::ALL.len() + 2 }>(Kind::ALL),
+    messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
@@ -130,15 +129,14 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-common::entry!(Current);
+common::entry!(WriteAheadLog);
 
-impl Pattern for Current {
+impl Pattern for WriteAheadLog {
     wiring! {
         handlers: Node,
         info: &INFO,
         properties: properties::PROPERTIES,
-        message: Packet,
-        input: Request = options::INPUTS,
+        input: Input,
         figure: figure::Layers,
         state: view::state,
         view: view::node,
@@ -159,22 +157,22 @@ impl Pattern for Current {
         vec![1, self.clients]
     }
 
-    fn parse_input(&self, text: &str) -> Result<Request, String> {
-        match reads::parse_get(text) {
-            Some(key) => Ok(Request::Get(key)),
-            None => parse_input(text, Self::INPUTS).map(Request::from),
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        match (parse_call(text), text) {
+            (Some(Call::Read(key)), _) => Ok(Input::Get(key)),
+            (Some(Call::Write(key, value)), _) => Ok(Input::Put(key, value)),
+            (_, "checkpoint") => Ok(Input::Checkpoint),
+            (_, "fail-fsync") => Ok(Input::FailFsync),
+            (_, "flip") => Ok(Input::Flip),
+            _ => parse_stall(text).ok_or_else(|| Input::unknown(text))?.map(Input::Stall),
         }
     }
 
-    fn input_kind(&self, _: NodeId, request: &Request) -> InputKind {
-        match request {
-            Request::Released(Input::Stall(length)) => {
-                InputKind::lasting_fault("stalled").ending_after(*length)
-            }
-            Request::Released(Input::FailFsync | Input::Flip) => InputKind::MOMENTARY_FAULT,
-            Request::Released(Input::Put(..) | Input::Checkpoint) | Request::Get(_) => {
-                InputKind::REQUEST
-            }
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Stall(length) => InputKind::lasting_fault("stalled").ending_after(*length),
+            Input::FailFsync | Input::Flip => InputKind::MOMENTARY_FAULT,
+            Input::Put(..) | Input::Checkpoint | Input::Get(_) => InputKind::REQUEST,
         }
     }
 
@@ -184,16 +182,5 @@ impl Pattern for Current {
             Serving -> Recovering: self.stops_on_error;
             Corrupt: self.checksums;
         })
-    }
-}
-
-/// The error for an unknown input lists those in `known`.
-fn parse_input(text: &str, known: &[InputSpec]) -> Result<Input, String> {
-    match (parse_call(text), text) {
-        (Some(Call::Write(key, value)), _) => Ok(Input::Put(key, value)),
-        (_, "checkpoint") => Ok(Input::Checkpoint),
-        (_, "fail-fsync") => Ok(Input::FailFsync),
-        (_, "flip") => Ok(Input::Flip),
-        _ => parse_stall(text).ok_or_else(|| unknown_input(text, known))?.map(Input::Stall),
     }
 }

@@ -1,7 +1,6 @@
 //! The properties: acknowledged writes survive, recovery reads no garbage, and writes get acknowledged. One disk
 //! cannot guarantee that a write survives a bit flip.
 
-use super::options::{Edition, released};
 use super::protocol::files::{Files, Table};
 use super::protocol::store::Store;
 use super::{Kind, Message, Node, Pending, State, THE_STORE, Write, WriteAheadLog};
@@ -15,8 +14,8 @@ use pattern::prelude::*;
 /// The highest rate of failed fsyncs at which progress is expected.
 const ERRORS_MAX: Ppm = percent(5);
 
-common::edition_properties! {
-    for WriteAheadLog;
+properties! {
+    pub(super) const PROPERTIES: [Property<WriteAheadLog>];
 
     /// Durability: acknowledged writes survive power failures and I/O errors
     "durable" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(durable)
@@ -36,8 +35,8 @@ common::edition_properties! {
         each(outstanding: unacknowledged, sentence: awaited, within: within, backlog: backlog)
         .exercised_when(|_, _, cluster, _| cluster.received(Kind::Ack)).until_then("no write has been acknowledged")
         .assumes(has_few_errors)
-        .also_under_faults_if(|edition, audit, cluster| {
-            let waiting = unacknowledged(edition, audit, cluster);
+        .also_under_faults_if(|params, audit, cluster| {
+            let waiting = unacknowledged(params, audit, cluster);
             waiting.iter().all(|(client, _)| cluster.are_connected(THE_STORE, *client))
         });
 
@@ -80,9 +79,14 @@ struct Begun {
 }
 
 impl Audit {
-    pub(super) fn observe<P: Edition>(&mut self, _: &P, cluster: &Cluster<P>, id: NodeId) {
+    pub(super) fn observe(
+        &mut self,
+        _: &WriteAheadLog,
+        cluster: &Cluster<WriteAheadLog>,
+        id: NodeId,
+    ) {
         let files = files(cluster);
-        match cluster.message().and_then(released) {
+        match cluster.message() {
             Some((_, Message::Put(.., value))) if files.writes > 0 => {
                 // A wiped disk numbers its writes from 1 again. A duplicate gets no number.
                 self.sent.truncate(self.sent.len().min(files.writes as usize));
@@ -111,7 +115,7 @@ impl Audit {
     }
 
     /// Tracks which request a client waits for, and returns the one that this event has ended.
-    fn ended_request(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Begun> {
+    fn ended_request(&mut self, cluster: &Cluster<WriteAheadLog>, id: NodeId) -> Option<Begun> {
         let waiting = &mut self.waiting.0;
         let writes = files(cluster).writes;
         // A store that has lost its disk numbers its writes from 1 again.
@@ -140,7 +144,7 @@ impl Audit {
     /// Fails if an acknowledged write is lost. `place` says where it is missing.
     fn none_lost(
         &self,
-        cluster: &Cluster<impl Edition>,
+        cluster: &Cluster<WriteAheadLog>,
         place: &str,
         is_lost: impl Fn(Write) -> bool,
     ) -> Verdict {
@@ -153,11 +157,16 @@ impl Audit {
 }
 
 /// Losses to bit flips have their own property.
-fn durable<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, id: NodeId) -> Verdict {
+fn durable(
+    _: &WriteAheadLog,
+    audit: &mut Audit,
+    cluster: &Cluster<WriteAheadLog>,
+    id: NodeId,
+) -> Verdict {
     // A client that has lost its disk reuses serial numbers, so the store may take its write for a retry.
     if let Some(Begun { request, after }) = audit.ended_request(cluster, id)
         && let Pending { key, value: Some(value), .. } = request
-        && let Some((_, Message::Ack(_, write))) = cluster.message().and_then(released)
+        && let Some((_, Message::Ack(_, write))) = cluster.message()
         && (write.number <= after || (write.key, write.value) != (key, value))
     {
         let [store, client] = [THE_STORE, id].map(|node| cluster.name(node));
@@ -170,13 +179,13 @@ fn durable<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, id: NodeI
 }
 
 /// Finds an acknowledged write that no recovery will restore, so that a store which stays down cannot hide it.
-fn is_unrecoverable<P: Edition>(
-    edition: &P,
+fn is_unrecoverable(
+    params: &WriteAheadLog,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<WriteAheadLog>,
     _: NodeId,
 ) -> Verdict {
-    match left_on_disk(edition.params(), cluster) {
+    match left_on_disk(params, cluster) {
         Some(table) if audit.unreadable.is_empty() => {
             audit.none_lost(cluster, "on its disk", |write| is_missing(&table, write))
         }
@@ -184,10 +193,10 @@ fn is_unrecoverable<P: Edition>(
     }
 }
 
-fn survives_bit_flip<P: Edition>(
-    _: &P,
+fn survives_bit_flip(
+    _: &WriteAheadLog,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<WriteAheadLog>,
     _: NodeId,
 ) -> Verdict {
     if is_stopped_by_flip(cluster) {
@@ -198,7 +207,12 @@ fn survives_bit_flip<P: Edition>(
     audit.none_lost(cluster, "after its recovery", is_lost)
 }
 
-fn no_garbage<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, _: NodeId) -> Verdict {
+fn no_garbage(
+    _: &WriteAheadLog,
+    audit: &mut Audit,
+    cluster: &Cluster<WriteAheadLog>,
+    _: NodeId,
+) -> Verdict {
     let Some(store) = store(cluster) else { return Ok(()) };
     let garbage = store.table.iter().find_map(|(_, write)| {
         let sent = audit.sent.get(write.number as usize - 1)?;
@@ -211,7 +225,11 @@ fn no_garbage<P: Edition>(_: &P, audit: &mut Audit, cluster: &Cluster<P>, _: Nod
 }
 
 /// The clients that wait, each with the number of its request.
-fn unacknowledged<P: Edition>(_: &P, _: &Audit, cluster: &Cluster<P>) -> Vec<(NodeId, u32)> {
+fn unacknowledged(
+    _: &WriteAheadLog,
+    _: &Audit,
+    cluster: &Cluster<WriteAheadLog>,
+) -> Vec<(NodeId, u32)> {
     if is_stopped_by_flip(cluster) {
         return Vec::new();
     }
@@ -219,7 +237,7 @@ fn unacknowledged<P: Edition>(_: &P, _: &Audit, cluster: &Cluster<P>) -> Vec<(No
     collect(clients.map(|id| (id, cluster.disk(id).serial)))
 }
 
-fn awaited<P: Edition>(_: &P, cluster: &Cluster<P>, (id, _): (NodeId, u32)) -> String {
+fn awaited(_: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>, (id, _): (NodeId, u32)) -> String {
     let client = cluster.name(id);
     if request(cluster, id).is_some_and(|pending| pending.value.is_none()) {
         return format!("the read of {client} has no response");
@@ -233,22 +251,20 @@ fn awaited<P: Edition>(_: &P, cluster: &Cluster<P>, (id, _): (NodeId, u32)) -> S
     }
 }
 
-fn has_few_errors(edition: &impl Edition, _: Network) -> Result<(), String> {
-    if edition.params().fsync_errors > ERRORS_MAX {
+fn has_few_errors(params: &WriteAheadLog, _: Network) -> Result<(), String> {
+    if params.fsync_errors > ERRORS_MAX {
         return Err(format!("more than {ERRORS_MAX} of all fsyncs fail"));
     }
     Ok(())
 }
 
 /// Without group commit, a write waits for an fsync of every client. It may have to do that again after an error.
-fn within(edition: &impl Edition) -> Duration {
-    let params = edition.params();
+fn within(params: &WriteAheadLog) -> Duration {
     (params.fsync * (u64::from(params.clients) + 2) + params.request_timeout) * 2 + secs(1)
 }
 
 /// Time for a stall, a recovery, further recoveries after failed fsyncs, a long queue, and lost messages.
-fn backlog<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
-    let params = edition.params();
+fn backlog(params: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>) -> Duration {
     let files = files(cluster);
     let queued = store(cluster).map_or(0, |store| store.waiting.len());
     let restarts = if params.fsync_errors.0 > 0 { 4 + 2 * u64::from(params.clients) } else { 0 };
@@ -259,30 +275,30 @@ fn backlog<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
         + params.request_timeout * cluster.network().retries(2)
 }
 
-pub(super) fn store<'a>(cluster: &'a Cluster<impl Edition>) -> Option<&'a Store> {
+pub(super) fn store<'a>(cluster: &'a Cluster<WriteAheadLog>) -> Option<&'a Store> {
     let Node::Store(store) = cluster.node(THE_STORE)? else { return None };
     Some(store)
 }
 
-pub(super) fn files<'a>(cluster: &'a Cluster<impl Edition>) -> &'a Files {
+pub(super) fn files<'a>(cluster: &'a Cluster<WriteAheadLog>) -> &'a Files {
     &cluster.disk(THE_STORE).files
 }
 
-fn request<'a>(cluster: &'a Cluster<impl Edition>, id: NodeId) -> Option<&'a Pending> {
+fn request<'a>(cluster: &'a Cluster<WriteAheadLog>, id: NodeId) -> Option<&'a Pending> {
     let Node::Client(client) = cluster.node(id)? else { return None };
     client.waiting()
 }
 
 /// The store, if it has loaded all that it could.
-fn recovered<'a>(cluster: &'a Cluster<impl Edition>) -> Option<&'a Store> {
+fn recovered<'a>(cluster: &'a Cluster<WriteAheadLog>) -> Option<&'a Store> {
     store(cluster).filter(|store| store.state != State::Recovering)
 }
 
-fn has_recovered(audit: &Audit, cluster: &Cluster<impl Edition>) -> bool {
+fn has_recovered(audit: &Audit, cluster: &Cluster<WriteAheadLog>) -> bool {
     audit.has_restarted && recovered(cluster).is_some()
 }
 
-pub(super) fn lacks(cluster: &Cluster<impl Edition>, write: Write) -> bool {
+pub(super) fn lacks(cluster: &Cluster<WriteAheadLog>, write: Write) -> bool {
     recovered(cluster).is_some_and(|store| is_missing(&store.table, write))
 }
 
@@ -294,7 +310,7 @@ pub(super) fn is_missing(table: &Table, write: Write) -> bool {
 /// What a recovery will restore, if the store is down and no bit has flipped.
 pub(super) fn left_on_disk(
     params: &WriteAheadLog,
-    cluster: &Cluster<impl Edition>,
+    cluster: &Cluster<WriteAheadLog>,
 ) -> Option<Table> {
     let files = files(cluster);
     if store(cluster).is_some() || files.log.first(Damage::Flipped).is_some() {
@@ -303,7 +319,7 @@ pub(super) fn left_on_disk(
     files.after_power_failure().recoverable(params.checksums)
 }
 
-fn is_stopped_by_flip(cluster: &Cluster<impl Edition>) -> bool {
+fn is_stopped_by_flip(cluster: &Cluster<WriteAheadLog>) -> bool {
     store(cluster).is_some_and(|store| store.state == State::Corrupt)
         && files(cluster).log.first(Damage::Flipped).is_some()
 }

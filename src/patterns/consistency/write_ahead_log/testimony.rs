@@ -2,12 +2,16 @@
 //! stale reads. Each `count` names a harm, the rule that finds it, and the properties that deny it.
 
 use super::properties::{files, store};
-use super::{Current, State};
+use super::{State, WriteAheadLog};
 use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
-pub(super) fn give(params: &Current, evidence: &Evidence<Current>, testimony: &mut Testimony) {
+pub(super) fn give(
+    params: &WriteAheadLog,
+    evidence: &Evidence<WriteAheadLog>,
+    testimony: &mut Testimony,
+) {
     // The values are those of the store, or else those that a recovery would restore. If a recovery would refuse to
     // start, there is no table, and no key is judged.
     let serving = store(evidence.cluster).filter(|store| store.state == State::Serving);

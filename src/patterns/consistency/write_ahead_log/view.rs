@@ -1,7 +1,8 @@
 //! What a node's card and the inspector show.
 
 use super::protocol::files::{Files, Table};
-use super::{Calling, Disk, Message, Node, Packet, Pending, Write, WriteAheadLog};
+use super::{Calling, Disk, Message, Node, Pending, Write, WriteAheadLog};
+use crate::shared::reads;
 use pattern::prelude::*;
 
 /// How many writes a field lists: enough for a table with every key.
@@ -54,12 +55,15 @@ pub(super) fn disk(_: &WriteAheadLog, disk: &Disk) -> NodeView {
     view
 }
 
-pub(super) fn message(_: &WriteAheadLog, packet: &Packet) -> MessageView {
-    packet.view(|message| {
-        let (Message::Put(serial, key, value) | Message::Ack(serial, Write { key, value, .. })) =
-            message;
-        MessageView::new(format_args!("{key}={value}"), &[("request", serial)])
-    })
+pub(super) fn message(_: &WriteAheadLog, message: &Message) -> MessageView {
+    let (serial, label) = match message {
+        Message::Put(serial, key, value) | Message::Ack(serial, Write { key, value, .. }) => {
+            (serial, format!("{key}={value}"))
+        }
+        Message::Get(serial, key) => (serial, key.to_string()),
+        Message::Value(serial, outcome) => (serial, reads::label(outcome)),
+    };
+    MessageView::new(label, &[("request", serial)])
 }
 
 fn show_files(files: &Files, view: &mut NodeView) {

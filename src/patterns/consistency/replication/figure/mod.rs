@@ -4,7 +4,6 @@
 mod caption;
 mod causes;
 
-use super::options::{Edition, released};
 use super::properties::{Primary, pending, request};
 use super::protocol::log::{Logged, Write, at};
 use super::protocol::server::Server;
@@ -42,9 +41,13 @@ pub(super) struct Logs {
     causes: Causes,
 }
 
-impl<P: Edition> Illustrator<P> for Logs {
-    fn observe(&mut self, edition: &P, cluster: &Cluster<P>, step: &Step<P>) {
-        let params = edition.params();
+impl Illustrator<Replication> for Logs {
+    fn observe(
+        &mut self,
+        params: &Replication,
+        cluster: &Cluster<Replication>,
+        step: &Step<Replication>,
+    ) {
         let epoch = self.primary.epoch;
         let may_have_lost = self.primary.observe(cluster, step.node);
         let checked = if may_have_lost { 0 } else { self.acknowledged.len() };
@@ -52,7 +55,7 @@ impl<P: Edition> Illustrator<P> for Logs {
             self.interrupted = pending(params, cluster);
         }
 
-        match step.received().and_then(released) {
+        match step.received() {
             Some((server, Message::Written(..))) => {
                 let latest = cluster.disk(step.node).client.acknowledged;
                 if let Some(new) = latest.filter(|logged| !self.acknowledged.contains(logged)) {
@@ -76,8 +79,7 @@ impl<P: Edition> Illustrator<P> for Logs {
         self.acknowledged.drain(..self.acknowledged.len().saturating_sub(REMEMBERED));
     }
 
-    fn figure(&self, edition: &P, cluster: &Cluster<P>) -> Figure {
-        let params = edition.params();
+    fn figure(&self, params: &Replication, cluster: &Cluster<Replication>) -> Figure {
         let indexes = self.shown_indexes(params, cluster);
         let mut columns = vec![Column::new(EPOCH, "epoch")];
         columns.extend(indexes.iter().map(|index| Column::new((*index).into(), index)));
@@ -107,7 +109,7 @@ impl<P: Edition> Illustrator<P> for Logs {
 
 impl Logs {
     /// The latest indexes and some empty ones. That of a lost or missed write stays in view.
-    fn shown_indexes(&self, params: &Replication, cluster: &Cluster<impl Edition>) -> Vec<u32> {
+    fn shown_indexes(&self, params: &Replication, cluster: &Cluster<Replication>) -> Vec<u32> {
         let last = params.servers().map(|id| cluster.disk(id).server.length()).max().unwrap_or(0);
         let first = last.saturating_sub(WINDOW) + 1;
         let lost = self.lost.first().map(|lost| lost.index);
@@ -122,7 +124,7 @@ impl Logs {
     fn server_row(
         &self,
         params: &Replication,
-        cluster: &Cluster<impl Edition>,
+        cluster: &Cluster<Replication>,
         id: NodeId,
         indexes: &[u32],
     ) -> Row {
@@ -159,7 +161,7 @@ impl Logs {
     fn client_row(
         &self,
         params: &Replication,
-        cluster: &Cluster<impl Edition>,
+        cluster: &Cluster<Replication>,
         id: NodeId,
         indexes: &[u32],
     ) -> Row {
@@ -186,7 +188,7 @@ impl Logs {
         &self,
         grid: &mut Grid,
         params: &Replication,
-        cluster: &Cluster<impl Edition>,
+        cluster: &Cluster<Replication>,
     ) -> Option<String> {
         let primary_and_writer = |write| vec![row(self.primary.id), row(params.writer(write))];
         if let Some(&Logged { write, index }) = self.lost.first() {
@@ -231,7 +233,7 @@ impl Logs {
     fn blocked(
         &self,
         params: &Replication,
-        cluster: &Cluster<impl Edition>,
+        cluster: &Cluster<Replication>,
     ) -> Option<(u32, Vec<NodeId>)> {
         let primary = self.primary.id;
         let index = running(cluster, primary)?.waiting.iter().map(|logged| logged.index).min()?;
@@ -250,7 +252,7 @@ impl Logs {
     }
 
     /// The server that was fenced in this epoch, until it has the new primary's log.
-    fn fenced(&self, cluster: &Cluster<impl Edition>) -> Option<NodeId> {
+    fn fenced(&self, cluster: &Cluster<Replication>) -> Option<NodeId> {
         let (id, epoch) = self.fenced?;
         (epoch >= self.primary.epoch && cluster.disk(id).server.position().epoch < epoch)
             .then_some(id)
@@ -262,14 +264,14 @@ fn row(id: NodeId) -> usize {
     id.index() - 1
 }
 
-fn running<'a>(cluster: &'a Cluster<impl Edition>, id: NodeId) -> Option<&'a Server> {
+fn running<'a>(cluster: &'a Cluster<Replication>, id: NodeId) -> Option<&'a Server> {
     match cluster.node(id)? {
         Node::Server(server) => Some(server),
         Node::Manager(_) | Node::Client(_) => None,
     }
 }
 
-fn is_degraded(cluster: &Cluster<impl Edition>, id: NodeId) -> bool {
+fn is_degraded(cluster: &Cluster<Replication>, id: NodeId) -> bool {
     running(cluster, id).is_some_and(|server| server.state == Serving::Degraded)
 }
 

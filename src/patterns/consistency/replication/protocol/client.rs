@@ -13,15 +13,7 @@ type Context<'a, 'w> = super::Context<'a, 'w, Disk>;
 
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Client {
-    pub(crate) requests: Requests<Request, Pending>,
-}
-
-#[derive(Clone, Copy, Debug, Hash)]
-pub enum Request {
-    /// Appends the client's next number to its own key: `a` for the first client, `b` for the second.
-    Write,
-    /// Reads all numbers of a key.
-    Get(Key),
+    pub(crate) requests: Requests<Input, Pending>,
 }
 
 /// A request without a response.
@@ -60,8 +52,8 @@ impl Client {
         Client::default()
     }
 
-    pub(super) fn enqueue(&mut self, request: Request, cx: &mut Context) {
-        let is_read = matches!(request, Request::Get(_));
+    pub(super) fn enqueue(&mut self, request: Input, cx: &mut Context) {
+        let is_read = matches!(request, Input::Get(_));
         ledger::enqueue(cx, if is_read { Class::Read } else { Class::Write });
         self.requests.push(request);
         self.start_next(cx);
@@ -71,11 +63,12 @@ impl Client {
         let params = cx.params();
         let (call, read) = match self.requests.start_next() {
             None => return,
-            Some(Request::Get(key)) => {
+            Some(Input::Get(key)) => {
                 cx.disk.reads += 1;
                 (Call::Read(key), Some(key))
             }
-            Some(Request::Write) => {
+            // A write appends the client's next number to its own key: `a` for the first client, `b` for the second.
+            Some(Input::Write) => {
                 cx.disk.writes += 1;
                 let write = params.write(cx.me(), cx.disk.writes);
                 (Call::Append(Key(write.letter()), write.number), None)
@@ -84,7 +77,7 @@ impl Client {
         let operation = Unhashed(cx.invoke(call));
         self.requests.wait(Pending { read, operation, began: Unhashed(cx.now()) });
 
-        if read.is_some() && params.options.read_from == ReadFrom::Replica {
+        if read.is_some() && params.read_from == ReadFrom::Replica {
             // The replicas take turns.
             let turn = (cx.disk.reads - 1) % u32::from(params.replicas);
             let replica = params.servers().filter(|id| Some(*id) != primary(cx)).nth(turn as usize);
@@ -98,22 +91,22 @@ impl Client {
     fn send(&self, server: Option<NodeId>, cx: &mut Context) {
         let Some((server, pending)) = server.zip(self.requests.waiting()) else { return };
         match pending.read {
-            Some(key) => cx.send(server, Packet::Get(cx.disk.reads, key)),
+            Some(key) => cx.send(server, Message::Get(cx.disk.reads, key)),
             None => cx.send(server, Message::Write(cx.disk.writes)),
         }
         cx.set_timer(Timer::Request, cx.params().request_timeout);
     }
 
-    pub(super) fn on_message(&mut self, packet: Packet, cx: &mut Context) {
-        match packet {
-            Plain(Message::Written(number, index)) if number == cx.disk.writes => {
+    pub(super) fn on_message(&mut self, message: Message, cx: &mut Context) {
+        match message {
+            Message::Written(number, index) if number == cx.disk.writes => {
                 self.on_written(index, cx)
             }
-            Packet::Value(serial, Outcome::Listed(numbers)) if serial == cx.disk.reads => {
+            Message::Value(serial, Outcome::Listed(numbers)) if serial == cx.disk.reads => {
                 self.on_value(numbers, cx)
             }
-            Plain(Message::ReadOnly) => cx.send(THE_MANAGER, Message::Locate),
-            Plain(Message::Primary(epoch, id)) => {
+            Message::ReadOnly => cx.send(THE_MANAGER, Message::Locate),
+            Message::Primary(epoch, id) => {
                 let announced = Some(KnownPrimary { epoch, id });
                 if announced > cx.disk.primary {
                     cx.disk.primary = announced;
@@ -157,13 +150,13 @@ impl Client {
         if !self.requests.is_idle() {
             return;
         }
-        if is_read(params.options.reads, cx.rng()) {
+        if is_read(params.reads, cx.rng()) {
             let key = Key(b'a' + cx.rng().below(params.clients.into()) as u8);
             cx.workload(format!("get {key}"));
-            self.enqueue(Request::Get(key), cx);
+            self.enqueue(Input::Get(key), cx);
         } else {
             cx.workload("write");
-            self.enqueue(Request::Write, cx);
+            self.enqueue(Input::Write, cx);
         }
     }
 }

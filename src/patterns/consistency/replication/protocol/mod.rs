@@ -29,9 +29,8 @@ pub(super) mod log;
 mod manager;
 pub(super) mod server;
 
-use super::options::{Packet, Plain, ReadFrom};
-use super::{Context, FIRST_PRIMARY, MANAGER, Metric, Mode, SERVER, THE_MANAGER};
-use client::{Client, Request};
+use super::{Context, FIRST_PRIMARY, Input, MANAGER, Metric, Mode, ReadFrom, SERVER, THE_MANAGER};
+use client::Client;
 use kernel::history::{Key, Outcome};
 use log::{Config, Entry, Logged, Position, Suffix, Write};
 use manager::Manager;
@@ -65,6 +64,10 @@ messages! {
         Probe(Config) = "Probe", Dot, Quiet;
         /// A database responds to a probe with its epoch and the position of its log.
         Status(u32, Position) = "Status", Dot, Quiet;
+        /// A client reads a key, and retries until it has a response.
+        Get(u32, Key) = "Get", Diamond, Trying;
+        /// A server responds to a read with what it has stored.
+        Value(u32, Outcome) = "Value", Diamond, Good;
     }
 }
 
@@ -157,18 +160,16 @@ impl Node {
         }
     }
 
-    /// A packet is a plain [`Message`], a client's read (`Get`), or the response to that (`Value`).
-    pub(super) fn on_message(&mut self, from: NodeId, packet: Packet, cx: &mut Context) {
+    pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
         match self {
             Node::Manager(manager) => {
-                let Plain(message) = packet else { return };
                 manager.on_message(from, message, &mut cx.with_disk(|disk| &mut disk.manager));
             }
             Node::Server(server) => {
-                server.on_message(from, packet, &mut cx.with_disk(|disk| &mut disk.server));
+                server.on_message(from, message, &mut cx.with_disk(|disk| &mut disk.server));
             }
             Node::Client(client) => {
-                client.on_message(packet, &mut cx.with_disk(|disk| &mut disk.client))
+                client.on_message(message, &mut cx.with_disk(|disk| &mut disk.client))
             }
         }
     }
@@ -187,9 +188,9 @@ impl Node {
         }
     }
 
-    pub(super) fn on_input(&mut self, request: &Request, cx: &mut Context) {
+    pub(super) fn on_input(&mut self, input: &Input, cx: &mut Context) {
         if let Node::Client(client) = self {
-            client.enqueue(*request, &mut cx.with_disk(|disk| &mut disk.client));
+            client.enqueue(*input, &mut cx.with_disk(|disk| &mut disk.client));
         }
     }
 }

@@ -79,16 +79,13 @@ impl Server {
         server
     }
 
-    pub(super) fn on_message(&mut self, from: NodeId, packet: Packet, cx: &mut Context) {
-        let message = match packet {
-            Plain(message) => message,
-            Packet::Get(serial, key) => return self.on_get(from, serial, key, cx),
-            Packet::Value(..) => return,
-        };
+    pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
         let current = cx.disk.config.epoch;
         match message {
             Message::Write(_) if self.state == Serving::Replica => cx.send(from, Message::ReadOnly),
             Message::Write(number) => self.on_write(cx.params().write(from, number), cx),
+            // A read changes no log, so there is no lag to report.
+            Message::Get(serial, key) => return self.on_get(from, serial, key, cx),
             // Without fencing, a deposed primary finds replicas, and acknowledges writes that its successor lacks.
             Message::Append(config, _) if config.epoch < current && cx.params().fencing => {
                 cx.send(from, Message::Fenced(current));
@@ -251,12 +248,12 @@ impl Server {
 
     /// Responds from its own log, which is stale if the server lags, or was deposed without knowing it.
     fn on_get(&self, client: NodeId, serial: u32, key: Key, cx: &mut Context) {
-        if self.state == Serving::Replica && cx.params().options.read_from == ReadFrom::Primary {
+        if self.state == Serving::Replica && cx.params().read_from == ReadFrom::Primary {
             return cx.send(client, Message::ReadOnly);
         }
         let entries = cx.disk.log.iter().filter(|entry| entry.write.letter() == key.0);
         let numbers = collect(entries.map(|entry| entry.write.number));
-        cx.send(client, Packet::Value(serial, Outcome::Listed(numbers)));
+        cx.send(client, Message::Value(serial, Outcome::Listed(numbers)));
     }
 
     /// Adopts a configuration of a later epoch, or the members of the current one. An old primary steps down here.

@@ -9,21 +9,18 @@ use pattern::ledger::{self, Class};
 const KEYS: u64 = 6;
 
 pub(super) fn boot(cx: &mut Context) -> Client {
-    cx.disk.queued = Queue::default();
     workload(cx).start(cx);
     Client::default()
 }
 
 pub(super) fn enqueue(client: &mut Client, call: Call, cx: &mut Context) {
     ledger::enqueue(cx, Class::from(&call));
-    cx.disk.queued.push(call);
+    client.push(call);
     start_next(client, cx);
 }
 
 fn start_next(client: &mut Client, cx: &mut Context) {
-    if client.is_idle()
-        && let Some(call) = cx.disk.queued.pop()
-    {
+    if let Some(call) = client.start_next() {
         cx.disk.serial += 1;
         client.wait(Pending {
             key: call.key(),
@@ -42,7 +39,7 @@ pub(super) fn send(client: &Client, cx: &mut Context) {
     };
     match value {
         Some(value) => cx.send(THE_STORE, Message::Put(cx.disk.serial, key, value)),
-        None => cx.send(THE_STORE, Packet::Get(cx.disk.serial, key)),
+        None => cx.send(THE_STORE, Message::Get(cx.disk.serial, key)),
     }
     cx.set_timer(Timer::Request, cx.params().request_timeout);
 }
@@ -69,7 +66,7 @@ pub(super) fn on_workload(client: &mut Client, cx: &mut Context) {
     let key = Key(b'a' + cx.rng().below(KEYS) as u8);
     // No two writes have the same value, so a history shows which one a read has seen.
     let value = cx.disk.serial * u32::from(params.clients) + u32::from(cx.index()) + 1;
-    let is_read = is_read(params.options.reads, cx.rng());
+    let is_read = is_read(params.reads, cx.rng());
     let call = if is_read { Call::Read(key) } else { Call::Write(key, value) };
     cx.workload(call.to_string());
     enqueue(client, call, cx);

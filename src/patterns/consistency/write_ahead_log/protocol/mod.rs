@@ -29,7 +29,6 @@ mod client;
 pub(super) mod files;
 pub(super) mod store;
 
-use super::options::{Command, Packet, Plain, Request};
 use super::{Context, Input, Metric, STORE, THE_STORE};
 use common::client::Requests;
 use common::disk::{Drive, File};
@@ -59,12 +58,16 @@ impl std::fmt::Display for Write {
 
 messages! {
     /// A message between a client and the store. Each has the client's number of the request.
-    #[derive(Clone, Copy, Debug, Hash)]
+    #[derive(Clone, Debug, Hash)]
     pub enum Message as Kind {
         /// A client asks the store to set a key, and retries until that is acknowledged.
         Put(u32, Key, u32) = "Put", Dart, Leading;
         /// The store tells the client that its write is durable.
         Ack(u32, Write) = "Ack", Ring, Good;
+        /// A client reads a key, and retries until it has a response.
+        Get(u32, Key) = "Get", Diamond, Trying;
+        /// A server responds to a read with what it has stored.
+        Value(u32, Outcome) = "Value", Diamond, Good;
     }
 }
 
@@ -122,11 +125,11 @@ states! {
 pub enum Node {
     /// The store.
     Store(Store),
-    /// A client, with its writes.
+    /// A client, with its requests.
     Client(Client),
 }
 
-type Client = Requests<(Key, u32), Pending>;
+type Client = Requests<Call, Pending>;
 
 /// A request that waits for its response.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -145,8 +148,6 @@ pub struct Disk {
     pub(super) files: Files,
     /// At a client: the number of its last request. The store would take a reused number for a retry.
     pub(super) serial: u32,
-    /// At a client: the requests that wait for their turn. They do not survive a crash.
-    queued: Queue<Call>,
 }
 
 impl Node {
@@ -157,16 +158,15 @@ impl Node {
         }
     }
 
-    /// A packet is a plain [`Message`], a client's read (`Get`), or the response to that (`Value`).
-    pub(super) fn on_message(&mut self, from: NodeId, packet: Packet, cx: &mut Context) {
-        match (self, packet) {
-            (Node::Store(store), packet) => {
-                store.on_message(from, packet, &mut cx.with_disk(|disk| &mut disk.files));
+    pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
+        match (self, message) {
+            (Node::Store(store), message) => {
+                store.on_message(from, message, &mut cx.with_disk(|disk| &mut disk.files));
             }
-            (Node::Client(client), Plain(Message::Ack(serial, _))) => {
+            (Node::Client(client), Message::Ack(serial, _)) => {
                 client::on_response(client, serial, Outcome::Done(None), cx);
             }
-            (Node::Client(client), Packet::Value(serial, outcome)) => {
+            (Node::Client(client), Message::Value(serial, outcome)) => {
                 client::on_response(client, serial, outcome, cx);
             }
             (Node::Client(_), _) => {}
@@ -184,18 +184,15 @@ impl Node {
         }
     }
 
-    /// A request is a `Command` with an [`Input`], or a read.
-    pub(super) fn on_input(&mut self, request: &Request, cx: &mut Context) {
-        match (self, *request) {
-            (Node::Store(store), Command(input)) => {
+    pub(super) fn on_input(&mut self, input: &Input, cx: &mut Context) {
+        match (self, *input) {
+            (Node::Store(store), input) => {
                 store.on_input(input, &mut cx.with_disk(|disk| &mut disk.files));
             }
-            (Node::Client(client), Command(Input::Put(key, value))) => {
+            (Node::Client(client), Input::Put(key, value)) => {
                 client::enqueue(client, Call::Write(key, value), cx);
             }
-            (Node::Client(client), Request::Get(key)) => {
-                client::enqueue(client, Call::Read(key), cx)
-            }
+            (Node::Client(client), Input::Get(key)) => client::enqueue(client, Call::Read(key), cx),
             _ => cx.bug("the input is for another role"),
         }
     }

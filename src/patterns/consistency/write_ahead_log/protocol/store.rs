@@ -63,20 +63,20 @@ impl Store {
         }
     }
 
-    pub(super) fn on_message(&mut self, client: NodeId, packet: Packet, cx: &mut Context) {
+    pub(super) fn on_message(&mut self, client: NodeId, message: Message, cx: &mut Context) {
         // Until it has recovered, the store knows neither its table nor its sessions. The client will retry.
         if self.state != State::Serving {
             return;
         }
-        match packet {
-            Plain(Message::Put(serial, key, value)) => {
+        match message {
+            Message::Put(serial, key, value) => {
                 self.on_put(RequestId { client, serial }, key, value, cx)
             }
-            Packet::Get(serial, key) => {
+            Message::Get(serial, key) => {
                 let value = self.table.get(&key).map(|write| write.value);
-                cx.send(client, Packet::Value(serial, Outcome::Done(value)));
+                cx.send(client, Message::Value(serial, Outcome::Done(value)));
             }
-            Plain(Message::Ack(..)) | Packet::Value(..) => {}
+            Message::Ack(..) | Message::Value(..) => {}
         }
     }
 
@@ -120,7 +120,7 @@ impl Store {
                 let write = cx.disk.records[0].write;
                 cx.note(format_args!("a bit flips in {write}"));
             }
-            Input::Put(..) => cx.bug("the input is for another role"),
+            Input::Put(..) | Input::Get(_) => cx.bug("the input is for another role"),
         }
     }
 

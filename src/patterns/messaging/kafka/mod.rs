@@ -3,22 +3,20 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::Current;
 pub use protocol::{Disk, Node, Timer};
 
 use pattern::prelude::*;
 use properties::Audit;
 use protocol::log::Topic;
-use protocol::message::{Kind, Message, Packet};
+use protocol::message::{Kind, Message};
 use protocol::{broker, consumer, controller, group, producer, reader};
 
-type Context<'a, 'w> = pattern::context::Context<'a, 'w, Current>;
+type Context<'a, 'w> = pattern::context::Context<'a, 'w, Kafka>;
 
 choices! {
     /// Whom the producer waits for.
@@ -81,6 +79,9 @@ params! {
         transaction_timeout: Duration = ms(1500), "Transaction timeout", in ms(20)..=secs(900);
         /// How often the producer sends a record automatically; 0ms turns this off.
         every: Duration = ms(500), "A record every", in Duration::ZERO..=secs(60);
+        /// How often a broker's page cache is written to its disk; a crash is then a power failure, and loses the
+        /// rest. With 0ms, every write is synced.
+        flush: Duration = Duration::ZERO, "Flush interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// The producer uses acks=1, so an acknowledged record is lost if the leader fails before it is replicated.
@@ -189,14 +190,13 @@ const INFO: Info = Info {
     ..Info::EMPTY
 };
 
-common::entry!(Current);
+common::entry!(Kafka);
 
-impl Pattern for Current {
+impl Pattern for Kafka {
     wiring! {
         handlers: Node,
         info: &INFO,
         properties: properties::PROPERTIES,
-        message: Packet,
         input: Input,
         figure: figure::Topics,
         state: view::state,
@@ -218,15 +218,15 @@ impl Pattern for Current {
 
     fn adjust(&mut self) -> Vec<String> {
         let mut remarks = Vec::new();
-        let Kafka { brokers, min_isr, pipeline, .. } = self.released;
+        let Kafka { brokers, min_isr, pipeline, .. } = *self;
         if min_isr > brokers {
-            self.released.min_isr = brokers;
+            self.min_isr = brokers;
             remarks.push(format!(
                 "min_isr={min_isr} runs as min_isr={brokers}, because there are only {brokers} brokers"
             ));
         }
         if self.consumers == 0 && pipeline != Pipeline::Off {
-            self.released.pipeline = Pipeline::Off;
+            self.pipeline = Pipeline::Off;
             let word = pipeline.word();
             remarks.push(format!(
                 "pipeline={word} runs as pipeline=off, because there are no consumers"

@@ -4,7 +4,7 @@
 
 use super::properties::{believes_it_leads, leadership, partition, replica};
 use super::protocol::log::{Replica, Topic, Value};
-use super::{Acks, Current, Kafka, Message, Pipeline, THE_CONTROLLER};
+use super::{Acks, Kafka, Message, Pipeline, THE_CONTROLLER};
 use kernel::history::Key;
 use pattern::clients::{self, Evidence, Item, Rule, Testimony};
 use pattern::view::collect;
@@ -18,7 +18,7 @@ pub(super) const UNCONSUMED: &str = "unconsumed record";
 /// The backlog of the reader.
 pub(super) const UNREAD: &str = "unread result";
 
-pub(super) fn give(params: &Kafka, evidence: &Evidence<Current>, testimony: &mut Testimony) {
+pub(super) fn give(params: &Kafka, evidence: &Evidence<Kafka>, testimony: &mut Testimony) {
     let weak_acks = match params.acks {
         Acks::Nobody => Some("acks=0"),
         Acks::Leader => Some("acks=1"),
@@ -36,7 +36,7 @@ pub(super) fn give(params: &Kafka, evidence: &Evidence<Current>, testimony: &mut
     let committed = collect(log.iter().flatten().copied().take(high_water_mark));
 
     // A record that is still on its way is not lost.
-    let in_flight = evidence.in_flight.iter().filter_map(|packet| match packet.message {
+    let in_flight = evidence.in_flight.iter().filter_map(|message| match message {
         Message::Produce(record, _) if record.value.topic() == Topic::Input => Some(record.value),
         _ => None,
     });
@@ -57,7 +57,7 @@ pub(super) fn give(params: &Kafka, evidence: &Evidence<Current>, testimony: &mut
 }
 
 /// Why no broker can acknowledge a record now.
-fn obstacle(params: &Kafka, evidence: &Evidence<Current>) -> Option<&'static str> {
+fn obstacle(params: &Kafka, evidence: &Evidence<Kafka>) -> Option<&'static str> {
     if !params.broker_ids().any(|id| believes_it_leads(evidence.cluster, id)) {
         return Some("the partition has no running leader");
     }
@@ -72,7 +72,7 @@ fn obstacle(params: &Kafka, evidence: &Evidence<Current>) -> Option<&'static str
 /// Counts the records that were processed twice, and those of the committed `log` that the group has skipped.
 fn count_consumption(
     params: &Kafka,
-    evidence: &Evidence<Current>,
+    evidence: &Evidence<Kafka>,
     log: &[Item],
     testimony: &mut Testimony,
 ) {
@@ -109,7 +109,7 @@ fn count_consumption(
 }
 
 /// The records on all disks, if they prove a loss. They cannot prove the opposite, which depends on the next leader.
-fn records_on_disks(params: &Kafka, evidence: &Evidence<Current>) -> Option<Vec<Item>> {
+fn records_on_disks(params: &Kafka, evidence: &Evidence<Kafka>) -> Option<Vec<Item>> {
     let gone = (RECORDS, evidence.audit.gone.0?);
     let stored = collect(params.broker_ids().flat_map(|id| items(replica(evidence.cluster, id))));
     (!stored.contains(&gone)).then_some(stored)
@@ -124,7 +124,7 @@ fn item(value: Value) -> Item {
 }
 
 /// The input log of the latest leader, while that runs and leads.
-fn leading_replica<'a>(evidence: &'a Evidence<Current>) -> Option<&'a Replica> {
+fn leading_replica<'a>(evidence: &'a Evidence<Kafka>) -> Option<&'a Replica> {
     let latest = evidence.audit.leader.leadership?;
     let cluster = evidence.cluster;
     let is_running = cluster.node(latest.leader).is_some();

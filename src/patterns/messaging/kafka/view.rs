@@ -4,7 +4,7 @@ use super::controller::Metadata;
 use super::protocol::log::{Record, Value};
 use super::protocol::message::Position;
 use super::protocol::transactions::Transaction;
-use super::{Disk, Kafka, Message, Node, Packet, Topic, group, reader};
+use super::{Disk, Kafka, Message, Node, Topic, group, reader};
 use common::facts::log_tail;
 use common::quorum::NodeSet;
 use pattern::prelude::*;
@@ -121,15 +121,15 @@ fn show_group(params: &Kafka, group: &group::Group, view: &mut NodeView) {
     view.field("committed offset", group.committed.end);
 }
 
-pub(super) fn message(params: &Kafka, packet: &Packet) -> MessageView {
-    let label = match &packet.message {
+pub(super) fn message(params: &Kafka, message: &Message) -> MessageView {
+    let label = match message {
         Message::Produce(record, _) | Message::WriteTxnMarker(record) => {
             let Record { value, epoch, sequence, .. } = record;
             return MessageView::new(value, &[("producer epoch", epoch), ("sequence", sequence)]);
         }
         Message::Produced(record, offset) => format!("{} at offset {offset}", record.value),
         Message::ProduceError(record, error) => format!("{}: {error:?}", record.value),
-        Message::Fetch(Position { topic, offset, .. }) | Message::Poll(topic, offset) => {
+        Message::Fetch(Position { topic, offset, .. }) | Message::Poll(topic, offset, _) => {
             format!("{topic} from offset {offset}")
         }
         Message::Fetched(_, mark, entries) => {
@@ -140,17 +140,17 @@ pub(super) fn message(params: &Kafka, packet: &Packet) -> MessageView {
             format!("epoch {epoch} ends at offset {end}")
         }
         Message::DivergingEpoch(_, None, _) => "no common epoch".into(),
-        Message::Records(_, _, values) => span(values.iter().copied()),
-        Message::BrokerHeartbeat(_) | Message::MetadataRequest(_) => String::new(),
+        Message::Records(_, _, values, _) => span(values.iter().copied()),
+        Message::BrokerHeartbeat(..) | Message::MetadataRequest(_) => String::new(),
         Message::AlterPartition(topic, _, isr) => {
             format!("ISR of {topic}: {}", names(params, *isr))
         }
         Message::Metadata(metadata) => format!("version {}", metadata.version),
-        Message::Assignment(generation, Some(offset)) => {
+        Message::Assignment(generation, Some(offset), _) => {
             format!("generation {generation}, from offset {offset}")
         }
         Message::JoinGroup(generation)
-        | Message::Assignment(generation, None)
+        | Message::Assignment(generation, None, _)
         | Message::Heartbeat(generation)
         | Message::Rejoin(generation)
         | Message::LeaveGroup(generation) => format!("generation {generation}"),

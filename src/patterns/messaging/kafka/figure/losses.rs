@@ -38,12 +38,7 @@ enum Loss {
 
 impl Losses {
     /// If a broker's log has shrunk in this step, notes which offsets it has dropped, and why.
-    pub(super) fn observe<P: Edition>(
-        &mut self,
-        edition: &P,
-        cluster: &Cluster<P>,
-        step: &Step<P>,
-    ) {
+    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, step: &Step<Kafka>) {
         // Only the logs of brokers have records, so only they can shrink.
         let replica = replica(cluster, step.node);
         let end = replica.end();
@@ -53,9 +48,9 @@ impl Losses {
         let is_boot = matches!(step.event, Some(Event::Boot));
         let loss = if cluster.node(step.node).is_none() {
             Loss::Disk
-        } else if is_boot && end == before.flushed && edition.options().flush > Duration::ZERO {
+        } else if is_boot && end == before.flushed && params.flush > Duration::ZERO {
             Loss::PageCache
-        } else if !edition.params().epoch_truncation {
+        } else if !params.epoch_truncation {
             Loss::Truncated
         } else {
             // It has followed a leader, whose loss is the cause.

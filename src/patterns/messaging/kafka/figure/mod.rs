@@ -6,7 +6,6 @@ mod losses;
 mod replicas;
 
 use super::controller::Partition;
-use super::options::{Edition, released};
 use super::properties::{consumer, holders, partition, replica};
 use super::protocol::log::{Replica, Topic, Value};
 use super::{Acks, Kafka, Message, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer};
@@ -34,14 +33,13 @@ enum News {
     Normal(String),
 }
 
-impl<P: Edition> Illustrator<P> for Topics {
-    fn observe(&mut self, edition: &P, cluster: &Cluster<P>, step: &Step<P>) {
-        self.replicas.observe(edition, cluster, step);
-        self.consumption.observe(edition, cluster, step);
+impl Illustrator<Kafka> for Topics {
+    fn observe(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, step: &Step<Kafka>) {
+        self.replicas.observe(params, cluster, step);
+        self.consumption.observe(params, cluster, step);
     }
 
-    fn figure(&self, edition: &P, cluster: &Cluster<P>) -> Figure {
-        let params = edition.params();
+    fn figure(&self, params: &Kafka, cluster: &Cluster<Kafka>) -> Figure {
         let (logs, logs_news) = self.replicas.draw(params, cluster);
         if params.consumers == 0 {
             return logs_news.caption(vec![logs]);

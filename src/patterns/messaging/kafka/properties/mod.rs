@@ -1,8 +1,7 @@
 //! What Kafka promises with which settings. The checks are about the partition's [`records`], the [`results`] of
 //! consuming them, and [`progress`].
 //! `always` runs a check after every event. `each` lists what is `outstanding`, which must end `within` a time that
-//! the `backlog` extends. `exercised_when` says when a check was put to the test. An `Edition` is either version of
-//! the pattern: the frozen `Kafka` type, or `Current`, which adds options.
+//! the `backlog` extends. `exercised_when` says when a check was put to the test.
 
 mod progress;
 mod records;
@@ -10,7 +9,6 @@ mod results;
 
 use super::consumer::Consumer;
 use super::controller::Partition;
-use super::options::{Edition, released};
 use super::protocol::log::{Record, Replica, Topic, Value};
 use super::{Acks, Kafka, Kind, Message, Node, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer};
 use common::quorum::NodeSet;
@@ -26,8 +24,8 @@ const NO_ACK: &str = "no record has been acknowledged";
 const NO_PAIR: &str = "fewer than two records have been committed";
 const CONSUMERS: &str = "only with consumers";
 
-common::edition_properties! {
-    for Kafka;
+properties! {
+    pub(super) const PROPERTIES: [Property<Kafka>];
 
     /// Durability: every leader has all acknowledged records
     "durable" from "KIP-101": always(durable)
@@ -153,7 +151,7 @@ pub struct Audit {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster<impl Edition>, id: NodeId) {
+    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, id: NodeId) {
         self.observe_records(params, cluster, id);
         self.observe_results(params, cluster, id);
     }
@@ -167,44 +165,44 @@ pub(super) struct Leadership {
 }
 
 /// Who leads, as far as this broker or controller knows.
-pub(super) fn leadership(cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Leadership> {
+pub(super) fn leadership(cluster: &Cluster<Kafka>, id: NodeId) -> Option<Leadership> {
     let Partition { leader, epoch, .. } = partition(cluster, id);
     Some(Leadership { epoch, leader: leader? })
 }
 
 /// The state of the input partition, as far as this broker or controller knows.
-pub(super) fn partition(cluster: &Cluster<impl Edition>, id: NodeId) -> Partition {
+pub(super) fn partition(cluster: &Cluster<Kafka>, id: NodeId) -> Partition {
     cluster.disk(id).metadata.of(Topic::Input)
 }
 
-pub(super) fn believes_it_leads(cluster: &Cluster<impl Edition>, id: NodeId) -> bool {
+pub(super) fn believes_it_leads(cluster: &Cluster<Kafka>, id: NodeId) -> bool {
     cluster.node(id).is_some() && partition(cluster, id).leader == Some(id)
 }
 
 /// A broker's replica of the input partition.
-pub(super) fn replica<'a>(cluster: &'a Cluster<impl Edition>, id: NodeId) -> &'a Replica {
+pub(super) fn replica<'a>(cluster: &'a Cluster<Kafka>, id: NodeId) -> &'a Replica {
     cluster.disk(id).replica(Topic::Input)
 }
 
 /// The brokers that have a record.
-pub(super) fn holders(params: &Kafka, cluster: &Cluster<impl Edition>, record: Value) -> NodeSet {
+pub(super) fn holders(params: &Kafka, cluster: &Cluster<Kafka>, record: Value) -> NodeSet {
     params.broker_ids().filter(|id| replica(cluster, *id).find(record).is_some()).collect()
 }
 
 /// The oldest record that the producer waits for.
-pub(super) fn oldest_unacknowledged(cluster: &Cluster<impl Edition>) -> Option<Value> {
+pub(super) fn oldest_unacknowledged(cluster: &Cluster<Kafka>) -> Option<Value> {
     let Node::Producer(producer) = cluster.node(THE_PRODUCER)? else { return None };
     producer.client.unacknowledged().next()
 }
 
-pub(super) fn consumer<'a>(cluster: &'a Cluster<impl Edition>, id: NodeId) -> Option<&'a Consumer> {
+pub(super) fn consumer<'a>(cluster: &'a Cluster<Kafka>, id: NodeId) -> Option<&'a Consumer> {
     let Node::Consumer(consumer) = cluster.node(id)? else { return None };
     Some(consumer)
 }
 
 /// Assumes that there is no page cache. With one, a record survives only while some in-sync replica keeps its power.
-fn writes_are_synced(edition: &impl Edition, _: Network) -> Result<(), String> {
-    match edition.options().flush {
+fn writes_are_synced(params: &Kafka, _: Network) -> Result<(), String> {
+    match params.flush {
         Duration::ZERO => Ok(()),
         flush => Err(format!("flush={flush} leaves committed records in the page cache")),
     }

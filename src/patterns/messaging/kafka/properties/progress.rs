@@ -6,11 +6,11 @@ use super::*;
 use crate::kafka::protocol::leader::FETCH_MAX;
 use common::allowance::{fails_over, is_stopped};
 
-pub(super) fn unacknowledged<P: Edition>(_: &P, _: &Audit, cluster: &Cluster<P>) -> Option<u32> {
+pub(super) fn unacknowledged(_: &Kafka, _: &Audit, cluster: &Cluster<Kafka>) -> Option<u32> {
     oldest_unacknowledged(cluster).map(Value::number)
 }
 
-pub(super) fn awaited_ack<P: Edition>(_: &P, cluster: &Cluster<P>, number: u32) -> String {
+pub(super) fn awaited_ack(_: &Kafka, cluster: &Cluster<Kafka>, number: u32) -> String {
     format!("{} has no acknowledgement for m{number}", cluster.name(THE_PRODUCER))
 }
 
@@ -28,12 +28,11 @@ pub(super) enum Stage {
 }
 
 /// The stages that are behind, each with the offset that it has reached.
-pub(super) fn unconsumed<P: Edition>(
-    edition: &P,
+pub(super) fn unconsumed(
+    params: &Kafka,
     audit: &Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
 ) -> Vec<(Stage, u32)> {
-    let params = edition.params();
     let offset = cluster.disk(params.coordinator()).group.committed.end;
     let LeaderLog { committed: mark, end, processed, .. } = audit.leader;
     let mut behind = Vec::new();
@@ -52,14 +51,14 @@ pub(super) fn unconsumed<P: Edition>(
     behind
 }
 
-pub(super) fn awaited_consumer<P: Edition>(
-    edition: &P,
-    cluster: &Cluster<P>,
+pub(super) fn awaited_consumer(
+    params: &Kafka,
+    cluster: &Cluster<Kafka>,
     behind: (Stage, u32),
 ) -> String {
     let (stage, offset) = behind;
-    let coordinator = || cluster.name(edition.params().coordinator());
-    let reader = || cluster.name(edition.params().reader());
+    let coordinator = || cluster.name(params.coordinator());
+    let reader = || cluster.name(params.reader());
     match stage {
         Stage::Group => format!("the committed offset at {} stays at {offset}", coordinator()),
         Stage::HighWaterMark => format!(
@@ -75,30 +74,27 @@ pub(super) fn awaited_consumer<P: Edition>(
 
 /// A skipped record is not ordinary lag, so it makes the property undecided immediately. So does a lag that the group
 /// would need longer to work off than it may take to recover from a fault.
-pub(super) fn skipped_or_lagging<P: Edition>(
-    edition: &P,
+pub(super) fn skipped_or_lagging(
+    params: &Kafka,
     audit: &Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
 ) -> Option<String> {
-    if let Some(&skipped @ (Stage::Skipped, _)) = unconsumed(edition, audit, cluster).first() {
-        return Some(awaited_consumer(edition, cluster, skipped));
+    if let Some(&skipped @ (Stage::Skipped, _)) = unconsumed(params, audit, cluster).first() {
+        return Some(awaited_consumer(params, cluster, skipped));
     }
-    let params = edition.params();
     let committed = cluster.disk(params.coordinator()).group.committed.end;
     let lag = audit.leader.committed.saturating_sub(committed);
-    (params.processing * u64::from(lag) > rebalance(edition))
+    (params.processing * u64::from(lag) > rebalance(params))
         .then(|| format!("the consumer group lags by {}", kernel::prose::count(lag, "record")))
 }
 
 /// Time to fence a broker, to repair the ISR, and for a client to find the new leader.
-pub(super) fn failover(edition: &impl Edition) -> Duration {
-    let params = edition.params();
+pub(super) fn failover(params: &Kafka) -> Duration {
     ms(200) + params.session + params.max_lag + params.heartbeat * 4 + params.timeout * 2
 }
 
 /// Followers may have a whole log to fetch, and each lost message costs a retry.
-pub(super) fn catching_up<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
-    let params = edition.params();
+pub(super) fn catching_up(params: &Kafka, cluster: &Cluster<Kafka>) -> Duration {
     let replicas = params.broker_ids().flat_map(|id| &cluster.disk(id).replicas);
     let fetches = replicas.map(Replica::end).max().unwrap_or_default() / u32::from(FETCH_MAX);
     let retries = (params.timeout + params.heartbeat) * cluster.network().retries(4);
@@ -106,17 +102,16 @@ pub(super) fn catching_up<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Dura
 }
 
 /// After a failover: time for a rebalance, which waits for one batch, and for the next batch.
-pub(super) fn rebalance(edition: &impl Edition) -> Duration {
-    let params = edition.params();
+pub(super) fn rebalance(params: &Kafka) -> Duration {
     let time = failover(params) + params.session + params.batch_time() * 2;
     if params.has_transactions() { time + params.transaction_timeout } else { time }
 }
 
 /// Time for the messages of the two batches in [`rebalance`], and for their retries.
-pub(super) fn batch_messages<P: Edition>(edition: &P, cluster: &Cluster<P>) -> Duration {
-    let messages = cluster.network().round_trip() * round_trips(edition.params());
-    let retries = (messages + edition.params().batch_time()) * cluster.network().retries(4);
-    catching_up(edition, cluster) + retries + messages * 2
+pub(super) fn batch_messages(params: &Kafka, cluster: &Cluster<Kafka>) -> Duration {
+    let messages = cluster.network().round_trip() * round_trips(params);
+    let retries = (messages + params.batch_time()) * cluster.network().retries(4);
+    catching_up(params, cluster) + retries + messages * 2
 }
 
 /// The most round trips for a batch: the coordinator's responses, a marker, and each result with its replication.
@@ -125,18 +120,16 @@ fn round_trips(params: &Kafka) -> u64 {
 }
 
 /// Brokers that work keep their sessions and stay in the ISR, even if one heartbeat or fetch is lost.
-pub(super) fn brokers_stay(edition: &impl Edition, network: Network) -> Result<(), String> {
-    let params = edition.params();
+pub(super) fn brokers_stay(params: &Kafka, network: Network) -> Result<(), String> {
     let gap = params.heartbeat * 2 + network.round_trip();
     longer("session", params.session, "two heartbeats and a round trip", gap)?;
     longer("max_lag", params.max_lag, "two heartbeats and a round trip", gap)
 }
 
 /// A consumer finishes a full batch before it leaves the group, and before its transaction times out.
-pub(super) fn batches_fit(edition: &impl Edition, network: Network) -> Result<(), String> {
-    brokers_stay(edition, network)?;
-    writes_are_synced(edition, network)?;
-    let params = edition.params();
+pub(super) fn batches_fit(params: &Kafka, network: Network) -> Result<(), String> {
+    brokers_stay(params, network)?;
+    writes_are_synced(params, network)?;
     let is_lossy = network.retries(1) > 0;
     let retry = if is_lossy { params.timeout + params.heartbeat } else { Duration::ZERO };
     let batch = params.batch_time() + network.round_trip() * round_trips(params) + retry;
@@ -147,13 +140,12 @@ pub(super) fn batches_fit(edition: &impl Edition, network: Network) -> Result<()
     Ok(())
 }
 
-fn running_brokers(params: &Kafka, cluster: &Cluster<impl Edition>) -> Vec<NodeId> {
+fn running_brokers(params: &Kafka, cluster: &Cluster<Kafka>) -> Vec<NodeId> {
     collect(params.broker_ids().filter(|id| !is_stopped(cluster, *id)))
 }
 
 /// Enough brokers work, an in-sync replica of each partition among them, and the others are crashed or paused.
-pub(super) fn brokers_fail_over<P: Edition>(edition: &P, _: &Audit, cluster: &Cluster<P>) -> bool {
-    let params = edition.params();
+pub(super) fn brokers_fail_over(params: &Kafka, _: &Audit, cluster: &Cluster<Kafka>) -> bool {
     let running = running_brokers(params, cluster);
     let isr = |topic| cluster.disk(THE_CONTROLLER).metadata.of(topic).isr;
     running.len() >= params.min_isr.into()
@@ -163,15 +155,10 @@ pub(super) fn brokers_fail_over<P: Edition>(edition: &P, _: &Audit, cluster: &Cl
 }
 
 /// Beyond [`brokers_fail_over`], some consumer works, and the others are crashed or paused.
-pub(super) fn consumers_fail_over<P: Edition>(
-    edition: &P,
-    audit: &Audit,
-    cluster: &Cluster<P>,
-) -> bool {
-    let params = edition.params();
+pub(super) fn consumers_fail_over(params: &Kafka, audit: &Audit, cluster: &Cluster<Kafka>) -> bool {
     let clients = [params.coordinator(), params.reader()];
     let clients = if params.pipeline == Pipeline::Off { &[] } else { &clients[..] };
-    brokers_fail_over(edition, audit, cluster)
+    brokers_fail_over(params, audit, cluster)
         && fails_over(cluster, params.broker_ids(), clients)
         && fails_over(cluster, params.consumer_ids(), &running_brokers(params, cluster))
         && fails_over(cluster, params.consumer_ids(), &[params.coordinator()])

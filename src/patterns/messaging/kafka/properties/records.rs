@@ -58,7 +58,7 @@ impl Sent {
 
 impl LeaderLog {
     /// Reads what a leader has appended and committed since its last event. Returns whether this is another log.
-    fn observe(&mut self, cluster: &Cluster<impl Edition>, id: NodeId) -> bool {
+    fn observe(&mut self, cluster: &Cluster<Kafka>, id: NodeId) -> bool {
         let claim = leadership(cluster, id);
         // A controller that has lost its disk counts epochs from the start again.
         let is_deposed = claim < self.leadership && claim != leadership(cluster, THE_CONTROLLER);
@@ -97,12 +97,7 @@ impl LeaderLog {
 }
 
 impl Audit {
-    pub(super) fn observe_records(
-        &mut self,
-        params: &Kafka,
-        cluster: &Cluster<impl Edition>,
-        id: NodeId,
-    ) {
+    pub(super) fn observe_records(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, id: NodeId) {
         let is_new_log = self.leader.observe(cluster, id);
         let record = acknowledgement(cluster, id);
         if let Some(Record { value, epoch, .. }) = record {
@@ -163,19 +158,19 @@ impl Audit {
 }
 
 /// The record whose acknowledgement the producer has just received.
-fn acknowledgement(cluster: &Cluster<impl Edition>, id: NodeId) -> Option<Record> {
-    let (_, Message::Produced(record, _)) = released(cluster.message()?)? else { return None };
+fn acknowledgement(cluster: &Cluster<Kafka>, id: NodeId) -> Option<Record> {
+    let (_, Message::Produced(record, _)) = cluster.message()? else { return None };
     (id == THE_PRODUCER).then_some(*record)
 }
 
-pub(super) fn acknowledges<P: Edition>(_: &P, _: &Audit, cluster: &Cluster<P>, id: NodeId) -> bool {
+pub(super) fn acknowledges(_: &Kafka, _: &Audit, cluster: &Cluster<Kafka>, id: NodeId) -> bool {
     id == THE_PRODUCER && cluster.received(Kind::Produced)
 }
 
-pub(super) fn durable<P: Edition>(
-    _: &P,
+pub(super) fn durable(
+    _: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
     _: NodeId,
 ) -> Verdict {
     let Some((number, leader)) = audit.lost else { return Ok(()) };
@@ -183,14 +178,14 @@ pub(super) fn durable<P: Edition>(
     cluster.violation_since(led_without(cluster, number, leader), since)
 }
 
-fn led_without(cluster: &Cluster<impl Edition>, number: u32, leader: NodeId) -> String {
+fn led_without(cluster: &Cluster<Kafka>, number: u32, leader: NodeId) -> String {
     format!("acknowledged record m{number} is lost: {} leads without it", cluster.name(leader))
 }
 
 /// The record that was just acknowledged is on at least this many disks.
 pub(super) fn has_copies(
     params: &Kafka,
-    cluster: &Cluster<impl Edition>,
+    cluster: &Cluster<Kafka>,
     id: NodeId,
     least: u16,
 ) -> Verdict {
@@ -204,10 +199,10 @@ pub(super) fn has_copies(
     cluster.violation(format!("{value} is acknowledged to {}, but is {place}", cluster.name(id)))
 }
 
-pub(super) fn unique<P: Edition>(
-    _: &P,
+pub(super) fn unique(
+    _: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
     id: NodeId,
 ) -> Verdict {
     cluster.violation_if(audit.leader.duplicate, |(number, offset)| {
@@ -215,10 +210,10 @@ pub(super) fn unique<P: Edition>(
     })
 }
 
-pub(super) fn ordered<P: Edition>(
-    _: &P,
+pub(super) fn ordered(
+    _: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
     id: NodeId,
 ) -> Verdict {
     cluster.violation_if(audit.leader.overtaken, |(earlier, later)| {
@@ -228,35 +223,31 @@ pub(super) fn ordered<P: Edition>(
 }
 
 /// With acks=0 or 1, a record may still be on its way, so the check waits for it.
-pub(super) fn missing<P: Edition>(edition: &P, audit: &Audit, _: &Cluster<P>) -> Option<u32> {
-    audit.first_missing(edition.params().acks)
+pub(super) fn missing(params: &Kafka, audit: &Audit, _: &Cluster<Kafka>) -> Option<u32> {
+    audit.first_missing(params.acks)
 }
 
-pub(super) fn awaited_record<P: Edition>(_: &P, cluster: &Cluster<P>, number: u32) -> String {
+pub(super) fn awaited_record(_: &Kafka, cluster: &Cluster<Kafka>, number: u32) -> String {
     format!("{} has sent m{number}, but the leader does not have it", cluster.name(THE_PRODUCER))
 }
 
 /// The property is undecided while a missing record has had the time to arrive, however long the timeouts are.
-pub(super) fn overdue<P: Edition>(
-    edition: &P,
-    audit: &Audit,
-    cluster: &Cluster<P>,
-) -> Option<String> {
-    let number = missing(edition, audit, cluster)?;
+pub(super) fn overdue(params: &Kafka, audit: &Audit, cluster: &Cluster<Kafka>) -> Option<String> {
+    let number = missing(params, audit, cluster)?;
     let is_late = |(_, since)| cluster.now.since(since) > cluster.network().delay();
     let is_overdue = audit.lost.is_some() || audit.lacking.0.is_some_and(is_late);
-    is_overdue.then(|| awaited_record(edition, cluster, number))
+    is_overdue.then(|| awaited_record(params, cluster, number))
 }
 
 /// Finds a record that is lost for good: no request with it is under way, and no in-sync replica has it.
-pub(super) fn lost_for_good<P: Edition>(
-    edition: &P,
+pub(super) fn lost_for_good(
+    params: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
     _: NodeId,
 ) -> Verdict {
-    let acks = edition.params().acks;
-    let wiped = wiped(edition.params(), audit, cluster);
+    let acks = params.acks;
+    let wiped = wiped(params, audit, cluster);
     // With acks=all, `durable` finds a leader that lacks a record.
     let missing = if acks == Acks::All { None } else { audit.first_missing(acks) };
     let Some(number) = wiped.or(missing) else { return Ok(()) };
@@ -292,14 +283,14 @@ pub(super) fn lost_for_good<P: Edition>(
         Some(Leadership { leader, .. }) if acks == Acks::Leader => {
             led_without(cluster, number, leader)
         }
-        _ => awaited_record(edition, cluster, number),
+        _ => awaited_record(params, cluster, number),
     };
     cluster.violation_since(reason, acknowledged.filter(|ack| *ack != cluster.record))
 }
 
 /// A record that the producer is done with, and whose last copy was on the leader's lost disk. There may never be
 /// another leader that lacks it.
-fn wiped(params: &Kafka, audit: &Audit, cluster: &Cluster<impl Edition>) -> Option<u32> {
+fn wiped(params: &Kafka, audit: &Audit, cluster: &Cluster<Kafka>) -> Option<u32> {
     if replica(cluster, audit.leader.leadership?.leader).end() >= audit.leader.end {
         return None;
     }

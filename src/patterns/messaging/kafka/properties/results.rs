@@ -43,12 +43,7 @@ impl Results {
 }
 
 impl Audit {
-    pub(super) fn observe_results(
-        &mut self,
-        params: &Kafka,
-        cluster: &Cluster<impl Edition>,
-        id: NodeId,
-    ) {
+    pub(super) fn observe_results(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, id: NodeId) {
         let Audit { results, leader: log, .. } = self;
         if id == params.reader() {
             for &result in results.read.new_items(&cluster.disk(id).read.results) {
@@ -67,9 +62,7 @@ impl Audit {
                 }
             }
             // A leader that lacks the consumer's last records sends it back to `end`.
-            if let Some((_, &Message::DivergingEpoch(.., end))) =
-                cluster.message().and_then(released)
-            {
+            if let Some((_, &Message::DivergingEpoch(.., end))) = cluster.message() {
                 self.rewound = Some(self.rewound.map_or(end, |lowest| lowest.min(end)));
             }
         }
@@ -85,15 +78,15 @@ impl Audit {
 }
 
 /// After a truncation the offset may move back, but it must stay beyond where a leader has sent a consumer.
-pub(super) fn offset_advances<P: Edition>(
-    edition: &P,
+pub(super) fn offset_advances(
+    params: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
     id: NodeId,
 ) -> Verdict {
     let highest = audit.offset;
     let offset = cluster.disk(id).group.committed.end;
-    if id != edition.params().coordinator() || offset == highest {
+    if id != params.coordinator() || offset == highest {
         return Ok(());
     } else if offset > highest || audit.rewound.is_some_and(|end| offset > end) {
         audit.offset = offset;
@@ -105,31 +98,31 @@ pub(super) fn offset_advances<P: Edition>(
     cluster.violation_since(reason, audit.offset_since)
 }
 
-pub(super) fn exactly_once<P: Edition>(
-    edition: &P,
+pub(super) fn exactly_once(
+    params: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
     id: NodeId,
 ) -> Verdict {
-    no_repetition(edition.params(), cluster, audit.results.reread)?;
+    no_repetition(params, cluster, audit.results.reread)?;
     cluster.violation_if(audit.results.early, |(result, offset)| {
         let name = cluster.name(id);
         format!("{name} has read {result}, but no result of the record at offset {offset}")
     })
 }
 
-pub(super) fn never_repeated<P: Edition>(
-    edition: &P,
+pub(super) fn never_repeated(
+    params: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<P>,
+    cluster: &Cluster<Kafka>,
     _: NodeId,
 ) -> Verdict {
-    no_repetition(edition.params(), cluster, audit.results.repeated)
+    no_repetition(params, cluster, audit.results.repeated)
 }
 
 fn no_repetition(
     params: &Kafka,
-    cluster: &Cluster<impl Edition>,
+    cluster: &Cluster<Kafka>,
     found: Option<(Value, NodeId)>,
 ) -> Verdict {
     let Some((value, id)) = found else { return Ok(()) };

@@ -26,7 +26,7 @@ pub struct Broker {
 
 impl Broker {
     pub(super) fn boot(cx: &mut Context) -> Broker {
-        if cx.params().options.flush > Duration::ZERO && cx.disk.metadata.version > 0 {
+        if cx.params().flush > Duration::ZERO && cx.disk.metadata.version > 0 {
             lose_page_cache(cx);
         }
         let mut broker = Broker::default();
@@ -39,8 +39,8 @@ impl Broker {
         if self.leaders[Topic::Input as usize].is_some() { State::Leader } else { State::Follower }
     }
 
-    pub(super) fn on_message(&mut self, from: NodeId, packet: Packet, cx: &mut Context) {
-        let topic = match packet.message {
+    pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
+        let topic = match message {
             Message::Metadata(metadata) => return self.on_metadata(metadata, cx),
             Message::MetadataRequest(version) if version < cx.disk.metadata.version => {
                 return cx.send(from, Message::Metadata(cx.disk.metadata));
@@ -51,13 +51,13 @@ impl Broker {
             }
             // These are for the topic's leader.
             Message::Produce(record, _) | Message::WriteTxnMarker(record) => record.value.topic(),
-            Message::Fetch(Position { topic, .. }) | Message::Poll(topic, _) => topic,
+            Message::Fetch(Position { topic, .. }) | Message::Poll(topic, ..) => topic,
             _ => return,
         };
         match &mut self.leaders[topic as usize] {
-            Some(leader) => leader.on_message(from, packet, cx),
+            Some(leader) => leader.on_message(from, message, cx),
             // A follower asks again by itself, but a client needs to be told who leads.
-            None if matches!(packet.message, Message::Fetch(_)) => {}
+            None if matches!(message, Message::Fetch(_)) => {}
             None => cx.send(from, Message::Metadata(cx.disk.metadata)),
         }
     }
@@ -121,7 +121,7 @@ impl Broker {
     }
 
     fn flush_if_due(&mut self, cx: &mut Context) {
-        let interval = cx.params().options.flush;
+        let interval = cx.params().flush;
         if interval == Duration::ZERO {
             return;
         }
@@ -134,8 +134,9 @@ impl Broker {
 }
 
 fn send_heartbeat(cx: &mut Context) {
-    let heartbeat = Message::BrokerHeartbeat(cx.disk.metadata.version);
-    cx.send(THE_CONTROLLER, heartbeat.with_epoch(Some(cx.disk.broker_epoch)));
+    let heartbeat =
+        Message::BrokerHeartbeat(cx.disk.metadata.version, Unhashed(cx.disk.broker_epoch));
+    cx.send(THE_CONTROLLER, heartbeat);
     cx.set_timer(Timer::Heartbeat, cx.params().heartbeat);
 }
 

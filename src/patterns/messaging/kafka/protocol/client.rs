@@ -86,8 +86,8 @@ impl Client {
         self.restart_timer(cx);
     }
 
-    pub(super) fn on_message(&mut self, packet: Packet, cx: &mut Context) -> Option<Response> {
-        match packet.message {
+    pub(super) fn on_message(&mut self, message: Message, cx: &mut Context) -> Option<Response> {
+        match message {
             Message::Produced(record, _) => {
                 return self.settle(record, cx).map(Response::Acknowledged);
             }
@@ -103,9 +103,11 @@ impl Client {
                 }
             }
             // Records from an earlier epoch come from a deposed leader.
-            Message::Records(offset, next, values) if packet.epoch.0 >= self.leader_epoch => {
+            Message::Records(offset, next, values, Unhashed(epoch))
+                if epoch >= self.leader_epoch =>
+            {
                 self.poll.take_if(|(_, polled)| *polled == offset)?;
-                self.leader_epoch = packet.epoch.0;
+                self.leader_epoch = epoch;
                 self.restart_timer(cx);
                 return Some(Response::Records(values, next));
             }
@@ -162,7 +164,7 @@ impl Client {
         self.unacknowledged.iter_mut().for_each(|outgoing| outgoing.is_in_flight = false);
         self.flush(cx);
         if let Some((topic, offset)) = self.poll {
-            self.send(topic, Message::Poll(topic, offset).with_epoch(self.leader_epoch), cx);
+            self.send(topic, Message::Poll(topic, offset, Unhashed(self.leader_epoch)), cx);
         }
         self.restart_timer(cx);
     }
@@ -181,7 +183,7 @@ impl Client {
         }
     }
 
-    fn send(&self, topic: Topic, message: impl Into<Packet>, cx: &mut Context) {
+    fn send(&self, topic: Topic, message: Message, cx: &mut Context) {
         if let Some(leader) = self.metadata.of(topic).leader {
             cx.send(leader, message);
         }

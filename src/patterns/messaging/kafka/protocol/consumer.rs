@@ -65,14 +65,14 @@ impl Consumer {
         Some((self.batch.end - self.records.len() as u32, *self.records.first()?))
     }
 
-    pub(super) fn on_message(&mut self, packet: Packet, cx: &mut Context) {
+    pub(super) fn on_message(&mut self, message: Message, cx: &mut Context) {
         let is_busy = matches!(self.state, State::Processing | State::Committing);
-        match packet.message {
-            Message::Assignment(generation, offset)
+        match message {
+            Message::Assignment(generation, offset, Unhashed(leader_epoch))
                 if self.state == State::Joining && generation > cx.disk.generation =>
             {
                 cx.disk.generation = generation;
-                self.client.leader_epoch = packet.epoch.0;
+                self.client.leader_epoch = leader_epoch;
                 match offset {
                     Some(offset) => self.poll(offset, cx),
                     None => self.state = State::Standby,
@@ -98,7 +98,7 @@ impl Consumer {
                 }
             }
             Message::CommitFailed(batch, _) if is_busy && batch == self.batch => self.join(cx),
-            _ => match self.client.on_message(packet, cx) {
+            _ => match self.client.on_message(message, cx) {
                 Some(Response::Records(records, end)) => self.start_batch(records, end, cx),
                 Some(Response::Acknowledged(_)) if self.records.is_empty() => self.work(cx),
                 Some(Response::Fenced(_)) => {

@@ -86,11 +86,11 @@ pub(super) fn boot(cx: &mut Context) -> State {
     state(cx)
 }
 
-pub(super) fn on_message(from: NodeId, packet: Packet, cx: &mut Context) -> State {
+pub(super) fn on_message(from: NodeId, message: Message, cx: &mut Context) -> State {
     let mut next = cx.disk.metadata;
-    match packet.message {
-        Message::BrokerHeartbeat(version) => {
-            fence_if_data_lost(&mut next, from, version, packet.epoch.0.unwrap_or(0), cx);
+    match message {
+        Message::BrokerHeartbeat(version, Unhashed(epoch)) => {
+            fence_if_data_lost(&mut next, from, version, epoch, cx);
             next.live.insert(from);
             cx.set_timer(Timer::Session(from), cx.params().session);
             // The broker has missed an announcement, and no new one follows.

@@ -36,9 +36,9 @@ impl Group {
         if self.joined.is_some() { State::Rebalancing } else { State::Stable }
     }
 
-    fn assignment(&self, member: NodeId) -> Packet {
+    fn assignment(&self, member: NodeId) -> Message {
         let offset = (self.owner == Some(member)).then_some(self.committed.end);
-        Message::Assignment(self.generation, offset).with_epoch(self.committed.leader_epoch)
+        Message::Assignment(self.generation, offset, Unhashed(self.committed.leader_epoch))
     }
 }
 

@@ -54,12 +54,12 @@ impl Leader {
         leader
     }
 
-    pub(super) fn on_message(&mut self, from: NodeId, packet: Packet, cx: &mut Context) {
-        match packet.message {
+    pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
+        match message {
             Message::Produce(record, has_earlier) => self.on_produce(from, record, has_earlier, cx),
             Message::WriteTxnMarker(marker) => self.on_produce(from, marker, false, cx),
             Message::Fetch(position) => self.on_fetch(from, position, cx),
-            Message::Poll(_, offset) => self.on_poll(from, offset, packet.epoch.0, cx),
+            Message::Poll(_, offset, Unhashed(epoch)) => self.on_poll(from, offset, epoch, cx),
             _ => cx.bug("a leader got a message for a follower"),
         }
         self.advance(cx);
@@ -211,7 +211,7 @@ impl Leader {
         self.polls.retain(|&consumer, &offset| {
             let (values, next) = cx.disk.replica(self.topic).read(offset, limit, read_committed);
             if next > offset {
-                cx.send(consumer, Message::Records(offset, next, values).with_epoch(epoch));
+                cx.send(consumer, Message::Records(offset, next, values, Unhashed(epoch)));
             }
             next == offset
         });

@@ -3,7 +3,6 @@
 use std::hash::{Hash, Hasher};
 
 use super::*;
-use pattern::HasKind;
 
 /// Where a follower's log ends. A response repeats it, and counts only while the log still ends there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -33,31 +32,8 @@ impl Hash for Batch {
     }
 }
 
-/// A message with the epoch that later versions of Kafka's protocol add to it: the leader epoch of the offset in
-/// `Poll`, `Records` and `Assignment` (KIP-320), and the broker epoch in `BrokerHeartbeat`.
-#[derive(Clone, Debug, Hash)]
-pub struct Packet {
-    pub(crate) message: Message,
-    pub(super) epoch: Unhashed<Option<u32>>,
-}
-
-impl Message {
-    pub(super) fn with_epoch(self, epoch: Option<u32>) -> Packet {
-        Packet { message: self, epoch: Unhashed(epoch) }
-    }
-}
-
-impl From<Message> for Packet {
-    fn from(message: Message) -> Packet {
-        message.with_epoch(None)
-    }
-}
-
-impl HasKind for Packet {
-    fn kind(&self) -> u8 {
-        self.message.kind()
-    }
-}
+/// The leader epoch of an offset, if the sender knows it (KIP-320).
+type OffsetEpoch = Unhashed<Option<u32>>;
 
 /// Why a request was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -69,7 +45,8 @@ pub enum Error {
 }
 
 messages! {
-    /// What nodes send.
+    /// What nodes send. The epochs of offsets, and the broker epoch in `BrokerHeartbeat`, are not hashed: the digests
+    /// in stored links do not include them.
     #[derive(Clone, Debug, Hash)]
     pub enum Message as Kind {
         /// A producer sends a record to the leader, and says whether it still waits for an earlier one.
@@ -85,11 +62,11 @@ messages! {
         /// A follower or a consumer has records that the leader lacks, which reports where the last common leader epoch ends.
         DivergingEpoch(Position, Option<u32>, u32), BarredRing, Trying;
         /// A consumer asks the leader for committed records from an offset on; the leader responds when it has some.
-        Poll(Topic, u32), Dot, Quiet;
+        Poll(Topic, u32, OffsetEpoch), Dot, Quiet;
         /// The leader sends a consumer what it may see between two offsets.
-        Records(u32, u32, Vec<Value>), Dart, Good;
+        Records(u32, u32, Vec<Value>, OffsetEpoch), Dart, Good;
         /// A broker tells the controller that it is alive, and which version of the metadata it has.
-        BrokerHeartbeat(u32), Dot, Quiet;
+        BrokerHeartbeat(u32, Unhashed<u32>), Dot, Quiet;
         /// A leader proposes a new ISR to the controller, based on this version of the partition's state.
         AlterPartition(Topic, u32, NodeSet), Wedge, Trying;
         /// A client without a response asks the other brokers for metadata that is newer than its own.
@@ -99,7 +76,7 @@ messages! {
         /// A consumer asks to be in the group's next generation, and names the last one that it was in.
         JoinGroup(u32), Wedge, Trying;
         /// The coordinator starts a generation, and gives the partition with its committed offset to one member.
-        Assignment(u32, Option<u32>), Diamond, Leading;
+        Assignment(u32, Option<u32>, OffsetEpoch), Diamond, Leading;
         /// A consumer tells the coordinator that it is alive in this generation.
         Heartbeat(u32), Dot, Quiet;
         /// The coordinator responds to a heartbeat: this generation is ending, or has ended.

@@ -22,7 +22,7 @@
 //! **Transactions.** In a pipeline, the consumer writes a result for each record to an output topic. With
 //! [`transactions`], the results and the offset are committed together, and the [`reader`] sees each result once.
 //!
-//! Logs, metadata, the group and transactions are on disk, unless the option `flush` leaves records in a page cache.
+//! Logs, metadata, the group and transactions are on disk, unless `flush` leaves records in a page cache.
 //! Nodes write and poll through the [`client`] library. `doc.md` says where the protocol differs from its sources.
 
 pub(super) mod broker;
@@ -45,7 +45,7 @@ use common::{quorum::NodeSet, unhashed::Unhashed};
 use controller::Metadata;
 use kernel::vec_map::VecMap;
 use log::{Entry, Record, Replica, Topic, Value};
-use message::{Batch, Error, Message, Packet, Position};
+use message::{Batch, Error, Message, Position};
 use pattern::{ledger, prelude::*};
 
 timers! {
@@ -146,17 +146,17 @@ impl Node {
         }
     }
 
-    pub(super) fn on_message(&mut self, from: NodeId, packet: Packet, cx: &mut Context) {
+    pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
         match self {
-            Node::Producer(producer) => producer.on_message(packet, cx),
-            Node::Controller(state) => *state = controller::on_message(from, packet, cx),
-            Node::Broker(broker) => broker.on_message(from, packet, cx),
-            Node::Consumer(consumer) => consumer.on_message(packet, cx),
+            Node::Producer(producer) => producer.on_message(message, cx),
+            Node::Controller(state) => *state = controller::on_message(from, message, cx),
+            Node::Broker(broker) => broker.on_message(from, message, cx),
+            Node::Consumer(consumer) => consumer.on_message(message, cx),
             Node::Coordinator(state, client) => {
-                *state = group::on_message(from, &packet.message, cx);
-                transactions::on_message(client, from, packet, cx);
+                *state = group::on_message(from, &message, cx);
+                transactions::on_message(client, from, message, cx);
             }
-            Node::Reader(client) => reader::on_message(client, packet, cx),
+            Node::Reader(client) => reader::on_message(client, message, cx),
         }
     }
 

@@ -54,8 +54,8 @@ impl Producer {
         }
     }
 
-    pub(super) fn on_message(&mut self, packet: Packet, cx: &mut Context) {
-        let (record, outcome) = match self.client.on_message(packet, cx) {
+    pub(super) fn on_message(&mut self, message: Message, cx: &mut Context) {
+        let (record, outcome) = match self.client.on_message(message, cx) {
             Some(Response::Acknowledged(record)) => {
                 cx.measure(Metric::Acknowledged, 1);
                 (record, Outcome::Done(None))

@@ -23,8 +23,8 @@ pub(super) fn boot(cx: &mut Context) -> Client {
     client
 }
 
-pub(super) fn on_message(client: &mut Client, packet: Packet, cx: &mut Context) {
-    let Some(Response::Records(results, next)) = client.on_message(packet, cx) else { return };
+pub(super) fn on_message(client: &mut Client, message: Message, cx: &mut Context) {
+    let Some(Response::Records(results, next)) = client.on_message(message, cx) else { return };
     if let Some(&Value::Result(_, offset)) = results.last() {
         ledger::processed(cx, UNREAD, 0, u64::from(offset) + 1);
     }

@@ -60,8 +60,8 @@ pub(super) fn boot(cx: &mut Context) -> Client {
     client
 }
 
-pub(super) fn on_message(client: &mut Client, from: NodeId, packet: Packet, cx: &mut Context) {
-    match packet.message {
+pub(super) fn on_message(client: &mut Client, from: NodeId, message: Message, cx: &mut Context) {
+    match message {
         Message::InitProducerId(batch) => {
             let transaction = latest(cx.disk, from);
             if batch == transaction.batch {
@@ -86,7 +86,7 @@ pub(super) fn on_message(client: &mut Client, from: NodeId, packet: Packet, cx: 
             cx.send(from, response);
         }
         _ => {
-            let response = client.on_message(packet, cx);
+            let response = client.on_message(message, cx);
             if let Some(Response::Acknowledged(marker) | Response::Fenced(marker)) = response {
                 latest(cx.disk, marker.producer).phase = Phase::Complete;
                 open_next(marker.producer, cx);

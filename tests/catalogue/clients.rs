@@ -135,7 +135,7 @@ fn a_loss_under_a_tick_fails_in_a_story() {
 #[test]
 fn the_sweep_passes_where_a_harm_precedes_the_violation() {
     let paxos = Conformance::of::<consensus::multi_paxos::MultiPaxos>().settings(809..810);
-    let kafka = Conformance::of::<messaging::kafka::Current>().settings(2109..2110);
+    let kafka = Conformance::of::<messaging::kafka::Kafka>().settings(2109..2110);
     for suite in [paxos, kafka] {
         suite.check(Check::RandomSettings).unwrap_or_else(|failures| panic!("{failures}"));
     }

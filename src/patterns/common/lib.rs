@@ -45,7 +45,6 @@ pub mod budget;
 pub mod checked;
 pub mod client;
 pub mod disk;
-mod edition;
 mod entry;
 pub mod facts;
 pub mod goodput;

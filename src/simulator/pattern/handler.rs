@@ -8,7 +8,7 @@ use crate::pattern::DRAWS_MAX;
 use crate::{Cx, Pattern};
 use kernel::clock::Clock;
 use kernel::config::Config;
-use kernel::effect::{Effect, Effects};
+use kernel::effect::Effects;
 use kernel::ids::{NodeId, Numbers};
 use kernel::rng::Rng;
 use kernel::time::Time;
@@ -135,44 +135,4 @@ pub(crate) fn call<P: Pattern>(
             cx.bug("an event was passed to a node that is down");
         }
     }
-}
-
-/// Runs a handler of a pattern's current edition `Q` for its released type `P`, which has only some of its messages.
-pub fn as_edition<P: Pattern, Q: Pattern<Timer = P::Timer>, T>(
-    cx: &mut Cx<P>,
-    released: fn(Q::Msg) -> Option<P::Msg>,
-    handler: impl FnOnce(&mut Cx<Q>) -> T,
-) -> T {
-    let earlier_effects = cx.effects.list.len();
-    let mut messages = Slab::new();
-    let mut lent = Cx {
-        me: cx.me,
-        config: cx.config,
-        clock: cx.clock,
-        at: cx.at,
-        rng: cx.rng,
-        numbers: cx.numbers,
-        timers: cx.timers,
-        messages: &mut messages,
-        effects: cx.effects,
-        journal: cx.journal.as_deref_mut(),
-        has_read_clock: AtomicBool::new(false),
-        bug: cx.bug,
-        host: None,
-    };
-    let result = handler(&mut lent);
-    *cx.has_read_clock.get_mut() |= lent.has_read_clock.into_inner();
-    cx.bug = lent.bug;
-
-    // Its messages are converted in place, because the order of effects is part of the run.
-    for effect in cx.effects.list.split_off(earlier_effects) {
-        match effect {
-            Effect::Send(to, _, handle) => match released(messages.remove(handle as usize)) {
-                Some(message) => cx.send(to, message),
-                None => cx.bug("the default options need a message that was not released"),
-            },
-            _ => cx.effects.list.push(effect),
-        }
-    }
-    result
 }

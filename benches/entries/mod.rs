@@ -3,7 +3,7 @@
 // Each benchmark uses one of them.
 #![allow(dead_code)]
 
-use consensus::raft::WithOptions as Raft;
+use consensus::raft::Raft;
 use explore::explore;
 use run::entry::Entry;
 

@@ -3,18 +3,17 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 pub mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::extensions::{reads, snapshot, tuning};
 pub use protocol::{Disk, Node, Timer};
 pub use protocol::{client, leader, log, machine, message, proposal, quorum, server};
 
 use common::client::{numbered, parse_call};
+use common::disk::parse_stall;
 use common::quorum::NodeSet;
 use kernel::action::Action;
 use kernel::digest::Digest;
@@ -22,6 +21,7 @@ use kernel::history::{Call, Key};
 use message::{Kind, Message};
 use pattern::HasKind;
 use pattern::fault_model::drift_above;
+use pattern::macros::unknown_input;
 use pattern::prelude::*;
 use properties::Audit;
 
@@ -71,6 +71,11 @@ params! {
         /// By how much clocks may run fast or slow with reads=lease. A clock that drifts by more can
         /// cause stale reads.
         max_drift: Ppm = percent(20), "Maximum clock drift";
+        /// How long an fsync of the log takes. Until it returns, a crash loses the new entries; with 0ms,
+        /// the disk is infinitely fast and has no faults.
+        fsync: Duration = Duration::ZERO, "Duration of an fsync", in Duration::ZERO..=secs(10);
+        /// How often the log is synced in the background, if acknowledgements do not wait for an fsync.
+        sync_every: Duration = secs(120), "Background sync interval", in ms(10)..=secs(600);
     }
     // Switches that are on by default: the field, its key, its label, and the property that breaks without it.
     safeguards {
@@ -104,6 +109,10 @@ params! {
         /// majorities of the old and the new members need not overlap.
         joint_consensus = "joint-consensus", "Joint consensus",
             breaks "election-safety";
+        /// Servers acknowledge entries that are only in their page caches, and a power failure loses
+        /// committed entries.
+        syncs_first = "fsync-before-ack", "fsync before the acknowledgement",
+            breaks "leader-completeness";
     }
 }
 
@@ -150,6 +159,11 @@ inputs! {
         /// Makes these the members: the leader brings the new ones up to date, then old and new decide
         /// together, then the new alone.
         Reconfigure(NodeSet) = "reconfigure n0 n1 n2", for SERVER;
+        /// Stalls the disk: no fsync returns for this long. Needs fsync above 0ms.
+        Stall(Duration) = "stall 500ms", for SERVER;
+        /// Flips a bit in the oldest entry on disk, so that the next restart truncates the log there. Needs
+        /// fsync above 0ms.
+        Flip = "flip", for SERVER;
     }
 }
 
@@ -208,12 +222,12 @@ at 1s input n1 put x=3",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Raft);
 
 impl Pattern for Raft {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
         input: Input,
         figure: figure::AlignedLogs,
@@ -262,10 +276,13 @@ impl Pattern for Raft {
         Ok(())
     }
 
-    /// Only leases depend on clocks, so only they put a fault of a clock or timer outside the fault model.
     fn excludes(&self, fault: &Action) -> Option<String> {
         let promise = Timer::ALL[usize::from(Timer::Silence.kind())].name;
         match fault {
+            Action::Input(_, text) if text == "flip" => Some(
+                "Raft assumes that a disk keeps what it has synced, and a bit has flipped".into(),
+            ),
+            // Only leases depend on clocks, so only they put a fault of a clock or timer outside the fault model.
             _ if self.reads != Reads::Lease => None,
             Action::Fire(_, timer) if *timer == promise => {
                 Some(format!("a lease relies on the {promise}, which has expired early"))
@@ -285,6 +302,17 @@ impl Pattern for Raft {
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
+        let disk_fault = match text {
+            "flip" => Some(Ok(Input::Flip)),
+            _ => parse_stall(text).map(|length| length.map(Input::Stall)),
+        };
+        if let Some(fault) = disk_fault {
+            if self.fsync == Duration::ZERO {
+                return Err(format!("“{text}” needs a simulated disk: set fsync above 0ms"));
+            }
+            return fault;
+        }
+
         let name = |server| self.name(NodeId(server));
         let server = |word: &str| numbered("server", word, self.nodes, &name).map(NodeId);
         match (parse_call(text), text.split_once(' ')) {
@@ -295,7 +323,16 @@ impl Pattern for Raft {
             (_, Some(("reconfigure", names))) => {
                 names.split(' ').map(server).collect::<Result<_, _>>().map(Input::Reconfigure)
             }
-            _ => Err(Input::unknown(text)),
+            // The two faults of disks, which come last, are not suggested: the default parameters refuse them.
+            _ => Err(unknown_input(text, &Input::ALL[..Input::ALL.len() - 2])),
+        }
+    }
+
+    fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {
+        match input {
+            Input::Stall(length) => InputKind::lasting_fault("stalled").ending_after(*length),
+            Input::Flip => InputKind::MOMENTARY_FAULT,
+            _ => InputKind::REQUEST,
         }
     }
 

@@ -60,7 +60,7 @@ until 1s",
         Bug {
             property: "always-serves",
             what: "a node waits for a majority, although it is cut off and should respond alone",
-            scenario: "pattern cap mode=ap\nat 1s partition n0 n1 c0 | n2 c1\nuntil 7s\n# needs options",
+            scenario: "pattern cap mode=ap\nat 1s partition n0 n1 c0 | n2 c1\nuntil 7s",
             mutation: Mutation::<Self>::Params(|params| params.majority = true),
         },
     ];

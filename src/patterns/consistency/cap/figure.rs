@@ -1,9 +1,8 @@
 //! The figure of the CAP theorem: the copies of the register on both sides of a partition, and the nodes that the
 //! last write and the last read have reached.
 
-use super::options::Mode;
 use super::properties::CONVERGES;
-use super::{Cap, Message, Node, REGISTER, Replica, Timer};
+use super::{Cap, Message, Mode, Node, REGISTER, Replica, Timer};
 use crate::shared::accesses::{Accesses, RequestId};
 use common::quorum::majority;
 use common::steps::obstacle;
@@ -65,7 +64,7 @@ impl Illustrator<Cap> for Sides {
             return self.observe_quorum(params, replica, step);
         }
         if let Some(request) = self.open.get(&step.node).cloned()
-            && let Some(result) = self.result(cluster, step, &request)
+            && let Some(result) = self.result(params, cluster, step, &request)
         {
             self.open.remove(&step.node);
             self.accesses.end(REGISTER, request.id, result);
@@ -95,7 +94,7 @@ impl Illustrator<Cap> for Sides {
         let Conclusion(result, caption) = self.conclusion(params, cluster, needed);
         let sets = self.accesses.sets(REGISTER, [needed; 2]);
         let quorums = Quorums { members: collect(params.replicas().map(member)), sets, result };
-        let title = match cluster.options().mode {
+        let title = match params.mode {
             Mode::Cp if params.majority => "CP: wait for a majority",
             Mode::Cp => "CP promised, but no majority",
             Mode::Ap => "AP: respond alone",
@@ -149,11 +148,17 @@ impl Sides {
     }
 
     /// The result of a client's open request, if this step has ended it.
-    fn result(&mut self, cluster: &Cluster, step: &Step<Cap>, request: &Request) -> Option<Chip> {
+    fn result(
+        &mut self,
+        params: &Cap,
+        cluster: &Cluster,
+        step: &Step<Cap>,
+        request: &Request,
+    ) -> Option<Chip> {
         let (client, open) = request.id;
         Some(match step.received().map(|(_, message)| *message) {
             Some(Message::Response(serial, found)) if serial == open => {
-                self.succeed(cluster, request, found)
+                self.succeed(params, cluster, request, found)
             }
             Some(Message::Mismatch(serial, _)) if serial == open => {
                 self.writes.retain(|write| write.id != request.id);
@@ -169,14 +174,20 @@ impl Sides {
     }
 
     /// The result of a request that has succeeded. It is an anomaly if it rests on an overwritten value.
-    fn succeed(&mut self, cluster: &Cluster, request: &Request, found: Option<u32>) -> Chip {
+    fn succeed(
+        &mut self,
+        params: &Cap,
+        cluster: &Cluster,
+        request: &Request,
+        found: Option<u32>,
+    ) -> Chip {
         let Request { id: id @ (client, _), began, .. } = *request;
         for write in self.writes.iter_mut().filter(|write| write.id == id) {
             write.ended = cluster.now;
         }
         let name = cluster.name(client);
         // With AP, an anomaly is the price of a choice, and breaks no promise.
-        let hue = if cluster.options().mode == Mode::Ap { Hue::Trying } else { Hue::Violation };
+        let hue = if params.mode == Mode::Ap { Hue::Trying } else { Hue::Violation };
 
         if let Call::CompareAndSet(_, old, _) = request.call
             && let Some(newer) = self.overwritten(Some(old), began)

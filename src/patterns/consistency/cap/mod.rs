@@ -3,13 +3,11 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::replica::{Proposal, Replica};
 pub use protocol::{Disk, Kind, Message, Node, Timer, Version};
 pub use view::Serving;
@@ -34,12 +32,25 @@ params! {
         gossip_every: Duration = ms(500), "Gossip interval", in ms(10)..=secs(60);
         /// How often each client writes or reads by itself; 0ms turns this off.
         every: Duration = ms(500), "Request interval", in Duration::ZERO..=secs(60);
+        /// With cp, a node waits for a majority and promises linearizability. With ap, it responds from its own
+        /// copy and promises availability.
+        mode: Mode = Mode::Cp, "Mode";
     }
     safeguards {
         /// Nodes that respond alone contradict each other, which breaks the promise of mode=cp.
         majority = "majority", "Wait for a majority (CP)", breaks "linearizable";
         /// A node that has missed a write stays stale until the next write.
         gossip = "gossip", "Gossip", breaks "converges";
+    }
+}
+
+choices! {
+    /// What the register promises during a partition.
+    pub enum Mode {
+        /// Consistency.
+        Cp = "cp";
+        /// Availability.
+        Ap = "ap";
     }
 }
 
@@ -107,12 +118,12 @@ at 1s input c1 get x",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Cap);
 
 impl Pattern for Cap {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
         figure: figure::Sides,
@@ -126,6 +137,12 @@ impl Pattern for Cap {
 
     /// The parameters and safeguards that have no effect with certain settings.
     const UNUSED: &'static [Unused] = &[Unused::with("mode", &["ap"]).safeguards(&["majority"])];
+
+    /// The protocol runs as AP when the safeguard `majority` is off. The mode also selects the properties.
+    fn adjust(&mut self) -> Vec<String> {
+        self.majority &= self.mode == Mode::Cp;
+        Vec::new()
+    }
 
     fn topology(&self) -> Vec<u16> {
         vec![self.nodes, self.clients]

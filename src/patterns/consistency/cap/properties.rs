@@ -1,9 +1,8 @@
 //! The three letters of the theorem, as properties. Partition tolerance is not a choice: partitions happen.
 
-use super::options::Mode;
 use super::protocol::Serial;
 use super::protocol::client::{Client, NO_MAJORITY};
-use super::{Cap, Kind, Node, Version};
+use super::{Cap, Kind, Mode, Node, Version};
 use check::online::registers;
 use common::quorum::majority;
 use pattern::prelude::*;
@@ -23,7 +22,7 @@ properties! {
 
     /// Consistency (linearizability): clients see the register as if there were one copy
     "linearizable" from "Gilbert and Lynch 2002, section 2.1; Herlihy and Wing 1990": history(registers)
-        .only_with(ONLY_CP, |_, options| options.mode == Mode::Cp)
+        .only_if(ONLY_CP, |params| params.mode == Mode::Cp)
         .exercised_when(has_observed).until_then(NO_OBSERVATION);
 
     /// Convergence: every write, or a newer one, reaches all nodes
@@ -31,7 +30,7 @@ properties! {
 
     /// Availability: a running node never rejects a request
     "available" from "Gilbert and Lynch 2002, section 2.2": always(available)
-        .only_with(ONLY_CP, |_, options| options.mode == Mode::Cp)
+        .only_if(ONLY_CP, |params| params.mode == Mode::Cp)
         .exercised_when(|_, _, cluster, _| {
             cluster.received(Kind::Response) || cluster.received(Kind::Mismatch)
         })
@@ -41,7 +40,7 @@ properties! {
     /// A client whose node reaches a majority keeps getting its requests served
     "majority-serves" from "Attiya, Bar-Noy and Dolev 1995":
         each(outstanding: unserved, sentence: awaited_service, within: request_time, backlog: backlog)
-        .only_with(ONLY_CP, |_, options| options.mode == Mode::Cp)
+        .only_if(ONLY_CP, |params| params.mode == Mode::Cp)
         .exercised_when(has_succeeded).until_then(NO_SUCCESS)
         .also_under_faults_if(|params, _, cluster| cluster.ids().any(|id| can_be_served(params, cluster, id)))
         .assumes(|params, network| network.outlasts("timeout", params.timeout, 2));
@@ -49,14 +48,14 @@ properties! {
     /// Availability: a client that reaches its node keeps getting its requests served, even in a partition
     "always-serves" from "Gilbert and Lynch 2002, section 2.2":
         each(outstanding: unserved, sentence: awaited_service, within: request_time, backlog: backlog)
-        .only_with(ONLY_AP, |_, options| options.mode == Mode::Ap)
+        .only_if(ONLY_AP, |params| params.mode == Mode::Ap)
         .exercised_when(has_succeeded).until_then(NO_SUCCESS)
         .also_under_faults_if(|params, _, cluster| cluster.ids().any(|id| can_be_served(params, cluster, id)))
         .assumes(|params, network| network.outlasts("timeout", params.timeout, 1));
 
     /// Consistency (linearizability), which AP gives up: clients see the register as if there were one copy
     "ap-linearizable" from "Gilbert and Lynch 2002, theorem 1": history(registers)
-        .only_with(ONLY_AP, |_, options| options.mode == Mode::Ap)
+        .only_if(ONLY_AP, |params| params.mode == Mode::Ap)
         .exercised_when(has_observed).until_then(NO_OBSERVATION),
         limitation "AP chooses availability: a node responds from its own copy, which may be stale";
 }
@@ -122,8 +121,7 @@ fn available(params: &Cap, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verd
 fn can_be_served(params: &Cap, cluster: &Cluster, id: NodeId) -> bool {
     let node = params.node_of(id);
     let reached = || params.replicas().filter(|other| cluster.are_connected(node, *other)).count();
-    let has_enough =
-        || cluster.options().mode == Mode::Ap || reached() >= majority(params.nodes).into();
+    let has_enough = || params.mode == Mode::Ap || reached() >= majority(params.nodes).into();
     let is_client = id.0 >= params.nodes;
     is_client && cluster.are_connected(id, node) && has_enough()
 }

@@ -2,8 +2,7 @@
 //! to which, so that it can find lost writes and stale reads. Each `count` names a harm, the rule that finds it, and
 //! the properties that deny it. `allowed_by` names a setting that accepts the harm.
 
-use super::options::Mode;
-use super::{Cap, Context, Message, Node, REGISTER, Version};
+use super::{Cap, Context, Message, Mode, Node, REGISTER, Version};
 use common::quorum::majority;
 use common::steps::obstacle;
 use pattern::clients::{self, Evidence, Rule, Sighting, Testimony, witness};
@@ -12,7 +11,7 @@ use pattern::prelude::*;
 
 pub(super) fn give(params: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testimony) {
     let cluster = evidence.cluster;
-    let allowance = (cluster.options().mode == Mode::Ap).then_some("mode=ap");
+    let allowance = (params.mode == Mode::Ap).then_some("mode=ap");
 
     // A write is not lost while a disk, a running request or a message has it.
     let stored = cluster.ids().map(|id| cluster.disk(id).copy);

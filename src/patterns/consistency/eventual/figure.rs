@@ -41,7 +41,7 @@ struct Seen {
 }
 
 impl Illustrator<Eventual> for Spreading {
-    fn observe(&mut self, _: &Eventual, cluster: &Cluster, step: &Step<Eventual>) {
+    fn observe(&mut self, params: &Eventual, cluster: &Cluster, step: &Step<Eventual>) {
         self.observe_publishing(cluster, step);
         let node = step.node;
         let disk = cluster.disk(node);
@@ -97,7 +97,7 @@ impl Illustrator<Eventual> for Spreading {
 
         let event = self.events.add((node, cluster.now), sender, chip, value);
         if let (None, [operation]) = (sender, new) {
-            match cluster.options().publish_delay {
+            match params.publish_delay {
                 Duration::ZERO => broadcast(event, operation.id.number, cluster),
                 _ => *self.unpublished.get_or_insert_with(node, || 0) += 1,
             }

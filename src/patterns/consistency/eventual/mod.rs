@@ -3,13 +3,11 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use properties::Audit;
 pub use protocol::{Change, Disk, Kind, Message, Node, State, Timer};
 
@@ -26,6 +24,8 @@ params! {
         gossip_every: Duration = ms(500), "Gossip interval", in ms(10)..=secs(60);
         /// How often a user of each replica likes the post or changes its title; 0ms turns this off.
         write_every: Duration = secs(1), "Write interval", in Duration::ZERO..=secs(60);
+        /// How long after storing a write a replica sends it to the others. If it crashes in between, it never does.
+        publish_delay: Duration = Duration::ZERO, "Publish delay", in Duration::ZERO..=secs(1);
     }
     safeguards {
         /// An operation that was lost on the way never reaches the other replicas, so they never converge.
@@ -82,12 +82,12 @@ at 1s input n1 title A",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Eventual);
 
 impl Pattern for Eventual {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
         input: Input,
         figure: figure::Spreading,

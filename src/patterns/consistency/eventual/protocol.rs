@@ -54,11 +54,6 @@ timers! {
         Gossip = "next gossip";
         /// A user likes the post, or changes its title.
         Workload = "next write";
-    }
-}
-
-timers! {
-    pub enum Pending {
         /// The replica's write with this number is due to be sent to the others.
         Publish(u32) = "publish", ring;
     }
@@ -143,18 +138,18 @@ impl Node {
         disk.apply(&operation);
         lag::accept_write(effects, disk.operations.vector());
 
-        match cx.options().publish_delay {
+        match cx.params().publish_delay {
             Duration::ZERO => publish(operation, cx),
             // If the replica crashes before this timer expires, only anti-entropy can spread the write.
             delay => {
                 self.unpublished.0 += 1;
-                cx.set_added_timer(Pending::Publish(operation.id.number), delay);
+                cx.set_timer(Timer::Publish(operation.id.number), delay);
             }
         }
         self.report(cx);
     }
 
-    pub(super) fn on_publish(&mut self, Pending::Publish(number): Pending, cx: &mut Context) {
+    fn on_publish(&mut self, number: u32, cx: &mut Context) {
         self.unpublished.0 -= 1;
         let id = OperationId { node: cx.me(), number };
         if let Some(operation) = cx.disk.operations.all().iter().rfind(|own| own.id == id) {
@@ -196,6 +191,7 @@ impl Node {
                 cx.workload(input.to_string());
                 self.on_input(&input, cx);
             }
+            Timer::Publish(number) => self.on_publish(number, cx),
         }
     }
 

@@ -3,13 +3,11 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 pub mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Disk, Node, Request, Timer, client, log, memory, message, primary, replica};
 
 use common::client::{numbered, parse_call};
@@ -52,6 +50,8 @@ params! {
         patience: Duration = secs(1), "Read deadline", in ms(5)..=secs(60);
         /// How long the primary waits for acknowledgements before it sends entries again.
         resend: Duration = ms(200), "Retransmission timeout", in ms(5)..=secs(60);
+        /// How long a cached list replaces the servers' responses, if it is not merged with them; 0ms means forever.
+        cache_ttl: Duration = Duration::ZERO, "Cache TTL", in Duration::ZERO..=secs(3_600);
     }
     safeguards {
         /// Reads go to any replica, whatever the session has written or seen: users do not see their own edits after a
@@ -165,12 +165,12 @@ at 1s input c0 append 2 to t",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(SessionGuarantees);
 
 impl Pattern for SessionGuarantees {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
         input: Input,
         figure: figure::Sessions,

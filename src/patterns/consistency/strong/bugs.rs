@@ -43,7 +43,7 @@ until 1s",
 pattern strong every=0ms history=balances
 at 0.1s input c0 move 20 a0 a1
 at 0.5s input c1 move 10 a0 a2
-until 1s\n# needs options",
+until 1s",
             mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
                 let balance = disk.balance;
                 let is_lock = matches!(message, Message::Lock(_));

@@ -3,13 +3,11 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Disk, Kind, Message, Node, Order, Timer};
 
 use common::client::numbered;
@@ -32,12 +30,25 @@ params! {
         timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How often each client makes a transfer by itself; 0ms turns this off.
         every: Duration = ms(500), "Transfer interval", in Duration::ZERO..=secs(60);
+        /// What the history records: each transfer, or each new balance with the one that it was computed from.
+        /// The history of balances is checked for linearizability.
+        history: History = History::Transfers, "History";
     }
     safeguards {
         /// Two transfers that read the same balance overwrite each other, and money appears or vanishes.
         locks = "locks", "Locks", breaks "total";
         /// Two clients that lock the same accounts in opposite orders wait for each other forever.
         ordered = "lock-order", "Lock ordering", breaks "ended";
+    }
+}
+
+choices! {
+    /// The operations of the history.
+    pub enum History {
+        /// One for each transfer.
+        Transfers = "transfers";
+        /// One for each balance that is written.
+        Balances = "balances";
     }
 }
 
@@ -103,12 +114,12 @@ at 1s input c1 move 20 a1 a0",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Strong);
 
 impl Pattern for Strong {
     wiring! {
         handlers: Node,
-        info: &Info { trial: "pattern strong timeout=100ms every=100ms", ..*common::without_options!(INFO) },
+        info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
         figure: figure::Books,

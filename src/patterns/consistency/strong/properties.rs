@@ -1,7 +1,6 @@
 //! What two-phase locking guarantees: money is conserved, transfers finish, and balances are linearizable.
 
-use super::options::History;
-use super::{Kind, Order, Strong};
+use super::{History, Kind, Order, Strong};
 use check::online::registers;
 use common::transaction::Tid;
 use pattern::prelude::*;
@@ -19,7 +18,7 @@ properties! {
 
     /// Linearizability: each balance is read and updated as if in one step, at some moment during its transfer
     "linearizable" from "Herlihy and Wing 1990": history(registers)
-        .only_with("only with history=balances", |_, options| options.history == History::Balances)
+        .only_if("only with history=balances", |params| params.history == History::Balances)
         .exercised_when(|_, _, cluster, _| cluster.received(Kind::Written)).until_then("no balance has been written");
 }
 

@@ -256,6 +256,7 @@ impl Client {
     }
 
     fn on_message(&mut self, account: NodeId, message: Message, cx: &mut Context) {
+        let params = cx.params();
         let Context { disk, cx: effects, .. } = cx;
         let Some(transfer) = &mut disk.open else { return };
         match message {
@@ -263,7 +264,7 @@ impl Client {
                 // A duplicate of the response does not advance the transfer again.
                 let known = transfer.balances[transfer.side(account)].replace(balance);
                 if known.is_none() {
-                    testimony::balance_read(transfer, effects);
+                    testimony::balance_read(params, transfer, effects);
                     self.send_next(cx);
                 }
             }

@@ -3,9 +3,8 @@
 //! history. The history has an operation for each transfer, or with `History::Balances` a compare-and-set for each new
 //! balance.
 
-use super::options::History;
 use super::protocol::{Transfer, Update};
-use super::{Context, Metric, Strong};
+use super::{Context, History, Metric, Strong};
 use common::{transaction::Tid, unhashed::Unhashed};
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
@@ -30,9 +29,9 @@ pub(super) fn give(params: &Strong, evidence: &Evidence<Strong>, testimony: &mut
 }
 
 /// Records the initial balance of an account.
-pub(super) fn account_opened(balance: u32, cx: &mut Cx<Strong>) {
+pub(super) fn account_opened(balance: u32, cx: &mut Context) {
     let account = cx.index();
-    if cx.options().history == History::Balances {
+    if cx.params().history == History::Balances {
         let deposit = ledger::internal(cx, Call::Write(key(account), balance));
         cx.complete(deposit, Outcome::Done(None));
     }
@@ -48,16 +47,16 @@ pub(super) fn client_booted(cx: &mut Context) {
 }
 
 /// Returns the transfer's operations in the history: one, or none until `balance_read` adds one for each account.
-pub(super) fn transfer_began(tid: Tid, cx: &mut Cx<Strong>) -> Unhashed<[Option<OpId>; 2]> {
+pub(super) fn transfer_began(tid: Tid, cx: &mut Context) -> Unhashed<[Option<OpId>; 2]> {
     ledger::open(cx, TRANSFER, ledger::Class::Write);
-    let is_recorded = cx.options().history == History::Transfers;
+    let is_recorded = cx.params().history == History::Transfers;
     Unhashed([is_recorded.then(|| ledger::internal(cx, Call::Add(Key(b't'), tid.0))), None])
 }
 
 /// A transfer has read a balance. Once it has both, it is known what it will write.
-pub(super) fn balance_read(transfer: &mut Transfer, cx: &mut Cx<Strong>) {
+pub(super) fn balance_read(params: &Strong, transfer: &mut Transfer, cx: &mut Cx<Strong>) {
     let Some(updates) = transfer.updates() else { return };
-    if cx.options().history == History::Balances {
+    if params.history == History::Balances {
         let call = |Update { account, old, new }| Call::CompareAndSet(key(account), old, new);
         transfer.ops.0 = updates.map(|update| Some(ledger::internal(cx, call(update))));
     }

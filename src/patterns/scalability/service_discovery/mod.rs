@@ -3,12 +3,10 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 mod properties;
 mod protocol;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Call, Disk, Kind, Message, Node, Timer, client::Calling};
 
 use kernel::action::Action;
@@ -56,6 +54,8 @@ params! {
         drains = "drain", "Draining", breaks "stopped-instance";
         /// An instance that the registry has evicted stays off the list, although it works.
         registers_again = "register-again", "Registers again", breaks "all-listed";
+        /// A “round robin” that picks an instance at random calls some of them repeatedly while others are idle.
+        round_robin = "round-robin", "Instances are called in turn", breaks "in-turn";
     }
 }
 
@@ -156,12 +156,12 @@ const PROXIED: Info = Info {
     ..INFO
 };
 
-common::entry!(WithOptions);
+common::entry!(ServiceDiscovery);
 
 impl Pattern for ServiceDiscovery {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
         figure: figure::Lists,

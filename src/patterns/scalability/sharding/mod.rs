@@ -3,13 +3,11 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 pub mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Disk, Node, Timer, client, controller, map, message, router, shard};
 
 use common::client::{numbered, parse_call};
@@ -48,6 +46,8 @@ params! {
         /// How long transfers, announcements and map requests wait for a response before
         /// they are sent again.
         resend: Duration = ms(200), "Retransmission timeout", in ms(5)..=secs(60);
+        /// The key whose hash happens to be the minimum signed integer, if there is one.
+        min_hash_key: MinHashKey = MinHashKey::None, "Key with the minimum hash";
     }
     safeguards {
         /// A shard that serves whatever is on its disk keeps serving keys that it has handed
@@ -60,6 +60,17 @@ params! {
         puts_move = "puts-move", "Deduplication record moves with keys", breaks "linearizable";
         /// If each process has its own hash function, routers and shards disagree about who owns a key.
         same_hash = "same-hash", "Same hash in every process", breaks "one-owner";
+        /// With hash mod N: the absolute value of the minimum integer is still negative, so a key with that hash gets
+        /// a negative shard index.
+        unsigned_hash = "unsigned-hash", "Hashes are unsigned", breaks "requests-answered";
+    }
+}
+
+choices! {
+    /// The key whose hash is the minimum signed integer.
+    pub enum MinHashKey {
+        None = "none";
+        A = "a";
     }
 }
 
@@ -206,12 +217,12 @@ at 1s input c0 get a",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(Sharding);
 
 impl Pattern for Sharding {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
         input: Input,
         figure: figure::Placement,

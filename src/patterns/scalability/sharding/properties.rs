@@ -84,8 +84,8 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    pub(super) fn of(map: &Map, params: &Sharding, cluster: &Cluster) -> Layout {
-        let owned = map.place(params, cluster.options(), THE_CONTROLLER);
+    pub(super) fn of(map: &Map, params: &Sharding) -> Layout {
+        let owned = map.owned(params);
         Layout { epoch: map.epoch, members: map.members.clone(), owned }
     }
 
@@ -185,7 +185,7 @@ fn few_keys_move(params: &Sharding, audit: &mut Audit, cluster: &Cluster, id: No
     if id != THE_CONTROLLER || cluster.node(id).is_none() || map.epoch == audit.layout.epoch {
         return Ok(());
     }
-    let old = std::mem::replace(&mut audit.layout, Layout::of(map, params, cluster));
+    let old = std::mem::replace(&mut audit.layout, Layout::of(map, params));
     let needless = old.needless_moves(&audit.layout).count_ones();
 
     // A controller that has lost its disk starts again with the first map, which is not a change.
@@ -209,7 +209,7 @@ fn open_epoch(params: &Sharding, _: &Audit, cluster: &Cluster) -> Option<Epoch> 
 
 /// The shards that do not have exactly their keys; if there are none, those that have not told the controller.
 fn unsettled(params: &Sharding, cluster: &Cluster) -> Vec<ShardId> {
-    let owned = cluster.disk(THE_CONTROLLER).map.place(params, cluster.options(), THE_CONTROLLER);
+    let owned = cluster.disk(THE_CONTROLLER).map.owned(params);
     let is_wrong = |shard: &ShardId| {
         cluster.disk(params.shard_node(*shard)).keys() != owned[usize::from(*shard)]
     };

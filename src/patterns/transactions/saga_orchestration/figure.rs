@@ -42,17 +42,17 @@ impl Illustrator<SagaOrchestration> for Sagas {
             for report in node.reports() {
                 self.observe_report(params, cluster, event.node, *report);
             }
-            self.observe_messages(params, cluster, event);
+            self.observe_messages(params, event);
         }
     }
 
     fn figure(&self, params: &SagaOrchestration, cluster: &Cluster) -> Figure {
-        let clients = cluster.ids().skip(1 + usize::from(params.length(cluster.options())));
+        let clients = cluster.ids().skip(1 + usize::from(params.length()));
         let stall = stalled(cluster, clients.map(|client| (client, THE_ORCHESTRATOR)));
         let draw = |saga, trace: &Trace| trace.draw(params, cluster, saga);
         let title = "Steps and compensations of";
         let steps = self.recent.show(title, Saga(1), cluster.subject(), stall, &draw);
-        if cluster.options().has_outages() {
+        if params.has_outages() {
             return self.availability.figure(params, cluster, steps);
         }
         steps
@@ -67,7 +67,7 @@ impl Sagas {
         id: NodeId,
         report: Report,
     ) {
-        let length = params.length(cluster.options());
+        let length = params.length();
         match report {
             Report::Began(saga, _) => {
                 let past = Past { has_begun: true, ..Past::default() };
@@ -79,7 +79,7 @@ impl Sagas {
             Report::Compensated(saga, true) => {
                 let mut later = (0..length).map(|step| params.service(step)).filter(|at| *at > id);
                 if later.any(|service| cluster.disk(service).effect(saga).is_visible()) {
-                    self.update(saga, &|trace| trace.early |= step_bit(params, cluster, id));
+                    self.update(saga, &|trace| trace.early |= step_bit(params, id));
                 }
             }
             Report::Looked(saga, visible) => {
@@ -89,8 +89,8 @@ impl Sagas {
         }
     }
 
-    fn observe_messages(&mut self, params: &SagaOrchestration, cluster: &Cluster, event: &Event) {
-        let own_step = step_bit(params, cluster, event.node);
+    fn observe_messages(&mut self, params: &SagaOrchestration, event: &Event) {
+        let own_step = step_bit(params, event.node);
         let received = event.received().map(|(_, message)| message);
         if let Some(Message::Execute(saga, _)) = received
             && let Some(trace) = self.recent.get_mut(*saga)
@@ -99,7 +99,7 @@ impl Sagas {
         }
 
         for (to, message) in event.sent() {
-            let target = step_bit(params, cluster, to);
+            let target = step_bit(params, to);
             match *message {
                 Message::Execute(saga, _) => {
                     self.update(saga, &|trace| trace.past.requested_steps |= target)
@@ -127,13 +127,13 @@ impl Sagas {
 }
 
 /// The set with the step of a service, which is empty for other nodes.
-fn step_bit(params: &SagaOrchestration, cluster: &Cluster, id: NodeId) -> u8 {
-    params.step_of(cluster.options(), id).map_or(0, |step| 1 << step)
+fn step_bit(params: &SagaOrchestration, id: NodeId) -> u8 {
+    params.step_of(id).map_or(0, |step| 1 << step)
 }
 
 impl Trace {
     fn draw(&self, params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> Picture {
-        let steps = 0..params.length(cluster.options());
+        let steps = 0..params.length();
         let legs = collect(steps.map(|step| self.leg(params, cluster, saga, step)));
         let driver = self.orchestrator(params, cluster, saga);
         let viewer = self.past.seen.map_or("", |(client, _)| cluster.name(client));
@@ -147,7 +147,7 @@ impl Trace {
             Some(RoleState::Orchestrator(orchestrator)) => orchestrator.open.get(&saga),
             _ => None,
         };
-        let step = open.and_then(|open| open.current_step(params, cluster.options()));
+        let step = open.and_then(|open| open.current_step(params));
         let state = match (self.past.ended, open.zip(step)) {
             (Some(Outcome::Completed), _) => settled("completed", Hue::Good),
             (Some(Outcome::Cancelled), _) => settled("ended as compensated", Hue::Quiet),
@@ -279,7 +279,7 @@ impl Availability {
 
     /// Puts the table before the figure of one saga, whose caption stays while a fault needs explaining.
     fn figure(&self, params: &SagaOrchestration, cluster: &Cluster, steps: Figure) -> Figure {
-        let target = cluster.options().target;
+        let target = params.target;
         let mut sentence = steps.sentence;
         let mut verdict = plain("");
         if let Some(share) = self.sagas.availability() {
@@ -305,7 +305,7 @@ impl Availability {
         };
         let table = Ledger {
             columns: &[("requests", 2), ("failed", 2), ("availability", 5)],
-            rows: collect((0..params.length(cluster.options())).map(row)),
+            rows: collect((0..params.length()).map(row)),
             earlier: 0,
             totals: vec![Row::new(0, None, "whole saga|saga", self.sagas.cells(verdict))],
             is_of_nodes: true,

@@ -3,18 +3,14 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 pub mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Disk, Kind, Message, Node, Saga, Timer, client, orchestrator, service};
 pub use view::{Service, in_words, show_effects, show_log};
 
-use options::Options;
-use pattern::extension::Parameters;
 use pattern::prelude::*;
 use properties::Audit;
 
@@ -44,6 +40,12 @@ params! {
         recovery: Recovery = Recovery::Forward, "Recovery";
         /// How often each client begins a saga automatically; 0ms turns this off.
         request_every: Duration = ms(500), "A saga every", in Duration::ZERO..=secs(60);
+        /// Number of services in a saga; 0 means three for a trip, and four for an order.
+        services: u16 = 0, "Services", in 0..=6;
+        /// The share of requests for a step that each service responds to. It drops the others.
+        availability: Ppm = percent(100), "Service availability";
+        /// The availability that the whole saga should reach. The figure shows it if services drop requests.
+        target: Ppm = Ppm(999_000), "Availability target";
     }
     safeguards {
         /// An orchestrator that crashes forgets its sagas, and leaves them half done forever.
@@ -175,12 +177,12 @@ at 1s input c0 begin",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(SagaOrchestration);
 
 impl Pattern for SagaOrchestration {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
         input: Input,
         figure: figure::Sagas,
@@ -196,15 +198,34 @@ impl Pattern for SagaOrchestration {
         &[Unused::with_zero("pivot").safeguards(&["retriable-steps"])];
 
     fn validate(&self) -> Result<(), String> {
-        self.validate_with(Options::DEFAULT)
+        let length = self.length();
+        let setting = match self.services {
+            0 => format!("model={}", self.model.word()),
+            services => format!("services={services}"),
+        };
+        for (key, step) in [("failing_step", self.failing_step), ("pivot", self.pivot)] {
+            if step > length.into() {
+                let steps = if length == 1 { "step" } else { "steps" };
+                return Err(format!(
+                    "{key}={step} does not exist: with {setting} a saga has {length} {steps}"
+                ));
+            }
+        }
+        if self.failing_step > self.pivot && self.pivot > 0 {
+            let (failing, pivot) = (self.failing_step, self.pivot);
+            return Err(format!(
+                "failing_step={failing} is after pivot={pivot}, but a step after the pivot must eventually succeed"
+            ));
+        }
+        Ok(())
     }
 
     fn topology(&self) -> Vec<u16> {
-        self.topology_with(Options::DEFAULT)
+        vec![1, self.length().into(), self.clients]
     }
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
-        self.label_with(Options::DEFAULT, node)
+        self.step_of(node).map(|step| self.words(step).word)
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
@@ -222,11 +243,16 @@ impl Pattern for SagaOrchestration {
 /// Nodes are numbered in the order of the topology: the orchestrator, services, clients. Steps are counted from 0.
 impl SagaOrchestration {
     /// The number of steps in a saga.
-    fn length(&self, options: &Options) -> u8 {
-        match options.services {
+    fn length(&self) -> u8 {
+        match self.services {
             0 => self.model.services().len() as u8,
             services => services as u8,
         }
+    }
+
+    /// Whether services drop some requests.
+    fn has_outages(&self) -> bool {
+        self.availability != percent(100)
     }
 
     fn service(&self, step: u8) -> NodeId {
@@ -234,8 +260,8 @@ impl SagaOrchestration {
     }
 
     /// `None` if the node is not a service.
-    fn step_of(&self, options: &Options, node: NodeId) -> Option<u8> {
+    fn step_of(&self, node: NodeId) -> Option<u8> {
         let step = node.0.checked_sub(1)?;
-        (step < self.length(options).into()).then_some(step as u8)
+        (step < self.length().into()).then_some(step as u8)
     }
 }

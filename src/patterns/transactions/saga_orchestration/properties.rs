@@ -5,11 +5,10 @@
 //! from what nodes report about an event. A set of steps is a `u8` with one bit for each.
 
 use super::protocol::RoleState;
-use super::{Kind, Options, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, in_words};
+use super::{Kind, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, in_words};
 use common::checked::Checked;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
-use pattern::extension::Parameters;
 use pattern::odds::{self, not};
 use pattern::prelude::*;
 
@@ -53,7 +52,7 @@ properties! {
 
     /// Termination: every saga is completed or compensated
     "ends" from "Garcia-Molina and Salem 1987, sections 5 and 6":
-        each(outstanding: open_sagas, sentence: describe_open_saga, within: time_to_end, backlog: further_time_to_end);
+        each(outstanding: open_sagas, sentence: describe_open_saga, within: time_to_end, backlog: retry_time);
 
     /// Isolation: no client sees a saga half done
     "isolation" from "Garcia-Molina and Salem 1987, section 1; Richardson 2018, 4.3":
@@ -121,7 +120,7 @@ impl Audit {
     pub(super) fn observe(&mut self, params: &SagaOrchestration, cluster: &Cluster, id: NodeId) {
         self.entries.clear();
         self.lost.clear();
-        if let Some(step) = params.step_of(cluster.options(), id) {
+        if let Some(step) = params.step_of(id) {
             self.read_ledger(cluster, id, step);
         }
 
@@ -205,12 +204,12 @@ fn looked(cluster: &Cluster, id: NodeId) -> Option<(Saga, u8)> {
     })
 }
 
-fn services(params: &SagaOrchestration, cluster: &Cluster) -> impl Iterator<Item = NodeId> {
-    (0..params.length(cluster.options())).map(|step| params.service(step))
+fn services(params: &SagaOrchestration) -> impl Iterator<Item = NodeId> {
+    (0..params.length()).map(|step| params.service(step))
 }
 
 pub(super) fn was_rejected(params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> bool {
-    services(params, cluster).any(|id| cluster.disk(id).effect(saga).refused)
+    services(params).any(|id| cluster.disk(id).effect(saga).refused)
 }
 
 /// The set of the first `count` steps.
@@ -225,7 +224,7 @@ fn is_pivot(params: &SagaOrchestration, id: NodeId) -> bool {
 
 /// Names the services of some steps, and adds them to the nodes that a violation concerns.
 fn blame(params: &SagaOrchestration, cluster: &Cluster, steps: u8) -> String {
-    for step in (0..params.length(cluster.options())).filter(|step| steps & (1 << step) != 0) {
+    for step in (0..params.length()).filter(|step| steps & (1 << step) != 0) {
         cluster.blame(params.service(step));
     }
     in_words(params, steps)
@@ -242,7 +241,7 @@ fn all_or_nothing(
     for saga in changed.chain(ended(cluster, id)) {
         let SagaAudit { visible, ended, .. } = audit.saga(saga);
         let Some((completed, record)) = ended else { continue };
-        let expected = if completed { first_steps(params.length(cluster.options())) } else { 0 };
+        let expected = if completed { first_steps(params.length()) } else { 0 };
         if visible != expected {
             let differing_steps = visible ^ expected;
             let wrong = blame(params, cluster, differing_steps);
@@ -263,7 +262,7 @@ fn exactly_once(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let Some(step) = params.step_of(cluster.options(), id) else { return Ok(()) };
+    let Some(step) = params.step_of(id) else { return Ok(()) };
     cluster.violation_if(audit.entries.iter().find(|entry| entry.is_repeated), |entry| {
         let action = params.words(step).action(entry.undoes);
         format!("{} executed “{action}” twice for {}", cluster.name(id), entry.saga)
@@ -276,7 +275,7 @@ fn reverse_order(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let Some(step) = params.step_of(cluster.options(), id) else { return Ok(()) };
+    let Some(step) = params.step_of(id) else { return Ok(()) };
     let later_steps = |saga| audit.saga(saga).visible & !first_steps(step + 1);
     let early = audit.entries.iter().find(|entry| entry.undoes && later_steps(entry.saga) != 0);
     cluster.violation_if(early, |&Entry { saga, .. }| {
@@ -315,7 +314,7 @@ fn pivot_stands(
 }
 
 fn isolation(params: &SagaOrchestration, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let all_steps = first_steps(params.length(cluster.options()));
+    let all_steps = first_steps(params.length());
     let partial = looked(cluster, id).filter(|(_, seen)| *seen != 0 && *seen != all_steps);
     cluster.violation_if(partial, |(saga, seen)| {
         let name = cluster.name(id);
@@ -330,7 +329,7 @@ fn open_sagas(_: &SagaOrchestration, audit: &Audit, _: &Cluster) -> Vec<Saga> {
 }
 
 fn describe_open_saga(params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> String {
-    let done = services(params, cluster).filter(|id| cluster.disk(*id).effect(saga).is_visible());
+    let done = services(params).filter(|id| cluster.disk(*id).effect(saga).is_visible());
     let names = join(done.map(|id| cluster.name(id)), ", ");
     let done = if names.is_empty() { "nothing is done".into() } else { format!("done: {names}") };
     format!("{} has not ended {saga}; {done}", cluster.name(THE_ORCHESTRATOR))
@@ -346,30 +345,26 @@ fn retries_outlast_a_step(params: &SagaOrchestration, network: Network) -> Resul
     longer("step_timeout", params.step_timeout, "a step takes, divided by its attempts", share)
 }
 
-// Each liveness property has an allowance for the default options and network, and further time for those of the run.
-
-fn time_to_end(params: &SagaOrchestration) -> Duration {
-    saga_time(params, Options::DEFAULT)
+/// An allowance for the sagas of the run, and at least for those with the model's own number of steps.
+fn allowance(params: &SagaOrchestration, time: fn(&SagaOrchestration) -> Duration) -> Duration {
+    time(params).max(time(&SagaOrchestration { services: 0, ..*params }))
 }
 
-fn further_time_to_end(params: &SagaOrchestration, cluster: &Cluster) -> Duration {
-    excess(saga_time(params, cluster.options()), time_to_end(params)) + retry_time(params, cluster)
+fn time_to_end(params: &SagaOrchestration) -> Duration {
+    allowance(params, saga_time)
 }
 
 fn time_to_succeed(params: &SagaOrchestration) -> Duration {
-    success_time(params, Options::DEFAULT)
+    allowance(params, success_time)
 }
 
 /// Whole sagas fail when messages are lost or a service is unavailable, and their client has to begin another.
 fn further_time_to_succeed(params: &SagaOrchestration, cluster: &Cluster) -> Duration {
-    let options = cluster.options();
-    let length = params.length(options);
-    let all_respond = (0..length).fold(Ppm::ONE, |odds, _| odds::both(odds, options.availability));
+    let length = params.length();
+    let all_respond = (0..length).fold(Ppm::ONE, |odds, _| odds::both(odds, params.availability));
     let messages = 2 * u16::from(length) + 1;
     let failed_sagas = cluster.network().retries(messages) + odds::attempts(all_respond) - 1;
-    excess(success_time(params, options), time_to_succeed(params))
-        + client_cycle(params, options) * failed_sagas
-        + retry_time(params, cluster)
+    client_cycle(params) * failed_sagas + retry_time(params, cluster)
 }
 
 /// Time for one attempt at a step or a compensation.
@@ -378,33 +373,25 @@ fn attempt_time(params: &SagaOrchestration) -> Duration {
 }
 
 /// Time for each step once, for each compensation twice in case it fails, and for a running timeout.
-fn saga_time(params: &SagaOrchestration, options: &Options) -> Duration {
-    attempt_time(params) * (3 * u64::from(params.length(options)) + 2)
+fn saga_time(params: &SagaOrchestration) -> Duration {
+    attempt_time(params) * (3 * u64::from(params.length()) + 2)
 }
 
 /// Requests are retried when they are lost or dropped, and steps after the pivot also when they are rejected.
 fn retry_time(params: &SagaOrchestration, cluster: &Cluster) -> Duration {
-    let options = cluster.options();
     let accepted = if params.pivot > 0 { not(params.refusals) } else { percent(100) };
-    let failed = odds::attempts(odds::both(accepted, options.availability)) - 1;
-    let dropped =
-        if options.has_outages() { failed * u64::from(params.length(options)) } else { 0 };
+    let failed = odds::attempts(odds::both(accepted, params.availability)) - 1;
+    let dropped = if params.has_outages() { failed * u64::from(params.length()) } else { 0 };
     attempt_time(params) * ((cluster.network().retries(2) + failed) * 2 + dropped)
 }
 
 /// The longest time from the beginning of a client's saga to that of its next one.
-fn client_cycle(params: &SagaOrchestration, options: &Options) -> Duration {
-    params.request_every + params.client_timeout(options)
+fn client_cycle(params: &SagaOrchestration) -> Duration {
+    params.request_every + params.client_timeout()
 }
 
 /// The running sagas may fail, and so may one for each service that an input has told to reject. The next succeeds.
-fn success_time(params: &SagaOrchestration, options: &Options) -> Duration {
+fn success_time(params: &SagaOrchestration) -> Duration {
     let rejected = params.request_every + attempt_time(params) * 2;
-    client_cycle(params, options)
-        + rejected * u64::from(params.length(options))
-        + saga_time(params, options)
-}
-
-fn excess(time: Duration, allowance: Duration) -> Duration {
-    Duration(time.0.saturating_sub(allowance.0))
+    client_cycle(params) + rejected * u64::from(params.length()) + saga_time(params)
 }

@@ -36,7 +36,11 @@ pub(super) fn node(params: &SagaOrchestration, node: &Node, disk: &Disk) -> Node
         RoleState::Service(service) => show_service(params, service, disk, &mut view),
         RoleState::Client(client) => show_client(client, disk, &mut view),
     }
-    common::facts::or(view, "knows no saga")
+    let mut view = common::facts::or(view, "knows no saga");
+    if params.has_outages() {
+        show_completed(node, &mut view);
+    }
+    view
 }
 
 /// A disk does not know its role, so the part that was used is shown.
@@ -107,7 +111,7 @@ fn show_orchestrator(
     }
 }
 
-pub(super) fn show_completed(node: &Node, view: &mut NodeView) {
+fn show_completed(node: &Node, view: &mut NodeView) {
     if let RoleState::Orchestrator(Orchestrator { ended, .. }) = &node.role {
         let completed = ended.iter().filter(|(_, completed)| *completed).count();
         view.field("sagas completed", format_args!("{completed} of {}", ended.len()));

@@ -3,13 +3,11 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod figure;
-mod options;
 pub mod properties;
 mod protocol;
 mod testimony;
 mod view;
 
-pub use options::WithOptions;
 pub use protocol::{Decision, Disk, Node, Timer};
 pub use protocol::{client, coordinator, message, participant, sets, wal};
 pub use view::{draw_log, show_log};
@@ -66,6 +64,9 @@ params! {
         inquiry = "inquiry", "In-doubt participants ask for the decision", breaks "decided";
         /// A coordinator that forgets its requests in a crash begins a second transaction when a duplicate arrives.
         keep_requests = "keep-requests", "Request ids on disk", breaks "begun-once";
+        /// A coordinator that only reports the error when a vote times out sends neither Commit nor Abort, so the
+        /// participants that voted Yes hold their locks forever.
+        aborts_on_error = "abort-on-error", "Abort after an error in phase 1", breaks "decided";
     }
 }
 
@@ -155,12 +156,12 @@ at 1s input c0 begin a b",
     ..Info::EMPTY
 };
 
-common::entry!(WithOptions);
+common::entry!(TwoPhaseCommit);
 
 impl Pattern for TwoPhaseCommit {
     wiring! {
         handlers: Node,
-        info: common::without_options!(INFO),
+        info: &INFO,
         properties: properties::ALL,
         input: Input,
         figure: figure::Votes,

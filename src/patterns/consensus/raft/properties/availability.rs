@@ -11,7 +11,6 @@ use super::{Audit, Cluster, PerServer, is_leader, progress, running_servers};
 use crate::raft::{Raft, Switch};
 use common::quorum::{NodeSet, NodeSetExt};
 use common::replicated;
-use pattern::extension::Options;
 use pattern::prelude::*;
 
 /// The paper's timing requirement: messages are fast against election timeouts, and those are random.
@@ -34,13 +33,15 @@ pub fn timing(params: &Raft, network: Network) -> Result<(), String> {
         .map_err(|narrow| format!("{narrow}, so votes keep being split"))
 }
 
-/// With CheckQuorum, a leader also has to get acknowledgements that wait for fsyncs within an election timeout.
-pub fn disk_timing(params: &Raft, options: Options<Raft>, network: Network) -> Result<(), String> {
-    if params.check_quorum == Switch::Off || options.fsync == Duration::ZERO {
+/// What responses assume beyond [`timing`]: with CheckQuorum, a leader has to get acknowledgements that wait for
+/// fsyncs within an election timeout.
+pub fn response_timing(params: &Raft, network: Network) -> Result<(), String> {
+    timing(params, network)?;
+    if params.check_quorum == Switch::Off || params.fsync == Duration::ZERO {
         return Ok(());
     }
     let (shortest, _) = params.election_timeout;
-    let needed = options.fsync * 2 + network.round_trip();
+    let needed = params.fsync * 2 + network.round_trip();
     longer("the minimum election timeout", shortest, "a round trip and two fsyncs", needed)
 }
 

@@ -80,8 +80,7 @@ properties! {
             within: progress::response_time,
             backlog: progress::catch_up,
         )
-        .assumes(availability::timing)
-        .assumes_with(availability::disk_timing)
+        .assumes(availability::response_timing)
         .also_under_faults_if(availability::can_respond)
         .limitation_if(availability::why_no_response);
 

@@ -86,7 +86,7 @@ pub fn catch_up(params: &Raft, cluster: &Cluster) -> Duration {
     let batches = lag / BATCH as u64;
 
     // A batch may wait for the running fsync and then for its own. Three more such waits are allowed as a margin.
-    let disk_time = cluster.options().fsync * 2 * (batches + 3);
+    let disk_time = params.fsync * 2 * (batches + 3);
     let stall = logs().filter_map(|log| log.stall()).max().unwrap_or_default();
     cluster.network().round_trip() * batches + disk_time + stall
 }

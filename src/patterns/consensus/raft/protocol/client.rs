@@ -100,6 +100,7 @@ impl Client {
             Input::Get(key) => self.submit(Op::Get(key), cx),
             Input::Timeout => cx.note("a client has no election timeout"),
             Input::Transfer(_) | Input::Reconfigure(_) => cx.note("a client is not a leader"),
+            Input::Stall(_) | Input::Flip => cx.bug("it has no disk"),
         }
     }
 

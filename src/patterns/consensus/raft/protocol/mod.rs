@@ -115,6 +115,12 @@ timers! {
         Quorum = "check of the quorum";
         /// In a leadership transfer: the successor must have taken over by now.
         Transfer = "transfer";
+        /// The fsync of the log returns.
+        Fsync = "fsync";
+        /// The log is due to be synced in the background.
+        BackgroundSync = "background sync";
+        /// The disk works again.
+        Stall = "stall";
     }
 }
 

@@ -166,7 +166,10 @@ impl Server {
     }
 
     pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context) {
-        self.snapshot_if_due(cx);
+        // The disk works in the background: its events are no occasion for a snapshot.
+        if !matches!(timer, Timer::Fsync | Timer::BackgroundSync | Timer::Stall) {
+            self.snapshot_if_due(cx);
+        }
         match timer {
             Timer::Election => {
                 // Either the leader is gone or a tuned timeout was too short, so the measurements are useless.
@@ -178,6 +181,9 @@ impl Server {
             Timer::Silence => self.leader_seen = false,
             Timer::Quorum => self.check_quorum(cx),
             Timer::Transfer => self.abort_transfer(cx),
+            Timer::Fsync => self.complete_fsync(cx),
+            Timer::BackgroundSync => storage::sync_in_background(cx),
+            Timer::Stall => storage::end_stall(cx),
             Timer::Workload => cx.bug("a timer of another role expired"),
         }
     }
@@ -190,6 +196,8 @@ impl Server {
             Input::Timeout => self.campaign(cx),
             Input::Transfer(successor) => self.transfer_leadership(successor, cx),
             Input::Reconfigure(members) => self.reconfigure(members, cx),
+            Input::Stall(length) => storage::stall(length, cx),
+            Input::Flip => storage::flip_bit(cx),
         }
     }
 

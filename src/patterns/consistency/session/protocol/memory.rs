@@ -68,7 +68,7 @@ impl Memory {
 
 /// Drops a cached list a TTL after its first use. A cache that is merged with responses needs no expiry.
 pub(super) fn expire(key: Key, cx: &mut Context) {
-    let ttl = cx.options().cache_ttl;
+    let ttl = cx.params().cache_ttl;
     if cx.params().merged_cache || ttl == Duration::ZERO {
         return;
     }

@@ -108,7 +108,7 @@ impl Directory {
     /// Sends a call to the next instance, or without the safeguard to a random one. Returns whether there is any.
     fn try_send(&mut self, call: Call, cx: &mut Context) -> bool {
         let count = u32::from(self.listed().len()).max(1);
-        let index = if cx.options().round_robin {
+        let index = if cx.params().round_robin {
             self.sent % count
         } else {
             cx.rng().below(count.into()) as u32

@@ -23,7 +23,7 @@ impl Scene<'_> {
     pub(super) fn keys(&self) -> Vec<Key> {
         let mut keys = Vec::new();
         for key in 0..self.params.keys as KeyId {
-            let at = position(map::hash(key, 0, self.cluster.options()));
+            let at = position(map::hash(key, 0, self.params));
             let mut shards = collect(self.shards().filter(|id| contains(self.stored_at(*id), key)));
             if contains(self.lost, key) {
                 shards.extend(owner(&self.after, key));
@@ -97,7 +97,7 @@ impl Scene<'_> {
     fn moved_by(&self, strategy: Strategy) -> Option<KeySet> {
         let change = self.run.change()?;
         let params = Sharding { strategy, ..*self.params };
-        let owned = |map: &Map| Layout::of(map, &params, self.cluster).owned;
+        let owned = |map: &Map| Layout::of(map, &params).owned;
         if let Strategy::Ring | Strategy::Modulo | Strategy::Jump = strategy {
             return Some(moved(&owned(&self.run.old_map), &owned(&self.run.map)));
         }

@@ -183,7 +183,7 @@ struct Scene<'a> {
 
 impl<'a> Scene<'a> {
     fn new(run: &'a Placement, params: &'a Sharding, cluster: &'a Cluster<'a>) -> Scene<'a> {
-        let [old, new] = [&run.old_map, &run.map].map(|map| Layout::of(map, params, cluster));
+        let [old, new] = [&run.old_map, &run.map].map(|map| Layout::of(map, params));
         let (before, after) = (old.owned, new.owned);
         let moved = moved(&before, &after);
         let needless = old.needless_moves(&new);

@@ -6,10 +6,9 @@
 pub use crate::sharding::Strategy;
 
 use super::*;
-use crate::sharding::options::{MinHashKey, Options};
+use crate::sharding::MinHashKey;
 use common::placement::{self, jump, modulo, position, ring, successor};
 use kernel::history::Key;
-use pattern::extension::Parameters;
 
 /// The most shards that there can be, spare ones included.
 pub(crate) const MAX_SHARDS: usize = 8;
@@ -67,25 +66,20 @@ impl Map {
         Map { epoch: 1, members: (0..shards).collect(), lines }
     }
 
-    /// The keys of each shard, as the controller computes them with the default options.
+    /// The keys of each shard, as the controller computes them.
     pub fn owned(&self, params: &Sharding) -> Owned {
         self.owned_at(params, THE_CONTROLLER)
     }
 
-    /// The keys of each shard, as a process computes them with the default options.
-    pub fn owned_at(&self, params: &Sharding, process: NodeId) -> Owned {
-        self.place(params, Options::DEFAULT, process)
-    }
-
     pub(super) fn owned_here(&self, cx: &Context) -> Owned {
-        self.place(cx.params(), cx.options(), cx.me())
+        self.owned_at(cx.params(), cx.me())
     }
 
-    /// Finds the owner of every key.
-    pub(crate) fn place(&self, params: &Sharding, options: &Options, process: NodeId) -> Owned {
+    /// The keys of each shard, as a process computes them.
+    fn owned_at(&self, params: &Sharding, process: NodeId) -> Owned {
         // Without the safeguard, each process seeds its hash function differently, as hash tables do.
         let seed = if params.same_hash { 0 } else { u64::from(process.0) << 32 };
-        let hash = |key| hash(key, seed, options);
+        let hash = |key| hash(key, seed, params);
         let count = self.members.len();
         let member = |index: usize| self.members.get(index).copied().unwrap_or_default();
         let ring = self.virtual_nodes(params);
@@ -94,7 +88,7 @@ impl Map {
         for key in 0..params.keys as KeyId {
             let owner = match params.strategy {
                 Strategy::Ring => successor(&ring, position(hash(key))).unwrap_or_default(),
-                Strategy::Modulo if options.unsigned_hash => member(modulo(hash(key), count)),
+                Strategy::Modulo if params.unsigned_hash => member(modulo(hash(key), count)),
                 // Without the safeguard, a key can get a negative index, and so no owner.
                 Strategy::Modulo => match signed_modulo(hash(key), count) {
                     Some(index) => member(index),
@@ -205,9 +199,9 @@ impl Map {
     }
 }
 
-/// The hash of a key. The option `min_hash_key` gives the key `a` the one hash that breaks `signed_modulo`.
-pub(crate) fn hash(key: KeyId, seed: u64, options: &Options) -> u64 {
-    let is_minimum = options.min_hash_key == MinHashKey::A && key == 0;
+/// The hash of a key. The parameter `min_hash_key` gives the key `a` the one hash that breaks `signed_modulo`.
+pub(crate) fn hash(key: KeyId, seed: u64, params: &Sharding) -> u64 {
+    let is_minimum = params.min_hash_key == MinHashKey::A && key == 0;
     if is_minimum { i64::MIN as u64 } else { placement::hash(seed | u64::from(key)) }
 }
 

@@ -70,7 +70,7 @@ impl Client {
 
         let op = ledger::internal(cx, Call::Add(Key(params.model.key()), saga.0));
         cx.send(THE_ORCHESTRATOR, Message::Begin { saga, op });
-        cx.set_timer(Timer::Request(saga), params.client_timeout(cx.options()));
+        cx.set_timer(Timer::Request(saga), params.client_timeout());
         self.requests.wait((saga, op));
     }
 
@@ -110,7 +110,7 @@ impl Client {
         let saga = saga_number(serial, cx);
         ledger::open(cx, LOOK, Class::Read);
         self.look = Some(Look { saga, answered: 0, visible: 0 });
-        for step in 0..cx.params().length(cx.options()) {
+        for step in 0..cx.params().length() {
             cx.send(cx.params().service(step), Message::Look(saga));
         }
     }
@@ -119,13 +119,13 @@ impl Client {
         let params = cx.params();
         // The client may be reading another saga by now.
         let Some(look) = self.look.as_mut().filter(|look| look.saga == saga) else { return };
-        let Some(step) = params.step_of(cx.options(), from) else {
+        let Some(step) = params.step_of(from) else {
             return cx.bug("the sender is not a service");
         };
         look.answered |= 1 << step;
         look.visible |= u8::from(is_visible) << step;
 
-        if look.answered.count_ones() == u32::from(params.length(cx.options())) {
+        if look.answered.count_ones() == u32::from(params.length()) {
             cx.note(format_args!("sees of {saga}: {}", in_words(params, look.visible)));
             self.reports.0.push(Step::Looked(saga, look.visible));
             self.look = None;
@@ -141,7 +141,7 @@ fn saga_number(serial: u32, cx: &Context) -> Saga {
 
 impl SagaOrchestration {
     /// Time for all attempts at each step, and for one further timeout at each.
-    pub(crate) fn client_timeout(&self, options: &Options) -> Duration {
-        self.step_timeout * (u64::from(self.retries) + 2) * u64::from(self.length(options))
+    pub(crate) fn client_timeout(&self) -> Duration {
+        self.step_timeout * (u64::from(self.retries) + 2) * u64::from(self.length())
     }
 }

@@ -32,8 +32,7 @@ pub mod service;
 
 use super::properties::Step;
 use super::{
-    Context, Input, Metric, ORCHESTRATOR, Options, Recovery, SERVICE, SagaOrchestration,
-    THE_ORCHESTRATOR,
+    Context, Input, Metric, ORCHESTRATOR, Recovery, SERVICE, SagaOrchestration, THE_ORCHESTRATOR,
 };
 use client::Client;
 use common::spans::SpanContext;

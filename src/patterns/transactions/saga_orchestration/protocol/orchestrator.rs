@@ -86,7 +86,7 @@ pub(crate) enum Phase {
 
 impl Orchestrator {
     pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
-        let step = cx.params().step_of(cx.options(), from);
+        let step = cx.params().step_of(from);
         if let Some(step) = step {
             self.end_outage(step, cx);
         }
@@ -170,7 +170,7 @@ impl Orchestrator {
     /// The first saga that takes a service to be down keeps retrying for all of them.
     fn probe_or_park(&mut self, saga: Saga, cx: &mut Context) {
         let Some(open) = self.open.get_mut(&saga) else { return cx.bug("the saga is not open") };
-        let Some(step) = open.current_step(cx.params(), cx.options()) else {
+        let Some(step) = open.current_step(cx.params()) else {
             return cx.bug("the saga has no step left");
         };
         let outage =
@@ -179,7 +179,9 @@ impl Orchestrator {
             return open.send_request(saga, cx);
         }
         outage.parked.push(saga);
-        let service = cx.params().name(cx.params().service(step));
+        // This misnames a service beyond the model's own number, but the digests of stored links include the note.
+        let model = SagaOrchestration { services: 0, ..*cx.params() };
+        let service = model.name(model.service(step));
         cx.note(format_args!("{saga}: stops retrying until {service} responds"));
     }
 
@@ -202,7 +204,7 @@ impl Orchestrator {
     fn on_compensated(&mut self, saga: Saga, step: u8, cx: &mut Context) {
         // A response for any but the current compensation is a duplicate.
         let Some(open) = self.open.get(&saga) else { return };
-        if open.is_compensating() && open.current_step(cx.params(), cx.options()) == Some(step) {
+        if open.is_compensating() && open.current_step(cx.params()) == Some(step) {
             open.span.close(cx, Tone::Good);
             self.log_and_advance(saga, Record::Compensated(saga, step), cx);
         }
@@ -217,7 +219,7 @@ impl Orchestrator {
     /// Requests the next step or compensation, or ends the saga if none is left.
     fn advance(&mut self, saga: Saga, cx: &mut Context) {
         let Some(open) = self.open.get_mut(&saga) else { return cx.bug("the saga is not open") };
-        let Some(step) = open.current_step(cx.params(), cx.options()) else {
+        let Some(step) = open.current_step(cx.params()) else {
             let open = *open;
             return self.end(saga, open, cx);
         };
@@ -332,9 +334,9 @@ impl OpenSaga {
     }
 
     /// The step that is being executed or compensated; `None` if there is none left.
-    pub(crate) fn current_step(&self, params: &SagaOrchestration, options: &Options) -> Option<u8> {
+    pub(crate) fn current_step(&self, params: &SagaOrchestration) -> Option<u8> {
         match self.phase {
-            Phase::Forward(step) => (step < params.length(options)).then_some(step),
+            Phase::Forward(step) => (step < params.length()).then_some(step),
             Phase::Backward { steps, done } if done >= steps => None,
             Phase::Backward { steps, done } if params.reverse_order => Some(steps - 1 - done),
             // Without the safeguard, a step is undone while later ones that depend on it are still in effect.
@@ -343,7 +345,7 @@ impl OpenSaga {
     }
 
     fn send_request(&mut self, saga: Saga, cx: &mut Context) {
-        let Some(step) = self.current_step(cx.params(), cx.options()) else {
+        let Some(step) = self.current_step(cx.params()) else {
             return cx.bug("the saga has no step left");
         };
         self.attempts = self.attempts.saturating_add(1);

@@ -90,8 +90,7 @@ impl Service {
 
     fn on_execute(&mut self, saga: Saga, span: SpanContext, cx: &mut Context) {
         let params = cx.params();
-        let options = cx.options();
-        self.has_dropped.0 = options.has_outages() && !cx.rng().chance(options.availability);
+        self.has_dropped.0 = params.has_outages() && !cx.rng().chance(params.availability);
         if self.has_dropped.0 {
             return cx.note(format_args!("is unavailable, and drops the request for {saga}"));
         }

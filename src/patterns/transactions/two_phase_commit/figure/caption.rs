@@ -112,7 +112,7 @@ impl Transaction<'_> {
         let tid = self.tid;
         let coordinator = self.cluster.name(self.coordinator());
         self.with_locks(match self.obstacle() {
-            Some(obstacle) if self.cluster.options().aborts_on_error => {
+            Some(obstacle) if self.params.aborts_on_error => {
                 format!(
                     "{tid} needs every vote, but {obstacle}: it will abort after the vote timeout"
                 )

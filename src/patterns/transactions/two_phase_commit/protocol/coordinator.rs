@@ -258,7 +258,7 @@ impl Coordinator {
         self.steps.0.push(Step::GaveUp(tid));
         match self.open.get_mut(&tid) {
             // Without the safeguard, the timeout is an unhandled error, and the Yes voters keep their locks.
-            Some(transaction) if !cx.options().aborts_on_error => {
+            Some(transaction) if !cx.params().aborts_on_error => {
                 cx.note(format_args!("{tid}: sends neither Commit nor Abort"));
                 transaction.span.close(cx, Tone::Bad);
                 transaction.phase = Phase::Abandoned;

@@ -5,15 +5,14 @@
 //! fsync share the next. Term, vote and snapshots are still written in no time.
 //!
 //! Without the safeguard `syncs_first`, servers acknowledge entries immediately and sync them in the background,
-//! so a power failure can lose committed entries. With the default options a log has no `Storage`, and every
+//! so a power failure can lose committed entries. With the default parameters a log has no `Storage`, and every
 //! entry is durable immediately.
 
-use crate::raft::options::{DiskFault, DiskTimer};
 use crate::raft::protocol::follower::respond_to_leader;
 use crate::raft::protocol::log::{Index, Log, Term};
 use crate::raft::protocol::message::{AppendResult, Extension, Round};
 use crate::raft::protocol::server::Server;
-use crate::raft::{Context, Disk};
+use crate::raft::{Context, Disk, Timer};
 use common::disk::{Damage, Drive, File, Fsync};
 use pattern::prelude::*;
 
@@ -36,9 +35,9 @@ pub(crate) struct PendingAck {
 
 /// Opens the log of a server that starts, and discards what has not survived.
 pub(crate) fn recover(cx: &mut Context) {
+    let params = cx.params();
     let Context { disk: Disk { log, .. }, cx, .. } = cx;
-    let options = cx.options();
-    if options.fsync == Duration::ZERO && options.syncs_first {
+    if params.fsync == Duration::ZERO && params.syncs_first {
         return;
     }
 
@@ -56,15 +55,15 @@ pub(crate) fn recover(cx: &mut Context) {
     // All that is left has been read from the disk, so it counts as synced.
     let storage = log.storage.insert(Box::default());
     storage.file.supersede(kept);
-    if !options.syncs_first {
-        cx.set_added_timer(DiskTimer::Background, options.sync_every);
+    if !params.syncs_first {
+        cx.set_timer(Timer::BackgroundSync, params.sync_every);
     }
 }
 
 /// The last index that a server may acknowledge, or count for itself as the leader.
 pub(crate) fn stored(cx: &Context) -> Index {
     let log = &cx.disk.log;
-    if log.storage.is_some() && cx.options().syncs_first { log.synced() } else { log.last_index() }
+    if log.storage.is_some() && cx.params().syncs_first { log.synced() } else { log.last_index() }
 }
 
 /// Starts an fsync if there are entries that cannot be acknowledged without one.
@@ -74,15 +73,20 @@ pub(crate) fn sync_new_entries(cx: &mut Context) {
     }
 }
 
+pub(crate) fn sync_in_background(cx: &mut Context) {
+    cx.set_timer(Timer::BackgroundSync, cx.params().sync_every);
+    start_fsync(cx);
+}
+
 /// Starts an fsync of the whole log, unless it is synced or an fsync is running.
 fn start_fsync(cx: &mut Context) {
     let last = cx.disk.log.last_index();
-    let duration = cx.options().fsync;
+    let duration = cx.params().fsync;
     if let Some(Storage { file, .. }) = cx.disk.log.storage.as_deref_mut()
         && file.synced() < last
         && file.start_fsync(last)
     {
-        cx.set_added_timer(DiskTimer::Fsync, duration);
+        cx.set_timer(Timer::Fsync, duration);
     }
 }
 
@@ -106,29 +110,14 @@ impl Server {
         }
     }
 
-    pub(crate) fn on_disk_timer(&mut self, timer: DiskTimer, cx: &mut Context) {
-        let options = cx.options();
+    /// The running fsync returns, unless the disk is stalled.
+    pub(crate) fn complete_fsync(&mut self, cx: &mut Context) {
         let Some(Storage { file, drive }) = cx.disk.log.storage.as_deref_mut() else {
             return cx.bug("it has no disk");
         };
-        match timer {
-            DiskTimer::Fsync => {
-                let synced_before = file.synced();
-                if file.complete_fsync(drive) == Fsync::Succeeded {
-                    self.on_synced(synced_before, cx);
-                }
-            }
-            DiskTimer::Background => {
-                cx.set_added_timer(DiskTimer::Background, options.sync_every);
-                start_fsync(cx);
-            }
-            // The stall is over, so an fsync that it has held up can finish.
-            DiskTimer::Stall => {
-                drive.stall = None;
-                if file.is_syncing() {
-                    cx.set_added_timer(DiskTimer::Fsync, options.fsync);
-                }
-            }
+        let synced_before = file.synced();
+        if file.complete_fsync(drive) == Fsync::Succeeded {
+            self.on_synced(synced_before, cx);
         }
     }
 
@@ -161,22 +150,29 @@ impl Server {
     }
 }
 
-/// Injects a fault that the scenario asks for.
-pub(crate) fn inject(fault: DiskFault, cx: &mut Context) {
+pub(crate) fn stall(length: Duration, cx: &mut Context) {
+    let Some(storage) = &mut cx.disk.log.storage else { return cx.bug("it has no disk") };
+    storage.drive.stall = Some(length);
+    cx.set_timer(Timer::Stall, length);
+}
+
+/// The disk works again, so an fsync that the stall has held up can finish.
+pub(crate) fn end_stall(cx: &mut Context) {
+    let Some(storage) = &mut cx.disk.log.storage else { return cx.bug("it has no disk") };
+    storage.drive.stall = None;
+    if storage.file.is_syncing() {
+        cx.set_timer(Timer::Fsync, cx.params().fsync);
+    }
+}
+
+/// Damages the oldest entry on disk.
+pub(crate) fn flip_bit(cx: &mut Context) {
     let oldest = cx.disk.log.base().index + 1;
     let Some(storage) = &mut cx.disk.log.storage else { return cx.bug("it has no disk") };
-    match fault {
-        DiskFault::Stall(length) => {
-            storage.drive.stall = Some(length);
-            cx.set_added_timer(DiskTimer::Stall, length);
-        }
-        DiskFault::Flip => {
-            if storage.file.flip(oldest) {
-                cx.note(format_args!("a bit flips in the entry at index {oldest}"));
-            } else {
-                cx.note("no bit flips: the log on disk begins with no intact entry");
-            }
-        }
+    if storage.file.flip(oldest) {
+        cx.note(format_args!("a bit flips in the entry at index {oldest}"));
+    } else {
+        cx.note("no bit flips: the log on disk begins with no intact entry");
     }
 }
 

@@ -109,7 +109,7 @@ pub(crate) fn inputs(suite: &Conformance, failures: &mut Failures) {
     let entry = suite.entry;
     let setup = suite.scenario(entry.info.trial).setup;
     // An input may need parameters that only the trial of a safeguard has.
-    let trials = suite.trials().into_iter().map(|lines| suite.scenario(lines).setup);
+    let trials = entry.info.trials.iter().map(|(_, lines)| suite.scenario(lines).setup);
     let setups: Vec<_> = trials.chain([setup.clone()]).collect();
     for spec in entry.inputs {
         let mut refused = Vec::new();

@@ -229,15 +229,11 @@ impl Conformance {
 
     /// A scenario of the pattern. The first line, with the version, may be missing.
     fn scenario(&self, lines: &str) -> Scenario {
-        self.parse(lines).unwrap_or_else(|error| panic!("{error}\n{lines}"))
-    }
-
-    fn parse(&self, lines: &str) -> Result<Scenario, String> {
         let has_version = lines.lines().any(|line| line.starts_with("faultline "));
         let version =
             if has_version { String::new() } else { format!("faultline {}\n", scenario::VERSION) };
         let parsed = Scenario::parse(&format!("{version}{lines}"), self.catalogue);
-        parsed.map_err(|error| error.to_string())
+        parsed.unwrap_or_else(|error| panic!("{error}\n{lines}"))
     }
 
     /// The stories in the pattern's documentation.
@@ -247,19 +243,6 @@ impl Conformance {
             parsed.map(|it| it.unwrap_or_else(|error| panic!("{error}"))).collect();
         assert!(!stories.is_empty(), "its documentation has no stories");
         stories
-    }
-
-    /// The trials of the pattern's safeguards. A released type also lists those of safeguards that came later.
-    fn trials(&self) -> Vec<&'static str> {
-        let safeguards = (self.entry.safeguards)();
-        let is_own = |id: &str| safeguards.iter().any(|safeguard| safeguard.id == id);
-        self.entry
-            .info
-            .trials
-            .iter()
-            .filter(|(id, _)| is_own(id))
-            .map(|(_, lines)| *lines)
-            .collect()
     }
 
     /// How many of `most` seeds to try.

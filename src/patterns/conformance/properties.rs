@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::{Conformance, Failures};
-use pattern::bugs::{Bug, Planted};
+use pattern::bugs::Planted;
 use pattern::declare::Check;
 use pattern::scope::Scope;
 use run::assessment::{Assessment, PropertyResult};
@@ -12,20 +12,10 @@ use run::entry::configure;
 use run::{Run, Sim};
 use scenario::{Scenario, drain};
 
-/// The last line of the scenario of a bug that only the type with options can run. A released type shares its bugs with
-/// that type, as it shares its stories.
-const NEEDS_OPTIONS: &str = "# needs options";
-
 pub(crate) fn check<P: Planted>(suite: &Conformance, failures: &mut Failures) {
-    let (skipped, bugs): (Vec<&Bug<P>>, Vec<_>) = P::BUGS.iter().partition(|bug| {
-        bug.scenario.ends_with(NEEDS_OPTIONS) && suite.parse(bug.scenario).is_err()
-    });
-    let scenarios = Vec::from_iter(bugs.iter().map(|bug| bug.scenario));
-    let excused = Vec::from_iter(skipped.iter().map(|bug| bug.property));
-
     have_subjects::<P>(failures);
-    catch_bugs(suite, &bugs, failures);
-    are_exercised(suite, &scenarios, &excused, failures);
+    catch_bugs::<P>(suite, failures);
+    are_exercised::<P>(suite, failures);
 }
 
 fn have_subjects<P: Planted>(failures: &mut Failures) {
@@ -45,8 +35,8 @@ fn ended(mut sim: impl Sim, scenario: &Scenario, id: &str) -> Assessment {
         .unwrap_or_else(|| panic!("no property {id}"))
 }
 
-fn catch_bugs<P: Planted>(suite: &Conformance, bugs: &[&'static Bug<P>], failures: &mut Failures) {
-    for bug in bugs {
+fn catch_bugs<P: Planted>(suite: &Conformance, failures: &mut Failures) {
+    for bug in P::BUGS {
         let (scenario, what) = (suite.scenario(bug.scenario), bug.what);
         let setup = &scenario.setup;
         failures.require(setup.without.is_empty(), || format!("“{what}” lacks a safeguard"));
@@ -69,16 +59,10 @@ fn catch_bugs<P: Planted>(suite: &Conformance, bugs: &[&'static Bug<P>], failure
     }
 }
 
-fn are_exercised(
-    suite: &Conformance,
-    scenarios_of_bugs: &[&str],
-    excused: &[&str],
-    failures: &mut Failures,
-) {
+fn are_exercised<P: Planted>(suite: &Conformance, failures: &mut Failures) {
     let properties = (suite.entry.properties)(&Default::default());
     let mut unseen: BTreeSet<&str> = properties.into_iter().map(|(id, _)| id).collect();
-    unseen.retain(|id| !excused.contains(id));
-    let of_bugs = scenarios_of_bugs.iter().map(|lines| suite.scenario(lines));
+    let of_bugs = P::BUGS.iter().map(|bug| suite.scenario(bug.scenario));
     for scenario in suite.stories().into_iter().chain(of_bugs) {
         let mut sim = scenario.start().expect("it starts");
         sim.seek(scenario.until).expect("it ends");

@@ -16,9 +16,9 @@ use scenario::Scenario;
 pub(crate) fn setting(suite: &Conformance, number: u64) -> Scenario {
     let entry = suite.entry;
     let rng = &mut Rng::stream(Seed(number ^ 0x5e77_1265), Purpose::Faults);
-    let trials = suite.trials();
+    let trials = entry.info.trials;
     let mut base = match rng.below(2) {
-        0 if !trials.is_empty() => suite.scenario(one_of(rng, &trials)),
+        0 if !trials.is_empty() => suite.scenario(one_of(rng, trials).1),
         _ => suite.scenario(entry.info.trial),
     };
     base.setup.network = network(rng, entry.info.tolerates, base.setup.network);

@@ -25,11 +25,6 @@ pub struct Config {
     pub probe_limit: bool,
     /// Whether results of earlier generations are ignored.
     pub generations: bool,
-}
-
-/// Further settings. The default changes nothing.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Tuning {
     /// How many successes close a half-open circuit. With it, [`Config::probes`] limits the calls in flight.
     pub successes: Option<u32>,
     /// How many calls a rate needs, if not a full window.
@@ -40,6 +35,25 @@ pub struct Tuning {
     pub closes_while_open: bool,
     /// A flaw: a half-open circuit needs this many failures in a row to open again.
     pub failures_to_reopen: u32,
+}
+
+impl Config {
+    /// A circuit without flaws, which one successful probe closes.
+    pub const fn new(trip: Trip, reset: Duration) -> Config {
+        Config {
+            trip,
+            interval: Duration::ZERO,
+            reset,
+            probes: 1,
+            probe_limit: true,
+            generations: true,
+            successes: None,
+            min_calls: None,
+            period: None,
+            closes_while_open: false,
+            failures_to_reopen: 1,
+        }
+    }
 }
 
 /// What opens a closed circuit.
@@ -150,12 +164,86 @@ impl Breaker {
 
     /// Asks for permission to make a call.
     pub fn ask(&mut self, config: &Config, now: Time) -> Result<Permit, Refusal> {
-        self.ask_with(config, &Tuning::default(), now)
+        let state = self.state(config, now);
+        let Counts { requests, successes, failures, .. } = self.counts;
+        // With a success threshold, only the probes in flight count towards the limit.
+        let probes = requests.saturating_sub(config.successes.map_or(0, |_| successes + failures));
+        match state {
+            State::Open => return Err(Refusal::Open),
+            State::HalfOpen if config.probe_limit && probes >= config.probes => {
+                return Err(Refusal::TooManyProbes);
+            }
+            State::HalfOpen | State::Closed => {}
+        }
+        self.counts.requests += 1;
+        Ok(Permit { generation: self.generation })
     }
 
     /// Reports the result of a permitted call. True if it was taken into account.
     pub fn report(&mut self, config: &Config, permit: Permit, outcome: Outcome, now: Time) -> bool {
-        self.report_with(config, &Tuning::default(), permit, outcome, now)
+        let state = self.state(config, now);
+        if config.closes_while_open && state == State::Open && outcome != Outcome::Failure {
+            self.enter(config, State::Closed, now);
+            return true;
+        }
+        if config.generations && permit.generation != self.generation {
+            return false;
+        }
+        match (state, outcome) {
+            // Without generations, calls from before the circuit opened are reported here.
+            (State::Open, _) => return false,
+            (State::Closed | State::HalfOpen, Outcome::Success) => self.counts.succeed(),
+            (State::Closed | State::HalfOpen, Outcome::Slow | Outcome::Failure) => {
+                self.counts.fail();
+            }
+        }
+        match state {
+            State::Closed => {
+                match config.period {
+                    Some(period) => self.recent.record(outcome, now, period),
+                    None => self.window.record(outcome),
+                }
+                if self.trips(config) {
+                    self.enter(config, State::Open, now);
+                }
+            }
+            State::HalfOpen
+                if self.counts.consecutive_failures >= config.failures_to_reopen.max(1) =>
+            {
+                self.enter(config, State::Open, now);
+            }
+            State::HalfOpen
+                if self.counts.consecutive_successes
+                    >= config.successes.unwrap_or(config.probes) =>
+            {
+                self.enter(config, State::Closed, now);
+            }
+            State::HalfOpen | State::Open => {}
+        }
+        true
+    }
+
+    /// Takes back the permit of a call whose result says nothing about the dependency.
+    pub fn ignore(&mut self, permit: Permit) {
+        if permit.generation == self.generation {
+            self.counts.requests = self.counts.requests.saturating_sub(1);
+        }
+    }
+
+    /// Opens a half-open circuit whose probes take too long.
+    pub fn stop_probing(&mut self, config: &Config, now: Time) {
+        if self.state == State::HalfOpen {
+            self.enter(config, State::Open, now);
+        }
+    }
+
+    /// The number of calls in its window, and the higher of their rates of failures and of slow calls.
+    pub fn rate(&self) -> (u64, Ppm) {
+        // Results go into only one of the two windows, so the other is empty.
+        let [successes, slow, failures] = [Outcome::Success, Outcome::Slow, Outcome::Failure]
+            .map(|outcome| (self.window.count(outcome) + self.recent.count(outcome)) as u64);
+        let calls = successes + slow + failures;
+        (calls, Ppm((slow.max(failures) * u64::from(Ppm::ONE.0) / calls.max(1)) as u32))
     }
 
     /// The number of its generation.
@@ -184,7 +272,7 @@ impl Breaker {
         self.expiry.filter(|_| self.state == State::Open).map(|expiry| expiry + Duration(1))
     }
 
-    fn trips(&self, config: &Config, tuning: &Tuning) -> bool {
+    fn trips(&self, config: &Config) -> bool {
         let Counts { requests, failures, consecutive_failures, .. } = self.counts;
         match config.trip {
             Trip::Consecutive(most) => consecutive_failures >= most,
@@ -194,7 +282,7 @@ impl Breaker {
             }
             Trip::Window(size, share) => {
                 let (calls, rate) = self.rate();
-                calls >= tuning.min_calls.unwrap_or(size).into() && rate >= share
+                calls >= config.min_calls.unwrap_or(size).into() && rate >= share
             }
         }
     }
@@ -215,119 +303,6 @@ impl Breaker {
             State::Open => Some(now + config.reset),
             State::HalfOpen => None,
         };
-    }
-}
-
-/// The methods of [`Breaker`] that the library does not export.
-pub trait BreakerExt {
-    /// Like [`Breaker::ask`], with further settings.
-    fn ask_with(&mut self, config: &Config, tuning: &Tuning, now: Time) -> Result<Permit, Refusal>;
-
-    /// Like [`Breaker::report`], with further settings.
-    fn report_with(
-        &mut self,
-        config: &Config,
-        tuning: &Tuning,
-        permit: Permit,
-        outcome: Outcome,
-        now: Time,
-    ) -> bool;
-
-    /// Takes back the permit of a call whose result says nothing about the dependency.
-    fn ignore(&mut self, permit: Permit);
-
-    /// Opens a half-open circuit whose probes take too long.
-    fn stop_probing(&mut self, config: &Config, now: Time);
-
-    /// The number of calls in its window, and the higher of their rates of failures and of slow calls.
-    fn rate(&self) -> (u64, Ppm);
-}
-
-impl BreakerExt for Breaker {
-    fn ask_with(&mut self, config: &Config, tuning: &Tuning, now: Time) -> Result<Permit, Refusal> {
-        let state = self.state(config, now);
-        let Counts { requests, successes, failures, .. } = self.counts;
-        // With a success threshold, only the probes in flight count towards the limit.
-        let probes = requests.saturating_sub(tuning.successes.map_or(0, |_| successes + failures));
-        match state {
-            State::Open => return Err(Refusal::Open),
-            State::HalfOpen if config.probe_limit && probes >= config.probes => {
-                return Err(Refusal::TooManyProbes);
-            }
-            State::HalfOpen | State::Closed => {}
-        }
-        self.counts.requests += 1;
-        Ok(Permit { generation: self.generation })
-    }
-
-    fn report_with(
-        &mut self,
-        config: &Config,
-        tuning: &Tuning,
-        permit: Permit,
-        outcome: Outcome,
-        now: Time,
-    ) -> bool {
-        let state = self.state(config, now);
-        if tuning.closes_while_open && state == State::Open && outcome != Outcome::Failure {
-            self.enter(config, State::Closed, now);
-            return true;
-        }
-        if config.generations && permit.generation != self.generation {
-            return false;
-        }
-        match (state, outcome) {
-            // Without generations, calls from before the circuit opened are reported here.
-            (State::Open, _) => return false,
-            (State::Closed | State::HalfOpen, Outcome::Success) => self.counts.succeed(),
-            (State::Closed | State::HalfOpen, Outcome::Slow | Outcome::Failure) => {
-                self.counts.fail();
-            }
-        }
-        match state {
-            State::Closed => {
-                match tuning.period {
-                    Some(period) => self.recent.record(outcome, now, period),
-                    None => self.window.record(outcome),
-                }
-                if self.trips(config, tuning) {
-                    self.enter(config, State::Open, now);
-                }
-            }
-            State::HalfOpen
-                if self.counts.consecutive_failures >= tuning.failures_to_reopen.max(1) =>
-            {
-                self.enter(config, State::Open, now);
-            }
-            State::HalfOpen
-                if self.counts.consecutive_successes
-                    >= tuning.successes.unwrap_or(config.probes) =>
-            {
-                self.enter(config, State::Closed, now);
-            }
-            State::HalfOpen | State::Open => {}
-        }
-        true
-    }
-
-    fn ignore(&mut self, permit: Permit) {
-        if permit.generation == self.generation {
-            self.counts.requests = self.counts.requests.saturating_sub(1);
-        }
-    }
-
-    fn stop_probing(&mut self, config: &Config, now: Time) {
-        if self.state == State::HalfOpen {
-            self.enter(config, State::Open, now);
-        }
-    }
-
-    fn rate(&self) -> (u64, Ppm) {
-        // Results go into only one of the two windows, so the other is empty.
-        let [successes, slow, failures] = [Outcome::Success, Outcome::Slow, Outcome::Failure]
-            .map(|outcome| (self.window.count(outcome) + self.recent.count(outcome)) as u64);
-        let calls = successes + slow + failures;
-        (calls, Ppm((slow.max(failures) * u64::from(Ppm::ONE.0) / calls.max(1)) as u32))
     }
 }
 
@@ -373,14 +348,8 @@ impl Counts {
 mod tests {
     use super::*;
 
-    const CONFIG: Config = Config {
-        trip: Trip::Consecutive(2),
-        interval: Duration::ZERO,
-        reset: Duration::secs(1),
-        probes: 2,
-        probe_limit: true,
-        generations: true,
-    };
+    const CONFIG: Config =
+        Config { probes: 2, ..Config::new(Trip::Consecutive(2), Duration::secs(1)) };
 
     /// A breaker that opened at time zero, and the permit of a call that is still under way.
     fn opened() -> (Breaker, Permit) {

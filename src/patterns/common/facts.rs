@@ -3,7 +3,7 @@
 use std::fmt::Arguments;
 use std::ops::Range;
 
-use crate::pool::{Pool, PoolExt};
+use crate::pool::Pool;
 use pattern::view::{Badge, NodeView};
 use pattern::widget::{LogCell, LogView};
 

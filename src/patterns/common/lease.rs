@@ -34,16 +34,9 @@ impl<H> Lease<H> {
     pub fn left(&self, now: Time) -> Option<Duration> {
         (self.expires() && !self.is_over(now)).then(|| self.until.since(now))
     }
-}
 
-/// The methods of [`Lease`] that the library does not export.
-pub trait LeaseExt {
     /// By how much it will outlast a lease of its length that begins now, because the clock was set back.
-    fn overhang(&self, now: Time, length: Duration) -> Duration;
-}
-
-impl<H> LeaseExt for Lease<H> {
-    fn overhang(&self, now: Time, length: Duration) -> Duration {
+    pub fn overhang(&self, now: Time, length: Duration) -> Duration {
         self.left(now + length).unwrap_or(Duration::ZERO)
     }
 }

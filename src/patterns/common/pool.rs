@@ -134,16 +134,9 @@ impl<J> Pool<J> {
         let capacity = Some(self.room.into());
         QueueView { capacity, ..QueueView::new(name, cells, self.queue.len()) }
     }
-}
 
-/// The methods of [`Pool`] that the library does not export.
-pub trait PoolExt {
     /// How many workers there are.
-    fn size(&self) -> u16;
-}
-
-impl<J> PoolExt for Pool<J> {
-    fn size(&self) -> u16 {
+    pub fn size(&self) -> u16 {
         self.workers.len() as u16
     }
 }

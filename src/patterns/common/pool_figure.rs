@@ -3,7 +3,6 @@
 
 use super::pool::Pool;
 use super::steps::stopped;
-use crate::pool::PoolExt;
 use pattern::figure::pools::{Body, Row};
 use pattern::figure::{Chip, Fill, Hue};
 use pattern::prelude::*;

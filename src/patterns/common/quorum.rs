@@ -69,16 +69,9 @@ impl NodeSet {
             Some(next)
         })
     }
-}
 
-/// The methods of [`NodeSet`] that the library does not export.
-pub trait NodeSetExt {
     /// All sets of these nodes but the empty one, beginning with the whole set.
-    fn subsets(self) -> impl Iterator<Item = NodeSet>;
-}
-
-impl NodeSetExt for NodeSet {
-    fn subsets(self) -> impl Iterator<Item = NodeSet> {
+    pub fn subsets(self) -> impl Iterator<Item = NodeSet> {
         // Counting down within the bits of the set visits each subset once.
         let next = move |set: &NodeSet| set.0.checked_sub(1).map(|bits| NodeSet(bits & self.0));
         std::iter::successors(Some(self), next).filter(|set| !set.is_empty())

@@ -104,16 +104,9 @@ impl<C> Disk<C> {
         let (term, length) = end(&self.log);
         Voter { term: self.term.into(), vote: self.vote, end: (term.into(), length.into()) }
     }
-}
 
-/// The methods of [`Disk`] that the library does not export.
-pub trait DiskExt<C> {
     /// The command at an index, counted from 1.
-    fn command(&self, index: u32) -> Option<&C>;
-}
-
-impl<C> DiskExt<C> for Disk<C> {
-    fn command(&self, index: u32) -> Option<&C> {
+    pub fn command(&self, index: u32) -> Option<&C> {
         self.log.get(index.checked_sub(1)? as usize)?.command.as_ref()
     }
 }

@@ -48,11 +48,6 @@ impl<T: Copy + PartialEq, R: Rows> RowLocks<T, R> {
         self.asked.retain(|(asker, _)| *asker != transaction);
     }
 
-    /// Removes the locks of all transactions for which the function returns true.
-    pub fn release_all(&mut self, is_released: impl Fn(T) -> bool) {
-        self.asked.retain(|(asker, _)| !is_released(*asker));
-    }
-
     /// Whether nobody has rows or waits for them.
     pub fn is_empty(&self) -> bool {
         self.asked.is_empty()

@@ -67,24 +67,15 @@ impl Spans {
     pub fn context(&self) -> SpanContext {
         Unhashed(Parent { trace: self.0.trace, span: self.0.step })
     }
-}
 
-/// The methods of [`Spans`] that the library does not export.
-pub trait SpansExt {
     /// Begins the span of a service's request below that of its caller.
-    fn below<P: Pattern>(cx: &mut Cx<P>, parent: SpanContext, name: &str) -> Spans;
-
-    /// A trace that is not sampled: it has no spans, but its id is passed on.
-    fn unsampled(trace: u32) -> Spans;
-}
-
-impl SpansExt for Spans {
-    fn below<P: Pattern>(cx: &mut Cx<P>, parent: SpanContext, name: &str) -> Spans {
+    pub fn below<P: Pattern>(cx: &mut Cx<P>, parent: SpanContext, name: &str) -> Spans {
         let Parent { trace, span } = parent.open(cx, name).0;
         Unhashed(Open { trace, request: span, step: None })
     }
 
-    fn unsampled(trace: u32) -> Spans {
+    /// A trace that is not sampled: it has no spans, but its id is passed on.
+    pub fn unsampled(trace: u32) -> Spans {
         Unhashed(Open { trace, ..Open::default() })
     }
 }
@@ -107,16 +98,9 @@ impl SpanContext {
             cx.close(span, how);
         }
     }
-}
 
-/// The methods of [`SpanContext`] that the library does not export.
-pub trait SpanContextExt {
     /// The id of the trace.
-    fn trace(self) -> u32;
-}
-
-impl SpanContextExt for SpanContext {
-    fn trace(self) -> u32 {
+    pub fn trace(self) -> u32 {
         self.0.trace
     }
 }

@@ -3,8 +3,6 @@
 
 use std::hash::{Hash, Hasher};
 
-use kernel::ids::SpanId;
-
 /// A value that is not hashed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Unhashed<T>(pub T);
@@ -12,9 +10,6 @@ pub struct Unhashed<T>(pub T);
 impl<T> Hash for Unhashed<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
-
-/// An open span; `None` after a crash.
-pub type Traced = Unhashed<Option<SpanId>>;
 
 #[cfg(test)]
 mod tests {

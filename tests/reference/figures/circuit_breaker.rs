@@ -88,14 +88,12 @@ fn play(mut script: Script, steps: &Value) -> usize {
 fn gobreaker_s_scripts_are_played_to_their_ends() {
     let file = corpora::json("vectors/circuit_breaker_gobreaker.json");
     let defaults = &file["defaults"];
+    let reset = Duration::millis(number(&defaults["open_timeout_ms"]));
     let config = Config {
-        // More than five failures in a row.
-        trip: Trip::Consecutive(6),
         interval: Duration::millis(number(&defaults["interval_ms"])),
-        reset: Duration::millis(number(&defaults["open_timeout_ms"])),
         probes: number(&defaults["half_open_max_requests"]) as u32,
-        probe_limit: true,
-        generations: true,
+        // More than five failures in a row.
+        ..Config::new(Trip::Consecutive(6), reset)
     };
     assert_eq!(play(Script::of(config), &file["default_script"]), 25);
     let custom = &file["custom"];

@@ -38,6 +38,11 @@ impl LeakyBucket {
         self.take_after(leak.rate.units_in(leak.rate.interval()), leak, now)
     }
 
+    /// Like [`LeakyBucket::take`], but at the exact rate: the interval is not rounded down.
+    pub fn take_exact(&mut self, leak: &Leak, now: Time) -> Option<Time> {
+        self.take_after(leak.rate.units(1), leak, now)
+    }
+
     /// Like [`LeakyBucket::take`], with the interval between requests given in the units of [`Rate`].
     fn take_after(&mut self, interval: i64, leak: &Leak, now: Time) -> Option<Time> {
         let rate = &leak.rate;
@@ -63,17 +68,5 @@ impl LeakyBucket {
     /// Delays all waiting requests.
     pub fn postpone(&mut self, late: Duration) {
         self.last = self.last.map(|last| last + late);
-    }
-}
-
-/// The methods of [`LeakyBucket`] that the library does not export.
-pub trait LeakyBucketExt {
-    /// Like [`LeakyBucket::take`], but at the exact rate: the interval is not rounded down.
-    fn take_exact(&mut self, leak: &Leak, now: Time) -> Option<Time>;
-}
-
-impl LeakyBucketExt for LeakyBucket {
-    fn take_exact(&mut self, leak: &Leak, now: Time) -> Option<Time> {
-        self.take_after(leak.rate.units(1), leak, now)
     }
 }

@@ -8,7 +8,6 @@ use super::protocol::{Command, Entry, Reply, group::Holding};
 use super::testimony::has_quorum;
 use super::{Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, group_name, key};
 use common::logs::talk;
-use common::replicated::DiskExt;
 use kernel::vec_map::VecMap;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};

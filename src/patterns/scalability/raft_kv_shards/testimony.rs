@@ -6,7 +6,6 @@ use super::protocol::group::{Holding, execute, first_holdings};
 use super::protocol::{Command, Contents, Reply};
 use super::{Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
 use common::quorum::{is_connected, majority};
-use common::replicated::DiskExt;
 use pattern::clients::{Evidence, Item, Rule, Testimony, obstacle};
 use pattern::prelude::*;
 

@@ -9,7 +9,7 @@
 
 use super::{Audit, Cluster, PerServer, is_leader, progress, running_servers};
 use crate::raft::{Raft, Switch};
-use common::quorum::{NodeSet, NodeSetExt};
+use common::quorum::NodeSet;
 use common::replicated;
 use pattern::prelude::*;
 

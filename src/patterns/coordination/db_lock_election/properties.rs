@@ -7,7 +7,7 @@
 use super::protocol::{Duty, Job, JobResult, Leader, NO_TERM, Term, Worker};
 use super::{Cluster, DbLockElection, Instance, Kind, Leading, Message, Node, THE_DATABASE};
 use crate::shared::lock::{Holders, is_silent, serves_those_it_hears};
-use common::lease::{Lease, LeaseExt};
+use common::lease::Lease;
 use kernel::prose::exact_duration;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;

@@ -3,7 +3,6 @@
 
 use super::{Cluster, Fencing, Kind, Node, Stage, THE_SERVICE, THE_STORAGE};
 use crate::shared::lock::{Attempt, Fence as Token, Holders};
-use common::lease::LeaseExt;
 use pattern::prelude::*;
 
 /// What the checks remember of the run.

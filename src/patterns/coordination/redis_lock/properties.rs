@@ -8,7 +8,7 @@ use super::server::{Server, State};
 use super::worker::{Stage, Worker};
 use super::{Cluster, Kind, Message, Node, RedisLock};
 use crate::shared::lock::{Attempt as Token, Fence, Holders};
-use common::lease::{Lease, LeaseExt};
+use common::lease::Lease;
 use common::unhashed::Unhashed;
 use kernel::prose::count;
 use kernel::vec_map::VecMap;

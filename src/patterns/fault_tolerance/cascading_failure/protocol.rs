@@ -57,14 +57,7 @@ impl Blocking for CascadingFailure {
     /// How a service handles a kind of request.
     fn terms(&self, service: NodeId, kind: u8) -> RequestPolicy {
         let makes_call = kind != PAGE && service < THE_STOCK;
-        let circuit = Config {
-            trip: Trip::Consecutive(self.failures.into()),
-            interval: Duration::ZERO,
-            reset: self.reset,
-            probes: 1,
-            probe_limit: true,
-            generations: true,
-        };
+        let circuit = Config::new(Trip::Consecutive(self.failures.into()), self.reset);
         RequestPolicy {
             pool: if service == THE_SHOP && self.bulkhead { kind.into() } else { 0 },
             work: self.work,

@@ -4,7 +4,6 @@ use super::caller::Caller;
 use super::message::{Message, RequestId};
 use super::user::{State, User};
 use super::{CircuitBreaker, Disk, Node, Policy};
-use common::breaker::BreakerExt;
 use pattern::prelude::*;
 
 pub(super) fn state(node: &Node) -> u8 {

@@ -23,14 +23,7 @@ pub struct Circuit {
 
 /// With these settings, one bad verdict opens a breaker, and a good one for each probe closes it.
 fn config(policy: &BreakerPolicy) -> Config {
-    Config {
-        trip: Trip::Consecutive(1),
-        interval: Duration::ZERO,
-        reset: policy.trip.reset,
-        probes: policy.probes.into(),
-        probe_limit: true,
-        generations: true,
-    }
+    Config { probes: policy.probes.into(), ..Config::new(Trip::Consecutive(1), policy.trip.reset) }
 }
 
 impl Circuit {

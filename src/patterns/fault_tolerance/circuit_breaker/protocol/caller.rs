@@ -6,7 +6,7 @@
 
 use super::*;
 use crate::circuit_breaker::Policy;
-use common::breaker::{Breaker, BreakerExt, Config, Permit, State, Trip, Tuning};
+use common::breaker::{Breaker, Config, Permit, State, Trip};
 use common::window::Outcome;
 use kernel::history::{self, Key};
 use kernel::ids::OpId;
@@ -178,7 +178,7 @@ impl Caller {
 
     /// There is no permit if the circuit is open, or is half-open and has used up its probes.
     pub(super) fn ask_breaker(&mut self, cx: &mut Context) -> Option<Permit> {
-        self.breaker.ask_with(&config(cx.params()), &tuning(cx.params()), cx.monotonic()).ok()
+        self.breaker.ask(&config(cx.params()), cx.monotonic()).ok()
     }
 
     /// Blocks a thread for a call, and returns the number of the call.
@@ -251,7 +251,7 @@ impl Caller {
             Ending::Declined | Ending::Error | Ending::Timeout => Outcome::Failure,
         };
         if let Some(permit) = call.permit {
-            self.breaker.report_with(&config(params), &tuning(params), permit, outcome, now);
+            self.breaker.report(&config(params), permit, outcome, now);
         }
         if outcome != Outcome::Success {
             cx.measure(Metric::CallsFailed, 1);
@@ -314,28 +314,21 @@ impl Caller {
     }
 }
 
-/// When the circuit opens and closes.
+/// When the circuit opens and closes. A parameter of zero is unset.
 fn config(params: &CircuitBreaker) -> Config {
+    let trip = match params.trip {
+        Policy::Consecutive => Trip::Consecutive(params.failures.into()),
+        Policy::Rate => Trip::Window(params.window, params.rate),
+    };
     Config {
-        trip: match params.trip {
-            Policy::Consecutive => Trip::Consecutive(params.failures.into()),
-            Policy::Rate => Trip::Window(params.window, params.rate),
-        },
-        interval: Duration::ZERO,
-        reset: params.reset,
         probes: params.probes.into(),
         probe_limit: params.probe_limit,
         generations: params.generations,
-    }
-}
-
-/// The breaker's optional settings, where zero means unset, and its flaws.
-fn tuning(params: &CircuitBreaker) -> Tuning {
-    Tuning {
         successes: (params.successes > 0).then_some(params.successes.into()),
         min_calls: (params.min_calls > 0).then_some(params.min_calls),
         period: (params.window_time > Duration::ZERO).then_some(params.window_time),
         closes_while_open: !params.stays_open,
         failures_to_reopen: if params.reopens { 1 } else { params.failures.into() },
+        ..Config::new(trip, params.reset)
     }
 }

@@ -7,7 +7,6 @@
 use super::caller::{Ending, Job};
 use super::*;
 use crate::circuit_breaker::testimony::{FIRST_SENT, QUEUED_UNSENT};
-use common::pool::PoolExt;
 use common::queue::Queue;
 use pattern::clients::{Sighting, witness};
 

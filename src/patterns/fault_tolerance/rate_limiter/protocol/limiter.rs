@@ -6,7 +6,7 @@ use super::*;
 use crate::rate_limiter::{FIXED_WINDOW, LEAKY_BUCKET, SLIDING_COUNTER, SLIDING_LOG, TOKEN_BUCKET};
 use common::limiter::fixed_window::FixedWindow;
 use common::limiter::gcra::{Gcra, Quota};
-use common::limiter::leaky_bucket::{Leak, LeakyBucket, LeakyBucketExt};
+use common::limiter::leaky_bucket::{Leak, LeakyBucket};
 use common::limiter::rate::Rate;
 use common::limiter::sliding_counter::SlidingCounter;
 use common::limiter::sliding_log::SlidingLog;

@@ -7,7 +7,6 @@ use super::*;
 use crate::retry::client::{Client, Decision};
 use crate::retry::message::Message;
 use crate::retry::server::Server;
-use common::spans::SpanContextExt;
 
 /// The number of calls that are remembered, to find those that are amplified or executed again.
 const REMEMBERED: usize = 64;

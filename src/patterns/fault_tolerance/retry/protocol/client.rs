@@ -10,7 +10,7 @@ pub use super::call::{Call, Decision, Failure, Stage};
 
 use super::call::Upstream;
 use super::*;
-use common::spans::{Spans, SpansExt};
+use common::spans::Spans;
 use kernel::history::{self, Outcome};
 use pattern::ledger::{self, Class};
 

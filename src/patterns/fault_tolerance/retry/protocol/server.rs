@@ -6,7 +6,6 @@
 use super::*;
 use crate::retry::{GATEWAY, ORDERS, PAYMENTS};
 use common::pool::{Admission, Pool};
-use common::spans::SpanContextExt;
 use pattern::clients::{Sighting, witness};
 
 states! {

@@ -8,7 +8,6 @@
 use super::liveness::{path, services};
 use super::*;
 use common::breaker::State;
-use common::pool::PoolExt;
 use common::pool_figure::{BIN, RECENT, axis, idle, outage, row, silence, solid};
 use kernel::prose::noun;
 use pattern::figure::chart::{Arrivals, Chart};

@@ -2,7 +2,6 @@
 
 use super::*;
 use common::breaker::State;
-use common::pool::PoolExt;
 
 pub(crate) fn node<P>(_: &P, node: &Node, _: &Disk) -> NodeView {
     let mut view = NodeView::default();

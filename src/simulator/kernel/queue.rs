@@ -7,7 +7,7 @@ use crate::ids::NodeId;
 use crate::time::Time;
 
 /// The event queue. An entry is one number, which is compared and moved at once: its time, its rank,
-/// the kind of its owner in two bits, and the number of that.
+/// the kind of its owner in three bits, and the number of that.
 #[derive(Clone, Debug)]
 pub struct Queue(BinaryHeap<Reverse<u128>>);
 
@@ -33,18 +33,22 @@ pub struct ScheduledEvent {
 /// The owner of a queue entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
-    /// A message in flight, by its slot, or the next attempt of a lost one.
+    /// A message in flight, by its slot.
     Flight(u32),
+    /// The next attempt of a lost message, by its slot among the scheduled retransmissions.
+    Retransmission(u32),
     /// A timer of a node.
     Timer(NodeId),
-    /// The event that a slow node is processing, or the next step of its users.
+    /// The event that a slow node is processing.
     Work(NodeId),
+    /// The next step of a node's users.
+    Users(NodeId),
     /// A step of a swizzle.
     Swizzle,
 }
 
 /// The lowest bit of the kind of an owner.
-const KIND: u32 = 30;
+const KIND: u32 = 29;
 
 impl Queue {
     /// An empty queue.
@@ -57,9 +61,11 @@ impl Queue {
     pub fn push(&mut self, at: Time, rank: Rank, owner: Owner) {
         let owner = match owner {
             Owner::Flight(slot) => slot,
-            Owner::Timer(node) => 1 << KIND | u32::from(node.0),
-            Owner::Work(node) => 2 << KIND | u32::from(node.0),
-            Owner::Swizzle => 3 << KIND,
+            Owner::Retransmission(slot) => 1 << KIND | slot,
+            Owner::Timer(node) => 2 << KIND | u32::from(node.0),
+            Owner::Work(node) => 3 << KIND | u32::from(node.0),
+            Owner::Users(node) => 4 << KIND | u32::from(node.0),
+            Owner::Swizzle => 5 << KIND,
         };
         self.0.push(Reverse(u128::from(at.0) << 64 | u128::from(rank) << 32 | u128::from(owner)));
     }
@@ -108,8 +114,10 @@ impl ScheduledEvent {
         let node = NodeId(owner as u16);
         let owner = match owner >> KIND {
             0 => Owner::Flight(owner),
-            1 => Owner::Timer(node),
-            2 => Owner::Work(node),
+            1 => Owner::Retransmission(owner - (1 << KIND)),
+            2 => Owner::Timer(node),
+            3 => Owner::Work(node),
+            4 => Owner::Users(node),
             _ => Owner::Swizzle,
         };
         ScheduledEvent { at: Time(at), rank, owner }
@@ -126,6 +134,8 @@ mod tests {
         let (late, soon) = (Time(u64::MAX), Time(7));
         let entries = [
             (soon, 3, Owner::Work(node)),
+            (soon, 4, Owner::Users(node)),
+            (soon, 5, Owner::Retransmission((1 << KIND) - 1)),
             (soon, Rank::MAX, Owner::Flight((1 << KIND) - 1)),
             (late, 1, Owner::Timer(node)),
             (late, 2, Owner::Swizzle),

@@ -22,10 +22,6 @@ const LONGEST_WAIT: Duration = Duration::secs(120);
 /// When Linux gives up with the default `tcp_retries2` of 15, according to its documentation of the IP sysctls.
 const GIVES_UP_AFTER: Duration = Duration::millis(924_600);
 
-/// In the event queue, the slots of scheduled attempts count from here, far beyond those of messages in flight. [`Owner`] is
-/// released, and cannot have a variant for them.
-pub(crate) const FIRST_ATTEMPT: u32 = 1 << 29;
-
 #[derive(Clone, Default)]
 pub(crate) struct Retransmissions {
     /// The lost messages whose links are still cut, each with the time at which its sender gives up.
@@ -73,7 +69,7 @@ impl World {
             } else {
                 let ticket = self.draw();
                 let slot = self.retransmissions.scheduled.launch(InFlight { ticket, ..message });
-                self.queue.push(attempt, ticket, Owner::Flight(FIRST_ATTEMPT + slot));
+                self.queue.push(attempt, ticket, Owner::Retransmission(slot));
             }
         }
     }

@@ -11,7 +11,6 @@ use crate::order::remove;
 use crate::protocol::Call;
 use crate::queue::{Owner, Queue, ScheduledEvent};
 use crate::record::EventKind;
-use crate::retransmissions::FIRST_ATTEMPT;
 use crate::time::{Duration, Time};
 use crate::world::{Env, NO_WORDS, World};
 
@@ -155,15 +154,14 @@ impl World {
     #[inline(always)]
     fn is_valid(&self, ScheduledEvent { at, rank, owner }: ScheduledEvent) -> bool {
         match owner {
-            Owner::Flight(slot @ FIRST_ATTEMPT..) => {
-                self.retransmissions.scheduled.holds(slot - FIRST_ATTEMPT, rank)
-            }
             Owner::Flight(slot) => self.flights.holds(slot, rank),
+            Owner::Retransmission(slot) => self.retransmissions.scheduled.holds(slot, rank),
             Owner::Timer(node) => {
                 let alarm = self.hosts[node.index()].alarm;
                 alarm.place.is_some() && alarm.entry == (at, rank)
             }
-            Owner::Work(node) => self.hosts[node.index()].work == rank || self.users.awaits(rank),
+            Owner::Work(node) => self.hosts[node.index()].work == rank,
+            Owner::Users(_) => self.users.awaits(rank),
             Owner::Swizzle => self.clogs.awaits(rank),
         }
     }

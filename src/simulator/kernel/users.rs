@@ -249,8 +249,7 @@ impl World {
             false => source.next_arrival.min(deadline.unwrap_or(Time::NEVER)).max(self.now),
         };
 
-        // `Owner` is released and cannot gain a variant, so the rank tells this from the work of a slow node.
-        let owner = Owner::Work(source.node);
+        let owner = Owner::Users(source.node);
         let entry = (at < Time::NEVER).then(|| self.draw());
         if let Some(rank) = entry {
             self.queue.push(at, rank, owner);

@@ -42,7 +42,7 @@ use crate::links::Links;
 use crate::protocol::{Call, Protocol};
 use crate::queue::{LAST_RANK, Owner, Queue, Rank};
 use crate::record::EventKind;
-use crate::retransmissions::{FIRST_ATTEMPT, Retransmissions};
+use crate::retransmissions::Retransmissions;
 use crate::rng::{Purpose, Rng};
 use crate::time::{Duration, Time};
 use crate::trace::{Recorder, Trace};
@@ -317,17 +317,16 @@ impl World {
         self.now = event.at;
         self.count_step(env);
         match event.owner {
-            Owner::Flight(slot @ FIRST_ATTEMPT..) => self.retransmit(env, slot - FIRST_ATTEMPT),
             Owner::Flight(slot) => {
                 // The messages of a clogged node are held.
                 if !(self.clogs.any() && self.hold(slot)) {
                     self.arrive_here(env, slot);
                 }
             }
+            Owner::Retransmission(slot) => self.retransmit(env, slot),
             Owner::Timer(node) => self.ring(env, node),
-            // Work is the next step of a node's users, or else a slow node that finishes an event.
-            Owner::Work(node) if self.users.awaits(event.rank) => self.serve_users(env, node),
             Owner::Work(node) => self.finish_work(env, node),
+            Owner::Users(node) => self.serve_users(env, node),
             // A swizzle clogs and unclogs nodes at random times.
             Owner::Swizzle => self.swizzle_on(env, event.rank),
         }

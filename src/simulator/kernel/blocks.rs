@@ -40,7 +40,6 @@ impl<T> Blocks<T> {
     }
 
     /// The index from which on no value was discarded. Ranges and searches begin there.
-    #[doc(hidden)]
     #[inline]
     pub fn start(&self) -> usize {
         self.start
@@ -84,7 +83,6 @@ impl<T> Blocks<T> {
     }
 
     /// The values from an index on that were not discarded, each after its index.
-    #[doc(hidden)]
     pub fn entries(&self, from: usize) -> impl Iterator<Item = (usize, &T)> + Clone {
         let retained = &self.retained[self.retained.partition_point(|it| it.0 < from)..];
         let early = retained.iter().take_while(|it| it.0 < self.start).map(|it| (it.0, &it.1));
@@ -140,7 +138,6 @@ impl<T: Clone> Blocks<T> {
     }
 
     /// Discards the values before an index except for the chosen ones, if they fill several blocks.
-    #[doc(hidden)]
     #[inline]
     pub fn discard_before(&mut self, index: usize, is_chosen: fn(&T) -> bool) {
         let blocks = (index.saturating_sub(self.start) / BLOCK).min(self.full.len());
@@ -153,7 +150,6 @@ impl<T: Clone> Blocks<T> {
 
     /// Discards all values except for the chosen ones. The next one gets this index, which has had a value before
     /// or follows one.
-    #[doc(hidden)]
     pub fn restart_at(&mut self, index: usize, is_chosen: fn(&T) -> bool) {
         self.retain_before(self.len(), is_chosen);
         self.full.clear();

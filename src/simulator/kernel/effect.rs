@@ -18,7 +18,6 @@ use crate::time::Duration;
 use crate::world::{Env, NO_WORDS, World};
 
 /// Separates the text of a note from the earlier wording that the digest has instead.
-#[doc(hidden)]
 pub const REWORDED: char = '\0';
 
 /// An effect of a handler. Each event has a few, so they are small, and need no memory of their own.

@@ -4,14 +4,13 @@
 //! seconds. If a node would read it meanwhile, all clocks start at 59s instead. In every other run the epoch is
 //! zero, so that timestamps can be compared with the times of the scenario.
 
-use crate::action::{Action, LinkSettings};
+use crate::action::Action;
 use crate::clock::Clock;
 use crate::config::Config;
-use crate::history::HistoryChecker;
-use crate::ids::{NodeId, Seed};
+use crate::ids::NodeId;
 use crate::time::{Duration, Time};
 use crate::vec_map::VecMap;
-use crate::world::{Env, World};
+use crate::world::World;
 
 /// How the actions of a run take clocks below zero.
 pub struct Deficit {
@@ -41,29 +40,10 @@ pub fn deficit(config: &Config) -> Option<Deficit> {
     (epoch > Duration::ZERO).then_some(Deficit { epoch, until })
 }
 
-/// A handler has read the clock of its node.
-pub fn note_reading(world: &mut World, node: NodeId) {
-    let clock = &world.hosts[node.index()].clock;
-    world.needs_epoch |= clock.offset().0 < 0 && clock.deficit(world.now) > Duration::ZERO;
-}
-
-/// Whether a node has read a clock that would be below zero without an epoch.
-pub fn is_needed(world: &World) -> bool {
-    world.needs_epoch
-}
-
-/// [`World::start`] with an epoch.
-pub fn start(
-    epoch: Duration,
-    seed: Seed,
-    network: LinkSettings,
-    judges: Vec<(usize, Box<dyn HistoryChecker>)>,
-    env: &mut Env,
-) -> World {
-    let mut world = World::new(seed, network, judges, env.scribe.plan);
-    for host in &mut world.hosts {
-        host.clock.epoch = epoch;
+impl World {
+    /// A handler has read the clock of its node.
+    pub fn note_clock_reading(&mut self, node: NodeId) {
+        let clock = &self.hosts[node.index()].clock;
+        self.needs_epoch |= clock.offset().0 < 0 && clock.deficit(self.now) > Duration::ZERO;
     }
-    world.boot_all(env);
-    world
 }

@@ -19,7 +19,6 @@ pub const RECORDS_MAX: u32 = 5_000_000;
 pub const FORGOTTEN_MAX: u32 = 50_000_000;
 
 /// The number of records before its cursor that a run keeps if it only has a window of them.
-#[doc(hidden)]
 pub const WINDOW: u32 = 600_000;
 
 /// The memory that a run may need for each record that it may have. A record itself takes most of it, if it
@@ -53,25 +52,21 @@ impl fmt::Display for Limit {
 
 impl World {
     /// The maximum number of records of its run if they are not kept, unless the user sets another.
-    #[doc(hidden)]
     pub fn forgotten_max(&self) -> u32 {
         self.forgotten_max
     }
 
     /// Replaces [`FORGOTTEN_MAX`] for this world.
-    #[doc(hidden)]
     pub fn set_forgotten_max(&mut self, records: u32) {
         self.forgotten_max = records;
     }
 
     /// Goes on recording although its run has the limits of one that does not. The run discards old records.
-    #[doc(hidden)]
     pub fn keep_window(&mut self) {
         self.has_window = true;
     }
 
     /// Whether it does.
-    #[doc(hidden)]
     pub fn has_window(&self) -> bool {
         self.has_window
     }

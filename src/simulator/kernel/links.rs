@@ -69,7 +69,6 @@ impl Links {
     }
 
     /// Adds the distance between its ends to the latency of each link. To be called before the first message.
-    #[doc(hidden)]
     pub fn set_geography(&mut self, geography: Geography) {
         self.geography = Some(Arc::new(geography));
     }

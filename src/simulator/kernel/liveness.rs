@@ -21,7 +21,6 @@ const DELAYS_PER_ALLOWANCE: u64 = 16;
 
 /// Outstanding work, or a condition that is not met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Wait {
     /// What identifies it.
     pub key: u64,
@@ -41,11 +40,11 @@ impl Wait {
     pub fn deadline(&self) -> Time {
         self.since + self.allowance
     }
-}
 
-/// When a wait began, if it has lasted longer than it could without a fault.
-pub fn overdue_since(wait: Wait, now: Time) -> Option<Time> {
-    (wait.overdue_at <= now).then_some(wait.began)
+    /// When it began, if it has lasted longer than it could without a fault.
+    pub fn overdue_since(&self, now: Time) -> Option<Time> {
+        (self.overdue_at <= now).then_some(self.began)
+    }
 }
 
 /// Violates a property because of a loss that is final after the event of this record. A record of its own would

@@ -23,50 +23,35 @@ pub trait Protocol: Any {
     /// Checks the properties after an event of a node.
     fn check(&mut self, world: &mut World, recorder: &mut Recorder, id: NodeId, record: RecordId);
     /// Tells the world which properties apply, before any node boots.
-    fn prepare(&mut self, _world: &mut World) {}
+    fn prepare(&mut self, world: &mut World);
     /// Checks the properties after a node has crashed or lost its disk.
     fn check_crash(
         &mut self,
-        _world: &mut World,
-        _: &mut Recorder,
-        _id: NodeId,
-        _record: RecordId,
-    ) {
-    }
+        world: &mut World,
+        recorder: &mut Recorder,
+        id: NodeId,
+        record: RecordId,
+    );
     /// Checks the property with this index at a deadline that [`World::check_at`] has set.
     fn check_deadline(
         &mut self,
-        _: &mut World,
-        _: &mut Recorder,
-        _: usize,
-        _: NodeId,
-        _: RecordId,
-    ) {
-    }
+        world: &mut World,
+        recorder: &mut Recorder,
+        index: usize,
+        id: NodeId,
+        record: RecordId,
+    );
     /// Tells the world what the liveness properties wait for. Returns the time until the next poll, if
     /// there are any.
-    fn poll(&mut self, _world: &mut World, _plan: &Config) -> Option<Duration> {
-        None
-    }
+    fn poll(&mut self, world: &mut World, config: &Config) -> Option<Duration>;
     /// About how many bytes its state takes, beyond what the world estimates from its own.
-    fn memory(&self, _world: &World) -> u64 {
-        0
-    }
+    fn memory(&self, world: &World) -> u64;
     /// A hash of the volatile state and the disk of a node, if it covers all that an input can change.
-    #[doc(hidden)]
-    fn state_hash(&self, _id: NodeId) -> Option<u64> {
-        None
-    }
-    /// What its handlers have entered of the users' requests, if they keep a ledger.
-    #[doc(hidden)]
-    fn ledger(&mut self) -> Option<&mut dyn RequestLedger> {
-        None
-    }
-    /// For how long after its sending a message is sent again if a cut has lost it. By default it stays lost.
-    #[doc(hidden)]
-    fn retransmits(&self, _from: NodeId, _to: NodeId, _: MessageHandle) -> Option<Duration> {
-        None
-    }
+    fn state_hash(&self, id: NodeId) -> Option<u64>;
+    /// What its handlers have entered of the users' requests.
+    fn ledger(&mut self) -> &mut dyn RequestLedger;
+    /// For how long after its sending a message is sent again if a cut has lost it; `None` if it stays lost.
+    fn retransmits(&self, from: NodeId, to: NodeId, parcel: MessageHandle) -> Option<Duration>;
     /// Deletes the volatile state and the timers of a node, because it crashes.
     fn stop(&mut self, id: NodeId);
     /// Deletes the disk of a node.

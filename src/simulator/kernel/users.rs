@@ -143,9 +143,7 @@ impl World {
             source.arrivals.push_back(self.now);
             source.waiting += 1;
             source.ignored_in = None;
-            if let Some(ledger) = env.protocol.ledger() {
-                ledger.arrive(node, self.now);
-            }
+            env.protocol.ledger().arrive(node, self.now);
         }
 
         if self.has_turn(env, index) {
@@ -178,7 +176,7 @@ impl World {
                 source.taken += usize::from(source.ignored_in.take().is_some());
             }
 
-            if env.protocol.ledger().is_some_and(|ledger| ledger.give_up(node, arrived, now)) {
+            if env.protocol.ledger().give_up(node, arrived, now) {
                 let text = format!("a user gives up after {}", now.since(arrived));
                 self.note(&mut env.scribe, node, RecordId::NONE, text);
             }
@@ -197,7 +195,7 @@ impl World {
     fn condition(&self, env: &mut Env, node: NodeId) -> Condition {
         Condition {
             state: self.hosts[node.index()].state,
-            unfinished: env.protocol.ledger().map_or(0, |ledger| ledger.unfinished(node)),
+            unfinished: env.protocol.ledger().unfinished(node),
         }
     }
 
@@ -219,18 +217,16 @@ impl World {
         let record = RecordId(self.records);
         self.note(&mut env.scribe, node, RecordId::NONE, format!("a user asks: {request}"));
         let before = footprint(self, env);
-        if let Some(ledger) = env.protocol.ledger() {
-            ledger.begin_turn();
-        }
+        env.protocol.ledger().begin_turn();
         self.call(env, node, record, &Call::Input(&request));
-        let is_entered = env.protocol.ledger().is_some_and(|ledger| ledger.has_entered_request());
+        let is_entered = env.protocol.ledger().has_entered_request();
         let has_effect = is_entered || before != footprint(self, env);
 
         let condition = self.condition(env, node);
         let source = &mut self.users.sources[index];
         let streak = &mut source.streaks[request_index];
         *streak = if is_entered { streak.saturating_add(1) } else { 0 };
-        if env.protocol.ledger().is_none_or(|ledger| ledger.end_turn(node, has_effect)) {
+        if env.protocol.ledger().end_turn(node, has_effect) {
             source.waiting -= 1;
             source.taken += 1;
             source.ignored_in = None;

@@ -105,11 +105,9 @@ pub struct Verdicts {
 }
 
 /// A set of properties, with a bit for each. So a pattern has at most 128.
-#[doc(hidden)]
 pub type PropertySet = u128;
 
 /// The set of one property. Such a shift is long in WebAssembly, so it is compiled once.
-#[doc(hidden)]
 #[inline(never)]
 pub fn only(index: usize) -> PropertySet {
     (1 as PropertySet).checked_shl(index as u32).unwrap_or(0)
@@ -158,16 +156,9 @@ impl Verdicts {
         self.broken.len() - 1
     }
 
-    /// Those of the first 64 properties that apply and were not violated.
+    /// The properties that apply and were not violated.
     #[inline]
-    pub fn open(&self) -> u64 {
-        self.open as u64
-    }
-
-    /// All properties that apply and were not violated.
-    #[doc(hidden)]
-    #[inline]
-    pub fn open_set(&self) -> PropertySet {
+    pub fn open(&self) -> PropertySet {
         self.open
     }
 
@@ -206,12 +197,6 @@ impl Verdicts {
     pub fn violation(&self, index: usize) -> Option<(Violation, u32)> {
         let Broken { breach, nodes, acted } = self.broken[index].clone()?;
         Some((Violation { nodes, records: breach.blame, message: breach.why }, acted))
-    }
-
-    /// Stores the first violation of a property, which concerns the node of its event.
-    pub fn broken(&mut self, index: usize, breach: ViolationEvent) {
-        let nodes = vec![breach.node];
-        self.violated(index, breach, nodes, 0);
     }
 
     /// Stores the first violation of a property, after so many actions.
@@ -281,27 +266,15 @@ impl Verdicts {
         self.judged & only(index) != 0
     }
 
-    /// The liveness properties among the first 64 that wait for something.
+    /// The liveness properties that wait for something.
     #[inline]
-    pub fn awaited(&self) -> u64 {
-        self.waiting as u64
-    }
-
-    /// All liveness properties that wait for something.
-    #[doc(hidden)]
-    #[inline]
-    pub fn awaited_set(&self) -> PropertySet {
+    pub fn awaited(&self) -> PropertySet {
         self.waiting
     }
 
     /// A liveness property waits for nothing at present.
     pub fn has_met(&mut self, index: usize) {
         self.wait_for(index, &[], Duration::ZERO);
-    }
-
-    /// The condition of a liveness property is not met, and may take so long if that is new.
-    pub fn wait(&mut self, index: usize, within: &dyn Fn() -> Duration) {
-        self.wait_for(index, &[0], within());
     }
 
     /// This work is outstanding for a liveness property. What is new of it may take so long.
@@ -328,14 +301,6 @@ impl Verdicts {
     /// The one of these waits that has a key.
     pub fn wait_of(&self, index: usize, key: u64) -> Option<Wait> {
         self.waits[index].get(key)
-    }
-
-    /// Since when a property waits in vain, if it is stuck. Each wait has its own allowance, so the duration
-    /// is ignored.
-    #[deprecated(note = "use `waits` and `Wait::deadline`")]
-    pub fn stuck(&self, index: usize, _within: Duration, now: Time) -> Option<Time> {
-        let late = self.waits(index).iter().filter(|wait| wait.deadline() <= now);
-        late.map(|wait| wait.since).min().filter(|_| self.awaits(index))
     }
 
     /// Why the history checker of a property has no verdict, if it has none.

@@ -95,8 +95,8 @@ pub struct World {
     pub(crate) forgotten_max: u32,
     /// Whether such a run still keeps its latest records.
     pub(crate) has_window: bool,
-    /// Whether clocks may have to start later than at zero: see [`crate::epoch::is_needed`].
-    pub(crate) needs_epoch: bool,
+    /// Whether a node has read a clock that would be below zero without an [epoch](crate::epoch).
+    pub needs_epoch: bool,
     /// The numbers of operations and spans so far.
     pub numbers: Numbers,
     /// The hasher of everything so far; see [`World::digest`].
@@ -131,18 +131,24 @@ impl<'a> Env<'a> {
 }
 
 impl World {
-    /// The world at time zero, after all nodes have booted.
+    /// The world at time zero, after all nodes have booted. Its clocks show the epoch.
     pub fn start(
+        epoch: Duration,
         seed: Seed,
         network: LinkSettings,
         judges: Vec<(usize, Box<dyn HistoryChecker>)>,
         env: &mut Env,
     ) -> World {
-        crate::epoch::start(Duration::ZERO, seed, network, judges, env)
+        let mut world = World::new(seed, network, judges, env.scribe.plan);
+        for host in &mut world.hosts {
+            host.clock.epoch = epoch;
+        }
+        world.boot_all(env);
+        world
     }
 
     /// The world before any node has booted.
-    pub(crate) fn new(
+    fn new(
         seed: Seed,
         network: LinkSettings,
         judges: Vec<(usize, Box<dyn HistoryChecker>)>,
@@ -183,7 +189,7 @@ impl World {
     }
 
     /// Boots all nodes for the first time.
-    pub(crate) fn boot_all(&mut self, env: &mut Env) {
+    fn boot_all(&mut self, env: &mut Env) {
         env.protocol.prepare(self);
         for id in env.scribe.plan.names.ids() {
             self.boot(env, id, RecordId::NONE);
@@ -299,7 +305,7 @@ impl World {
     fn pass_action(&mut self, env: &mut Env, at: Time) {
         self.now = at;
         // An action ends all waits. Poll first, so that work that has completed since the last poll still exercises its property.
-        if self.verdicts.awaited_set() & !self.verdicts.exercised() != 0 {
+        if self.verdicts.awaited() & !self.verdicts.exercised() != 0 {
             self.verdicts.make_listings_due();
             self.poll(env);
         }
@@ -373,7 +379,7 @@ impl World {
             self.moved(&mut env.scribe, id, record, state);
         }
         self.carry_out(env, id, record);
-        if self.verdicts.open_set() != 0 {
+        if self.verdicts.open() != 0 {
             env.protocol.check(self, &mut env.scribe, id, record);
         }
         if !self.users.is_none() {

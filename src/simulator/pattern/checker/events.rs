@@ -49,7 +49,7 @@ pub(crate) fn check_event<P: Pattern>(
     }
 
     let mut findings = Vec::new();
-    let due = safety & kinds.safety & world.verdicts.open_set();
+    let due = safety & kinds.safety & world.verdicts.open();
     if due != 0 {
         let mut cluster = at.cluster(members);
         for property in members_of(due) {
@@ -76,7 +76,7 @@ pub(crate) fn check_event<P: Pattern>(
     }
 
     // What is lost for good is not waited for: see `crate::loss`.
-    for property in members_of(world.verdicts.open_set() & kinds.losses) {
+    for property in members_of(world.verdicts.open() & kinds.losses) {
         let is_intact = is_event && world.verdicts.breach(property).is_none();
         let Some(check) = Scope::<P>::of(property).lost_if.filter(|_| is_intact) else { continue };
         let cluster = Moment::after(world, occasion).cluster(members);
@@ -99,10 +99,10 @@ impl Watched {
     #[inline]
     fn in_world(kinds: &PropertyKinds, world: &World) -> Watched {
         let verdicts = &world.verdicts;
-        let awaited = verdicts.awaited_set();
-        let unexercised = verdicts.open_set() & !verdicts.exercised();
+        let awaited = verdicts.awaited();
+        let unexercised = verdicts.open() & !verdicts.exercised();
         Watched {
-            conditions: verdicts.open_set() & awaited & !kinds.work,
+            conditions: verdicts.open() & awaited & !kinds.work,
             subjects: unexercised & (kinds.subjects | kinds.work & !awaited),
         }
     }

@@ -22,7 +22,7 @@ pub(crate) fn poll(
     only_violations: bool,
 ) -> Option<Duration> {
     let kinds = conditions.kinds();
-    let open = world.verdicts.open_set() & kinds.liveness;
+    let open = world.verdicts.open() & kinds.liveness;
     let has_no_fault = open != 0 && world.is_whole();
     let cut_off = survivors::cut_off(world);
 

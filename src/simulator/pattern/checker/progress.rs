@@ -1,6 +1,6 @@
 //! The state of a property that is not violated. This only reads what events and polls have found.
 
-use kernel::liveness::{self, Wait};
+use kernel::liveness::Wait;
 use kernel::time::Time;
 use kernel::verdicts::{CheckFailure, Violation};
 
@@ -13,7 +13,6 @@ const PENDING_AFTER: u64 = 8;
 
 /// What the checker knows of a property that is not violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Progress {
     /// It does not apply with these parameters, for this reason.
     NotApplicable(&'static str),
@@ -77,7 +76,7 @@ pub(crate) fn progress(
         let blocked = wait.filter(|_| is_excused);
         [
             of_survivors(*wait).map(|shared| shared.deadline()),
-            blocked.and_then(|wait| liveness::overdue_since(wait, at.now)),
+            blocked.and_then(|wait| wait.overdue_since(at.now)),
             wait.map(|wait| wait.deadline()),
         ]
         .map(|time| time.unwrap_or(Time::NEVER))

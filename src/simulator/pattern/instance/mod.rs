@@ -488,8 +488,8 @@ impl<P: Pattern> Protocol for Instance<P> {
         Some(digest.finish())
     }
 
-    fn ledger(&mut self) -> Option<&mut dyn RequestLedger> {
-        Some(&mut self.observations.journal.ledger)
+    fn ledger(&mut self) -> &mut dyn RequestLedger {
+        &mut self.observations.journal.ledger
     }
 
     fn stop(&mut self, id: NodeId) {

@@ -34,7 +34,7 @@ impl Observations {
             self.journal.add_operations(world, node);
         }
         if handled.has_read_clock {
-            kernel::epoch::note_reading(world, node);
+            world.note_clock_reading(node);
         }
         if let Some(reason) = handled.bug {
             world.report_bug(reason);

@@ -12,7 +12,7 @@ use kernel::ids::Seed;
 use kernel::narrate::{Line, Narrator};
 use kernel::time::Duration;
 use kernel::trace::Trace;
-use kernel::world::Env;
+use kernel::world::{Env, World};
 use pattern::instance::ErasedPattern;
 
 /// For how many records a run is tried for a reading below zero, and in which portions. After that, one is assumed.
@@ -38,7 +38,7 @@ impl Origin {
         let mut protocol = self.protocol.clone();
         let mut trace = Trace { narrator: Some(Narrator::of(0..u32::MAX)), ..Trace::default() };
         let env = &mut Env::new(protocol.as_mut(), config, &mut trace);
-        let world = epoch::start(epoch, self.seed, network, self.judges.clone(), env);
+        let world = World::start(epoch, self.seed, network, self.judges.clone(), env);
 
         let boots = trace.narrator.take().map(|narrator| narrator.lines).unwrap_or_default();
         Booted { here: Checkpoint { world, protocol, scraped: None }, trace, boots }
@@ -55,7 +55,7 @@ impl Origin {
         let env = &mut Env::new(protocol.as_mut(), &config, &mut trace);
         loop {
             let has_arrived = world.run(env, deficit.until, world.records + PROBE_PORTION);
-            if epoch::is_needed(&world) || world.limit(&config).is_some() {
+            if world.needs_epoch || world.limit(&config).is_some() {
                 return deficit.epoch;
             }
             if has_arrived {

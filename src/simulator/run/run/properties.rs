@@ -5,7 +5,7 @@ use crate::assessment::{Assessment, Obligation, PropertyResult};
 use crate::checkpoint::Checkpoint;
 use crate::circumstances::Past;
 use crate::frame::{PropertyFrame, PropertyStatus};
-use kernel::liveness::{Wait, overdue_since};
+use kernel::liveness::Wait;
 use kernel::verdicts::Violation;
 use pattern::instance::Progress;
 
@@ -87,7 +87,7 @@ impl Run {
             },
             Progress::Waits(violation, wait) if verdicts.awaits(index) => waiting(violation, wait),
             Progress::Waits(violation, wait) => Assessment {
-                blocked_since: wait.and_then(|wait| overdue_since(wait, self.cursor)),
+                blocked_since: wait.and_then(|wait| wait.overdue_since(self.cursor)),
                 ..waiting(violation, None)
             },
             Progress::Limited(violation, wait, reason) => {
@@ -98,7 +98,7 @@ impl Run {
                 Assessment { violation, ..property.into() }
             }
             Progress::SurvivorsWait(violation, wait) => waiting(violation, Some(wait)),
-            _ => assess(PropertyStatus::Holds, beyond, false),
+            Progress::Holds => assess(PropertyStatus::Holds, beyond, false),
         }
     }
 

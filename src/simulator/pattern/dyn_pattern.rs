@@ -28,21 +28,13 @@ pub trait DynPattern {
     /// Its nodes in a run, before they boot.
     fn instance(&self, config: &Config) -> Box<dyn ErasedPattern>;
     /// Its fault model with these parameters.
-    fn fault_model(&self) -> FaultModel {
-        FaultModel::tolerating(self.info().tolerates)
-    }
+    fn fault_model(&self) -> FaultModel;
     /// [`Pattern::UNUSED`].
-    fn unused(&self) -> &'static [Unused] {
-        &[]
-    }
+    fn unused(&self) -> &'static [Unused];
     /// [`Pattern::allows`].
-    fn allows_transition(&self, _role: u8, _edge: &Edge) -> bool {
-        true
-    }
+    fn allows_transition(&self, role: u8, edge: &Edge) -> bool;
     /// [`Pattern::adjust`].
-    fn adjust_params(&mut self) -> Vec<String> {
-        Vec::new()
-    }
+    fn adjust_params(&mut self) -> Vec<String>;
     #[doc(hidden)]
     fn language(&self) -> Option<&'static dyn Language> {
         None

@@ -21,7 +21,8 @@ pub struct Labels {
     labels: Names,
     /// The roles by which nodes are called, each after the indexes of its nodes.
     by_role: Vec<(Range<usize>, &'static str)>,
-    pub(crate) sides: Sides,
+    /// What the scenario says about the sides of its partitions.
+    pub sides: Sides,
 }
 
 impl Labels {

@@ -7,7 +7,7 @@
 //! 2. In a design, it is the side of the users.
 //! 3. It is the side with the most nodes.
 //!
-//! This changes no record, so a run carries it in its [`Labels`].
+//! This changes no record, so a run carries it in its [`Labels`](crate::labels::Labels).
 
 use std::cmp::Reverse;
 
@@ -15,7 +15,6 @@ use kernel::ids::{Names, NodeId};
 use kernel::order::by_key;
 use kernel::time::Time;
 
-use crate::labels::Labels;
 use crate::language::Group;
 
 /// What a scenario says about the sides of its partitions.
@@ -30,17 +29,6 @@ pub struct Sides {
 }
 
 impl Sides {
-    pub fn of(labels: &Labels) -> &Sides {
-        &labels.sides
-    }
-
-    /// These labels, with this in place of what they said about sides.
-    pub fn attached_to(self, labels: &Labels) -> Labels {
-        let mut labels = labels.clone();
-        labels.sides = self;
-        labels
-    }
-
     /// The index of the main side of the partition that begins at a time.
     pub fn main(&self, at: Time, sides: &[Vec<NodeId>]) -> usize {
         self.stated_at(at).filter(|index| *index < sides.len()).unwrap_or_else(|| self.usual(sides))

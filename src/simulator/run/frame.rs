@@ -15,7 +15,6 @@ use kernel::time::{Duration, Time};
 use kernel::verdicts::ViolationEvent;
 use kernel::world::BEYOND;
 use pattern::labels::Labels;
-use pattern::sides::Sides;
 use pattern::view::NodeView;
 
 /// The state of a run at one moment.
@@ -76,7 +75,7 @@ impl Frame {
 
 /// The index of the side of a frame's partition from which the others are cut off; 0 without a partition.
 pub fn main_side(frame: &Frame) -> usize {
-    Sides::of(&frame.labels).main(frame.partitioned_at, &frame.partition)
+    frame.labels.sides.main(frame.partitioned_at, &frame.partition)
 }
 
 /// Whether a node is on another side than that.

@@ -55,6 +55,7 @@ use pattern::figure::Figure;
 use pattern::instance::Instance;
 use pattern::labels::Labels;
 use pattern::language::Language;
+use pattern::sides::Sides;
 use pattern::statistics::Statistics;
 use pattern::view::MessageView;
 
@@ -175,12 +176,10 @@ impl Sim for Run {
         self.labels.get_or_init(label)
     }
 
-    fn set_labels(&mut self, given: &[(String, String)]) {
+    fn set_labels(&mut self, given: &[(String, String)], sides: Sides) {
         let all = [&self.called, given].concat();
-        self.labels = Arc::new(Labels::new(self.info.roles, &self.config.names, &all)).into();
-    }
-
-    fn replace_labels(&mut self, labels: Labels) {
+        let mut labels = Labels::new(self.info.roles, &self.config.names, &all);
+        labels.sides = sides;
         self.labels = Arc::new(labels).into();
     }
 
@@ -214,10 +213,6 @@ impl Sim for Run {
 
     fn step_back(&mut self) -> bool {
         self.step_backward()
-    }
-
-    fn seek(&mut self, to: Time) -> Result<(), String> {
-        self.seek_bounded(to, u32::MAX).map(|_| ())
     }
 
     fn seek_bounded(&mut self, to: Time, records: u32) -> Result<bool, String> {
@@ -313,12 +308,8 @@ impl Sim for Run {
         self.restart_if(|start| start.protocol.illustrate(&start.world))
     }
 
-    fn figure(&self) -> Option<Figure> {
-        self.figure_about(None)
-    }
-
     fn figure_about(&self, subject: Option<Time>) -> Option<Figure> {
-        self.here.protocol.figure_about(&self.here.world, self.cursor, subject)
+        self.here.protocol.figure(&self.here.world, self.cursor, subject)
     }
 
     fn samples(&self) -> &[Rc<Sample>] {

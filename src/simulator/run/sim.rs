@@ -23,15 +23,13 @@ use pattern::fault_model::FaultModel;
 use pattern::figure::Figure;
 use pattern::labels::Labels;
 use pattern::language::Language;
+use pattern::sides::Sides;
 use pattern::statistics::Statistics;
 use pattern::view::MessageView;
 
 /// A run of a pattern, with a cursor that can move to any time.
 ///
 /// The setup determines the run completely. Moving the cursor only computes more of it.
-///
-/// Five methods have a deprecated name too. Each of such a pair calls the other, so an implementation must
-/// define one of them.
 pub trait Sim {
     /// The declaration of the pattern.
     fn info(&self) -> &'static Info;
@@ -44,22 +42,15 @@ pub trait Sim {
     fn names(&self) -> &Names;
     /// The labels of the nodes: what pictures and sentences call them.
     fn labels(&self) -> &Arc<Labels>;
-    /// Sets the names that the user gave, each after the name of the node. This changes only labels.
-    #[allow(deprecated)]
-    fn set_labels(&mut self, given: &[(String, String)]) {
-        self.call(given)
-    }
-    /// Replaces the labels by those that a scenario has completed.
-    #[doc(hidden)]
-    fn replace_labels(&mut self, _labels: Labels) {}
+    /// Sets the names that the user gave, each after the name of the node, and what the scenario says about the sides of
+    /// its partitions. This changes only labels.
+    fn set_labels(&mut self, given: &[(String, String)], sides: Sides);
     /// The role of each node, by id.
     fn roles(&self) -> &[u8];
     /// The state of each node after it has booted. Records only contain later changes.
     fn first_states(&self) -> Vec<u8>;
     /// The transitions of a role that the settings allow: see [`pattern::Pattern::allows`].
-    fn transitions(&self, role: u8) -> Vec<&'static Edge> {
-        self.info().roles[usize::from(role)].diagram.edges.iter().collect()
-    }
+    fn transitions(&self, role: u8) -> Vec<&'static Edge>;
     /// The actions, in order of time.
     fn actions(&self) -> &[Timed];
 
@@ -76,13 +67,12 @@ pub trait Sim {
     fn step_back(&mut self) -> bool;
     /// Moves the cursor to a time, past all events and actions of that time. If the run reaches its
     /// maximum number of records, the cursor stops there, and the error says so.
-    fn seek(&mut self, to: Time) -> Result<(), String>;
+    fn seek(&mut self, to: Time) -> Result<(), String> {
+        self.seek_bounded(to, u32::MAX).map(|_| ())
+    }
     /// Moves the cursor towards a time like [`Sim::seek`], by about `records` records at most.
     /// False if it has not arrived; then it is somewhere in between.
-    #[allow(deprecated)]
-    fn seek_bounded(&mut self, to: Time, records: u32) -> Result<bool, String> {
-        self.seek_some(to, records)
-    }
+    fn seek_bounded(&mut self, to: Time, records: u32) -> Result<bool, String>;
     /// Sets the maximum number of records, instead of [`kernel::limits::RECORDS_MAX`].
     fn limit(&mut self, records: u32);
     /// Keeps no records from now on, so that the run can be much longer: it may have
@@ -90,24 +80,14 @@ pub trait Sim {
     fn forget(&mut self);
     /// Has the limits of [`Sim::forget`], but keeps the [`kernel::limits::WINDOW`] records before the cursor, and rare
     /// ones of the rest. After a move back, the window begins at the checkpoint before it. To be called at the start.
-    #[doc(hidden)]
-    fn keep_window(&mut self) {}
-    /// Whether it does.
-    #[doc(hidden)]
-    fn has_window(&self) -> bool {
-        false
-    }
+    fn keep_window(&mut self);
+    /// Whether it keeps only such a window.
+    fn has_window(&self) -> bool;
     /// The reason if the run is certain to exceed its maximum number of records before a time.
-    #[doc(hidden)]
-    fn refusal(&self, _until: Time) -> Option<String> {
-        None
-    }
+    fn refusal(&self, until: Time) -> Option<String>;
     /// From now on computes only what the properties need: no records, no checkpoints, and no valid digest.
     /// The run may be as long as one that keeps its records.
-    #[allow(deprecated)]
-    fn check_only(&mut self) {
-        self.judge_only()
-    }
+    fn check_only(&mut self);
     /// Computes the run after the cursor, up to a time or by this many records, without moving the
     /// cursor. Returns the time up to which it is known.
     fn look_ahead(&mut self, to: Time, records: u32) -> Time;
@@ -121,57 +101,31 @@ pub trait Sim {
     fn properties(&self) -> Vec<PropertyFrame>;
     /// The same with their results: whether they were exercised, the nodes that a violation concerns, and
     /// why one is excused.
-    fn assess(&self) -> Vec<Assessment> {
-        self.properties().into_iter().map(Assessment::from).collect()
-    }
+    fn assess(&self) -> Vec<Assessment>;
     /// The keys of all that the declared property with this index waits for, also of work that has only just begun.
-    #[doc(hidden)]
-    fn outstanding(&self, _property: usize) -> Vec<u64> {
-        Vec::new()
-    }
+    fn outstanding(&self, property: usize) -> Vec<u64>;
     /// The metrics of each part of the system from the start to the cursor, if the pattern counts them.
-    fn statistics(&self) -> Vec<Statistics> {
-        Vec::new()
-    }
+    fn statistics(&self) -> Vec<Statistics>;
     /// Scrapes these metrics at fixed times. What is before the cursor is computed again, so it is best called at the
     /// start.
-    #[doc(hidden)]
-    fn monitor(&mut self) -> Result<(), String> {
-        Ok(())
-    }
+    fn monitor(&mut self) -> Result<(), String>;
     /// The time series of a monitored run, as far as it is computed.
-    #[doc(hidden)]
-    fn samples(&self) -> &[Rc<Sample>] {
-        &[]
-    }
+    fn samples(&self) -> &[Rc<Sample>];
     /// Derives the pattern's figure from now on. What is before the cursor is computed again, so it is best called at
     /// the start.
-    #[doc(hidden)]
-    fn illustrate(&mut self) -> Result<(), String> {
-        Ok(())
-    }
+    fn illustrate(&mut self) -> Result<(), String>;
     /// The figure at the cursor, if the pattern has one and the run is illustrated.
-    #[doc(hidden)]
     fn figure(&self) -> Option<Figure> {
-        None
+        self.figure_about(None)
     }
     /// The same, but a figure of one request at a time shows the one that was open at `subject`.
-    #[doc(hidden)]
-    fn figure_about(&self, _subject: Option<Time>) -> Option<Figure> {
-        self.figure()
-    }
+    fn figure_about(&self, subject: Option<Time>) -> Option<Figure>;
     /// A sentence for each parameter that does not run as it is written.
-    fn remarks(&self) -> &[String] {
-        &[]
-    }
+    fn remarks(&self) -> &[String];
     /// Those of the remarks that are about a setting without effect in this mode.
-    fn warnings(&self) -> &[String] {
-        &[]
-    }
+    fn warnings(&self) -> &[String];
     /// The fault model of the pattern with its parameters.
-    fn fault_model(&self) -> FaultModel {
-        FaultModel::tolerating(self.info().tolerates)
-    }
+    fn fault_model(&self) -> FaultModel;
     /// All details of a node at the cursor, even if frames leave them out.
     fn node(&self, id: NodeId) -> NodeFrame;
     /// All details of a node before the event that begins with a record.
@@ -183,18 +137,11 @@ pub trait Sim {
     /// The texts of a range of records.
     fn lines(&mut self, range: Range<u32>) -> Vec<Line>;
     /// A reader that computes texts in portions from a record on, without changing the run.
-    #[allow(deprecated)]
-    fn line_reader(&self, from: u32) -> LineReader {
-        self.reading(from)
-    }
+    fn line_reader(&self, from: u32) -> LineReader;
     /// A replay with a tracer that begins before a time, if the pattern can be traced. It does not change the run.
-    #[doc(hidden)]
-    fn replay(&self, _before: Time) -> Option<crate::replay::Replay> {
-        None
-    }
+    fn replay(&self, before: Time) -> Option<crate::replay::Replay>;
     /// Replaces the tracer of the state at the cursor, if the pattern can be traced. Earlier states keep theirs.
-    #[doc(hidden)]
-    fn set_tracer(&mut self, _tracer: pattern::tracing::Tracer) {}
+    fn set_tracer(&mut self, tracer: pattern::tracing::Tracer);
     /// The content of a message in flight.
     fn message(&self, id: MessageId) -> Option<MessageView>;
     /// The log messages of nodes, by the number in [`kernel::record::EventKind::Noted`].
@@ -206,44 +153,12 @@ pub trait Sim {
     /// The computed operations of clients.
     fn history(&self) -> &[Operation];
     /// What the observer needs besides these, at the cursor.
-    #[doc(hidden)]
-    fn testimony(&self) -> Testimony {
-        Testimony::default()
-    }
+    fn testimony(&self) -> Testimony;
     /// The computed spans, by id.
     fn spans(&self) -> &[TraceSpan];
     /// An independent copy of the run.
     fn fork(&self) -> Box<dyn Sim>;
     /// An independent copy whose random numbers after the cursor are those of another seed. Its cursor can
     /// only move forward.
-    #[allow(deprecated)]
-    fn fork_with_seed(&self, seed: Seed) -> Box<dyn Sim> {
-        self.future(seed)
-    }
-
-    /// The earlier name of [`Sim::set_labels`].
-    #[deprecated(note = "use `set_labels`")]
-    fn call(&mut self, given: &[(String, String)]) {
-        self.set_labels(given)
-    }
-    /// The earlier name of [`Sim::seek_bounded`].
-    #[deprecated(note = "use `seek_bounded`")]
-    fn seek_some(&mut self, to: Time, records: u32) -> Result<bool, String> {
-        self.seek_bounded(to, records)
-    }
-    /// The earlier name of [`Sim::check_only`].
-    #[deprecated(note = "use `check_only`")]
-    fn judge_only(&mut self) {
-        self.check_only()
-    }
-    /// The earlier name of [`Sim::line_reader`].
-    #[deprecated(note = "use `line_reader`")]
-    fn reading(&self, from: u32) -> LineReader {
-        self.line_reader(from)
-    }
-    /// The earlier name of [`Sim::fork_with_seed`].
-    #[deprecated(note = "use `fork_with_seed`")]
-    fn future(&self, seed: Seed) -> Box<dyn Sim> {
-        self.fork_with_seed(seed)
-    }
+    fn fork_with_seed(&self, seed: Seed) -> Box<dyn Sim>;
 }

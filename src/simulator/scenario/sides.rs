@@ -72,8 +72,7 @@ fn groups(scenario: &Scenario, design: &Architecture, stored: &[Stored]) -> Vec<
 
 /// Tells a run what its scenario calls its nodes and the sides of its partitions.
 pub fn label(sim: &mut dyn Sim, scenario: &Scenario) {
-    sim.set_labels(&scenario.given_names);
-    sim.replace_labels(of(scenario).attached_to(sim.labels()));
+    sim.set_labels(&scenario.given_names, of(scenario));
 }
 
 /// States the main side of the partition that begins at a time. `None` leaves it to the usual rule.

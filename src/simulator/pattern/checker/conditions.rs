@@ -138,19 +138,6 @@ pub(crate) struct Typed<'a, P: Pattern> {
 }
 
 impl<P: Pattern> Typed<'_, P> {
-    /// Whether the check that ends a known limitation holds for all nodes.
-    pub fn has_ended(&self, property: usize, cluster: &Cluster<P>) -> bool {
-        // Few patterns have such a check, and the others need not compile the rest.
-        if const { PropertyKinds::of::<P>().passing == 0 } {
-            return false;
-        }
-        let Some(check) = P::PROPERTIES.get(property).and_then(|declared| declared.until) else {
-            return false;
-        };
-        let mut audit = self.audit.clone();
-        cluster.ids().all(|id| check(self.pattern, &mut audit, cluster, id).is_ok())
-    }
-
     #[inline(never)]
     fn keys(&self, property: usize, cluster: &Cluster<P>) -> Vec<u64> {
         match (Scope::<P>::of(property).work, &P::PROPERTIES[property].check) {
@@ -244,7 +231,16 @@ impl<P: Pattern> Conditions for Typed<'_, P> {
     }
 
     fn is_over(&self, property: usize, at: Moment) -> bool {
-        self.has_ended(property, &at.cluster(self.members))
+        // Few patterns have a check that ends a limitation, and the others need not compile the rest.
+        if const { PropertyKinds::of::<P>().passing == 0 } {
+            return false;
+        }
+        let Some(check) = P::PROPERTIES.get(property).and_then(|declared| declared.until) else {
+            return false;
+        };
+        let cluster = at.cluster(self.members);
+        let mut audit = self.audit.clone();
+        cluster.ids().all(|id| check(self.pattern, &mut audit, &cluster, id).is_ok())
     }
 
     fn doubt(&self, property: usize, at: Moment) -> Option<Violation> {

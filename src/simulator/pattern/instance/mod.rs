@@ -28,7 +28,7 @@ use crate::bugs::Mutation;
 use crate::checker::{self, Conditions, Moment, Occasion, PropertyKinds, Typed};
 use crate::clients::{Evidence, Journal, Testimony, testimony_of};
 use crate::cluster::{Cause, Trigger};
-use crate::declare::{Check, Cluster, Nodes};
+use crate::declare::{Cluster, Nodes};
 use crate::figure::{Figure, Illustrated};
 use crate::handler::{self, Event, Handled, Subject};
 use crate::statistics::Statistics;
@@ -45,72 +45,30 @@ pub trait ErasedPattern: Protocol {
     fn describe(&self, parcel: MessageHandle) -> MessageView;
     /// The data to show of a node.
     fn view(&self, id: NodeId) -> NodeView;
-    /// What a liveness property is waiting for, and its allowance; `None` if it is satisfied, or
-    /// is no liveness property.
-    fn awaited(&self, record: RecordId, now: Time, index: usize) -> Option<(String, Duration)>;
     /// What is known of a property that is not violated, at a time up to the world's next event.
-    fn progress(&self, _world: &World, _now: Time, _number: usize) -> Progress {
-        Progress::Holds
-    }
+    fn progress(&self, world: &World, now: Time, index: usize) -> Progress;
     /// The keys of all that a liveness property waits for at such a time.
-    #[doc(hidden)]
-    fn outstanding(&self, _world: &World, _now: Time, _index: usize) -> Vec<u64> {
-        Vec::new()
-    }
+    fn outstanding(&self, world: &World, now: Time, index: usize) -> Vec<u64>;
     /// What a property assumes of the parameters or the network, if that is not so.
-    fn unmet_assumption(&self, _world: &World, _number: usize) -> Option<String> {
-        None
-    }
-    /// [`ErasedPattern::is_over`] for checks that read the clocks of a world.
-    fn is_over_in(&self, world: &World, now: Time, index: usize) -> bool {
-        self.is_over(RecordId(world.records), now, index)
-    }
-    /// For how long a known limitation has lasted in all, to within half a second.
-    #[doc(hidden)]
-    fn limitation_time(&self, _index: usize, _now: Time) -> Option<Duration> {
-        None
-    }
+    fn unmet_assumption(&self, world: &World, index: usize) -> Option<String>;
     /// Whether a known limitation that was reached is over.
-    fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool;
+    fn is_over(&self, world: &World, now: Time, index: usize) -> bool;
+    /// For how long a known limitation has lasted in all, to within half a second.
+    fn limitation_time(&self, index: usize, now: Time) -> Option<Duration>;
     /// See [`Pattern::least_record_rate`].
-    #[doc(hidden)]
-    fn least_record_rate(&self, _node: NodeId) -> u64 {
-        0
-    }
+    fn least_record_rate(&self, node: NodeId) -> u64;
     /// The metrics of each part, at a time up to the world's next event.
-    fn statistics(&self, _world: &World, _now: Time) -> Vec<Statistics> {
-        Vec::new()
-    }
+    fn statistics(&self, world: &World, now: Time) -> Vec<Statistics>;
     /// What the observer needs, at a time up to the world's next event.
-    #[doc(hidden)]
-    fn testimony(&self, _world: &World, _now: Time) -> Testimony {
-        Testimony::default()
-    }
+    fn testimony(&self, world: &World, now: Time) -> Testimony;
     /// Since when a node has asked without any outcome, if a response is overdue.
-    #[doc(hidden)]
-    fn unanswered_since(&self, _id: NodeId, _now: Time) -> Option<Time> {
-        None
-    }
+    fn unanswered_since(&self, id: NodeId, now: Time) -> Option<Time>;
     /// [`Pattern::trace`].
-    #[doc(hidden)]
-    fn trace(&mut self, _tracer: Tracer) -> bool {
-        false
-    }
+    fn trace(&mut self, tracer: Tracer) -> bool;
     /// Derives the pattern's figure from now on. Returns whether that is new.
-    #[doc(hidden)]
-    fn illustrate(&mut self, _world: &World) -> bool {
-        false
-    }
-    /// That figure, at a time up to the world's next event.
-    #[doc(hidden)]
-    fn figure(&self, _world: &World, _now: Time) -> Option<Figure> {
-        None
-    }
-    /// The same with a [`Cluster::subject`].
-    #[doc(hidden)]
-    fn figure_about(&self, world: &World, now: Time, _subject: Option<Time>) -> Option<Figure> {
-        self.figure(world, now)
-    }
+    fn illustrate(&mut self, world: &World) -> bool;
+    /// That figure with a [`Cluster::subject`], at a time up to the world's next event.
+    fn figure(&self, world: &World, now: Time, subject: Option<Time>) -> Option<Figure>;
     /// Checks an input; the error says what is wrong.
     fn check_input(&self, text: &str) -> Result<(), String>;
     /// A copy with the same memory.
@@ -124,6 +82,7 @@ impl Clone for Box<dyn ErasedPattern> {
 }
 
 /// The values of a pattern in a world.
+#[derive(Clone)]
 pub struct Instance<P: Pattern> {
     pattern: P,
     members: Members<P>,
@@ -136,24 +95,6 @@ pub struct Instance<P: Pattern> {
     mutant: Option<Rc<Mutant<P>>>,
     /// What derives the figure, in a run that is drawn.
     illustrated: Option<Illustrated<P>>,
-}
-
-// A derived implementation would add a bound for the audit to the released ones.
-impl<P: Clone + Pattern> Clone for Instance<P>
-where
-    P::Msg: Clone,
-{
-    fn clone(&self) -> Instance<P> {
-        Instance {
-            pattern: self.pattern.clone(),
-            members: self.members.clone(),
-            messages: self.messages.clone(),
-            audit: self.audit.clone(),
-            observations: self.observations.clone(),
-            mutant: self.mutant.clone(),
-            illustrated: self.illustrated.clone(),
-        }
-    }
 }
 
 /// Changed handlers. As a closure, their code is only in programs that plant bugs.
@@ -271,19 +212,6 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
         }
     }
 
-    fn awaited(&self, record: RecordId, now: Time, index: usize) -> Option<(String, Duration)> {
-        let (cluster, audit) = (self.cluster(record, now), &self.audit);
-        match P::PROPERTIES.get(index)?.check {
-            Check::Eventually { happened, awaited, within } => {
-                let open = !happened(&self.pattern, audit, &cluster);
-                open.then(|| {
-                    (awaited(&self.pattern, audit, &cluster), within(&self.pattern, &cluster))
-                })
-            }
-            Check::Always(_) | Check::History(_) => None,
-        }
-    }
-
     fn progress(&self, world: &World, now: Time, index: usize) -> Progress {
         let at = Moment::between_events(world, now);
         checker::progress(&self.conditions(), &self.observations.survivor_waits, at, index)
@@ -297,16 +225,12 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
         checker::unmet_assumption(&self.conditions(), world.links.usual().into(), index)
     }
 
-    fn is_over_in(&self, world: &World, now: Time, index: usize) -> bool {
+    fn is_over(&self, world: &World, now: Time, index: usize) -> bool {
         self.conditions().is_over(index, Moment::between_events(world, now))
     }
 
     fn limitation_time(&self, index: usize, now: Time) -> Option<Duration> {
         self.observations.limitation_times.of(index, now)
-    }
-
-    fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool {
-        self.conditions().has_ended(index, &self.cluster(record, now))
     }
 
     fn least_record_rate(&self, node: NodeId) -> u64 {
@@ -349,11 +273,7 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
         is_new
     }
 
-    fn figure(&self, world: &World, now: Time) -> Option<Figure> {
-        self.figure_about(world, now, None)
-    }
-
-    fn figure_about(&self, world: &World, now: Time, subject: Option<Time>) -> Option<Figure> {
+    fn figure(&self, world: &World, now: Time, subject: Option<Time>) -> Option<Figure> {
         let mut cluster = self.members.at(world, now);
         cluster.subject = subject;
         Some(self.illustrated.as_ref()?.figure(&self.pattern, &cluster))

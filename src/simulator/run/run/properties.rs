@@ -45,7 +45,7 @@ impl Run {
             Assessment::from(PropertyFrame { id, name, source, limit, beyond, over, status })
         };
         if let Some(breach) = verdicts.breach(index) {
-            let over = protocol.is_over_in(world, self.cursor, index);
+            let over = protocol.is_over(world, self.cursor, index);
             let violation = verdicts.violation(index).map(|(violation, _)| violation);
             let lasted = protocol.limitation_time(index, self.cursor).filter(|_| over);
             return Assessment {
@@ -68,7 +68,7 @@ impl Run {
                 _ => (PropertyStatus::Pending(awaited), wait.map(|wait| wait.deadline())),
             };
             let over = matches!(status, PropertyStatus::Stuck { .. })
-                && protocol.is_over_in(world, self.cursor, index);
+                && protocol.is_over(world, self.cursor, index);
             Assessment { violation: Some(violation), deadline, ..assess(status, beyond, over) }
         };
         match protocol.progress(world, self.cursor, index) {
@@ -114,7 +114,7 @@ impl Run {
         let violated_at = self.here.world.verdicts.breach(index).map(|violation| violation.at);
         let past = Past {
             names: &self.config.names,
-            sides: pattern::sides::Sides::of(crate::Sim::labels(self)),
+            sides: &crate::Sim::labels(self).sides,
             without: &self.without,
             network: self.here.world.links.usual(),
             actions: &self.config.actions,

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::frame::{ClockFrame, NodeFrame, TimerFrame, UNANSWERED_SINCE};
+use crate::frame::{ClockFrame, NodeFrame, TimerFrame};
 use crate::monitor::Scrape;
 use kernel::config::Config;
 use kernel::host::ActiveTimer;
@@ -52,8 +52,9 @@ impl Checkpoint {
         by_key(&mut timers, |timer| timer.due.0 << 8 | u64::from(timer.kind));
 
         let mut view = if detailed { self.protocol.view(id) } else { NodeView::default() };
-        if let Some(since) = self.protocol.unanswered_since(id, now) {
-            view.field(UNANSWERED_SINCE, prose::time(since));
+        let unanswered_since = self.protocol.unanswered_since(id, now);
+        if let Some(since) = unanswered_since {
+            view.field("request pending since", prose::time(since));
         }
 
         NodeFrame {
@@ -67,6 +68,7 @@ impl Checkpoint {
             waiting: host.inbox.len() as u32,
             slow: host.slow,
             clock: ClockFrame::of(&host.clock, now),
+            unanswered_since,
             view,
         }
     }

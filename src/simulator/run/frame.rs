@@ -112,17 +112,10 @@ pub struct NodeFrame {
     pub slow: Duration,
     /// Its clock, if it differs from virtual time.
     pub clock: Option<ClockFrame>,
-    /// The data that the pattern shows. Empty in the same cases as `timers`.
+    /// Since when it has asked without any outcome, if a response is overdue.
+    pub unanswered_since: Option<Time>,
+    /// The data that the pattern shows, which is left out in the same cases as `timers`.
     pub view: NodeView,
-}
-
-/// The variable that a run adds to the view of a node whose response is overdue, also beyond [`DETAILED`] nodes.
-/// [`NodeFrame`] is released, and cannot have a field for it.
-pub(crate) const UNANSWERED_SINCE: &str = "request pending since";
-
-/// Whether a node has asked, and is overdue for any response.
-pub fn is_unanswered(node: &NodeFrame) -> bool {
-    node.view.fields.last().is_some_and(|field| field.name == UNANSWERED_SINCE)
 }
 
 /// A clock that differs from virtual time.

@@ -24,7 +24,6 @@ pub type Item = (Key, u32);
 
 /// Something that has happened at a node.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum Sighting {
     /// An operation of the history began. The run notes this and the next two itself.
     Invoked(OpId),
@@ -32,12 +31,6 @@ pub enum Sighting {
     Completed(OpId),
     /// The node crashed.
     Crashed,
-    /// A request began. The ledger has superseded this and the next two, and no run notes them.
-    Asked,
-    /// A request succeeded.
-    Served,
-    /// A request failed.
-    Failed,
     /// Work was done that no disk remembers.
     Effect(Key, u32),
     /// The store applied a write. Without this, the write would hide the loss of earlier ones.
@@ -91,7 +84,6 @@ pub enum Access {
 
 /// A sighting with its time and its node.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Entry {
     /// When, in true time.
     pub at: Time,
@@ -169,7 +161,6 @@ pub fn witness<P: Pattern>(cx: &mut Cx<P>, sighting: Sighting) {
 }
 
 /// What a pattern can look at when it testifies.
-#[non_exhaustive]
 pub struct Evidence<'a, P: Pattern> {
     /// The nodes.
     pub cluster: &'a Cluster<'a, P>,
@@ -218,7 +209,6 @@ pub enum Rule {
 
 /// One harm that the clients of a pattern can suffer.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Measure {
     /// How to count it.
     pub rule: Rule,
@@ -232,16 +222,8 @@ pub struct Measure {
     pub assumes_disks: bool,
     /// The setting with which the protocol accepts the harm: `acks=0`.
     pub allowed_by: Option<&'static str>,
-    is_loss: bool,
-}
-
-/// Counts [`Rule::Skipped`] work as lost, for work that was acknowledged and is not in the history.
-pub fn count_as_loss(measure: &mut Measure) {
-    measure.is_loss = true;
-}
-
-pub fn counts_as_loss(measure: &Measure) -> bool {
-    measure.is_loss
+    /// Whether [`Rule::Skipped`] work counts as lost, because it was acknowledged and is not in the history.
+    pub is_loss: bool,
 }
 
 impl Measure {
@@ -266,7 +248,6 @@ impl Measure {
 
 /// All that the observer needs besides the history.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Testimony {
     /// The sightings.
     pub journal: Journal,
@@ -283,9 +264,10 @@ pub struct Testimony {
     /// Whether locks expire, so that an exported history has a release of unknown outcome after each acquisition.
     pub locks_expire: bool,
     /// What a failure detector believes of the running nodes.
-    #[doc(hidden)]
     pub detection: Option<Detection>,
-    obstacle: Option<&'static str>,
+    /// Why no waiting request can succeed now, as a clause after “since”: `no majority is connected`. A pattern sets
+    /// this only if it has checked that.
+    pub obstacle: Option<&'static str>,
 }
 
 /// The accuracy of a failure detector at one time, which is its service: it has no clients.
@@ -300,22 +282,6 @@ pub struct Detection {
     pub misjudged: usize,
     /// The node that has crashed last, and when all that watch it had reached the verdict, if they have.
     pub detected: Option<(NodeId, Time)>,
-}
-
-/// Says why no waiting request can succeed now, as a clause after “since”: `no majority is connected`. A pattern calls
-/// this only if it has checked that.
-pub fn obstacle(testimony: &mut Testimony, clause: &'static str) {
-    testimony.obstacle = Some(clause);
-}
-
-/// What the pattern has passed to [`obstacle`].
-pub fn obstacle_in(testimony: &Testimony) -> Option<&'static str> {
-    testimony.obstacle
-}
-
-/// A testimony to which the pattern has added nothing yet.
-pub(crate) fn testimony_of(journal: &Journal) -> Testimony {
-    Testimony { journal: journal.clone(), ..Testimony::default() }
 }
 
 impl Testimony {

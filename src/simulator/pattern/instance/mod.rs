@@ -26,7 +26,7 @@ use slab::Slab;
 use crate::Pattern;
 use crate::bugs::Mutation;
 use crate::checker::{self, Conditions, Moment, Occasion, PropertyKinds, Typed};
-use crate::clients::{Evidence, Journal, Testimony, testimony_of};
+use crate::clients::{Evidence, Journal, Testimony};
 use crate::cluster::{Cause, Trigger};
 use crate::declare::{Cluster, Nodes};
 use crate::figure::{Figure, Illustrated};
@@ -251,7 +251,8 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
             in_flight: collect(self.messages.iter().map(|(_, message)| message)),
             journal: &self.observations.journal,
         };
-        let mut testimony = testimony_of(&self.observations.journal);
+        let journal = self.observations.journal.clone();
+        let mut testimony = Testimony { journal, ..Testimony::default() };
         self.pattern.testify(&evidence, &mut testimony);
         testimony
     }

@@ -1,7 +1,6 @@
 //! The fault model of a pattern with its parameters: which faults its properties are meant to survive, and
 //! how a search takes back the inputs that it injects.
 
-use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
 use kernel::action::{Action, LinkChange, LinkSettings, Ppm, Timed};
@@ -14,12 +13,12 @@ use crate::scope::Scope;
 use crate::{InputKind, Pattern};
 
 /// The fault model of a pattern with its parameters.
+#[derive(Clone)]
 pub struct FaultModel {
     tolerates: &'static [Fault],
     /// The settings of a link without a fault.
     network: LinkSettings,
-    /// Patterns are plain data, which nothing changes here.
-    rules: AssertUnwindSafe<Option<Arc<dyn Rules>>>,
+    rules: Option<Arc<dyn Rules>>,
 }
 
 /// The part of a fault model that depends on parameters, without the types of the pattern.
@@ -56,25 +55,16 @@ impl<P: Pattern> Rules for P {
     }
 }
 
-impl Clone for FaultModel {
-    fn clone(&self) -> FaultModel {
-        FaultModel { rules: AssertUnwindSafe(self.rules.0.clone()), ..*self }
-    }
-}
-
 impl FaultModel {
     /// The fault model of a pattern.
     pub fn of<P: Pattern>(pattern: &P) -> FaultModel {
         let rules: Arc<dyn Rules> = Arc::new(pattern.clone());
-        FaultModel {
-            rules: AssertUnwindSafe(Some(rules)),
-            ..FaultModel::tolerating(pattern.info().tolerates)
-        }
+        FaultModel { rules: Some(rules), ..FaultModel::tolerating(pattern.info().tolerates) }
     }
 
     /// A fault model with all faults of these kinds.
     pub fn tolerating(tolerates: &'static [Fault]) -> FaultModel {
-        FaultModel { tolerates, network: LinkSettings::default(), rules: AssertUnwindSafe(None) }
+        FaultModel { tolerates, network: LinkSettings::default(), rules: None }
     }
 
     /// After how many of these actions a run is outside the fault model, and why; `None` if it never is.
@@ -112,25 +102,66 @@ impl FaultModel {
     pub fn promises_progress_under_faults(&self) -> bool {
         self.rules.as_ref().is_some_and(|rules| rules.promises_progress_under_faults())
     }
-}
 
-/// The same fault model for a run whose links have these settings.
-pub fn in_network(model: FaultModel, network: LinkSettings) -> FaultModel {
-    FaultModel { network, ..model }
-}
+    /// The same fault model for a run whose links have these settings.
+    pub fn in_network(self, network: LinkSettings) -> FaultModel {
+        FaultModel { network, ..self }
+    }
 
-/// The settings of a link without a fault.
-pub fn usual_link(model: &FaultModel) -> LinkSettings {
-    model.network
-}
+    /// The settings of a link without a fault.
+    pub fn usual_link(&self) -> LinkSettings {
+        self.network
+    }
 
-/// What the pattern declares of an input to a node. A text that it cannot parse counts as a request.
-pub fn input_kind(model: &FaultModel, node: NodeId, input: &str) -> InputKind {
-    model
-        .rules
-        .as_ref()
-        .and_then(|rules| rules.input_kind(node, input))
-        .unwrap_or(InputKind::REQUEST)
+    /// What the pattern declares of an input to a node. A text that it cannot parse counts as a request.
+    pub fn input_kind(&self, node: NodeId, input: &str) -> InputKind {
+        self.rules
+            .as_ref()
+            .and_then(|rules| rules.input_kind(node, input))
+            .unwrap_or(InputKind::REQUEST)
+    }
+
+    /// These actions without what is outside a fault model.
+    pub fn actions_within(&self, actions: &[Timed], treatment: Treatment) -> Vec<Timed> {
+        let mut kept: Vec<Timed> = Vec::new();
+        for timed in actions {
+            let is_inside = |action: &Action| {
+                Fault::of(action).iter().all(|fault| self.tolerates.contains(fault))
+                    && self.excludes_after(&kept, action).is_none()
+            };
+            let weakened = || match &timed.action {
+                _ if treatment == Treatment::Remove => None,
+                Action::Wipe(nodes) => Some(Action::Crash(nodes.clone())),
+                Action::Clock(node, change) => {
+                    Some(Action::Clock(*node, ClockChange { drift: None, ..*change }))
+                }
+                Action::Shape(link, change) => {
+                    Some(Action::Shape(*link, self.link_within(*change)))
+                }
+                _ => None,
+            };
+            let action = Some(timed.action.clone())
+                .filter(is_inside)
+                .or_else(|| weakened().filter(is_inside));
+            kept.extend(action.map(|action| Timed { at: timed.at, action }));
+        }
+        kept
+    }
+
+    /// A network without what is outside a fault model.
+    pub fn network_within(&self, network: LinkSettings) -> LinkSettings {
+        LinkSettings::default().with(self.link_within(network.into()))
+    }
+
+    fn link_within(&self, change: LinkChange) -> LinkChange {
+        let tolerates = |fault| self.tolerates.contains(&fault);
+        LinkChange {
+            latency: change.latency.filter(|_| tolerates(Fault::Delay)),
+            loss: change.loss.filter(|_| tolerates(Fault::Loss)),
+            duplication: change.duplication.filter(|_| tolerates(Fault::Duplication)),
+            order: change.order,
+        }
+    }
 }
 
 /// What becomes of a fault that is outside a fault model.
@@ -140,45 +171,6 @@ pub enum Treatment {
     Remove,
     /// The part of it stays that is inside: a node that lost its disk only crashes.
     Weaken,
-}
-
-/// These actions without what is outside a fault model.
-pub fn actions_within(model: &FaultModel, actions: &[Timed], treatment: Treatment) -> Vec<Timed> {
-    let mut kept: Vec<Timed> = Vec::new();
-    for timed in actions {
-        let is_inside = |action: &Action| {
-            Fault::of(action).iter().all(|fault| model.tolerates.contains(fault))
-                && model.excludes_after(&kept, action).is_none()
-        };
-        let weakened = || match &timed.action {
-            _ if treatment == Treatment::Remove => None,
-            Action::Wipe(nodes) => Some(Action::Crash(nodes.clone())),
-            Action::Clock(node, change) => {
-                Some(Action::Clock(*node, ClockChange { drift: None, ..*change }))
-            }
-            Action::Shape(link, change) => Some(Action::Shape(*link, link_within(model, *change))),
-            _ => None,
-        };
-        let action =
-            Some(timed.action.clone()).filter(is_inside).or_else(|| weakened().filter(is_inside));
-        kept.extend(action.map(|action| Timed { at: timed.at, action }));
-    }
-    kept
-}
-
-/// A network without what is outside a fault model.
-pub fn network_within(model: &FaultModel, network: LinkSettings) -> LinkSettings {
-    LinkSettings::default().with(link_within(model, network.into()))
-}
-
-fn link_within(model: &FaultModel, change: LinkChange) -> LinkChange {
-    let tolerates = |fault| model.tolerates.contains(&fault);
-    LinkChange {
-        latency: change.latency.filter(|_| tolerates(Fault::Delay)),
-        loss: change.loss.filter(|_| tolerates(Fault::Loss)),
-        duplication: change.duplication.filter(|_| tolerates(Fault::Duplication)),
-        order: change.order,
-    }
 }
 
 /// For [`Pattern::excludes`]: why a fault is a drift above the bound in a parameter, if it is.

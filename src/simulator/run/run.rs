@@ -329,7 +329,7 @@ impl Sim for Run {
     }
 
     fn fault_model(&self) -> FaultModel {
-        pattern::fault_model::in_network(self.fault_model.clone(), self.here.world.links.usual())
+        self.fault_model.clone().in_network(self.here.world.links.usual())
     }
 
     fn node(&self, id: NodeId) -> NodeFrame {

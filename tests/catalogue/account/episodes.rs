@@ -8,7 +8,6 @@ use kernel::dist::Latency;
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::fault_model::input_kind;
 use proptest::prelude::*;
 use proptest::{collection, option, sample};
 use run::Sim;
@@ -261,7 +260,7 @@ fn every_input_is_declared_consistently() {
             for text in
                 examples.filter(|text| (entry.check_input)(&scenario.setup, node, text).is_ok())
             {
-                let kind = input_kind(&model, node, text);
+                let kind = model.input_kind(node, text);
                 let mut require = |holds: bool, mistake: &str| {
                     mistakes
                         .extend((!holds).then(|| format!("{}: {text}: {mistake}", entry.info.id)));
@@ -272,7 +271,7 @@ fn every_input_is_declared_consistently() {
                     FAULTS_AND_REPAIRS.split(' ').any(|word| text.split(' ').next() == Some(word));
                 require(!is_listed || !is_request, "is declared as a request");
 
-                let undo = model.undo(node, text).map(|undo| input_kind(&model, node, &undo));
+                let undo = model.undo(node, text).map(|undo| model.input_kind(node, &undo));
                 if let Some(condition) = kind.begins.filter(|_| kind.duration.is_none()) {
                     let repairs = |undo: &pattern::InputKind| {
                         !undo.is_fault && undo.ends.contains(&condition)

@@ -6,7 +6,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use kernel::vec_map::VecMap;
 use pattern::InputKind;
-use pattern::fault_model::{FaultModel, input_kind, usual_link};
+use pattern::fault_model::FaultModel;
 use pattern::scope::Network;
 
 use super::{Episode, Kind, Target};
@@ -108,7 +108,7 @@ impl Fold {
                 }
             }
             Action::Heal(links) => links.iter().for_each(|link| self.heal(link)),
-            Action::Shape(link, change) => self.shape(link, change, usual_link(model)),
+            Action::Shape(link, change) => self.shape(link, change, model.usual_link()),
             Action::Drop(id)
             | Action::Delay(id, _)
             | Action::Duplicate(id)
@@ -119,7 +119,7 @@ impl Fold {
                 self.push(Kind::Momentary, Target::Node(*node));
             }
             Action::Input(node, text) => {
-                let kind = input_kind(model, *node, text);
+                let kind = model.input_kind(*node, text);
                 self.input(Input { node: *node, action: self.action, kind });
             }
         }

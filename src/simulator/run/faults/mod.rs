@@ -21,7 +21,7 @@ use kernel::order::by_key;
 use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 use pattern::InputKind;
-use pattern::fault_model::{FaultModel, input_kind};
+use pattern::fault_model::FaultModel;
 use pattern::ledger::Ledger;
 use pattern::sides::Sides;
 
@@ -198,7 +198,7 @@ pub fn is_fault(timed: &Timed, model: &FaultModel) -> bool {
 
 /// Whether an action is a request: neither a fault nor a repair.
 pub fn is_request(action: &Action, model: &FaultModel) -> bool {
-    matches!(action, Action::Input(node, text) if input_kind(model, *node, text) == InputKind::REQUEST)
+    matches!(action, Action::Input(node, text) if model.input_kind(*node, text) == InputKind::REQUEST)
 }
 
 /// Whether a record of a run is that of an action that is a request.

@@ -13,7 +13,7 @@ use crate::assessment::{Assessment, PropertyResult, loss};
 use crate::frame::PropertyStatus;
 use kernel::action::{LinkSettings, Ppm, Timed};
 use kernel::time::{Duration, Time};
-use pattern::fault_model::{Treatment, actions_within, network_within};
+use pattern::fault_model::Treatment;
 use pattern::scope::is_too_lossy;
 
 /// How far a control run goes beyond a violation at least, since the removal of a drift shifts events a little.
@@ -103,13 +103,13 @@ impl Run {
     }
 
     fn lossless_control(&self) -> Run {
-        let actions = actions_within(&self.fault_model, &self.config.actions, Treatment::Weaken);
+        let actions = self.fault_model.actions_within(&self.config.actions, Treatment::Weaken);
         self.control(actions, LinkSettings { loss: Ppm(0), ..self.here.world.links.usual() })
     }
 
     fn start_controls(&self) -> Vec<Run> {
-        let removed = actions_within(&self.fault_model, &self.config.actions, Treatment::Remove);
-        let weakened = actions_within(&self.fault_model, &self.config.actions, Treatment::Weaken);
+        let removed = self.fault_model.actions_within(&self.config.actions, Treatment::Remove);
+        let weakened = self.fault_model.actions_within(&self.config.actions, Treatment::Weaken);
 
         let network = self.here.world.links.usual();
         let mut controls = Vec::new();
@@ -130,7 +130,7 @@ impl Run {
         control.config.is_only_judged = true;
         control.are_lines_read = false;
 
-        control.reboot(network_within(&self.fault_model, network));
+        control.reboot(self.fault_model.network_within(network));
         control.cursor = control.here.world.now;
         control.repeat_reseeds();
         control

@@ -65,7 +65,6 @@ pub struct Subject<'a, P: Pattern> {
 
 /// What a handler has done besides its effects.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 #[must_use]
 pub struct Handled {
     /// Whether it has read a clock.

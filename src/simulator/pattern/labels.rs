@@ -76,7 +76,6 @@ impl Labels {
     }
 
     /// The same for a sentence. The only node of a role has an article, and a role at the beginning a capital.
-    #[doc(hidden)]
     pub fn sentence(&self, text: &str) -> String {
         self.replace(text, &|id, out| {
             let (label, is_first) = (self.of(id), out.is_empty());
@@ -137,19 +136,16 @@ impl Labels {
     }
 
     /// Labels with only the names that the user gave. Other nodes keep the names that scenarios use.
-    #[doc(hidden)]
     pub fn given(names: &Names, given: &[(String, String)]) -> Labels {
         Labels::new(&[], names, given)
     }
 
     /// The label of the node with this name; any other word is returned as it is.
-    #[doc(hidden)]
     pub fn of_name<'a>(&'a self, name: &'a str) -> &'a str {
         self.names.find(name).map_or(name, |id| self.of(id))
     }
 
     /// A line with labels instead of names.
-    #[doc(hidden)]
     pub fn line(&self, line: &Line) -> Line {
         let place: Vec<&str> = line.place.split(' ').map(|word| self.of_name(word)).collect();
         Line { place: place.join(" "), text: self.substitute(&line.text), ..line.clone() }

@@ -14,7 +14,7 @@
 //!   `Audit`. So checks can run after every event. A pattern can declare a fingerprint to skip them when nothing
 //!   relevant changed.
 //! - **A property has a scope** (`pattern::scope`): when it applies, what exercises it and what it assumes.
-//!   `Sim::assess` turns that into verdicts. Frames carry only a coarser status, which is part of the released API.
+//!   `Sim::assess` turns that into verdicts. Frames carry only the status, which is cheaper: it has no reasons.
 //! - **A pattern declares its fault model** (`pattern::fault_model`). `Info::tolerates` lists the kinds of fault,
 //!   `Pattern::excludes` bounds them, and `Role::fails` says which nodes a search may fail.
 //! - **Nothing is ignored in silence.** The kernel compares a node's hash before and after an input, and
@@ -24,13 +24,10 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod adjacency;
-#[doc(hidden)]
 pub mod architecture;
-#[doc(hidden)]
 pub mod assist;
 pub mod bugs;
 mod checker;
-#[doc(hidden)]
 pub mod clients;
 mod cluster;
 pub mod config;
@@ -43,18 +40,14 @@ pub mod editor;
 pub mod extension;
 pub mod fault;
 pub mod fault_model;
-#[doc(hidden)]
 pub mod figure;
 pub mod handler;
 mod inputs;
 pub mod instance;
 pub mod labels;
-#[doc(hidden)]
 pub mod language;
-#[doc(hidden)]
 pub mod ledger;
 mod limitations;
-#[doc(hidden)]
 pub mod loss;
 pub mod macros;
 pub mod names;
@@ -64,15 +57,11 @@ mod pattern;
 pub mod prelude;
 mod rewordings;
 pub mod scope;
-#[doc(hidden)]
 pub mod sides;
 pub mod statistics;
 mod survivors;
-#[doc(hidden)]
 pub mod tactics;
-#[doc(hidden)]
 pub mod telemetry;
-#[doc(hidden)]
 pub mod tracing;
 pub mod unused;
 pub mod value;
@@ -82,5 +71,4 @@ pub mod widget;
 
 pub use inputs::InputKind;
 pub use pattern::{Cx, HasKind, Pattern};
-#[doc(hidden)]
 pub use variant::Variant;

@@ -9,7 +9,6 @@ pub use crate::declare::{
 #[doc(hidden)]
 pub use crate::extension::{Extended, Extensible};
 pub use crate::fault::Fault;
-#[doc(hidden)]
 pub use crate::figure::Illustration;
 pub use crate::macros::{
     charts, choices, inputs, kinds, messages, metrics, ms, only_if, params, percent, properties,

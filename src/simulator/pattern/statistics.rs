@@ -143,7 +143,6 @@ pub fn count(part: &mut Statistics, subject: Counted, added: u64) {
 }
 
 /// The levels of a node, a block or an edge at one moment.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Gauges {
     /// The workers or connections that are busy.
@@ -172,7 +171,6 @@ impl Gauges {
 }
 
 /// How a node stands at one moment. That of a machine that is down is the default.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeStatus {
     /// Its levels.
@@ -192,7 +190,6 @@ pub struct NodeStatus {
 }
 
 /// The life cycle of a process.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Phase {
     /// It does not run, because fewer replicas are wanted, or its machine is down.

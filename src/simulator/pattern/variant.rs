@@ -4,7 +4,6 @@ use crate::Pattern;
 use crate::declare::Info;
 
 /// A pattern with another default value, which the catalogue lists under its own name.
-#[doc(hidden)]
 pub trait Variant {
     /// The pattern whose code it uses.
     type Pattern: Pattern;

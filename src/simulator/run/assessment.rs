@@ -81,7 +81,6 @@ pub struct Assessment {
 
 /// Something that a promise requires by a deadline, and that has not happened yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Obligation {
     /// When it arose.
     pub since: Time,

@@ -31,18 +31,14 @@ mod earlier_states;
 pub mod entry;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod exploration;
-#[doc(hidden)]
 pub mod faults;
 pub mod frame;
 pub mod idle;
 mod last_operation;
 pub mod line_reader;
-#[doc(hidden)]
 pub mod monitor;
-#[doc(hidden)]
 pub mod panic;
 pub mod parser;
-#[doc(hidden)]
 pub mod replay;
 pub mod requirements;
 #[allow(clippy::module_inception, reason = "the file is named for the type in it")]

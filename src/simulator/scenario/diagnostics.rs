@@ -15,7 +15,6 @@ const ERRORS_MAX: usize = 100;
 
 /// A part of one line. Lines and columns begin with 1, and columns count characters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Span {
     /// The line.
     pub line: u32,
@@ -27,7 +26,6 @@ pub struct Span {
 
 /// One error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Diagnostic {
     /// The token at which it was found.
     pub span: Span,

@@ -37,7 +37,6 @@ impl Scenario {
 
     /// Writes actions as the text of the scenario does, each line with its time. A line that names a group can
     /// stand for several.
-    #[doc(hidden)]
     pub fn write_actions(&self, actions: &[Timed]) -> Vec<(Time, String)> {
         Grammar::of(self, &self.names().unwrap_or_default()).write_for(self, actions)
     }

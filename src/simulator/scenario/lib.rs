@@ -62,13 +62,11 @@
 //! liveness property once some work has used an eighth of its allowance.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
-#[doc(hidden)]
 pub mod address;
 mod blocks;
 mod branch;
 pub mod captions;
 pub mod carry_over;
-#[doc(hidden)]
 pub mod checkpoints;
 mod comments;
 pub mod diagnostics;
@@ -76,10 +74,8 @@ mod differences;
 mod doubt;
 pub mod drain;
 mod edit;
-#[doc(hidden)]
 pub mod encoding;
 mod end;
-#[doc(hidden)]
 pub mod facts;
 mod fork;
 mod header;
@@ -109,7 +105,6 @@ pub mod traffic;
 mod transfer;
 pub mod upgrade;
 mod versions;
-#[doc(hidden)]
 pub mod wording;
 
 use std::fmt;
@@ -118,10 +113,8 @@ pub use branch::{Branch, BranchId, same_run_until, shared_until};
 pub use differences::{Difference, changes, differences};
 pub use edit::renamed;
 pub use end::{End, Ending};
-#[doc(hidden)]
 pub use line::lines;
 pub use script::ScriptError;
-#[doc(hidden)]
 pub use timed::Grammar;
 pub use transfer::{Counterparts, Transferred};
 pub use versions::CURRENT as VERSION;
@@ -220,7 +213,6 @@ impl Scenario {
 
     /// The run that an exploration of this scenario has found.
     #[cfg(not(target_arch = "wasm32"))]
-    #[doc(hidden)]
     pub fn counterexample(&self, trace: &run::exploration::ErrorTrace) -> Scenario {
         Scenario {
             title: format!("The shortest path to a violation of {}", trace.property),
@@ -250,7 +242,6 @@ impl Scenario {
     }
 
     /// The blocks and edges, if it is a design.
-    #[doc(hidden)]
     pub fn architecture(&self) -> Option<pattern::architecture::Architecture> {
         let language = self.pattern.language()?;
         // Without statements, the pattern has its default ones.

@@ -57,7 +57,6 @@ impl Scenario {
     }
 
     /// Whether a setting such as `every=0ms` switches the automatic workload off.
-    #[doc(hidden)]
     pub fn switches_off(&self, setting: &str) -> bool {
         setting == self.pattern.info.workload && setting.ends_with("=0ms")
     }

@@ -1,7 +1,7 @@
 //! What a pattern declares for users who supply the action themselves: its live run, and the controls below the stage.
 //!
-//! The live run, `#raft/live`, has steady traffic, no faults and no captions, and invites an act. `#raft/sandbox` is a
-//! released address, and opens a run without traffic. A fenced `sandbox` block in the pattern's document declares both.
+//! The live run, `#raft/live`, has steady traffic, no faults and no captions, and invites an act. `#raft/sandbox`
+//! opens a run without traffic. A fenced `sandbox` block in the pattern's document declares both.
 //! Without controls in it, the page derives some from the pattern's inputs and parameters. The block also has the
 //! pattern's sentences, which `observer::story` reads. `src/patterns/README.md` describes the lines.
 //!

@@ -54,7 +54,6 @@ pub fn lesson(document: &str, title: &str) -> Option<String> {
 }
 
 /// What the opening fence of a story says after its language, such as `id=late-write breaks fix=rejected`.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Attributes<'a> {
     /// The story's permanent name among those of its pattern; empty if it has none.
@@ -70,7 +69,6 @@ pub struct Attributes<'a> {
 }
 
 /// The three main stories of a pattern.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StoryRole {
     /// The plain case.
@@ -82,7 +80,6 @@ pub enum StoryRole {
 }
 
 /// The attributes of all stories of a document, in the order of [`stories`].
-#[doc(hidden)]
 pub fn attributes(document: &str) -> Vec<Attributes<'_>> {
     let attributes = story_fences(document).map(|fence| {
         let mut attributes = Attributes::default();

@@ -104,11 +104,6 @@ macro_rules! params {
     (@slot Duration, $field:expr) => { $crate::macros::support::Slot::Span(&mut $field) };
     (@slot (Duration, Duration), $field:expr) => { $crate::macros::support::Slot::Range(&mut $field) };
     (@slot Ppm, $field:expr) => { $crate::macros::support::Slot::Share(&mut $field) };
-    // `Span` is the earlier name of `Duration`.
-    (@kind Span, $bounds:expr) => { $crate::params!(@kind Duration, $bounds) };
-    (@kind (Span, Span), $bounds:expr) => { $crate::params!(@kind (Duration, Duration), $bounds) };
-    (@slot Span, $field:expr) => { $crate::params!(@slot Duration, $field) };
-    (@slot (Span, Span), $field:expr) => { $crate::params!(@slot (Duration, Duration), $field) };
     (@slot $choice:ident, $field:expr) => { $crate::macros::support::Slot::Word(&mut $field) };
 }
 

@@ -11,7 +11,6 @@ mod spelling;
 mod tokens;
 
 pub use fold::write_partition;
-#[doc(hidden)]
 pub use groups::Groups;
 pub use links::{NO_SETTING, parse_change, write_change};
 pub use regroup::Regrouping;

@@ -136,7 +136,6 @@ pub fn quoted(text: &str) -> String {
 
 /// The most similar known word, if it is similar enough; or the only one that begins with `word`,
 /// or with which `word` begins.
-#[doc(hidden)]
 pub fn nearest<'k>(word: &str, known: &[&'k str]) -> Option<&'k str> {
     let slips = |candidate: &&str| strsim::osa_distance(word, candidate);
     let best = known.iter().copied().min_by_key(|candidate| slips(candidate))?;

@@ -8,7 +8,6 @@ mod observations;
 
 use std::hash::{Hash, Hasher};
 use std::mem::replace;
-use std::panic::RefUnwindSafe;
 use std::rc::Rc;
 
 use kernel::config::Config;
@@ -98,7 +97,7 @@ pub struct Instance<P: Pattern> {
 }
 
 /// Changed handlers. As a closure, their code is only in programs that plant bugs.
-type Mutant<P> = dyn Fn(&P, &Config, &mut Journal, Subject<P>, Event<P>) -> Handled + RefUnwindSafe;
+type Mutant<P> = dyn Fn(&P, &Config, &mut Journal, Subject<P>, Event<P>) -> Handled;
 
 /// The nodes, for checks.
 #[derive(Clone)]

@@ -121,7 +121,7 @@ impl FaultModel {
             .unwrap_or(InputKind::REQUEST)
     }
 
-    /// These actions without what is outside a fault model.
+    /// These actions without what is outside the fault model.
     pub fn actions_within(&self, actions: &[Timed], treatment: Treatment) -> Vec<Timed> {
         let mut kept: Vec<Timed> = Vec::new();
         for timed in actions {
@@ -148,7 +148,7 @@ impl FaultModel {
         kept
     }
 
-    /// A network without what is outside a fault model.
+    /// A network without what is outside the fault model.
     pub fn network_within(&self, network: LinkSettings) -> LinkSettings {
         LinkSettings::default().with(self.link_within(network.into()))
     }

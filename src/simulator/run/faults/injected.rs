@@ -13,7 +13,6 @@ use kernel::action::{Action, Timed};
 use kernel::ids::NodeId;
 use kernel::prose;
 use kernel::time::Time;
-use pattern::sides::Sides;
 
 use super::words::{Tense, Words};
 use super::{Episode, Kind, Target};
@@ -136,7 +135,7 @@ pub fn actions_without(sim: &dyn Sim, removed: &[&Fault]) -> Vec<Timed> {
 
         // The action stays even with a single side, because it also ends the partition before it.
         let mut sides = sides.clone();
-        let main = Sides::of(sim.labels()).main(timed.at, &sides);
+        let main = sim.labels().sides.main(timed.at, &sides);
         for fault in removed {
             if is_own(fault, index) || fault.kept_by.contains(&index) {
                 sides.iter_mut().for_each(|side| side.retain(|node| !fault.cut_off.contains(node)));
@@ -171,7 +170,7 @@ pub fn describe(sim: &dyn Sim, faults: &[Fault], is_dated: &dyn Fn(&Fault) -> bo
         let first = group[0];
         let is_past = first.until.is_some() || is_dated(first);
         let tense = if is_past { Tense::Past } else { Tense::Present };
-        let sides = Sides::of(sim.labels());
+        let sides = &sim.labels().sides;
         let words = Words { names: sim.names(), sides, actions: sim.actions(), tense };
 
         // A second fault of the same node does not name it again.

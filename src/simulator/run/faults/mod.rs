@@ -23,7 +23,6 @@ use kernel::time::Time;
 use pattern::InputKind;
 use pattern::fault_model::FaultModel;
 use pattern::ledger::Ledger;
-use pattern::sides::Sides;
 
 use crate::Sim;
 pub use fold::episodes;
@@ -53,7 +52,7 @@ impl Episode {
     /// The nodes that a partition cuts off, and none for any other fault.
     pub fn cut_off(&self, sim: &dyn Sim) -> Vec<NodeId> {
         match &sim.actions()[self.action].action {
-            Action::Partition(sides) => Sides::of(sim.labels()).cut_off(self.from, sides),
+            Action::Partition(sides) => sim.labels().sides.cut_off(self.from, sides),
             _ => Vec::new(),
         }
     }
@@ -183,7 +182,7 @@ fn clause(sim: &dyn Sim, episodes: impl Iterator<Item = Episode>, tense: Tense) 
         _ => 3,
     });
 
-    let sides = Sides::of(sim.labels());
+    let sides = &sim.labels().sides;
     let words = Words { names: sim.names(), sides, actions: sim.actions(), tense };
     let clauses: Vec<String> =
         groups.iter().take(CLAUSES_MAX).map(|group| words.clause(group)).collect();

@@ -1,8 +1,8 @@
 //! The properties that a scenario requires. Nothing excuses them: neither a known limitation nor the fault model.
 //!
-//! A requirement changes verdicts, never records. Programs construct a [`Setup`] field by field, so it cannot gain one, and
-//! it is all that a run is started with. So requirements are kept among its statements, which only [`required`] and [`store`]
-//! know. Only patterns without statements of their own take them.
+//! A requirement changes verdicts, never records. Requirements are kept among the statements of a [`Setup`], so whatever
+//! copies, compares or lists those covers them too. Only [`required`] and [`store`] know their form, and only patterns
+//! without statements of their own take them.
 
 use crate::entry::Setup;
 use kernel::config::Config;

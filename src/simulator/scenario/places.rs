@@ -9,7 +9,7 @@
 //!
 //! Each line belongs to the partition of its time, and a place lasts until the network heals. They change no run, so they are
 //! written as comments, which earlier versions skip. Each branch lists all of its own. Like the pins of a design, they are
-//! kept among the statements, because a [`Scenario`] cannot gain a field. They come last there: see [`without`].
+//! kept among the statements, so two setups differ if their places do. They come last there: see [`without`].
 
 use super::Scenario;
 use super::line::Statement;

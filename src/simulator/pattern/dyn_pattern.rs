@@ -35,10 +35,8 @@ pub trait DynPattern {
     fn allows_transition(&self, role: u8, edge: &Edge) -> bool;
     /// [`Pattern::adjust`].
     fn adjust_params(&mut self) -> Vec<String>;
-    #[doc(hidden)]
-    fn language(&self) -> Option<&'static dyn Language> {
-        None
-    }
+    /// [`Pattern::LANGUAGE`].
+    fn language(&self) -> Option<&'static dyn Language>;
 
     fn read(&mut self, statements: &[&str]) -> Result<Vec<String>, StatementError>;
     fn info(&self) -> &'static Info;

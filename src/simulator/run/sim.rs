@@ -33,11 +33,8 @@ use pattern::view::MessageView;
 pub trait Sim {
     /// The declaration of the pattern.
     fn info(&self) -> &'static Info;
-    /// The language of the pattern's statements, for [`crate::entry::Entry::language`].
-    #[doc(hidden)]
-    fn language(&self) -> Option<&'static dyn Language> {
-        None
-    }
+    /// The language of the pattern's statements, if it is a design.
+    fn language(&self) -> Option<&'static dyn Language>;
     /// The names of the nodes.
     fn names(&self) -> &Names;
     /// The labels of the nodes: what pictures and sentences call them.

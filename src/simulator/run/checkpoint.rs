@@ -68,7 +68,7 @@ impl Checkpoint {
             waiting: host.inbox.len() as u32,
             slow: host.slow,
             clock: ClockFrame::of(&host.clock, now),
-            unanswered_since,
+            is_unanswered: unanswered_since.is_some(),
             view,
         }
     }

@@ -112,8 +112,8 @@ pub struct NodeFrame {
     pub slow: Duration,
     /// Its clock, if it differs from virtual time.
     pub clock: Option<ClockFrame>,
-    /// Since when it has asked without any outcome, if a response is overdue.
-    pub unanswered_since: Option<Time>,
+    /// Whether it has asked, and is overdue for any response.
+    pub is_unanswered: bool,
     /// The data that the pattern shows, which is left out in the same cases as `timers`.
     pub view: NodeView,
 }

@@ -1,7 +1,7 @@
 //! Compares two frames to decide whether the stage has to be rendered again.
 
 use kernel::ids::NodeId;
-use run::frame::{Frame, NodeFrame, is_unanswered};
+use run::frame::{Frame, NodeFrame};
 use view::layout::Layout;
 use view::stage::impairments::impairments;
 
@@ -19,7 +19,7 @@ pub fn ground_looks_same(a: &Frame, b: &Frame) -> bool {
 /// messages, which change nothing else.
 pub fn looks_same(a: &Frame, b: &Frame, layout: &Layout) -> bool {
     let pair = |id: &NodeId| Some((a.nodes.get(id.index())?, b.nodes.get(id.index())?));
-    let appearance = |it: &NodeFrame| (it.status, it.state, is_unanswered(it));
+    let appearance = |it: &NodeFrame| (it.status, it.state, it.is_unanswered);
     let node_groups = layout.node_groups.iter().flat_map(|node_group| &node_group.members);
     ground_looks_same(a, b)
         && verdict_is_same(a, b)
@@ -35,7 +35,7 @@ fn verdict_is_same(a: &Frame, b: &Frame) -> bool {
 
 /// Whether a node looks the same in two frames.
 fn node_looks_same(a: (&Frame, &NodeFrame), b: (&Frame, &NodeFrame)) -> bool {
-    let drawn = |it: &NodeFrame| (it.id, it.role, it.status, it.state, is_unanswered(it));
+    let drawn = |it: &NodeFrame| (it.id, it.role, it.status, it.state, it.is_unanswered);
     drawn(a.1) == drawn(b.1)
         && a.1.name == b.1.name
         && a.0.labels == b.0.labels

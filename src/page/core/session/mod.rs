@@ -41,7 +41,7 @@ use pattern::declare::Info;
 use pattern::figure::Figure;
 use run::Sim;
 use run::assessment::{Assessment, loss};
-use run::frame::{Frame, is_unanswered};
+use run::frame::Frame;
 use run::idle::{IdleAction, idle};
 use scenario::{BranchId, Scenario};
 use std::cell::RefCell;
@@ -316,8 +316,8 @@ impl Session {
             return;
         }
         let current = self.sim.frame();
-        let has_same_overdue =
-            current.nodes.iter().map(is_unanswered).eq(self.frame.nodes.iter().map(is_unanswered));
+        let mut pairs = current.nodes.iter().zip(&self.frame.nodes);
+        let has_same_overdue = pairs.all(|(new, old)| new.is_unanswered == old.is_unanswered);
         if !has_same_overdue || current.flights.len() != self.frame.flights.len() {
             self.make_frame();
         }

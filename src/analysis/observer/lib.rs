@@ -31,7 +31,7 @@ mod totals;
 mod updates;
 
 use history::History;
-use pattern::clients::{Measure, Rule, counts_as_loss};
+use pattern::clients::{Measure, Rule};
 use pattern::ledger;
 use run::Sim;
 use run::assessment::Assessment;
@@ -114,7 +114,7 @@ fn count(measure: &Measure, history: &History) -> Option<Count> {
         Rule::StaleValues { tombstone } => (Harm::Stale, registers::stale(history, *tombstone)),
         Rule::StaleLists => (Harm::Stale, items::stale(history)),
         Rule::Skipped { due, done } => {
-            let harm = if counts_as_loss(measure) { Harm::Lost } else { Harm::Skipped };
+            let harm = if measure.is_loss { Harm::Lost } else { Harm::Skipped };
             (harm, items::skipped(due, done))
         }
     };

@@ -3,7 +3,7 @@
 use super::logs::talk;
 use kernel::ids::NodeId;
 use pattern::Pattern;
-use pattern::clients::{Testimony, obstacle};
+use pattern::clients::Testimony;
 use pattern::declare::Cluster;
 
 /// The smallest number of nodes for which any two sets have a common node.
@@ -133,9 +133,9 @@ pub fn testify_majority<P: Pattern>(
     let is_majority = |group: NodeSet| group.len() >= majority(servers.len());
     let running = servers.iter().filter(|server| talk(cluster, *server, *server)).collect();
     if !is_majority(running) {
-        obstacle(testimony, "no majority is running");
+        testimony.obstacle = Some("no majority is running");
     } else if !is_connected(cluster, servers, is_majority) {
-        obstacle(testimony, "no majority is connected");
+        testimony.obstacle = Some("no majority is connected");
     }
 }
 

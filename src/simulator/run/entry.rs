@@ -14,7 +14,6 @@ use kernel::ids::{Names, NodeId, Seed};
 use pattern::declare::{Info, InputSpec, Param, StatementError, StatementSpec};
 use pattern::dyn_pattern::DynPattern;
 use pattern::editor::Editor;
-use pattern::fault_model::input_kind;
 use pattern::language::Language;
 use pattern::names::names;
 use pattern::unused::warnings;
@@ -246,10 +245,7 @@ fn check_input(
 
     demand::check_input(text, &|request| pattern.check_input(node, request))?;
     let faults = pattern.fault_model();
-    match demand
-        .requests
-        .iter()
-        .find(|input| input_kind(&faults, node, input) != InputKind::REQUEST)
+    match demand.requests.iter().find(|input| faults.input_kind(node, input) != InputKind::REQUEST)
     {
         Some(input) => {
             Err(format!("“{input}” is a fault or a repair, and users only make requests"))

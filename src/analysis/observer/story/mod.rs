@@ -26,7 +26,6 @@ use kernel::action::Action;
 use kernel::host::Status;
 use kernel::ids::{NodeId, RecordId};
 use kernel::time::Time;
-use pattern::clients::obstacle_in;
 use pattern::declare::Outline;
 use pattern::figure::Figure;
 use pattern::ledger::{self, Ledger};
@@ -140,7 +139,7 @@ impl Story {
             price: Price::of(&evidence),
             is_withstood: evidence.is_served_under_faults() || service.requests == 0,
             attribution: Attribution::unknown(injected(sim)),
-            obstacle: obstacle_in(&testimony),
+            obstacle: testimony.obstacle,
             outcomes,
             result,
             broken,

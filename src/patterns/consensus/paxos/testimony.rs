@@ -3,7 +3,7 @@
 
 use super::Paxos;
 use common::quorum::{is_reached_by, majority};
-use pattern::clients::{Evidence, Testimony, obstacle};
+use pattern::clients::{Evidence, Testimony};
 
 pub(super) fn give(params: &Paxos, evidence: &Evidence<Paxos>, testimony: &mut Testimony) {
     let cluster = evidence.cluster;
@@ -13,6 +13,6 @@ pub(super) fn give(params: &Paxos, evidence: &Evidence<Paxos>, testimony: &mut T
     let may_finish = |id| cluster.is_paused(id) || is_reached_by(cluster, id, acceptors, quorum);
     // Without the safeguard `majorities`, a proposer needs no majority.
     if params.majorities && !params.proposer_ids().any(may_finish) {
-        obstacle(testimony, "no proposer reaches a majority");
+        testimony.obstacle = Some("no proposer reaches a majority");
     }
 }

@@ -8,7 +8,7 @@ use super::properties::{last_kept, server};
 use super::{Disk, Raft};
 use common::quorum::{first, is_connected, testify_majority};
 use kernel::history::Key;
-use pattern::clients::{Evidence, Rule, Testimony, obstacle};
+use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::prelude::*;
 
 pub(super) fn give(params: &Raft, evidence: &Evidence<Raft>, testimony: &mut Testimony) {
@@ -94,6 +94,6 @@ fn testify_quorum(params: &Raft, cluster: &Cluster<Raft>, testimony: &mut Testim
     if params.majority && params.cabinet == 0 && running().all(|server| server.config == initial) {
         testify_majority(cluster, initial.members, testimony);
     } else if !is_connected(cluster, first(params.nodes), is_quorum) {
-        obstacle(testimony, "no quorum is connected");
+        testimony.obstacle = Some("no quorum is connected");
     }
 }

@@ -5,7 +5,7 @@
 use super::{Cap, Context, Message, Mode, Node, REGISTER, Version};
 use common::quorum::majority;
 use common::steps::obstacle;
-use pattern::clients::{self, Evidence, Rule, Sighting, Testimony, witness};
+use pattern::clients::{Evidence, Rule, Sighting, Testimony, witness};
 use pattern::ledger;
 use pattern::prelude::*;
 
@@ -33,7 +33,7 @@ pub(super) fn give(params: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testi
         .allowed_by(allowance);
 
     if params.majority && waits_for_majority(params, cluster, testimony) {
-        clients::obstacle(testimony, "a client's node cannot reach a majority");
+        testimony.obstacle = Some("a client's node cannot reach a majority");
     }
 }
 

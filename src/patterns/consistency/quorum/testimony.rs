@@ -6,7 +6,7 @@ use super::properties::{copies, waiting};
 use super::versions::{Siblings, Version};
 use super::*;
 use common::steps::obstacle;
-use pattern::clients::{self, Evidence, Rule, Sighting, Testimony};
+use pattern::clients::{Evidence, Rule, Sighting, Testimony};
 
 pub(super) fn give(params: &Quorum, evidence: &Evidence<Quorum>, testimony: &mut Testimony) {
     // An acknowledged write is lost if only older values are left. The properties deny that unless a disk is wiped.
@@ -22,7 +22,7 @@ pub(super) fn give(params: &Quorum, evidence: &Evidence<Quorum>, testimony: &mut
 
     // An obstacle explains why the waiting requests cannot succeed.
     if params.quorums == Quorums::Strict && lacks_quorums(params, evidence.cluster) {
-        clients::obstacle(testimony, "no quorum is reachable");
+        testimony.obstacle = Some("no quorum is reachable");
     }
 }
 

@@ -8,7 +8,7 @@ use crate::shared::lock::Holders;
 use common::quorum::{first, is_reached_by};
 use kernel::action::{Action, Timed};
 use kernel::vec_map::VecMap;
-use pattern::clients::{Evidence, Testimony, obstacle};
+use pattern::clients::{Evidence, Testimony};
 use pattern::fault_model::drift_above;
 use pattern::prelude::*;
 
@@ -170,7 +170,7 @@ pub(super) fn testify(params: &Redlock, evidence: &Evidence<Redlock>, testimony:
             || is_reached_by(cluster, client, first(params.masters), params.quorum())
     };
     if params.majority && !params.client_ids().any(may_finish) {
-        obstacle(testimony, "no client reaches a majority");
+        testimony.obstacle = Some("no client reaches a majority");
     }
 }
 

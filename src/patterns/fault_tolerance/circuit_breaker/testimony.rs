@@ -8,7 +8,7 @@ use super::CircuitBreaker as Params;
 use super::Fallback;
 use super::protocol::THE_CALLER;
 use kernel::history::Key;
-use pattern::clients::{Evidence, Rule, Testimony, count_as_loss};
+use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::prelude::*;
 
 /// The journal's key for an order that was queued without a call.
@@ -26,5 +26,5 @@ pub(super) fn give(params: &Params, evidence: &Evidence<Params>, testimony: &mut
 
     // An order that was neither sent nor kept is lost. Only their count matters, so they get arbitrary numbers.
     let due = collect((sent + kept..queued).map(|number| (QUEUED_UNSENT, number as u32)));
-    count_as_loss(testimony.count("queued order", Rule::Skipped { due, done: Vec::new() }, &[]));
+    testimony.count("queued order", Rule::Skipped { due, done: Vec::new() }, &[]).is_loss = true;
 }

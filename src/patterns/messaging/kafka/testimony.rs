@@ -6,7 +6,7 @@ use super::properties::{believes_it_leads, leadership, partition, replica};
 use super::protocol::log::{Replica, Topic, Value};
 use super::{Acks, Kafka, Message, Pipeline, THE_CONTROLLER};
 use kernel::history::Key;
-use pattern::clients::{self, Evidence, Item, Rule, Testimony};
+use pattern::clients::{Evidence, Item, Rule, Testimony};
 use pattern::view::collect;
 
 /// The input topic in the history, and the effect of processing one of its records.
@@ -27,7 +27,7 @@ pub(super) fn give(params: &Kafka, evidence: &Evidence<Kafka>, testimony: &mut T
     testimony.is_fire_and_forget = params.acks == Acks::Nobody;
     testimony.consumed_queue = Some(RECORDS);
     if let Some(clause) = obstacle(params, evidence) {
-        clients::obstacle(testimony, clause);
+        testimony.obstacle = Some(clause);
     }
 
     let leading = leading_replica(evidence);

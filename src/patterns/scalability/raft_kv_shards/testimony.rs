@@ -6,7 +6,7 @@ use super::protocol::group::{Holding, execute, first_holdings};
 use super::protocol::{Command, Contents, Reply};
 use super::{Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
 use common::quorum::{is_connected, majority};
-use pattern::clients::{Evidence, Item, Rule, Testimony, obstacle};
+use pattern::clients::{Evidence, Item, Rule, Testimony};
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, RaftKvShards>;
@@ -24,7 +24,7 @@ pub(super) fn give(
     testimony.count("read", Rule::StaleLists, &["linearizable"]);
 
     if all_wait_for_a_majority(params, evidence.cluster) {
-        obstacle(testimony, "no majority of the shard's group is connected");
+        testimony.obstacle = Some("no majority of the shard's group is connected");
     }
 }
 

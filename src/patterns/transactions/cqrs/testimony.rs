@@ -3,7 +3,7 @@
 //! the rule with its data, and the properties that forbid the harm.
 
 use super::{Cqrs, Event, Node};
-use pattern::clients::{self, Evidence, Rule, Testimony};
+use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::prelude::*;
 
 pub(super) fn give(params: &Cqrs, evidence: &Evidence<Cqrs>, testimony: &mut Testimony) {
@@ -19,7 +19,7 @@ pub(super) fn give(params: &Cqrs, evidence: &Evidence<Cqrs>, testimony: &mut Tes
     // Read models can serve queries without the write model, so it needs explaining if nothing succeeds.
     if are_queries_held_up(params, evidence.cluster) {
         let clause = "commands hang, and a client that waits for one sends no queries";
-        clients::obstacle(testimony, clause);
+        testimony.obstacle = Some(clause);
     }
 }
 

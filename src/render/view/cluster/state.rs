@@ -5,7 +5,7 @@
 
 use kernel::host::Status;
 use pattern::declare::{Outline, Role, State, Tone};
-use run::frame::{NodeFrame, is_unanswered};
+use run::frame::NodeFrame;
 
 /// What the card of a node that is down says instead of a state.
 pub(crate) const CRASHED: &str = "crashed";
@@ -24,7 +24,7 @@ pub fn index(role: &Role, node: &NodeFrame) -> u8 {
     let declared = role.diagram.states;
     let is_outdated = node.status != Status::Down
         && declared.get(usize::from(node.state)).is_some_and(|state| is_served(role, state))
-        && is_unanswered(node);
+        && node.is_unanswered;
     if is_outdated { declared.len() as u8 } else { node.state }
 }
 

@@ -25,7 +25,7 @@ use partition_line::PartitionLine;
 use pattern::adjacency::Adjacency;
 use pattern::declare::Info;
 use pattern::labels::Labels;
-use pattern::sides::{Sides, left_behind};
+use pattern::sides::left_behind;
 use places::{arranged, cracked};
 use planner::Planner;
 use run::frame::{Frame, main_side};
@@ -118,7 +118,7 @@ impl Layout {
         size: (f64, f64),
         preferred: &[NodeId],
     ) -> Layout {
-        let main = Sides::of(labels).usual(groups);
+        let main = labels.sides.usual(groups);
         arranged(&at_home(info, labels, roles, groups, size, preferred), groups, main, &[])
     }
 

@@ -101,7 +101,7 @@ impl<'a> Narrator<'a> {
     }
 
     pub(crate) fn without_groups(sim: &'a dyn Sim) -> Narrator<'a> {
-        let sides = Sides::of(sim.labels()).clone();
+        let sides = sim.labels().sides.clone();
         Narrator { names: sim.names(), groups: Vec::new(), sides, pattern: None }
     }
 

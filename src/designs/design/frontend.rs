@@ -11,7 +11,7 @@ use pattern::architecture::Architecture;
 use pattern::assist::{Completion, Diagnostic, Token};
 use pattern::declare::StatementError;
 use pattern::editor::Part;
-use pattern::language::{Group, Language};
+use pattern::language::{Group, Language, Subject};
 use pattern::tactics::Tactics;
 use run::diagnostic::Located;
 use run::parser::Parser;
@@ -57,7 +57,7 @@ impl Language for Designs {
         read(statements, &[]).ok().map(|it| architecture::describe(&it.model))
     }
 
-    fn subjects(&self, statements: &[&str]) -> Vec<pattern::tracing::Subject> {
+    fn subjects(&self, statements: &[&str]) -> Vec<Subject> {
         read(statements, &[]).map(|it| subjects(&it.model)).unwrap_or_default()
     }
 

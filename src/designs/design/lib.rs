@@ -57,8 +57,7 @@ use pattern::editor::Editor;
 use pattern::language::Language;
 use pattern::prelude::*;
 use pattern::statistics::Statistics;
-use pattern::telemetry::Detail;
-use pattern::tracing::Tracer;
+use pattern::telemetry::{Detail, Tracer};
 use pattern::value::{ParamKind, Slot};
 
 use blocks::{Boot, Disk, Event, Node, State};
@@ -362,7 +361,7 @@ impl Pattern for Design {
     }
 
     fn trace(&mut self, tracer: Tracer) -> bool {
-        self.tracer = (Detail::of(&tracer) > Detail::Nothing).then_some(tracer);
+        self.tracer = (tracer.detail() > Detail::Nothing).then_some(tracer);
         true
     }
 

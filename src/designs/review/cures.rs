@@ -4,8 +4,7 @@ use kernel::ids::NodeId;
 use kernel::order::by_key;
 use language::edit::{Problem, Trouble};
 use pattern::architecture::Kind;
-use pattern::telemetry::{Operation, Reason};
-use pattern::tracing::Pool;
+use pattern::telemetry::{Operation, Pool, Reason};
 
 use crate::why::evidence::*;
 use crate::why::{Causes, Support, System};

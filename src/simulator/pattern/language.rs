@@ -4,7 +4,7 @@ use std::any::Any;
 
 use kernel::action::LinkSettings;
 use kernel::ids::NodeId;
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 
 use crate::architecture::Architecture;
 use crate::assist::{Completion, Diagnostic, Token};
@@ -36,7 +36,7 @@ pub trait Language: Sync {
         None
     }
     /// What each property is about, if the statements declare a system.
-    fn subjects(&self, _statements: &[&str]) -> Vec<crate::tracing::Subject> {
+    fn subjects(&self, _statements: &[&str]) -> Vec<Subject> {
         Vec::new()
     }
     /// The inputs that are also written as actions: `deploy api` is `input api deploy`.
@@ -81,4 +81,31 @@ pub struct Group {
     pub name: String,
     /// Its nodes, in ascending order; at least one.
     pub nodes: Vec<NodeId>,
+}
+
+/// What a promise is about. Blocks are named by their index.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// The loads with these indexes recover.
+    Recovery { loads: Vec<usize>, within: Duration },
+    /// The requests of a load succeed, are in time, or both.
+    Objective { load: usize, within: Option<Duration>, counts_errors: bool },
+    /// The queue of a block, or the lag of a broker.
+    Level(usize),
+    /// How often a request has these facts, and when. Without the first, it is the success of the request.
+    Facts { first: Option<String>, second: String, within: Option<Duration> },
+    /// The order of a fact.
+    Order(String),
+    /// The updates of a store's rows, and their bounds.
+    Updates(usize),
+    /// The sum of the rows of these stores.
+    Sum(Vec<usize>),
+    /// The acknowledged writes of a store stay.
+    Durability(usize),
+    /// No old leader writes to a store.
+    Fencing(usize),
+    /// The reads of a store are fresh.
+    Reads(usize),
+    /// A store follows a source.
+    Projection { view: usize, source: usize, within: Duration },
 }

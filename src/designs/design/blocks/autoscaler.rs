@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use kernel::time::{Duration, Time};
-use pattern::tracing::Change;
+use pattern::telemetry::Change;
 use pattern::view::NodeView;
 
 use super::Event;

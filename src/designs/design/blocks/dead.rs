@@ -4,7 +4,7 @@
 
 use kernel::time::Time;
 use pattern::statistics::{NodeStatus, Phase};
-use pattern::tracing::Change;
+use pattern::telemetry::Change;
 
 use super::{Boot, Event, Kept, State};
 use crate::input::Input;

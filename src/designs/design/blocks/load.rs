@@ -7,8 +7,7 @@ use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::ledger::{self, Class};
 use pattern::macros::states;
-use pattern::telemetry::OperationKind;
-use pattern::tracing::Source;
+use pattern::telemetry::{OperationKind, Source};
 use pattern::view::NodeView;
 
 use super::{Event, Kept};

@@ -28,8 +28,7 @@ use kernel::verdicts::Verdict;
 use pattern::declare::{Check, Cluster, Property};
 use pattern::scope::Scope;
 use pattern::statistics::{self, Counted, Damage, Statistics};
-use pattern::telemetry::{self, Event, Witness};
-use pattern::tracing::Tracer;
+use pattern::telemetry::{Event, Tracer, Witness};
 
 use crate::Design;
 use crate::model::{Block, BlockId, Claim, Key, Model, Objective};
@@ -209,7 +208,7 @@ impl Occasion<'_> {
         self.tally.borrow_mut().add(kind, node, cases, self.model);
         if let Some(tracer) = self.tracer.filter(|_| cases > 0) {
             let event = Event::Damaged { property: self.property, request, cases };
-            telemetry::report(tracer, self.cluster.now, node, event);
+            tracer.report(self.cluster.now, node, event);
         }
     }
 
@@ -423,7 +422,7 @@ impl Audit {
         }
         if let (Err(_), Some(tracer)) = (&verdict, &design.tracer) {
             let event = Event::Violated { property: index + 1, witness: at.witness.get() };
-            telemetry::report(tracer, cluster.now, node, event);
+            tracer.report(cluster.now, node, event);
         }
         verdict
     }

@@ -1,6 +1,6 @@
 //! Says what each property is about, for those who explain its violation.
 
-use pattern::tracing::Subject;
+use pattern::language::Subject;
 
 use crate::model::{BlockId, Claim, FactId, Facts, Kind, Model};
 

@@ -4,7 +4,7 @@ use kernel::ids::NodeId;
 use kernel::rng::Rng;
 use kernel::time::{Duration, Time};
 use pattern::Cx;
-use pattern::tracing::{Change, Tracer};
+use pattern::telemetry::{Change, Tracer};
 
 use super::message::{Caller, Message, Outcome};
 use super::meter::Meters;

@@ -1,9 +1,9 @@
 //! Reports spans, effects and changes to a tracer. Without one, these functions do nothing.
 
 use pattern::telemetry::{
-    self, DataFlow, Detail, Event, Operation, OperationKind, Reason, RowVersion,
+    Activity, Change, DataFlow, Detail, Effect, Event, Operation, OperationKind, Pool, Reason,
+    RowVersion, Source,
 };
-use pattern::tracing::{Activity, Change, Effect, Pool, Source};
 
 use super::calls::{Outgoing, Owner};
 use super::context::Context;
@@ -94,8 +94,8 @@ impl Context<'_, '_> {
 
     #[inline]
     fn trace_at(&self, detail: Detail, event: impl FnOnce() -> Event) {
-        if let Some(tracer) = self.tracer.filter(|tracer| Detail::of(tracer) >= detail) {
-            telemetry::report_from(tracer, self.kernel, event());
+        if let Some(tracer) = self.tracer.filter(|tracer| tracer.detail() >= detail) {
+            tracer.report_from(self.kernel, event());
         }
     }
 

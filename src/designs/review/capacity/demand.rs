@@ -10,9 +10,7 @@ use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use language::model::{BlockId, Kind, Model, Query, Store, WriteLock};
 use language::quantity::Rate;
-use pattern::telemetry::{Event, Operation, OperationKind};
-use pattern::tracing::{Activity, Effect, Pool, Source};
-use run::replay::TypedReplay;
+use pattern::telemetry::{Activity, Effect, Event, Operation, OperationKind, Pool, Source};
 use scenario::limits;
 use serde::{Deserialize, Serialize};
 
@@ -53,7 +51,7 @@ pub(super) fn profile(run: &WarmRun, records: u32) -> Result<Profile, String> {
     // A copy under another seed has a checkpoint at its cursor, so the replay has warm caches.
     let mut copy = run.sim.fork_with_seed(Seed(run.order.seed.wrapping_add(1)));
     schedule(copy.as_mut(), stops(run.workload, end))?;
-    let mut replay = TypedReplay::of(copy.as_ref(), Time::NEVER).ok_or("The run has no spans")?;
+    let mut replay = copy.replay(Time::NEVER).ok_or("The run has no spans")?;
 
     let mut ledger = Ledger::new(run.workload);
     replay.advance(end, u32::MAX, &mut |at, node, event| ledger.observe(at, node, event));

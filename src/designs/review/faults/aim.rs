@@ -9,9 +9,7 @@ use std::ops::Range;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use language::model::{Block, BlockId, Claim, FactId, Facts, Instruction, Kind, Query};
-use pattern::telemetry::{Event, OperationKind};
-use pattern::tracing::Source;
-use run::replay::TypedReplay;
+use pattern::telemetry::{Event, OperationKind, Source};
 
 use super::fault::{LONGEST, Scope};
 use super::plan::Plan;
@@ -108,7 +106,7 @@ impl Plan {
 
     fn holds(&self, seed: u64, mut holders: Vec<(NodeId, Grip)>) -> Result<Vec<Hold>, String> {
         let sim = survey::start(&self.base, seed)?;
-        let Some(mut replay) = TypedReplay::of(sim.as_ref(), Time::ZERO) else {
+        let Some(mut replay) = sim.replay(Time::ZERO) else {
             return Ok(Vec::new());
         };
 

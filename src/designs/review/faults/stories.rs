@@ -7,8 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use kernel::ids::NodeId;
 use kernel::time::Time;
 use language::model::{BlockId, FactId, Key, Model};
-use pattern::telemetry::Event;
-use pattern::tracing::{Effect, Source};
+use pattern::telemetry::{Effect, Event, Source};
 
 /// What one request has done.
 #[derive(Default)]

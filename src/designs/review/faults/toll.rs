@@ -12,7 +12,7 @@ use kernel::ids::NodeId;
 use kernel::time::Time;
 use language::model::{BlockId, Claim, FactId, Facts, Model};
 use language::promises::PromiseId;
-use pattern::telemetry::{self, Detail, Event};
+use pattern::telemetry::{Detail, Event, Tracer};
 use run::Sim;
 use scenario::{Scenario, drain, limits};
 use serde::{Deserialize, Serialize};
@@ -145,14 +145,14 @@ impl WatchedSim {
             return advance(self.sim.as_mut());
         }
         self.effects.keeps_stories &= self.sim.position() < RECORDS;
-        let tracer =
-            if self.effects.keeps_stories { Detail::Effects } else { Detail::Damage }.tracer();
+        let detail = if self.effects.keeps_stories { Detail::Effects } else { Detail::Damage };
+        let tracer = Tracer::new(detail);
         self.sim.set_tracer(tracer.clone());
         let result = advance(self.sim.as_mut());
 
         // A copy of the run, such as one that is drained for a verdict, would inherit the tracer.
-        self.sim.set_tracer(Detail::Nothing.tracer());
-        telemetry::drain(&tracer, &mut |at, node, event| self.effects.add(at, node, event));
+        self.sim.set_tracer(Tracer::new(Detail::Nothing));
+        tracer.drain(&mut |at, node, event| self.effects.add(at, node, event));
         result
     }
 

@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 
 use kernel::time::{Duration, Time};
-use run::replay::TypedReplay;
+use run::replay::Replay;
 use scenario::{Scenario, drain, limits};
 
 use super::evidence::{BlockId, Edge};
@@ -119,7 +119,7 @@ impl Case {
 }
 
 /// Starts a scenario with a tracer.
-pub fn replay(scenario: &Scenario) -> Result<TypedReplay, String> {
+pub fn replay(scenario: &Scenario) -> Result<Replay, String> {
     let sim = trial::start(scenario, scenario.setup.seed)?;
-    Ok(TypedReplay::of(sim.as_ref(), Time::ZERO).ok_or("This pattern cannot be traced")?)
+    Ok(sim.replay(Time::ZERO).ok_or("This pattern cannot be traced")?)
 }

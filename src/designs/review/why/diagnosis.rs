@@ -144,7 +144,7 @@ impl Diagnosis {
 
 /// The block at which a promise is broken.
 pub fn victim(case: &Case) -> BlockId {
-    use pattern::tracing::Subject;
+    use pattern::language::Subject;
 
     let found_at = case.symptom.node.map(|node| case.system.block_of(node));
     match case.symptom.subject {

@@ -8,8 +8,8 @@ use kernel::time::{Duration, Time};
 use language::edit::{self, Edit, Effect, OperationPath, Target};
 use language::promises::PromiseId;
 use language::text::tree::Kind;
-use pattern::telemetry::Event;
-use pattern::tracing::{self, Source, Subject};
+use pattern::language::Subject;
+use pattern::telemetry::{self, Event, Source};
 use run::Sim;
 use scenario::{Scenario, drain, limits};
 
@@ -291,7 +291,7 @@ impl<'a> Laboratory<'a> {
         let gets_fact = |scenario: &Scenario| -> Result<bool, String> {
             let mut has_fact = false;
             case::replay(scenario)?.advance(end, u32::MAX, &mut |_, _, event| {
-                has_fact |= matches!(event, Event::Affected { request, effect: tracing::Effect::Fact { name, .. }, .. } if request == harmed && name == *second);
+                has_fact |= matches!(event, Event::Affected { request, effect: telemetry::Effect::Fact { name, .. }, .. } if request == harmed && name == *second);
             });
             Ok(has_fact)
         };

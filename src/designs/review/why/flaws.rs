@@ -9,8 +9,7 @@ use kernel::time::Duration;
 use language::model::{self, Mode, Promote, Storage};
 use pattern::architecture::Kind as Block;
 use pattern::statistics::Phase;
-use pattern::telemetry::Reason;
-use pattern::tracing::Effect;
+use pattern::telemetry::{Effect, Reason};
 
 use super::evidence::*;
 use super::ranking::{Rank, Ranking};
@@ -267,7 +266,7 @@ fn of_lost_nodes(run: &Run, block: BlockId) -> Option<Flaw> {
         let model = &system.model;
         let only_consumes =
             model.blocks[block].callers.iter().all(|edge| model.edge(*edge).call.is_none());
-        let is_deadline = matches!(run.symptom.subject, pattern::tracing::Subject::Facts { .. });
+        let is_deadline = matches!(run.symptom.subject, pattern::language::Subject::Facts { .. });
         (!(only_consumes && is_deadline && is_starting)).then_some(Flaw::SingleNode(block))
     } else if is_starting && run.phase(node, run.symptom.at) == Phase::Starting {
         (start > Some(Duration::secs(1))).then_some(Flaw::SlowStart(block))

@@ -6,10 +6,10 @@ use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::prose;
 use kernel::time::{Duration, Time};
-use pattern::telemetry::{Event, Reason, Witness};
-use pattern::tracing::{Change, Effect, Source, Subject};
+use pattern::language::Subject;
+use pattern::telemetry::{Change, Effect, Event, Reason, Source, Witness};
 use run::Sim;
-use run::replay::TypedReplay;
+use run::replay::Replay;
 use scenario::Scenario;
 
 use super::symptom::Symptom;
@@ -73,7 +73,7 @@ pub struct Follower {
     symptom: Option<Symptom>,
     /// The moment around which it looks.
     at: Time,
-    replay: TypedReplay,
+    replay: Replay,
     stage: Stage,
 }
 
@@ -302,9 +302,8 @@ impl Follower {
     }
 }
 
-fn replay(sim: &dyn Sim, before: Time) -> Result<TypedReplay, String> {
-    TypedReplay::of(sim, before)
-        .ok_or_else(|| "The requests of this pattern cannot be followed.".into())
+fn replay(sim: &dyn Sim, before: Time) -> Result<Replay, String> {
+    sim.replay(before).ok_or_else(|| "The requests of this pattern cannot be followed.".into())
 }
 
 /// Whether an event can belong to a request.

@@ -38,7 +38,6 @@ mod symptom;
 mod system;
 #[cfg(test)]
 mod tests;
-#[doc(hidden)]
 pub mod traces;
 pub mod waterfall;
 pub mod words;

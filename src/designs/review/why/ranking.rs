@@ -2,8 +2,8 @@
 
 use kernel::ids::NodeId;
 use kernel::order::by_key;
+use pattern::language::Subject;
 use pattern::telemetry::Reason;
-use pattern::tracing::Subject;
 
 use super::case::Case;
 use super::evidence::*;

@@ -2,8 +2,8 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::telemetry::{Reason, Witness};
-use pattern::tracing::{Effect, Subject};
+use pattern::language::Subject;
+use pattern::telemetry::{Effect, Reason, Witness};
 use run::assessment::Assessment;
 use run::frame::PropertyStatus;
 

@@ -6,8 +6,8 @@ use kernel::ids::{Names, NodeId};
 use kernel::time::Duration;
 use language::model::{self, BlockId, Model, Policy};
 use pattern::architecture::{Architecture, Kind};
-use pattern::telemetry::{Operation, OperationKind};
-use pattern::tracing::{Pool, Subject};
+use pattern::language::Subject;
+use pattern::telemetry::{Operation, OperationKind, Pool};
 use scenario::Scenario;
 
 use super::evidence::Edge;

@@ -6,8 +6,10 @@ use std::ops::Deref;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::Phase;
-use pattern::telemetry::{DataFlow, Event, Operation, OperationKind, Reason, RowVersion};
-use pattern::tracing::{Activity, Change, Effect, Pool, Source};
+use pattern::telemetry::{
+    Activity, Change, DataFlow, Effect, Event, Operation, OperationKind, Pool, Reason, RowVersion,
+    Source,
+};
 
 /// The traces of health checks have numbers from this one on, after those of requests.
 const FIRST_CHECK: u64 = 1 << 32;

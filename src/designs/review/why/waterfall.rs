@@ -4,8 +4,7 @@ use kernel::ids::NodeId;
 use kernel::prose::duration;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Kind as Block;
-use pattern::telemetry::Reason;
-use pattern::tracing::{Activity, Effect, Pool};
+use pattern::telemetry::{Activity, Effect, Pool, Reason};
 
 use super::follow::Request;
 use super::system::System;

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use kernel::ids::NodeId;
 use kernel::time::Time;
-use pattern::tracing::Change;
+use pattern::telemetry::Change;
 
 use super::reader::Reader;
 use super::topics::Move;

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::tracing::{Activity, Effect};
+use pattern::telemetry::{Activity, Effect};
 
 use super::topics::{Change, Staged, Version, partition_of};
 use super::{Handler, News};

@@ -4,7 +4,7 @@ use common::unhashed::Unhashed;
 use kernel::ids::NodeId;
 use kernel::time::Duration;
 use pattern::statistics::mechanisms::MessageState;
-use pattern::tracing::Effect;
+use pattern::telemetry::Effect;
 
 use super::cluster::Role;
 use super::queue::Taken;

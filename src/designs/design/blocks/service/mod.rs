@@ -17,8 +17,7 @@ use kernel::ids::NodeId;
 use kernel::time::Time;
 use pattern::declare::Tone;
 use pattern::statistics::NodeStatus;
-use pattern::telemetry::OperationKind;
-use pattern::tracing::{Activity, Change, Pool, Source};
+use pattern::telemetry::{Activity, Change, OperationKind, Pool, Source};
 use pattern::view::NodeView;
 
 use super::{Event, Kept, key_store};

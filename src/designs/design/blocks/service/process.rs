@@ -7,8 +7,7 @@ use common::unhashed::Unhashed;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::Phase;
-use pattern::telemetry::OperationKind;
-use pattern::tracing::Source;
+use pattern::telemetry::{OperationKind, Source};
 use pattern::view::NodeView;
 
 use super::Handler;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use common::lease::Lease;
 use common::unhashed::Unhashed;
 use kernel::time::{Duration, Time};
-use pattern::tracing::Activity;
+use pattern::telemetry::Activity;
 
 use super::data::{Entry, Row};
 use super::{Handler, Session};

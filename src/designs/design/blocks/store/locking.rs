@@ -5,8 +5,7 @@
 //! moment at which it is executed.
 
 use kernel::time::{Duration, Time};
-use pattern::telemetry;
-use pattern::tracing::Activity;
+use pattern::telemetry::{self, Activity};
 
 use super::locks::{Holder, Lock, Waiter};
 use super::{Handler, Stage};

@@ -29,7 +29,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::statistics::NodeStatus;
-use pattern::tracing::{Activity, Pool};
+use pattern::telemetry::{Activity, Pool};
 use pattern::view::NodeView;
 use pattern::widget::QueueView;
 

@@ -3,8 +3,7 @@
 use common::unhashed::Unhashed;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::telemetry::Event;
-use pattern::tracing::Activity;
+use pattern::telemetry::{Activity, Event};
 
 use super::{Aim, Calls, Client, Connection, Outgoing, Owner, Persistence, Phase};
 use crate::declaration::Metric;

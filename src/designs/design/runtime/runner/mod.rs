@@ -18,8 +18,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::statistics::mechanisms::SagaState;
-use pattern::telemetry::OperationKind;
-use pattern::tracing::{Activity, Effect, Pool, Source};
+use pattern::telemetry::{Activity, Effect, OperationKind, Pool, Source};
 use pattern::view::NodeView;
 use pattern::widget::{Row, TableView};
 

@@ -15,7 +15,7 @@
 use std::mem::take;
 
 use kernel::time::{Duration, Time};
-use pattern::tracing::Activity;
+use pattern::telemetry::Activity;
 
 use super::task::{Frame, Phase, Step, Task, Undo};
 use super::{Decision, Journal, Runner};

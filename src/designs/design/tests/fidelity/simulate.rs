@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 
 use kernel::time::Time;
-use pattern::telemetry::Event;
-use pattern::tracing::Source;
-use run::replay::TypedReplay;
+use pattern::telemetry::{Event, Source};
 
 use super::experiment::Experiment;
 use super::summary::{Observed, Request};
@@ -27,7 +25,7 @@ pub fn run(experiment: &Experiment, seed: u64) -> Observed {
     let mut requests = BTreeMap::new();
     let mut request_of_span = BTreeMap::new();
     let mut loses_writes = false;
-    let mut replay = TypedReplay::of(sim.as_ref(), Time::ZERO).expect("designs can be traced");
+    let mut replay = sim.replay(Time::ZERO).expect("designs can be traced");
     replay.advance(end, u32::MAX, &mut |at, node, event| match event {
         Event::Received { span, request: Some(id), source, .. } => {
             if node == users {

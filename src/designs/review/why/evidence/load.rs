@@ -2,8 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::telemetry::{Operation, Reason};
-use pattern::tracing::Pool;
+use pattern::telemetry::{Operation, Pool, Reason};
 
 use super::{BlockId, Edge, Share, Tally, Window};
 

@@ -3,8 +3,7 @@
 use kernel::ids::NodeId;
 
 use kernel::time::Time;
-use pattern::telemetry::Reason;
-use pattern::tracing::Pool;
+use pattern::telemetry::{Pool, Reason};
 
 use super::*;
 use crate::why::Mechanism;

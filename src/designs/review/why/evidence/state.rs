@@ -2,8 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::telemetry::{Operation, Reason};
-use pattern::tracing::Effect;
+use pattern::telemetry::{Effect, Operation, Reason};
 
 use super::{BlockId, Edge, Flow, Window};
 

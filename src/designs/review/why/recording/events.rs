@@ -2,8 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::time::Time;
-use pattern::telemetry::{OperationKind, Reason};
-use pattern::tracing::Effect;
+use pattern::telemetry::{Effect, OperationKind, Reason};
 
 use super::{MarkRef, Run};
 use crate::why::evidence::Edge;

@@ -4,7 +4,7 @@ use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::time::Time;
 use pattern::architecture::Kind;
-use pattern::tracing::{Activity, Pool};
+use pattern::telemetry::{Activity, Pool};
 
 use super::Run;
 use super::waits::{self, Piece};

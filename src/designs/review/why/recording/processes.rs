@@ -4,8 +4,7 @@ use kernel::ids::NodeId;
 use kernel::time::Time;
 use language::input::Input;
 use pattern::statistics::Phase;
-use pattern::telemetry::OperationKind;
-use pattern::tracing::Change;
+use pattern::telemetry::{Change, OperationKind};
 
 use super::Run;
 use crate::why::evidence::BlockId;

@@ -1,8 +1,7 @@
 //! Replays a run with a tracer, and keeps as much of it as fits.
 
 use kernel::time::{Duration, Time};
-use pattern::telemetry::{Event, Witness};
-use pattern::tracing::Effect;
+use pattern::telemetry::{Effect, Event, Witness};
 use scenario::limits;
 
 use crate::why::case::{self, Case};

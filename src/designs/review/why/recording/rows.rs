@@ -2,7 +2,7 @@
 
 use kernel::order::by_key;
 use kernel::time::Time;
-use pattern::tracing::Effect;
+use pattern::telemetry::Effect;
 
 use super::{MarkRef, Run};
 use crate::why::evidence::BlockId;

@@ -1,7 +1,7 @@
 //! Where the time of a span goes: its critical path.
 
 use kernel::time::Time;
-use pattern::tracing::Activity;
+use pattern::telemetry::Activity;
 
 use crate::why::evidence::{Wait, Window, percent};
 use crate::why::traces::{Kind, SpanRef};

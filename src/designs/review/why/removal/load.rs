@@ -4,8 +4,7 @@ use language::input::Input;
 use language::keys::{self, key_name};
 use language::limits;
 use language::model::{AllUnhealthy, Balance, Rollout};
-use pattern::telemetry::{Operation, Reason};
-use pattern::tracing::Pool;
+use pattern::telemetry::{Operation, Pool, Reason};
 
 use super::flaws::{QUICK_CHECK, QUICK_FAILOVER, quick_retries};
 use super::*;

@@ -4,8 +4,8 @@ use language::keys::{self, key_name};
 use language::limits;
 use language::model::{Commit, Mode};
 use pattern::architecture::Kind as Block;
+use pattern::language::Subject;
 use pattern::telemetry::Reason;
-use pattern::tracing::Subject;
 
 use super::flaws::{persistence, quick_redelivery};
 use super::load::{AMPLE, of_calls};

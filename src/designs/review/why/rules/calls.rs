@@ -3,9 +3,9 @@
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Kind as Block;
+use pattern::language::Subject;
 use pattern::statistics::Phase;
-use pattern::telemetry::{OperationKind, Reason};
-use pattern::tracing::{Activity, Change};
+use pattern::telemetry::{Activity, Change, OperationKind, Reason};
 
 use super::failures::{costliest, has_died, last_failure};
 use super::{MANY, demand, is_slower};
@@ -16,7 +16,6 @@ use crate::why::graph::{Answer, Question};
 use crate::why::recording::waits::{self, Piece};
 use crate::why::recording::{Run, median};
 use crate::why::traces::{Attempt, Kind, SpanRef};
-use pattern::tracing::Subject;
 
 /// From so many calls in a row on, their number helps to understand a delay.
 const SEVERAL: usize = 3;

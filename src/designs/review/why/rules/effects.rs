@@ -2,8 +2,7 @@
 
 use kernel::time::Time;
 use pattern::architecture::Kind as Block;
-use pattern::telemetry::{OperationKind, Reason};
-use pattern::tracing::{Activity, Effect};
+use pattern::telemetry::{Activity, Effect, OperationKind, Reason};
 
 use super::failures::has_died;
 use super::rows::lost_writes;

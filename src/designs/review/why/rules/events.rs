@@ -6,8 +6,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use language::model::Storage;
 use pattern::statistics::Phase;
-use pattern::telemetry::{OperationKind, Reason};
-use pattern::tracing::{Change, Effect};
+use pattern::telemetry::{Change, Effect, OperationKind, Reason};
 
 use super::failures::has_died;
 use super::processes::one_off;

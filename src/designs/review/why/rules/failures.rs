@@ -2,8 +2,7 @@
 
 use kernel::time::{Duration, Time};
 use language::input::{Fault, Input};
-use pattern::telemetry::Reason;
-use pattern::tracing::Activity;
+use pattern::telemetry::{Activity, Reason};
 
 use crate::why::evidence::{Calls, Finding, Impairment, Share, Wait, Window};
 use crate::why::graph::{Answer, Question};

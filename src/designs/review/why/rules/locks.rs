@@ -1,8 +1,7 @@
 //! Explains a wait for a lock by what its holder does, and the errors of statements that contend.
 
 use kernel::time::{Duration, Time};
-use pattern::telemetry::{OperationKind, Reason};
-use pattern::tracing::Activity;
+use pattern::telemetry::{Activity, OperationKind, Reason};
 
 use super::demand;
 use super::failures::rejected;

@@ -3,8 +3,7 @@
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Kind as Block;
-use pattern::telemetry::Reason;
-use pattern::tracing::Pool;
+use pattern::telemetry::{Pool, Reason};
 
 use super::calls::{is_slowed_by_fault, slowness};
 use super::{HOG, is_slower};

@@ -6,8 +6,7 @@ use language::input::Input;
 use language::model::{Arrivals, Rollout};
 use pattern::architecture::Kind as Block;
 use pattern::statistics::Phase;
-use pattern::telemetry::Reason;
-use pattern::tracing::{Change, Effect};
+use pattern::telemetry::{Change, Effect, Reason};
 
 use super::calls::routed;
 use super::failures::last_failure;

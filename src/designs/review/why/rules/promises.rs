@@ -3,7 +3,8 @@
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Kind as Block;
-use pattern::tracing::{Activity, Effect, Subject};
+use pattern::language::Subject;
+use pattern::telemetry::{Activity, Effect};
 
 use super::effects::{done, in_doubt};
 use super::rows::{lost_writes, repeated_write};

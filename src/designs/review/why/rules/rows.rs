@@ -3,8 +3,9 @@
 use kernel::ids::NodeId;
 use kernel::time::Duration;
 use pattern::architecture::Kind as Block;
+use pattern::language::Subject;
 use pattern::telemetry::OperationKind::{Acquire, Commit, Get, Invalidate, Lock, Put, Read};
-use pattern::tracing::{Change, Effect, Subject};
+use pattern::telemetry::{Change, Effect};
 
 use super::effects::done;
 use super::promises::{subject, witness};

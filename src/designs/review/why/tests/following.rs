@@ -1,9 +1,8 @@
 //! Following one request.
 
 use kernel::time::{Duration, Time};
-use pattern::tracing::Event;
+use pattern::telemetry::Event;
 use run::Sim;
-use run::replay::TypedReplay;
 use scenario::Scenario;
 
 use super::{parse, stories};
@@ -118,7 +117,7 @@ fn the_spans_of_a_replay_are_the_requests_that_its_run_counts() {
         let scenario = &stories(id)[0];
         let (sim, mut ended) = (run(scenario, 9_000), 0);
         let mut traces = crate::why::traces::Traces::default();
-        let mut replay = TypedReplay::of(sim.as_ref(), Time::ZERO).unwrap();
+        let mut replay = sim.replay(Time::ZERO).unwrap();
         assert!(replay.advance(sim.now(), u32::MAX, &mut |at, node, it| traces.add(at, node, it)));
         let roots = traces.all().filter_map(|it| it.root()).filter(|it| it.end != Time::NEVER);
         let time: u64 = roots.inspect(|_| ended += 1).map(|it| it.length(sim.now()).0).sum();
@@ -128,20 +127,22 @@ fn the_spans_of_a_replay_are_the_requests_that_its_run_counts() {
 }
 
 #[test]
-fn the_released_replay_has_operations_and_errors_as_text() {
+fn a_replay_names_operations_and_errors() {
     let sim = run(&parse(PAYMENTS), 3_000);
     let (mut operations, mut errors) = (Vec::new(), Vec::new());
     let mut replay = sim.replay(Time::ZERO).unwrap();
     replay.advance(sim.now(), u32::MAX, &mut |_, _, event| match event {
-        Event::Received { operation, .. } => operations.push(operation),
-        Event::Called { operation, callee, .. } => operations.push(format!("{callee}:{operation}")),
+        Event::Received { operation, .. } => operations.push(operation.to_string()),
+        Event::Called { operation, .. } => {
+            operations.push(format!("{}:{operation}", operation.block()))
+        }
         Event::Ended { error, .. } => errors.extend(error),
         _ => {}
     });
 
     let first = "users 1:api.order order 2:pay.charge charge 3:events.placed publish events.placed";
     assert_eq!(operations[..8].join(" "), first);
-    assert_eq!(errors[0], "timeout");
+    assert_eq!(errors[0].word(), "timeout");
 }
 
 #[test]

@@ -2,8 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::prose::{count, duration, time};
-use pattern::telemetry::{Operation, OperationKind, Reason};
-use pattern::tracing::Effect;
+use pattern::telemetry::{Effect, Operation, OperationKind, Reason};
 
 use super::clause::{Clause, clause};
 use super::{Phrase, Writer, say};

@@ -1,7 +1,7 @@
 //! Says how a run without a suspected cause differs from the design, and what it shows.
 
 use kernel::prose::time;
-use pattern::tracing::Pool;
+use pattern::telemetry::Pool;
 
 use super::Writer;
 use super::clause::{Clause, clause};

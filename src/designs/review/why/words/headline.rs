@@ -1,6 +1,6 @@
 //! The headline: the tested cause, and what links it to the rest of the chain.
 
-use pattern::tracing::Pool;
+use pattern::telemetry::Pool;
 
 use super::Writer;
 use super::figures::list;

@@ -2,7 +2,7 @@
 
 use kernel::prose::{agree, count, duration, time};
 use pattern::architecture::Kind as Block;
-use pattern::tracing::Pool;
+use pattern::telemetry::Pool;
 
 use super::clause::{Clause, clause};
 use super::figures::{during, rate};

@@ -4,8 +4,7 @@ use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::Phase;
-use pattern::telemetry::{OperationKind, Reason};
-use pattern::tracing::{Activity, Change, Effect};
+use pattern::telemetry::{Activity, Change, Effect, OperationKind, Reason};
 
 use super::log::Entry;
 use super::state::has_died;

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::{NodeStatus, Phase};
-use pattern::telemetry::{DataFlow, Event, Operation, OperationKind, Reason};
-use pattern::tracing::{Activity, Change, Effect, Pool, Source};
+use pattern::telemetry::{
+    Activity, Change, DataFlow, Effect, Event, Operation, OperationKind, Pool, Reason, Source,
+};
 use run::Sim;
-use run::replay::TypedReplay;
 use scenario::Scenario;
 
 use crate::trial;
@@ -110,7 +110,7 @@ impl Entry {
 impl<'a> Log<'a> {
     pub fn of(scenario: &'a Scenario, until: Time) -> Log<'a> {
         let sim = trial::start(scenario, scenario.setup.seed).unwrap();
-        let mut replay = TypedReplay::of(sim.as_ref(), Time::ZERO).unwrap();
+        let mut replay = sim.replay(Time::ZERO).unwrap();
         let (entries, effects, changes, flows) = Default::default();
         let roles = sim.roles().to_vec();
         let mut log =

@@ -2,8 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::telemetry::{OperationKind, Reason};
-use pattern::tracing::{Activity, Pool, Source};
+use pattern::telemetry::{Activity, OperationKind, Pool, Reason, Source};
 
 use super::load::is_work;
 use super::log::Entry;

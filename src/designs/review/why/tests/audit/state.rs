@@ -2,8 +2,7 @@
 
 use kernel::time::Time;
 use pattern::statistics::Phase;
-use pattern::telemetry::{DataFlow, OperationKind, Reason};
-use pattern::tracing::{Activity, Change, Effect, Source};
+use pattern::telemetry::{Activity, Change, DataFlow, Effect, OperationKind, Reason, Source};
 
 use super::log::Entry;
 use super::{Auditor, Check, require, tally};

@@ -1,72 +1,38 @@
-//! What the nodes of a design report while its run is replayed with a [`Tracer`]: the spans of all requests, as in
-//! distributed tracing, their effects, and the changes of processes and replicas.
-//!
-//! Tracing changes no record and no digest. A run without a tracer reports nothing. Designs report the typed events
-//! of [`crate::telemetry`], of which [`Event`] is the released form.
-
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+//! The events that nodes report, and their parts.
 
 use kernel::ids::NodeId;
-use kernel::time::Duration;
 
+use super::{Operation, Reason};
 use crate::statistics::Phase;
-use crate::telemetry::{Detail, Report};
-
-/// Collects what nodes report. Its clones share their events.
-#[derive(Clone, Debug, Default)]
-pub struct Tracer(Arc<Mutex<Vec<(NodeId, Report)>>>, Detail);
-
-impl Tracer {
-    /// Adds an event of a node.
-    pub fn report(&self, node: NodeId, event: Event) {
-        self.reports().push((node, Report::Text(event)));
-    }
-
-    /// Passes on the events since the last call, in order.
-    pub fn drain(&self, each: &mut dyn FnMut(NodeId, Event)) {
-        for (node, report) in self.reports().drain(..) {
-            if let Some(event) = report.into_text() {
-                each(node, event);
-            }
-        }
-    }
-
-    pub(crate) fn with_detail(detail: Detail) -> Tracer {
-        Tracer(Arc::default(), detail)
-    }
-
-    #[inline]
-    pub(crate) fn detail(&self) -> Detail {
-        self.1
-    }
-
-    pub(crate) fn reports(&self) -> MutexGuard<'_, Vec<(NodeId, Report)>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
 
 /// Something that has happened at a node. A node gives each of its spans a number of its own, and health checks belong
-/// to no request. Errors are named by their reason.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// to no request.
+#[derive(Clone, Debug)]
 pub enum Event {
     /// The node has taken a request, a statement or an event.
-    Received { span: u32, request: Option<u32>, key: u32, operation: String, source: Source },
-    /// It has begun a call of the block with this index, for which the span `parent` waits.
-    Called { span: u32, request: Option<u32>, parent: Option<u32>, callee: u8, operation: String },
+    Received { span: u32, request: Option<u32>, key: u32, operation: Operation, source: Source },
+    /// It has begun a call, for which the span `parent` waits.
+    Called { span: u32, request: Option<u32>, parent: Option<u32>, operation: Operation },
     /// A call has sent an attempt. A hedged request and a redirected one have the number of their attempt.
     Sent { span: u32, attempt: u16, to: NodeId, is_hedged: bool },
     /// The current attempt of a call has ended, or was not even sent.
-    Settled { span: u32, error: Option<&'static str> },
+    Settled { span: u32, error: Option<Reason> },
     /// A span spends its time on something else from now on.
     Entered { span: u32, activity: Activity },
     /// A span has got this worker, core or connection. A transaction keeps its connection beyond the span.
     Took { span: u32, pool: Pool, slot: u16 },
     /// A span has ended.
-    Ended { span: u32, error: Option<&'static str>, is_miss: bool },
+    Ended { span: u32, error: Option<Reason>, is_miss: bool },
     /// A request has had an effect, in this span if that is known.
     Affected { request: u32, span: Option<u32>, effect: Effect },
     /// The node has changed, or its view of others.
     Changed(Change),
+    /// The property with this index is violated.
+    Violated { property: usize, witness: Witness },
+    /// A broken promise about data has counted further cases.
+    Damaged { property: usize, request: Option<u32>, cases: u64 },
+    /// A value has been stored, loaded or used.
+    Data(DataFlow),
 }
 
 /// Where a node has got a request from.
@@ -153,29 +119,32 @@ pub enum Change {
     Evicted { member: NodeId, is_slow: bool },
 }
 
-/// What a promise is about. Blocks are named by their index.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Subject {
-    /// The loads with these indexes recover.
-    Recovery { loads: Vec<usize>, within: Duration },
-    /// The requests of a load succeed, are in time, or both.
-    Objective { load: usize, within: Option<Duration>, counts_errors: bool },
-    /// The queue of a block, or the lag of a broker.
-    Level(usize),
-    /// How often a request has these facts, and when. Without the first, it is the success of the request.
-    Facts { first: Option<String>, second: String, within: Option<Duration> },
-    /// The order of a fact.
-    Order(String),
-    /// The updates of a store's rows, and their bounds.
-    Updates(usize),
-    /// The sum of the rows of these stores.
-    Sum(Vec<usize>),
-    /// The acknowledged writes of a store stay.
-    Durability(usize),
-    /// No old leader writes to a store.
-    Fencing(usize),
-    /// The reads of a store are fresh.
-    Reads(usize),
-    /// A store follows a source.
-    Projection { view: usize, source: usize, within: Duration },
+/// How a value gets from one request to another, and decides what that does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DataFlow {
+    /// A store has applied a commit, so that readers of this node see it. It may not be acknowledged yet.
+    Stored { request: u32, key: u32, version: u64 },
+    /// A span has put the result of a call into a variable. The result rests on this row, if on any.
+    Loaded { span: u32, variable: u8, value: i64, row: Option<RowVersion> },
+    /// A span has evaluated a condition that depends on these variables, one bit for each.
+    Branched { span: u32, variables: u64 },
+}
+
+/// A version of a row of the store with this index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RowVersion {
+    pub store: u8,
+    pub key: u32,
+    pub version: u64,
+}
+
+/// The requests and the key that show a violation, as far as its promise is about any.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Witness {
+    /// The request that has broken the promise.
+    pub request: Option<u32>,
+    /// The request whose write it has overwritten, or that has overtaken it.
+    pub rival: Option<u32>,
+    /// The key of the row or of the events.
+    pub key: Option<u32>,
 }

@@ -12,13 +12,12 @@ use pattern::assist::{Completion, Diagnostic, Token};
 use pattern::declare::StatementError;
 use pattern::editor::Part;
 use pattern::language::{Group, Language, Subject};
-use pattern::tactics::Tactics;
 use run::diagnostic::Located;
 use run::parser::Parser;
 
 use crate::architecture;
 use crate::promises::subjects::subjects;
-use crate::tactics::{ADVISER, DesignTactics};
+use crate::tactics::ADVISER;
 
 /// The latency within a zone.
 const IN_ZONE: Latency = Latency::Uniform(Duration::micros(400), Duration::micros(600));
@@ -64,10 +63,6 @@ impl Language for Designs {
     fn last_start(&self, statements: &[&str]) -> Time {
         let model = read(statements, &[]).ok().map(|it| it.model);
         model.and_then(|it| it.single_requests().max()).unwrap_or_default()
-    }
-
-    fn tactics(&self) -> Option<&'static dyn Tactics> {
-        Some(&DesignTactics)
     }
 
     fn commands(&self) -> &'static [&'static str] {

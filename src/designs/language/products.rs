@@ -32,7 +32,7 @@ pub fn obstacle(tree: &Tree, edit: &Edit) -> Option<String> {
         (!control.refusal_for_writes.is_empty() && !retries_less && writes(tree, to))
             .then(|| control.refusal_for_writes.into())
     };
-    match edit.effect()? {
+    match &edit.effect {
         Effect::Set(target, change) => refusal(target, &change.key, &change.value),
         // A store without isolation levels has no row locks either.
         Effect::Rewrite(_, Rewrite::Transaction { stores }) => stores.iter().find_map(|store| {
@@ -47,7 +47,7 @@ pub fn nearest(tree: &Tree, edit: &Edit) -> Option<Edit> {
     if obstacle(tree, edit).is_none() {
         return Some(edit.clone());
     }
-    let Effect::Set(target, change) = edit.effect()? else { return None };
+    let Effect::Set(target, change) = &edit.effect else { return None };
     let (subject, setting) = resolve(tree, target, &change.key, &change.value)?;
     let (_, control) = subject.control(&setting)?;
 
@@ -58,7 +58,7 @@ pub fn nearest(tree: &Tree, edit: &Edit) -> Option<Edit> {
 
 /// How to configure edits that belong together, in one text for each product and place.
 pub fn configuration(tree: &Tree, edits: &[Edit]) -> Vec<String> {
-    let changes = edits.iter().filter_map(|edit| match edit.effect()? {
+    let changes = edits.iter().filter_map(|edit| match &edit.effect {
         Effect::Set(target, change) if obstacle(tree, edit).is_none() => Some((target, change)),
         _ => None,
     });

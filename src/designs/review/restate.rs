@@ -6,14 +6,12 @@ use language::edit::Edit;
 use language::input::Input;
 use language::{Toolkit, input_of};
 use pattern::language::Group;
-use pattern::tactics::Tactics;
 use run::syntax::{Groups, Regrouping};
 use scenario::Scenario;
 
-/// The tactics of a scenario's language.
-pub fn tactics(scenario: &Scenario) -> Result<&'static dyn Tactics, String> {
-    let tactics = scenario.pattern.language().and_then(|it| it.tactics());
-    tactics.ok_or_else(|| {
+/// The toolkit of a scenario that is to be repaired.
+pub fn toolkit(scenario: &Scenario) -> Result<&'static Toolkit, String> {
+    Toolkit::of(scenario.pattern).ok_or_else(|| {
         format!("Only designs can be repaired, and {} is not one", scenario.pattern.info.id)
     })
 }
@@ -26,14 +24,7 @@ pub fn lines(scenario: &Scenario) -> Vec<&str> {
 /// The scenario after some edits. A fault of a block, a zone or an edge also hits the nodes that they gain. But where
 /// a block had one node, a fault of that machine stays the fault of one machine.
 pub fn restate(scenario: &Scenario, edits: &[Edit]) -> Result<Scenario, String> {
-    let statements = match Toolkit::of(scenario.pattern) {
-        Some(toolkit) => (toolkit.apply)(&lines(scenario), edits)?,
-        // A program's own language gets its edits back as it has proposed them.
-        None => {
-            let printed: Vec<_> = edits.iter().map(|edit| edit.printed().clone()).collect();
-            tactics(scenario)?.apply(&lines(scenario), &printed)?
-        }
-    };
+    let statements = (toolkit(scenario)?.apply)(&lines(scenario), edits)?;
     with_statements(scenario, &statements)
 }
 

@@ -10,7 +10,6 @@ use crate::architecture::Architecture;
 use crate::assist::{Completion, Diagnostic, Token};
 use crate::declare::StatementError;
 use crate::editor::Part;
-use crate::tactics::Tactics;
 
 /// The language of a pattern's statements. Its functions take all statements of a scenario, one a line, with
 /// their indentation and their comments.
@@ -29,10 +28,6 @@ pub trait Language: Sync {
     }
     /// The blocks and edges, if the statements declare a system.
     fn architecture(&self, _statements: &[&str]) -> Option<Architecture> {
-        None
-    }
-    /// The changes that may repair a system, if the statements declare one.
-    fn tactics(&self) -> Option<&'static dyn Tactics> {
         None
     }
     /// What each property is about, if the statements declare a system.

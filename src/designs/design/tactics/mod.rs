@@ -31,18 +31,15 @@ mod survey;
 mod table;
 #[cfg(test)]
 mod tests;
-mod untraced;
 
-use language::edit::{self, Adviser, Cure, Trouble};
+use language::edit::{Adviser, Concern, Cure, Evidence, Trouble};
 use pattern::statistics::Statistics;
-use pattern::tactics::{Concern, Edit, Evidence, Proposal, Tactics};
 
 use crate::text::tree::{Claim, Tree};
 use crate::{model, text};
 use survey::Survey;
 
-/// The tactics of designs for programs, with edits in their printed form. The workspace uses [`ADVISER`].
-pub struct DesignTactics;
+pub const ADVISER: Adviser = Adviser { concerns, cures };
 
 /// The promises in the order of their properties, which follow that of recovery.
 fn claims(tree: &Tree) -> impl Iterator<Item = &Claim> {
@@ -62,50 +59,19 @@ fn concern(claim: &Claim) -> Concern {
     }
 }
 
-/// The cures for each trouble of a failing run. A design with errors has none.
-fn cures(
-    statements: &[&str],
-    evidence: &Evidence,
-    troubles: &dyn Fn(&Survey) -> Vec<Trouble>,
-) -> Vec<Vec<Cure>> {
+fn concerns(statements: &[&str]) -> Vec<Concern> {
+    let (tree, _) = text::parse(statements, &[]);
+    let is_stated = claims(&tree).count() < tree.promises.len();
+    [Concern::Recovery { is_stated }].into_iter().chain(claims(&tree).map(concern)).collect()
+}
+
+/// A design with errors has no cures.
+fn cures(statements: &[&str], troubles: &[Trouble], evidence: &Evidence) -> Vec<Cure> {
     let Ok((tree, model)) = model::read(statements, &[]) else { return Vec::new() };
     let claim = evidence.property.checked_sub(1).and_then(|index| claims(&tree).nth(index));
     let idle = Statistics::default();
     let survey = Survey::new(&tree, &model, claim, evidence, &idle);
-    let of_trouble = |trouble| prescription::cures(statements, &survey, trouble);
-    troubles(&survey).iter().map(of_trouble).collect()
-}
 
-pub const ADVISER: Adviser = Adviser {
-    cures: |statements, troubles, evidence| {
-        let mut all = cures(statements, evidence, &|_| troubles.to_vec()).into_iter();
-        all.find(|cures| cures.iter().any(|cure| !cure.is_question)).unwrap_or_default()
-    },
-};
-
-impl Tactics for DesignTactics {
-    fn concerns(&self, statements: &[&str]) -> Vec<Concern> {
-        let (tree, _) = text::parse(statements, &[]);
-        let is_stated = claims(&tree).count() < tree.promises.len();
-        [Concern::Recovery { is_stated }].into_iter().chain(claims(&tree).map(concern)).collect()
-    }
-
-    fn propose(&self, statements: &[&str], evidence: &Evidence) -> Vec<Proposal> {
-        let mut proposals = Vec::new();
-        for cure in cures(statements, evidence, &untraced::troubles).concat() {
-            for size in cure.sizes {
-                proposals.push(Proposal {
-                    tactic: cure.tactic.clone(),
-                    edits: size.edits.iter().map(|edit| edit.printed().clone()).collect(),
-                    weight: 100 - proposals.len().min(99) as u32,
-                    is_obvious: proposals.is_empty(),
-                });
-            }
-        }
-        proposals
-    }
-
-    fn apply(&self, statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String> {
-        edit::apply(statements, &edits.iter().cloned().map(edit::Edit::from).collect::<Vec<_>>())
-    }
+    let mut all = troubles.iter().map(|trouble| prescription::cures(statements, &survey, trouble));
+    all.find(|cures| cures.iter().any(|cure| !cure.is_question)).unwrap_or_default()
 }

@@ -94,7 +94,7 @@ fn complete(survey: &Survey, wanted: Edits) -> Size {
 
     let mut edits: Vec<Edit> = Vec::new();
     for edit in wanted.into_iter().chain(keys.into_iter().flatten()) {
-        if edits.iter().all(|known| known.place() != edit.place()) {
+        if !edits.iter().any(|known| known.overlaps(&edit)) {
             edits.push(edit);
         }
     }
@@ -122,7 +122,7 @@ fn keys_for(survey: &Survey, edit: &Edit) -> Option<Edits> {
 
 /// What an edit adds, other than replicas.
 fn resource(survey: &Survey, edit: &Edit) -> Option<String> {
-    let Effect::Set(target, setting) = edit.effect()? else { return None };
+    let Effect::Set(target, setting) = &edit.effect else { return None };
     let key = setting.key.as_str();
     let (noun, each) = match key {
         key_name::WORKERS => (key, "each node of "),

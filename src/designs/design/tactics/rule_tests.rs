@@ -1,10 +1,9 @@
 //! Each rule refuses an edit that breaks it, and no cure offers such an edit for a generated design.
 
 use kernel::time::Duration;
-use language::edit::{self, Edit, Problem, Trouble};
+use language::edit::{self, Edit, Evidence, Problem, Trouble};
 use language::keys;
 use pattern::statistics::Statistics;
-use pattern::tactics::Evidence;
 use proptest::prelude::*;
 use proptest::sample::select;
 
@@ -39,7 +38,7 @@ fn verdict(steps: &str, edits: &[&str]) -> Result<(), Rule> {
     let lines: Vec<&str> = design.lines().collect();
     let decode = |edit: &&str| {
         let words: Vec<&str> = edit.split('|').map(str::trim).chain([""]).collect();
-        Edit::from([0, 1, 2, 3].map(|index| words[index].to_string()))
+        Edit::try_from([0, 1, 2, 3].map(|index| words[index].to_string())).unwrap()
     };
     let edits: Vec<Edit> = edits.iter().map(decode).collect();
 

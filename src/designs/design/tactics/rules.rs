@@ -8,10 +8,9 @@
 //! lasts longer.
 
 use kernel::time::Duration;
-use language::edit::{Edit, Effect, Rewrite, Target};
+use language::edit::{Edit, Effect, Evidence, Rewrite, Target};
 use language::keys::{self, key_name};
 use pattern::statistics::Statistics;
-use pattern::tactics::Evidence;
 
 use super::sequence::{self, keeps_effects, waits_in_transactions};
 use super::site::Site;
@@ -100,7 +99,7 @@ fn is_small(edits: &[Edit]) -> bool {
     let edge_settings = || edits.iter().filter_map(Edit::of_edge);
     let count = |key: &str| edge_settings().filter(|(.., setting)| setting.key == key).count();
     let is_failover = |edit: &&Edit| {
-        matches!(edit.effect(), Some(Effect::Set(Target::Block(Kind::Store, _), setting))
+        matches!(&edit.effect, Effect::Set(Target::Block(Kind::Store, _), setting)
             if FAILOVER_KEYS.contains(&setting.key.as_str()))
     };
 
@@ -118,7 +117,7 @@ fn is_small(edits: &[Edit]) -> bool {
 
     // The source of a read is as easy to check as a setting.
     let rewrites = edits.iter().filter(|edit| {
-        matches!(edit.effect(), Some(Effect::Rewrite(_, rewrite)) if !matches!(rewrite, Rewrite::ReadBack { .. }))
+        matches!(&edit.effect, Effect::Rewrite(_, rewrite) if !matches!(rewrite, Rewrite::ReadBack { .. }))
     });
     edits.len() <= CHANGES_MAX + extras + keys && rewrites.count() <= 1
 }
@@ -161,10 +160,10 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
         near.extend(self.after.downstream(&[cause]).iter().map(|link| link.to.name()));
 
         let is_near = |name: &String| near.contains(&name.as_str());
-        edits.iter().all(|edit| match edit.effect() {
-            Some(Effect::Set(Target::Edge { from, to }, _)) => is_near(from) && is_near(to),
-            Some(Effect::Set(Target::Block(_, name), _)) => is_near(name),
-            Some(Effect::Set(Target::Operation(path), _) | Effect::Rewrite(path, _)) => {
+        edits.iter().all(|edit| match &edit.effect {
+            Effect::Set(Target::Edge { from, to }, _) => is_near(from) && is_near(to),
+            Effect::Set(Target::Block(_, name), _) => is_near(name),
+            Effect::Set(Target::Operation(path), _) | Effect::Rewrite(path, _) => {
                 is_near(&path.block)
             }
             _ => false,

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use language::edit::{Problem, Trouble};
-use pattern::tactics::Evidence;
+use language::edit::{Evidence, Problem, Trouble};
 
 use super::ADVISER;
 

@@ -5,10 +5,9 @@ use std::fmt::Display;
 use kernel::dist::Latency;
 use kernel::ids::NodeId;
 use kernel::time::Duration;
-use language::edit::{self, Callee, Edit, OperationPath, Rewrite, Target, setting};
+use language::edit::{self, Callee, Edit, Evidence, OperationPath, Rewrite, Target, setting};
 use language::keys::{self, Key};
 use pattern::statistics::{Phase, Statistics};
-use pattern::tactics::Evidence;
 
 use crate::editor::graph;
 use crate::model::{Model, Store};

@@ -1,14 +1,13 @@
-//! Each cure repairs a design, the manual has the table, and the released tactics propose from it.
+//! Each cure repairs a design, and the manual has the table.
 
 use std::fs;
 
-use language::edit::{self, Problem, Size, Trouble};
-use pattern::tactics::{Evidence, Tactics};
+use language::edit::{self, Evidence, Problem, Size, Trouble};
 use run::Sim;
 use run::assessment::PropertyResult::{Holds, Violated};
 
+use super::ADVISER;
 use super::table::{Means, Remedy, remedies};
-use super::{ADVISER, DesignTactics};
 use crate::tests::outcome::run;
 
 const START: &str = "<!-- generated from the table of cures -->\n";
@@ -113,29 +112,4 @@ fn each_cure_repairs_a_design() {
     let wrong =
         Vec::from_iter(examples.split("\n\n").flat_map(|text| mistakes(text, &mut untried)));
     assert!(wrong.is_empty() && untried.is_empty(), "{wrong:#?}, without an example: {untried:?}");
-}
-
-#[test]
-fn the_released_tactics_propose_from_the_table() {
-    for (promise, first) in [
-        ("promise paid at most once", "idempotency"),
-        ("promise no lost update in db", "atomic write"),
-        ("promise acknowledged writes stay in db", "synchronous replication"),
-    ] {
-        let steps = "  on pay: x = read db; write db x + 1 fact paid";
-        let lines = [
-            "load users open 5/s",
-            "  do api.pay",
-            "service api",
-            steps,
-            "store db replicas=2",
-            promise,
-        ];
-        let evidence = Evidence { property: 1, faulty: &[], failing: &[], healthy: &[] };
-        let proposals = DesignTactics.propose(&lines, &evidence);
-        assert_eq!(proposals[0].tactic, first);
-        assert!(
-            proposals.iter().all(|proposal| DesignTactics.apply(&lines, &proposal.edits).is_ok())
-        );
-    }
 }

@@ -1,14 +1,44 @@
 //! What a repair asks of the table of cures, and what it gets: problems at their places, and cures in a few sizes.
 
-use pattern::tactics::{Evidence, Proposal};
+use kernel::ids::NodeId;
+use pattern::statistics::Statistics;
 use serde::{Deserialize, Serialize};
 
 use super::Edit;
 
 /// The table of cures, as a part of the [`Toolkit`](crate::Toolkit).
 pub struct Adviser {
+    /// What each property is about.
+    pub concerns: fn(statements: &[&str]) -> Vec<Concern>,
     /// The cures of the first trouble that has any, the standard one first. The metrics of the evidence size them.
     pub cures: fn(statements: &[&str], troubles: &[Trouble], evidence: &Evidence) -> Vec<Cure>,
+}
+
+/// What a property is about, which decides under which faults it can be kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Concern {
+    /// Recovery after the last fault.
+    Recovery {
+        /// Whether the statements promise it in so many words.
+        is_stated: bool,
+    },
+    /// Success rates, latencies and backlogs. Enough faults break these in any system.
+    ServiceLevel,
+    /// Facts and stored values.
+    Correctness,
+}
+
+/// What a run shows in which a property is broken.
+#[derive(Clone, Copy, Debug)]
+pub struct Evidence<'a> {
+    /// The index of the property.
+    pub property: usize,
+    /// The nodes that the actions until then have named.
+    pub faulty: &'a [NodeId],
+    /// The metrics of the run until the violation.
+    pub failing: &'a [Statistics],
+    /// Those of the same statements without the actions.
+    pub healthy: &'a [Statistics],
 }
 
 /// Declares the problems with their descriptions.
@@ -126,15 +156,6 @@ impl Cure {
         match self.trade_off.as_str() {
             "" => format!("{}.", self.words),
             trade_off => format!("{}. Trade-off: {trade_off}", self.words),
-        }
-    }
-}
-
-impl From<Proposal> for Cure {
-    fn from(Proposal { tactic, edits, .. }: Proposal) -> Self {
-        let size = Size { edits: edits.into_iter().map(Edit::from).collect(), ..Size::default() };
-        Cure {
-            words: format!("Apply “{tactic}”"), tactic, sizes: vec![size], ..Cure::default()
         }
     }
 }

@@ -17,9 +17,8 @@ pub fn apply(statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String>
     let unedited = tree.clone();
     let before = graph::edges(&tree);
     for edit in edits {
-        let printed = edit.printed();
-        let misfit = || format!("“{} {}” does not fit the design", printed.subject, printed.text);
-        edit.effect().and_then(|effect| carry_out(&mut tree, effect)).ok_or_else(misfit)?;
+        let misfit = || format!("“{} {}” does not fit the design", edit.subject(), edit.text);
+        carry_out(&mut tree, &edit.effect).ok_or_else(misfit)?;
     }
     let after = graph::edges(&tree);
     let is_in = |all: &[(String, String)], edge: &Edge| {

@@ -1,11 +1,8 @@
-//! The printed form of an edit: the strings of the released [`pattern::tactics::Edit`].
+//! An edit as four words, which reports show and web workers exchange: subject, key, value and text.
 //!
-//! They are parsed only where they come from outside: from a program, from its own tactics, or from a web worker. Names have
-//! no spaces, dots or colons, and are told from keywords by their position. So any name is decoded as itself.
+//! Names have no spaces, dots or colons, and are told from keywords by their position. So any name is decoded as itself.
 
 use std::fmt;
-
-use pattern::tactics::Edit as Printed;
 
 use super::{Alteration, Callee, Edit, Effect, OperationPath, Rewrite, Setting, Target};
 use crate::text::tree::Kind;
@@ -15,54 +12,57 @@ const TRAFFIC: &str = "traffic";
 const ALTERATION: &str = "alteration";
 
 impl Edit {
-    /// `text` is what readers see after the subject.
-    pub fn new(effect: Effect, text: String) -> Edit {
-        let (subject, (key, value)) = match &effect {
-            Effect::Set(target, Setting { key, value }) => {
-                (target.to_string(), (key.as_str(), value.clone()))
-            }
-            Effect::Rewrite(path, rewrite) => (format!("{path}:"), rewrite.words()),
-            Effect::Traffic { load, percent } => {
-                (format!("load {load}"), (TRAFFIC, percent.to_string()))
-            }
-            Effect::Alter { kind, block, alteration } => {
-                (format!("{} {block}", kind.keyword()), (ALTERATION, alteration.encode()))
-            }
-        };
-        Edit { printed: Printed { subject, key: key.into(), value, text }, effect: Some(effect) }
+    /// What it changes: `edge api -> pay`, `store orders`, or the steps of `service api on checkout:`.
+    pub fn subject(&self) -> String {
+        match &self.effect {
+            Effect::Set(target, _) => target.to_string(),
+            Effect::Rewrite(path, _) => format!("{path}:"),
+            Effect::Traffic { load, .. } => format!("load {load}"),
+            Effect::Alter { kind, block, .. } => format!("{} {block}", kind.keyword()),
+        }
     }
-}
 
-impl From<Printed> for Edit {
-    fn from(printed: Printed) -> Edit {
-        Edit { effect: decode(&printed), printed }
-    }
-}
-
-impl From<[String; 4]> for Edit {
-    fn from([subject, key, value, text]: [String; 4]) -> Edit {
-        Printed { subject, key, value, text }.into()
+    /// The setting and its value, or the kind of change and what that is about.
+    pub fn key_and_value(&self) -> (&str, String) {
+        match &self.effect {
+            Effect::Set(_, Setting { key, value }) => (key, value.clone()),
+            Effect::Rewrite(_, rewrite) => rewrite.words(),
+            Effect::Traffic { percent, .. } => (TRAFFIC, percent.to_string()),
+            Effect::Alter { alteration, .. } => (ALTERATION, alteration.encode()),
+        }
     }
 }
 
 impl From<Edit> for [String; 4] {
     fn from(edit: Edit) -> [String; 4] {
-        let Printed { subject, key, value, text } = edit.printed;
-        [subject, key, value, text]
+        let (key, value) = edit.key_and_value();
+        [edit.subject(), key.into(), value, edit.text]
     }
 }
 
-fn decode(Printed { subject, key, value, .. }: &Printed) -> Option<Effect> {
+impl TryFrom<[String; 4]> for Edit {
+    type Error = &'static str;
+
+    fn try_from([subject, key, value, text]: [String; 4]) -> Result<Edit, Self::Error> {
+        let effect = decode(&subject, &key, &value).ok_or("These words are not an edit")?;
+        Ok(Edit { effect, text })
+    }
+}
+
+fn decode(subject: &str, key: &str, value: &str) -> Option<Effect> {
     let head = subject.strip_suffix(':');
-    Some(match (Target::decode(head.unwrap_or(subject))?, key.as_str()) {
+    Some(match (Target::decode(head.unwrap_or(subject))?, key) {
         (Target::Operation(path), _) if head.is_some() => {
             Effect::Rewrite(path, Rewrite::decode(key, value)?)
         }
-        (Target::Block(_, load), TRAFFIC) => Effect::Traffic { load, percent: value.parse().ok()? },
+        // A balancer has a setting with this key.
+        (Target::Block(Kind::Load, load), TRAFFIC) => {
+            Effect::Traffic { load, percent: value.parse().ok()? }
+        }
         (Target::Block(kind, block), ALTERATION) => {
             Effect::Alter { kind, block, alteration: Alteration::decode(value)? }
         }
-        (target, _) => Effect::Set(target, Setting { key: key.clone(), value: value.clone() }),
+        (target, _) => Effect::Set(target, Setting { key: key.into(), value: value.into() }),
     })
 }
 

@@ -1,7 +1,7 @@
 //! The edits of repairs: a setting gets another value, or the steps of an operation are rewritten.
 //!
-//! An [`Edit`] is a typed [`Effect`] with its printed form, the released [`pattern::tactics::Edit`]. Code decides by the
-//! effect. The printed form is for reports, workers and other programs, and only `encoding` writes and parses it.
+//! Code decides by the [`Effect`] of an [`Edit`]. Its words are for reports and web workers, and only `encoding` writes and
+//! parses them.
 
 mod adviser;
 mod alteration;
@@ -13,7 +13,7 @@ mod steps;
 #[cfg(test)]
 mod tests;
 
-pub use adviser::{Adviser, Cure, Problem, Size, Trouble};
+pub use adviser::{Adviser, Concern, Cure, Evidence, Problem, Size, Trouble};
 pub use alteration::Alteration;
 pub use apply::apply;
 pub use steps::uses;
@@ -27,10 +27,11 @@ use crate::text::values;
 
 /// A change of one setting or of some steps. It names what it changes, so that edits can be combined in any order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "[String; 4]", into = "[String; 4]")]
+#[serde(try_from = "[String; 4]", into = "[String; 4]")]
 pub struct Edit {
-    effect: Option<Effect>,
-    printed: pattern::tactics::Edit,
+    pub effect: Effect,
+    /// What readers see after the subject: `bulkhead=24`, or some words about the steps.
+    pub text: String,
 }
 
 /// What an edit does to a design.
@@ -101,33 +102,28 @@ pub enum Rewrite {
 }
 
 impl Edit {
-    /// `None` for an edit of another language, which only that can carry out.
-    pub fn effect(&self) -> Option<&Effect> {
-        self.effect.as_ref()
-    }
-
-    pub fn printed(&self) -> &pattern::tactics::Edit {
-        &self.printed
+    pub fn new(effect: Effect, text: String) -> Edit {
+        Edit { effect, text }
     }
 
     /// The caller, the callee and the setting, if it changes an edge.
     pub fn of_edge(&self) -> Option<(&str, &str, &Setting)> {
-        let Effect::Set(Target::Edge { from, to }, setting) = self.effect()? else { return None };
+        let Effect::Set(Target::Edge { from, to }, setting) = &self.effect else { return None };
         Some((from, to, setting))
     }
 
     /// Whether it changes steps, and not a setting.
     pub fn changes_steps(&self) -> bool {
-        matches!(self.effect, Some(Effect::Rewrite(..)))
+        matches!(self.effect, Effect::Rewrite(..))
     }
 
-    /// What it decides. Of two edits with the same place, the later one replaces the other. An operation can have a rewrite
-    /// of one kind for each of its calls and stores.
-    pub fn place(&self) -> [&str; 4] {
-        let pattern::tactics::Edit { subject, key, value, .. } = &self.printed;
-        match &self.effect {
-            Some(Effect::Rewrite(..)) => [subject, key, value, ""],
-            _ => [subject, key, "", ""],
+    /// Whether both set the same key of the same target, or else have the same effect.
+    pub fn overlaps(&self, other: &Edit) -> bool {
+        match (&self.effect, &other.effect) {
+            (Effect::Set(target, setting), Effect::Set(other_target, other_setting)) => {
+                target == other_target && setting.key == other_setting.key
+            }
+            (effect, other_effect) => effect == other_effect,
         }
     }
 }

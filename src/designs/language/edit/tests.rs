@@ -5,8 +5,7 @@ use crate::text::tree::Kind;
 
 /// The steps of `service s on op` after a rewrite, in a design with two stores, a cache, a broker and a dependency.
 fn rewritten(steps: &str, key: &str, value: &str) -> Option<String> {
-    let (subject, key, value) = ("service s on op:".into(), key.into(), value.into());
-    edited(steps, pattern::tactics::Edit { subject, key, value, text: String::new() }.into())
+    edited(steps, ["service s on op:", key, value, ""].map(String::from).try_into().unwrap())
 }
 
 fn edited(steps: &str, edit: Edit) -> Option<String> {
@@ -98,7 +97,7 @@ fn rewrites_that_would_change_what_an_operation_decides_do_not_apply() {
 #[track_caller]
 fn assert_survives_printing(effect: Effect) {
     let edit = Edit::new(effect, "its text".into());
-    assert_eq!(Edit::from(edit.printed().clone()), edit);
+    assert_eq!(Edit::try_from(<[String; 4]>::from(edit.clone())), Ok(edit));
 }
 
 #[test]
@@ -136,11 +135,9 @@ fn edits_survive_their_encoding_with_keywords_as_names() {
 }
 
 #[test]
-fn the_edit_of_another_language_keeps_its_strings() {
-    let strings = ["rule 7 of a table", "weight", "3", "weight=3"].map(String::from);
-    let edit = Edit::from(strings.clone());
-    assert_eq!(edit.effect(), None);
-    assert_eq!(<[String; 4]>::from(edit), strings);
+fn the_traffic_of_a_balancer_is_a_setting() {
+    let setting = Setting { key: "traffic".into(), value: "shared".into() };
+    assert_survives_printing(Effect::Set(Target::Block(Kind::Balancer, "lb".into()), setting));
 }
 
 #[test]

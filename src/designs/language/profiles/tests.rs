@@ -184,7 +184,7 @@ fn an_impossible_value_gets_a_warning_and_is_not_offered() {
     ] {
         let (tree, edits) = edits(place, written);
         let nearest = products::nearest(&tree, &edits[0]);
-        assert_eq!(nearest.as_ref().map(|edit| edit.printed().text.as_str()), offered, "{written}");
+        assert_eq!(nearest.as_ref().map(|edit| edit.text.as_str()), offered, "{written}");
 
         let changed = edit::apply(&PRODUCTS, &edits).unwrap();
         let lines: Vec<&str> = changed.iter().map(String::as_str).collect();

@@ -2,9 +2,9 @@
 
 use kernel::action::Action;
 use kernel::time::Time;
+use language::edit::Concern;
 use language::model::Claim;
 use language::promises::PromiseId;
-use pattern::tactics::Concern;
 use run::faults::{Kind, Target, episodes};
 use scenario::Scenario;
 use search::repair::ActiveFaults;
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::case::{Axis, Case, Faults, Variation, fails_all_requests};
 use crate::findings::Harm;
-use crate::restate::{lines, tactics};
+use crate::restate::{lines, toolkit};
 
 /// A kind of runs, and what is asked of them. Properties are named by their index.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -95,7 +95,7 @@ impl Goal {
 /// Nobody expects recovery from a fault that never ends, unless it is promised or nothing else is wrong. Enough random
 /// faults break any service level, so they are judged by the promises about correctness, and then by recovery.
 pub fn goals(scenario: &Scenario, aim: Option<usize>) -> Result<Vec<Goal>, String> {
-    let concerns = tactics(scenario)?.concerns(&lines(scenario));
+    let concerns = (toolkit(scenario)?.adviser.concerns)(&lines(scenario));
     let harms = concerns.iter().map(|concern| match concern {
         Concern::ServiceLevel => Harm::SinglePoint,
         Concern::Recovery { .. } => Harm::NoRecovery,

@@ -29,7 +29,7 @@ const NAMED_FAULTS: usize = 3;
 pub struct Repair {
     /// What to do, in words and without a full stop.
     pub title: String,
-    /// The story of the catalogue that teaches its cure, as `pattern/story`. A program's own tactics have none.
+    /// The story of the catalogue that teaches its cure, as `pattern/story`.
     pub story: Option<String>,
     /// What its cure gives up, as a sentence.
     pub trade_off: Option<String>,

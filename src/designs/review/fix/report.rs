@@ -96,14 +96,14 @@ pub struct Attempt {
 
 /// Edits in a line for each block, edge or operation.
 pub(super) fn lines(edits: &[Edit]) -> Vec<String> {
-    let mut lines: Vec<(&str, String)> = Vec::new();
+    let mut lines: Vec<(String, String)> = Vec::new();
     for edit in edits {
-        let pattern::tactics::Edit { subject, text, .. } = edit.printed();
+        let (subject, text) = (edit.subject(), &edit.text);
         match lines.iter_mut().find(|it| it.0 == subject) {
             Some((_, line)) => {
                 *line += &format!("{} {text}", if edit.changes_steps() { ";" } else { "" })
             }
-            None => lines.push((subject, format!("{subject} {text}"))),
+            None => lines.push((subject.clone(), format!("{subject} {text}"))),
         }
     }
     lines.into_iter().map(|it| it.1).collect()

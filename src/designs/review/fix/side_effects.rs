@@ -411,12 +411,10 @@ pub fn adopt(review: &Table, scenario: &Scenario) -> Option<Table> {
 /// Whether a fault hits a block that an edit changes, or one of its edges.
 fn is_near(plan: &Plan, fault: &Fault, edit: &Edit) -> bool {
     let mut names = plan.targets[fault.target].blocks.iter().map(|block| plan.block_name(*block));
-    names.any(|name| match edit.effect() {
-        Some(Effect::Set(Target::Edge { from, to }, _)) => name == from || name == to,
-        Some(Effect::Set(Target::Block(_, block), _)) => name == block,
-        Some(Effect::Set(Target::Operation(path), _) | Effect::Rewrite(path, _)) => {
-            name == path.block
-        }
+    names.any(|name| match &edit.effect {
+        Effect::Set(Target::Edge { from, to }, _) => name == from || name == to,
+        Effect::Set(Target::Block(_, block), _) => name == block,
+        Effect::Set(Target::Operation(path), _) | Effect::Rewrite(path, _) => name == path.block,
         _ => true,
     })
 }

@@ -2,11 +2,9 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use language::Toolkit;
-use language::edit::Cure;
+use language::edit::Evidence;
 use language::promises::PromiseId;
 use pattern::statistics::Statistics;
-use pattern::tactics::Evidence;
 use run::Sim;
 use run::assessment::Assessment;
 use scenario::{Scenario, drain};
@@ -20,7 +18,7 @@ use super::price::{Figures, Measurement};
 use super::side_effects::Seeds;
 use crate::faults::{Fault, Options, Plan};
 use crate::findings::Harm;
-use crate::restate::{lines, restate, tactics};
+use crate::restate::{lines, restate, toolkit};
 use crate::trial::{self, Verdict};
 use crate::why::evidence::{self, Flaw};
 use crate::{cures, why};
@@ -284,16 +282,6 @@ impl Worker<'_> {
         let evidence =
             Evidence { property, faulty: &faulty, failing: &sim.statistics(), healthy: &healthy };
 
-        let lines = lines(scenario);
-        let Some(Toolkit { adviser, .. }) = Toolkit::of(scenario.pattern) else {
-            // A program's own language only has the released tactics.
-            let proposals = tactics(scenario)?.propose(&lines, &evidence).into_iter();
-            return Ok(Diagnosis {
-                cures: proposals.map(Cure::from).collect(),
-                ..Diagnosis::default()
-            });
-        };
-
         let causes = match why::causes(scenario, property)? {
             // A recovery that comes too late no longer shows at the end.
             None => why::causes(&up_to(scenario, sim.now()), property)?,
@@ -310,7 +298,7 @@ impl Worker<'_> {
                     | Flaw::Colocated { .. }
             ))
         );
-        let cures = (adviser.cures)(&lines, &troubles, &evidence);
+        let cures = (toolkit(scenario)?.adviser.cures)(&lines(scenario), &troubles, &evidence);
         let shortfall = if causes.is_deadline_lost {
             Some(Shortfall::DeadlineLost)
         } else {

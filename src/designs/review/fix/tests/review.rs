@@ -1,6 +1,6 @@
 //! A repair survives its own review, and the first one is what an engineer would do.
 
-use pattern::tactics::Edit;
+use language::edit::Edit;
 
 use super::{BRIEF, changes, parse, search};
 use crate::faults::{self, Cell, Table};
@@ -43,7 +43,7 @@ fn check(cases: Vec<Case>, lines: &str, edits: &[[&str; 3]]) -> Result<Checked, 
     let goal = goals(&scenario, Some(lines.matches("promise ").count())).unwrap().remove(0);
     let edit = |words: &[&str; 3]| {
         let [subject, key, value] = words.map(String::from);
-        Edit { subject, key, value, text: String::new() }.into()
+        Edit::try_from([subject, key, value, String::new()]).unwrap()
     };
     let order = Order { job, edits: edits.iter().map(edit).collect(), goal, limit: 1_000_000 };
     let finding = worker::perform(&order, &scenario).finding?;

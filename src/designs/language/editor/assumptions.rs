@@ -117,7 +117,7 @@ fn remove_call(tree: &mut Tree, from: &str, to: &str) -> Done {
 }
 
 /// Sets the value of an answer, and confirms its aspect.
-pub(super) fn apply(tree: &mut Tree, answer: &Answer) -> Done {
+fn apply(tree: &mut Tree, answer: &Answer) -> Done {
     let (aspect, value) = (answer.aspect, answer.value.as_str());
     for part in parts(tree, answer)? {
         match (&part, aspect, value) {

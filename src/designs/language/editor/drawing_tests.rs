@@ -3,6 +3,7 @@
 use pattern::editor::{Change, Part};
 
 use super::{EDITOR, graph, read};
+use crate::flow::{FlowEdit, RequestId};
 
 const START: &str = "\
 region eu zones=3
@@ -21,9 +22,25 @@ fn part(text: &str) -> Part {
     }
 }
 
+/// An edit of the users' requests: `add search`, `rename 0 search`, `weigh 0 95%` or `remove 0`.
+fn request_edit(gesture: &str) -> Option<FlowEdit> {
+    let request = |index: &str| RequestId { load: "users".into(), index: index.parse().unwrap() };
+    Some(match gesture.splitn(3, ' ').collect::<Vec<_>>()[..] {
+        ["add", name] => FlowEdit::AddRequest { load: "users".into(), name: name.into() },
+        ["rename", index, name] => FlowEdit::RenameRequest(request(index), name.into()),
+        ["weigh", index, share] => FlowEdit::WeighRequest(request(index), share.into()),
+        ["remove", index] => FlowEdit::RemoveRequest(request(index)),
+        _ => return None,
+    })
+}
+
 /// The start after some gestures: `+store db` adds, `api>db` connects, `-db` removes, and `db replicas=2` sets.
 fn try_to_draw(gestures: &str) -> Result<String, String> {
     gestures.split("; ").try_fold(START.to_string(), |text, gesture| {
+        let lines: Vec<&str> = text.lines().collect();
+        if let Some(edit) = request_edit(gesture) {
+            return Ok(super::flow::edit(&lines, &edit)?.join("\n"));
+        }
         let change = match (gesture.split_at(1), gesture.split_once(' '), part(gesture)) {
             (("+", statement), ..) => Change::Add(statement.into(), None),
             (("-", gone), ..) => match part(gone) {
@@ -42,7 +59,7 @@ fn try_to_draw(gestures: &str) -> Result<String, String> {
             (.., Part::Edge(from, to)) => Change::Connect(from, to),
             _ => panic!("{gesture} is no gesture"),
         };
-        Ok((EDITOR.change)(&text.lines().collect::<Vec<_>>(), &change)?.join("\n"))
+        Ok((EDITOR.change)(&lines, &change)?.join("\n"))
     })
 }
 
@@ -112,7 +129,7 @@ fn every_backend_of_a_balancer_gets_requests_until_it_is_removed() {
 
 #[test]
 fn users_who_call_nothing_can_be_connected_again() {
-    assert_eq!(draw("-users>api; users>api; users request-name.1=put"), START);
+    assert_eq!(draw("-users>api; users>api; add put"), START);
     assert_draws("+balancer lb; -api; +balancer lb; users>lb", "do lb.ask\n");
     assert_draws("+balancer lb; +load more; -more>lb; more>api; more>lb", "20/s\n  do lb.get\n");
 }
@@ -148,36 +165,18 @@ fn an_arrow_between_any_two_kinds_makes_an_edge_or_names_the_obstacle() {
 #[test]
 fn the_shares_of_a_mix_always_add_up() {
     for (gestures, mix) in [
-        ("users mix.0=95", "get=95%,put=5%"),
-        ("users mix.1=0.5 %", "get=99.5%,put=0.5%"),
-        ("users mix.0=100%; users mix.0=70%", "get=70%,put=30%"),
-        ("users mix.0=", "put=100%"),
-        ("users request-name.2=search; users mix.2=33%", "get=61%,put=6%,search=33%"),
-        ("+balancer lb; users request-name.0=redirect", "redirect=90%,put=10%"),
+        ("weigh 0 95", "get=95%,put=5%"),
+        ("weigh 1 0.5 %", "get=99.5%,put=0.5%"),
+        ("weigh 0 100%; weigh 0 70%", "get=70%,put=30%"),
+        ("remove 0", "put=100%"),
+        ("add search; weigh 2 33%", "get=61%,put=6%,search=33%"),
+        ("+balancer lb; rename 0 redirect", "redirect=90%,put=10%"),
     ] {
         assert_eq!(shares(gestures), mix);
     }
-    for wrong in ["mix.0=101", "mix.0=most", "mix.7=1", "request-name.0=put", "used-by.0=read"] {
-        assert!(try_to_draw(&format!("users {wrong}")).is_err(), "{wrong}");
+    for wrong in ["weigh 0 101", "weigh 0 most", "weigh 7 1", "rename 0 put"] {
+        assert!(try_to_draw(wrong).is_err(), "{wrong}");
     }
-}
-
-#[test]
-fn each_operation_uses_an_edge_as_it_is_told() {
-    for (word, steps) in [
-        ("none", ""),
-        ("read", "read db; "),
-        ("write", "write db; "),
-        ("both", "read db; write db; "),
-    ] {
-        let gestures =
-            format!("+store db; +external bank; api>db; api>bank; api>db used-by.0={word}");
-        assert_draws(&gestures, &format!("on get: work 5ms; {steps}bank.ask\n"));
-    }
-    assert_draws(
-        "+broker jobs; api>jobs; api>jobs used-by.0=call; api>jobs used-by.1=none",
-        "on get: work 5ms; publish jobs.sent\n  on put: work 5ms\n",
-    );
 }
 
 #[test]

@@ -52,11 +52,6 @@ pub fn remove_all(tree: &mut Tree, names: &[String]) -> Done {
     names.iter().try_for_each(|name| find(tree, name).map_or(Ok(()), |block| remove(tree, block)))
 }
 
-/// Removes the calls of one operation to a block.
-pub fn drop_calls(operation: &mut Operation, called: &str) {
-    Pruner::new("", &|_, to| to == called, &[]).operation(operation);
-}
-
 /// Whether the edge between two blocks is removed.
 pub type IsCut<'a> = dyn Fn(&str, &str) -> bool + 'a;
 

@@ -9,7 +9,7 @@ mod fields;
 mod obligations;
 pub(super) mod options;
 pub(super) mod reading;
-pub(super) mod requests;
+mod requests;
 mod shape;
 pub(super) mod steps;
 mod wording;

@@ -2,18 +2,16 @@
 
 use std::any::Any;
 
-use kernel::action::LinkSettings;
+use kernel::action::{Action, LinkSettings};
 use kernel::dist::Latency;
 use kernel::time::{Duration, Time};
 use language::input::COMMANDS;
-use language::{Reading, Toolkit, assist, read, text};
+use language::promises::PromiseId;
+use language::{Reading, Toolkit, assist, read, stand_in, text};
 use pattern::architecture::Architecture;
 use pattern::assist::{Completion, Diagnostic, Token};
-use pattern::declare::StatementError;
 use pattern::editor::Part;
-use pattern::language::{Group, Language, Subject};
-use run::diagnostic::Located;
-use run::parser::Parser;
+use pattern::language::{Diagnosis, Group, Language, Subject};
 
 use crate::architecture;
 use crate::promises::subjects::subjects;
@@ -23,7 +21,6 @@ use crate::tactics::ADVISER;
 const IN_ZONE: Latency = Latency::Uniform(Duration::micros(400), Duration::micros(600));
 
 static TOOLKIT: Toolkit = Toolkit::new(ADVISER);
-static PARSER: Parser = TOOLKIT.parser();
 
 /// The language of designs.
 pub struct Designs;
@@ -33,13 +30,21 @@ impl Language for Designs {
         LinkSettings { latency: IN_ZONE, ..LinkSettings::default() }
     }
 
-    fn upgrade(&self, statements: &[&str]) -> Vec<String> {
+    fn upgrade_version_1(&self, statements: &[&str]) -> Vec<String> {
         text::upgrade::from_version_1(statements)
     }
 
-    fn errors(&self, statements: &[&str], keywords: &[&str]) -> Vec<StatementError> {
+    fn upgrade_version_2(&self, statements: &[&str], actions: &[&str]) -> Vec<String> {
+        text::upgrade::from_version_2(statements, actions)
+    }
+
+    fn version(&self, statements: &[String]) -> u32 {
+        text::version::of(statements)
+    }
+
+    fn diagnose(&self, statements: &[&str], keywords: &[&str]) -> Diagnosis {
         let errors = read(statements, keywords).err().unwrap_or_default();
-        errors.iter().map(Located::to_statement_error).collect()
+        Diagnosis { stand_in: stand_in::of(statements, &errors), errors }
     }
 
     fn groups(&self, statements: &[&str]) -> Vec<Group> {
@@ -58,6 +63,20 @@ impl Language for Designs {
 
     fn subjects(&self, statements: &[&str]) -> Vec<Subject> {
         read(statements, &[]).map(|it| subjects(&it.model)).unwrap_or_default()
+    }
+
+    fn states(&self, statements: &[&str], property: usize) -> bool {
+        read(statements, &[]).is_ok_and(|Reading { model, .. }| match PromiseId(property) {
+            PromiseId::RECOVERY => model.states_recovery,
+            id => model.promise(id).is_some(),
+        })
+    }
+
+    fn stop_loads(&self, statements: &[&str]) -> Vec<Action> {
+        let Ok(Reading { model, .. }) = read(statements, &[]) else { return Vec::new() };
+        // Scheduled jobs are part of the system, and may be what keeps a promise.
+        let loads = model.blocks.iter().filter(|block| block.keyword == "load");
+        loads.map(|load| Action::Input(load.node(0), "stop".into())).collect()
     }
 
     fn last_start(&self, statements: &[&str]) -> Time {
@@ -93,7 +112,7 @@ impl Language for Designs {
         assist::position_of(text, part)
     }
 
-    fn internals(&self) -> Option<&dyn Any> {
-        Some(&PARSER)
+    fn toolkit(&self) -> Option<&dyn Any> {
+        Some(&TOOLKIT)
     }
 }

@@ -50,7 +50,7 @@ pub mod profiles;
 pub mod promises;
 pub mod quantity;
 mod reading;
-mod stand_in;
+pub mod stand_in;
 pub mod text;
 mod toolkit;
 pub mod written;

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use run::diagnostic::Located;
+use pattern::diagnostic::Located;
 
 use crate::model::{self, Model};
 use crate::text;

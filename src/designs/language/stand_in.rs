@@ -2,8 +2,8 @@
 //!
 //! It keeps the regions and the blocks, and drops steps, edges and promises. What that loses is listed as doubtful.
 
-use run::diagnostic::Located;
-use run::parser::StandIn;
+use pattern::diagnostic::Located;
+use pattern::language::StandIn;
 
 use crate::text::tree::{Act, Name, Step, Tree};
 use crate::text::{self, print};

@@ -5,9 +5,7 @@
 
 use std::sync::Arc;
 
-use kernel::action::Action;
 use run::entry::{Entry, Setup};
-use run::parser::{Diagnosis, Parser};
 
 use crate::assumptions::Answer;
 use crate::decisions::DecisionEdit;
@@ -15,8 +13,7 @@ use crate::edit::{self, Adviser, Edit, Target};
 use crate::flow::{Control, Flow, FlowEdit, RequestId};
 use crate::input::Input;
 use crate::model::Model;
-use crate::promises::PromiseId;
-use crate::{Reading, editor, read, stand_in, text};
+use crate::{editor, read, text};
 
 /// The statements after a change, or a sentence that says why it does not fit.
 type Changed = Result<Vec<String>, String>;
@@ -64,32 +61,7 @@ impl Toolkit {
 
     /// The table of a pattern; `None` if it is not a design.
     pub fn of(pattern: &Entry) -> Option<&'static Toolkit> {
-        Parser::of(pattern.language()?)?.toolkit.downcast_ref()
-    }
-
-    /// What the simulator's crates see of the table, which cannot name the types of designs.
-    pub const fn parser(&'static self) -> Parser {
-        Parser {
-            diagnose: |lines, keywords| {
-                let errors = read(lines, keywords).err().unwrap_or_default();
-                Diagnosis { stand_in: stand_in::of(lines, &errors), errors }
-            },
-            stop_loads: |lines| {
-                let Ok(Reading { model, .. }) = read(lines, &[]) else { return Vec::new() };
-                // Scheduled jobs are part of the system, and may be what keeps a promise.
-                let loads = model.blocks.iter().filter(|block| block.keyword == "load");
-                loads.map(|load| Action::Input(load.node(0), "stop".into())).collect()
-            },
-            states: |lines, property| {
-                read(lines, &[]).is_ok_and(|Reading { model, .. }| match PromiseId(property) {
-                    PromiseId::RECOVERY => model.states_recovery,
-                    id => model.promise(id).is_some(),
-                })
-            },
-            from_version_2: text::upgrade::from_version_2,
-            version: text::version::of,
-            toolkit: self,
-        }
+        pattern.language?.toolkit()?.downcast_ref()
     }
 }
 

@@ -1,15 +1,20 @@
 //! What the parser of scenarios needs to know of a pattern that has statements of its own.
+//!
+//! Whoever calls a parser through [`Language`] does not link that parser, which keeps it in its own chunk of the page.
 
 use std::any::Any;
 
-use kernel::action::LinkSettings;
+use kernel::action::{Action, LinkSettings};
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 
 use crate::architecture::Architecture;
 use crate::assist::{Completion, Diagnostic, Token};
-use crate::declare::StatementError;
+use crate::diagnostic::Located;
 use crate::editor::Part;
+
+/// The comment of a statement to which [`Language::upgrade_version_2`] has added an old default.
+pub const UPGRADE_MARK: &str = "defaults of version 2";
 
 /// The language of a pattern's statements. Its functions take all statements of a scenario, one a line, with
 /// their indentation and their comments.
@@ -17,9 +22,16 @@ pub trait Language: Sync {
     /// The network of a scenario that does not state one, from version 2 of the text on.
     fn network(&self) -> LinkSettings;
     /// Rewrites statements of version 1 for version 2, line by line, with their defaults spelled out.
-    fn upgrade(&self, statements: &[&str]) -> Vec<String>;
-    /// All errors, in order. `keywords` are those of the scenario itself, which a mistyped one may mean.
-    fn errors(&self, statements: &[&str], keywords: &[&str]) -> Vec<StatementError>;
+    fn upgrade_version_1(&self, statements: &[&str]) -> Vec<String>;
+    /// Rewrites statements of version 2 for version 3. Lines keep their indexes, and more can follow. `actions` are the
+    /// scenario's lines that begin with a time.
+    fn upgrade_version_2(&self, statements: &[&str], actions: &[&str]) -> Vec<String>;
+    /// The oldest version of the scenario language that has all the words of these canonical statements.
+    fn version(&self, _statements: &[String]) -> u32 {
+        1
+    }
+    /// The errors. `keywords` are those of the scenario itself, which a mistyped one may mean.
+    fn diagnose(&self, statements: &[&str], keywords: &[&str]) -> Diagnosis;
     /// The groups of nodes that actions can name, the largest kind first.
     fn groups(&self, statements: &[&str]) -> Vec<Group>;
     /// When the last thing begins that the statements schedule. A run that states no end goes on beyond it.
@@ -32,6 +44,14 @@ pub trait Language: Sync {
     }
     /// What each property is about, if the statements declare a system.
     fn subjects(&self, _statements: &[&str]) -> Vec<Subject> {
+        Vec::new()
+    }
+    /// Whether the statements state the property with this index, and do not only imply it.
+    fn states(&self, _statements: &[&str], _property: usize) -> bool {
+        false
+    }
+    /// The inputs after which no new requests arrive.
+    fn stop_loads(&self, _statements: &[&str]) -> Vec<Action> {
         Vec::new()
     }
     /// The inputs that are also written as actions: `deploy api` is `input api deploy`.
@@ -60,11 +80,26 @@ pub trait Language: Sync {
     fn position_of(&self, _text: &str, _part: &Part) -> Option<usize> {
         None
     }
-    /// What only Faultline's own crates ask of its own languages. The type behind it can change at any time.
-    #[doc(hidden)]
-    fn internals(&self) -> Option<&dyn Any> {
+    /// Further functions, whose types only the crate of the language can name.
+    fn toolkit(&self) -> Option<&dyn Any> {
         None
     }
+}
+
+/// What is wrong with some statements, and what is known in spite of that.
+pub struct Diagnosis {
+    /// All errors, in the order of the text.
+    pub errors: Vec<Located>,
+    /// `None` if the errors leave all nodes in doubt.
+    pub stand_in: Option<StandIn>,
+}
+
+/// Valid statements with the nodes of invalid ones, so that the rest of a scenario can be checked.
+pub struct StandIn {
+    /// The statements, in their canonical form.
+    pub statements: Vec<String>,
+    /// The names and keywords that may mean something else once the errors are corrected.
+    pub doubtful: Vec<String>,
 }
 
 /// Nodes that an action can name together.

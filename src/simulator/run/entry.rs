@@ -1,7 +1,6 @@
 //! A pattern in the list of all patterns, without its types. The page, the command line and the
 //! search use patterns only through this type.
 
-use std::cell::RefCell;
 use std::marker::PhantomData;
 
 use crate::Run;
@@ -34,6 +33,8 @@ pub struct Entry {
     pub read: fn(&[&str]) -> Result<Vec<String>, StatementError>,
     /// How people edit them without writing them.
     pub editor: Option<&'static Editor>,
+    /// The language of these statements, if it is a design.
+    pub language: Option<&'static dyn Language>,
     /// The inputs that its nodes accept.
     pub inputs: &'static [InputSpec],
     /// Its parameters with their defaults.
@@ -92,7 +93,6 @@ impl Entry {
     }
 
     /// The entry for a variant of a pattern.
-    #[doc(hidden)]
     pub const fn of_variant<V: Variant>() -> Entry {
         Entry {
             info: V::INFO,
@@ -100,6 +100,7 @@ impl Entry {
             statements: V::Pattern::STATEMENTS,
             read: |statements| Pattern::read(&mut V::pattern(), statements),
             editor: V::Pattern::EDITOR,
+            language: V::Pattern::LANGUAGE,
             inputs: V::Pattern::INPUTS,
             params: || params(&mut V::pattern()),
             safeguards: || safeguards(&mut V::pattern()),
@@ -113,26 +114,8 @@ impl Entry {
     }
 
     /// The language of its statements, if it has one.
-    ///
-    /// All fields of an entry are public, so another one would break programs that build entries. The only
-    /// object of the pattern that the fields lead to is a run. So one is started, once, and asked.
-    #[doc(hidden)]
     pub fn language(&self) -> Option<&'static dyn Language> {
-        type Answer = (usize, Option<&'static dyn Language>);
-        thread_local! {
-            /// The answers so far, each after the address of the function that started the run.
-            static ANSWERS: RefCell<Vec<Answer>> = const { RefCell::new(Vec::new()) };
-        }
-        if self.statements.is_empty() {
-            return None;
-        }
-        let start = self.start as usize;
-        let known = ANSWERS.with_borrow(|all| all.iter().find(|it| it.0 == start).map(|it| it.1));
-        known.unwrap_or_else(|| {
-            let language = (self.start)(&Setup::default()).ok().and_then(|sim| sim.language());
-            ANSWERS.with_borrow_mut(|all| all.push((start, language)));
-            language
-        })
+        self.language
     }
 
     /// The same entry with an exploration.

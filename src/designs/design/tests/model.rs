@@ -11,8 +11,8 @@ const USERS: &str = "load users every 100ms\n  do api.get\nservice api\n  on get
 
 /// The line and the sentence of each error.
 fn errors(design: &str) -> Vec<(usize, String)> {
-    let errors = Designs.errors(&design.lines().collect::<Vec<_>>(), &[]);
-    errors.into_iter().map(|it| (it.statement, it.message)).collect()
+    let errors = Designs.diagnose(&design.lines().collect::<Vec<_>>(), &[]).errors;
+    errors.into_iter().map(|it| (it.statement, it.message.to_string())).collect()
 }
 
 fn lines(count: usize, line: impl Fn(usize) -> String) -> String {

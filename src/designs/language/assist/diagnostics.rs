@@ -1,7 +1,7 @@
 //! Finds the errors and warnings of a text, each with the words that it is about.
 
 use pattern::assist::Diagnostic;
-use run::diagnostic::{Located, token_at};
+use pattern::diagnostic::{Located, token_at};
 
 use super::outline::{lines, texts};
 use crate::model;

@@ -14,7 +14,6 @@ mod mix;
 pub mod offers;
 mod operations;
 mod regions;
-mod released;
 mod remove;
 mod zones;
 
@@ -23,8 +22,8 @@ mod drawing_tests;
 #[cfg(test)]
 mod tests;
 
+use pattern::diagnostic::Located;
 use pattern::editor::{AnswerTimes, Change, Editor, Part};
-use run::diagnostic::Located;
 
 use crate::keys;
 use crate::model::check;
@@ -112,14 +111,7 @@ fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
         Change::Set { part, key, value, .. } if derived::has(key) => {
             derived::set(tree, part, key, value.trim())?
         }
-        Change::Set { part, key, value, .. } if key.contains('.') => {
-            released::set(tree, part, key, value.trim())?
-        }
         Change::Load(percent) => tree.blocks.iter_mut().for_each(|block| multiply(block, *percent)),
-        // In 0.4.0, a program could give an answer as a setting.
-        Change::Set { key, value, .. } if key == "answer" => {
-            assumptions::apply(tree, &value.parse()?)?
-        }
         Change::Set { part, key, value, everywhere } => {
             forms::set(tree, part, key, value.trim(), *everywhere)?
         }

@@ -2,7 +2,7 @@
 //! policies of an edge.
 
 use kernel::action::Ppm;
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 
 use super::scope::{Scope, unknown_operation};
 use super::{Address, BlockId, Call, Condition, Expression, Instruction, Operand, Query, Request};

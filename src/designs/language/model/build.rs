@@ -2,7 +2,7 @@
 
 use common::placement::ring;
 use kernel::time::Duration;
-use run::diagnostic::{Located, Message};
+use pattern::diagnostic::{Located, Message};
 
 use super::damage::Damage;
 use super::scope::Scope;

@@ -2,7 +2,7 @@
 
 use kernel::action::Ppm;
 use kernel::time::Duration;
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 
 use super::scope::Scope;
 use super::{BlockId, Comparison, FactId, Kind};

@@ -1,7 +1,7 @@
 //! Compiles the steps of an operation to instructions.
 
 use kernel::action::Ppm;
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 
 use super::scope::Scope;
 use super::{

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use run::diagnostic::Located;
+use pattern::diagnostic::Located;
 
 use super::BlockId;
 use crate::limits;

@@ -4,7 +4,7 @@
 //! in one word. Neither do the settings of a profile. The engine's `tests/settings.rs` runs every setting in every place,
 //! and fails if one has neither an effect nor a warning, or has both.
 
-use run::diagnostic::{Located, Message};
+use pattern::diagnostic::{Located, Message};
 
 use super::compile::requests;
 use super::scope::Scope;

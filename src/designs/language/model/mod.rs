@@ -31,7 +31,7 @@ use std::ops::Range;
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use run::diagnostic::Located;
+use pattern::diagnostic::Located;
 
 use crate::assumptions::{Aspect, Aspects};
 use crate::decisions::Decision;

@@ -3,8 +3,8 @@
 use kernel::geography::Geography;
 use kernel::ids::NodeId;
 use kernel::time::Duration;
+use pattern::diagnostic::Message;
 use pattern::language::Group;
-use run::diagnostic::Message;
 
 use super::scope::Scope;
 use super::{BlockId, Kind};

@@ -1,6 +1,6 @@
 //! Warnings: what a design says, and its run or its product does not do.
 
-use run::diagnostic::{Located, Message};
+use pattern::diagnostic::{Located, Message};
 
 use super::compile::requests;
 use super::scope::Scope;

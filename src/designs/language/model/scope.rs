@@ -1,7 +1,7 @@
 //! A model under construction: it resolves names, adds the edges, events and facts that steps imply, and collects
 //! errors.
 
-use run::diagnostic::{Located, Message};
+use pattern::diagnostic::{Located, Message};
 use run::syntax::nearest;
 
 use super::compile::requests;

@@ -3,7 +3,7 @@
 //! A group has a subscription for each event that it consumes, and so a queue for each. Those of its events that the
 //! broker's `shared-queue` names have one subscription together. A group never gets an event that it does not consume.
 
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 
 use super::scope::Scope;
 use super::{BlockId, Consumer, Kind, Subscription};

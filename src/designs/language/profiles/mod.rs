@@ -41,8 +41,8 @@ pub(crate) use inherit::inherit;
 
 use std::sync::LazyLock;
 
+use pattern::diagnostic::Message;
 use pattern::telemetry::Reason;
-use run::diagnostic::Message;
 use run::syntax::nearest;
 
 use crate::keys;

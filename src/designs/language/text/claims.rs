@@ -2,7 +2,7 @@
 
 use kernel::action::Ppm;
 use kernel::time::Duration;
-use run::diagnostic::Located;
+use pattern::diagnostic::Located;
 
 use super::scan::{Cursor, Read};
 use super::tree::{Claim, Comparison, Name};

@@ -1,6 +1,6 @@
 //! Reads and edits the statements `accept` and `comment`.
 
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 
 use super::lines::closing_marks;
 use super::scan::{Cursor, Read};

@@ -36,7 +36,7 @@ pub(crate) use reader::keyword_of;
 pub(crate) use scan::check_name;
 pub use statements::STATEMENTS;
 
-use run::diagnostic::Located;
+use pattern::diagnostic::Located;
 use tree::Tree;
 
 /// Reads a design as far as it can be read, and returns all errors in the order of the text. Names are not

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use run::diagnostic::{Located, Message};
+use pattern::diagnostic::{Located, Message};
 
 use super::reader::Reader;
 use super::scan::{Cursor, Read, canonical};

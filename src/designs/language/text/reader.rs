@@ -4,7 +4,7 @@ use std::iter::Peekable;
 use std::vec;
 
 use kernel::time::Duration;
-use run::diagnostic::{Located, Message};
+use pattern::diagnostic::{Located, Message};
 
 use super::lines::{self, Indent, Line};
 use super::options::{Repeated, is_key};

@@ -1,6 +1,6 @@
 //! Reads the parts of steps: requests, facts, expressions and conditions.
 
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 
 use super::scan::{Cursor, Read, check_name};
 use super::tree::{Call, Condition, Expression, Fact, Name, Request, Row, Source, Verb, Write};

@@ -1,6 +1,6 @@
 //! A cursor in one line, which reads words and symbols. A copy of it looks ahead.
 
-use run::diagnostic::{Located, Message};
+use pattern::diagnostic::{Located, Message};
 use run::syntax::quoted;
 
 use super::lines::closing_marks;

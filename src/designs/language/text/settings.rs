@@ -3,8 +3,8 @@
 use common::backoff::Backoff;
 use kernel::action::Ppm;
 use kernel::time::Duration;
+use pattern::diagnostic::Located;
 use pattern::editor::{AnswerTimes, SettingSpec};
-use run::diagnostic::Located;
 
 use super::tables::FailureClass;
 use super::tree::{Name, Position};

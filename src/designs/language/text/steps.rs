@@ -1,7 +1,7 @@
 //! Reads the steps of an operation, with their nesting.
 
 use kernel::action::Ppm;
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 use run::syntax::nearest;
 
 use super::lines::{Indent, Line};

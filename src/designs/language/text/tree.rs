@@ -2,7 +2,7 @@
 
 use kernel::action::Ppm;
 use kernel::time::Duration;
-use run::diagnostic::{Located, Message};
+use pattern::diagnostic::{Located, Message};
 
 use super::settings::Settings;
 use crate::decisions::Decision;

@@ -4,9 +4,9 @@ use std::fmt;
 
 use common::backoff::{Backoff, Strategy};
 use kernel::time::Duration;
+use pattern::diagnostic::Located;
 use pattern::editor::AnswerTimes;
 use pattern::view::join;
-use run::diagnostic::Located;
 
 use super::scan::{Cursor, Read, canonical};
 use super::settings::{Spec, Syntax, Value};

@@ -1,6 +1,6 @@
 //! What a diagram shows of a design besides its structure: products, zones, the mix of requests, policies and
-//! assumptions. [`Architecture`](pattern::architecture::Architecture) is released and cannot grow, so these come from
-//! the model.
+//! assumptions. They are kept apart from the [`Architecture`](pattern::architecture::Architecture), because they need a
+//! second parse of the text, and because the page keeps its selection while only they change.
 
 use kernel::action::Ppm;
 use kernel::prose;

@@ -9,8 +9,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use run::diagnostic::Located;
-use run::parser::UPGRADE_MARK;
+use pattern::diagnostic::Located;
+use pattern::language::UPGRADE_MARK;
 
 use super::changes::{CHANGED_DEFAULTS, ChangedDefault};
 use super::version_1;

@@ -3,7 +3,7 @@
 use pattern::editor::{Form, Part, Setting, SettingKind, SettingSpec};
 use run::syntax::unknown_name_error;
 
-use super::{Done, assumptions, calls, derived, find, graph, offers, read};
+use super::{Done, assumptions, calls, derived, find, graph, read};
 use crate::keys::{self, key_name::*};
 use crate::model::Election;
 use crate::text::settings::{self, Settings, Spec, Syntax};
@@ -177,7 +177,7 @@ pub fn form(tree: &mut Tree, part: &Part) -> Option<Form> {
         settings.insert(0, Setting { spec: &calls::CALL, value: mode.word().into() });
     }
     let Place::Block(index) = place else {
-        return Some(Form { kind: "edge", settings, operations: None, steps: Vec::new() });
+        return Some(Form { kind: "edge", settings, operations: None });
     };
     let block = &tree.blocks[index];
     if let Some((word, value)) = block.arrivals.map(print::arrivals) {
@@ -196,8 +196,7 @@ pub fn form(tree: &mut Tree, part: &Part) -> Option<Form> {
             .join("\n")
     });
     let kind = block.kind.keyword();
-    let steps = if operations.is_some() { offers::steps(tree, index) } else { Vec::new() };
-    Some(Form { kind, settings, operations, steps })
+    Some(Form { kind, settings, operations })
 }
 
 /// Sets a value in one part, and perhaps in all of its kind for which it makes sense. Settings that thereby stop

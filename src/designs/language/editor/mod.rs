@@ -116,7 +116,6 @@ fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
             forms::set(tree, part, key, value.trim(), *everywhere)?
         }
         Change::Operations(name, text) => operations::replace(tree, find(tree, name)?, text)?,
-        Change::Step(name, step) => operations::add_step(tree, find(tree, name)?, step)?,
         Change::Promise(old, new) => promise(tree, old, new)?,
     }
     origins::withdraw(&before, tree);

@@ -1,4 +1,4 @@
-//! The steps and promises that an editor offers.
+//! The promises that an editor offers.
 
 use std::collections::BTreeSet;
 
@@ -11,37 +11,6 @@ use crate::text::tree::{Act, Block, Kind, Operation, Request, Tree, Write};
 
 /// The maximum number of offered promises.
 const OFFERED: usize = 60;
-
-/// Steps that a block could do as well: work, facts, and all calls.
-pub fn steps(tree: &mut Tree, own: usize) -> Vec<String> {
-    let operations = graph::operations(tree);
-    let facts = Some(graph::facts(tree)).filter(|it| !it.is_empty()).unwrap_or(vec!["done"]);
-    let mut steps = vec!["work 5ms".to_string()];
-    steps.extend(facts.iter().map(|fact| format!("fact {fact}")));
-    let first = tree.blocks[own].operations.first().filter(|it| it.broker.is_none());
-    let waiting =
-        first.map(|it| graph::waiting_for(tree, (&tree.blocks[own].name.text, &it.name.text)));
-    let waiting = waiting.unwrap_or_default();
-    for (_, block) in tree.blocks.iter().enumerate().filter(|it| it.0 != own) {
-        let name = block.name.text.as_str();
-        let called = operations
-            .get(name)
-            .into_iter()
-            .flatten()
-            .filter(|it| !waiting.contains(&(name, it.as_str())));
-        match block.kind {
-            Kind::Load | Kind::Cron => {}
-            Kind::Store => steps.extend([format!("read {name}"), format!("write {name}")]),
-            Kind::Cache => steps.push(format!("invalidate {name}")),
-            Kind::Broker => steps.extend(called.map(|event| format!("publish {name}.{event}"))),
-            Kind::Service | Kind::External | Kind::Balancer => {
-                steps.extend(called.map(|it| format!("{name}.{it}")))
-            }
-        }
-    }
-    steps.push("fail if 1%".into());
-    steps
-}
 
 /// The promises of a design, and those that it could make. If these are too many, each kind gets an equal share.
 pub fn promises(tree: &Tree) -> Promises {

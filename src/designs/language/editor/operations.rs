@@ -67,8 +67,8 @@ pub fn called_operation(tree: &mut Tree, block: usize) -> String {
     name
 }
 
-/// Adds steps to the first operation of a block, before a last one that ends it.
-pub fn append(tree: &mut Tree, block: usize, new: Vec<Step>) {
+/// Gives a block without operations an empty one.
+pub fn ensure_operation(tree: &mut Tree, block: usize) {
     if tree.blocks[block].operations.is_empty() {
         let name = if tree.blocks[block].kind.is_load() {
             String::new()
@@ -77,19 +77,6 @@ pub fn append(tree: &mut Tree, block: usize, new: Vec<Step>) {
         };
         tree.blocks[block].operations.push(new_operation(None, &name, Vec::new()));
     }
-    extend(&mut tree.blocks[block].operations[0].steps, new);
-}
-
-/// Adds steps to others, before a last one that ends the operation.
-fn extend(steps: &mut Vec<Step>, new: Vec<Step>) {
-    if new.is_empty() {
-        return;
-    }
-    if matches!(&steps[..], [Step { act: Act::Skip, comments, .. }] if comments.is_empty()) {
-        steps.clear();
-    }
-    let end = steps.len() - usize::from(steps.last().is_some_and(Step::ends_operation));
-    steps.splice(end..end, new);
 }
 
 /// Reads a text as the operations of a block. Comments at its end stay with the last one.
@@ -106,15 +93,6 @@ fn read_operations(block: &Block, text: &str) -> Done<Vec<Operation>> {
         last.comments.above.extend(comments);
     }
     Ok(operations)
-}
-
-/// Adds the steps of a text to the first operation of a block.
-pub fn add_step(tree: &mut Tree, block: usize, text: &str) -> Done {
-    let head = if tree.blocks[block].kind.is_load() { "do" } else { "on ask:" };
-    let text: String = text.lines().map(|line| format!("\n  {line}")).collect();
-    let read = read_operations(&tree.blocks[block], &format!("{head}{text}"))?;
-    append(tree, block, read.into_iter().flat_map(|it| it.steps).collect());
-    Ok(())
 }
 
 /// Replaces the operations of a block. One that has a new name in the place of an old one is called by it.

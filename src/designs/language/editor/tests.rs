@@ -95,9 +95,6 @@ fn a_new_block_is_called_by_the_selected_one() {
     let text = after(&[add("service"), add("broker"), add("store"), add("external")]);
     let steps = "fact sold; service.ask; publish events.sent; write store; partner.ask";
     assert!(text.contains(steps), "{text}");
-    // It is called in the way that the list of steps says.
-    let text = after(&[Change::Step("api".into(), "read orders".into())]);
-    assert!(text.contains("fact sold; read orders"), "{text}");
     // A cache is asked before a store rather than before another service, and a load asks the block.
     let text = after(&[add("cache"), add("load")]);
     assert!(text.contains("bank.pay; read orders via cache;"), "{text}");
@@ -128,16 +125,6 @@ fn only_blocks_that_can_be_called_are_offered() {
     let callable = |name| (EDITOR.callable)(&lines, name);
     assert_eq!(callable("api"), ["bank", "orders"]);
     assert_eq!(callable("bank"), [""; 0]);
-}
-
-/// All steps that are offered can be added.
-#[test]
-fn steps_are_offered_that_are_possible() {
-    let lines: Vec<&str> = SHOP.lines().collect();
-    let steps = (EDITOR.form)(&lines, &block("api")).expect("a block").steps;
-    let wanted = ["work 5ms", "fact sold", "bank.pay", "read orders", "write orders", "fail if 1%"];
-    assert_eq!(steps, wanted);
-    after(&steps.into_iter().map(|step| Change::Step("api".into(), step)).collect::<Vec<_>>());
 }
 
 #[test]
@@ -459,8 +446,6 @@ fn operations_keep_their_nesting_and_comments() {
     let shorter = text.replace(" via prices", "").replace(" through prices", "");
     assert!(!bank(Change::Operations("api".into(), shorter)).contains("edge api -> prices"));
     assert!(changed(BANK, &Change::Operations("api".into(), text + "\nstore more")).is_err());
-    let text = bank(Change::Step("api".into(), "try rates.log else skip".into()));
-    assert!(text.contains("    try rates.log else skip\n    return total\n"), "{text}");
     let text =
         bank(Change::Promise("paid => shown within 5s".into(), "paid ⇒ shown within 2 min".into()));
     assert_eq!(text, BANK.replace("shown within 5s", "shown within 2min"));
@@ -497,7 +482,7 @@ fn what_the_model_refuses_is_not_changed() {
     let with_unknown_variable = Change::Operations("api".into(), "on buy: fact sold total".into());
     for change in [
         with_unknown_variable,
-        Change::Step("api".into(), "nobody.ask".into()),
+        Change::Operations("api".into(), "on buy: nobody.ask".into()),
         Change::Remove("users".into()),
     ] {
         assert!(changed(SHOP, &change).is_err(), "{change:?}");

@@ -5,7 +5,7 @@ use kernel::action::Ppm;
 use super::shape::is_vacant;
 use super::{address, reading};
 use crate::editor::operations::{
-    append, call, call_operation, called_operation, delay, serves_requests, work,
+    call, call_operation, called_operation, delay, ensure_operation, serves_requests, work,
 };
 use crate::editor::{Done, find, free_name, graph, mix};
 use crate::flow::{Access, NewStep, OperationId, RequestId, StepId};
@@ -16,7 +16,7 @@ use crate::text::tree::{
 /// The ends of a block's operations in a request, or in all requests. There is at least one: a block that no request
 /// reaches has that of its first operation.
 pub fn ends(tree: &mut Tree, block: usize, request: Option<&RequestId>) -> Done<Vec<StepId>> {
-    append(tree, block, Vec::new());
+    ensure_operation(tree, block);
     let block = &tree.blocks[block];
     let name = &block.name.text;
 

@@ -259,12 +259,12 @@ proptest! {
         for edits in offers {
             let edited = edit::apply(&lines, &edits).expect("an offered edit fits");
             let new = Sizing::of(&Vec::from_iter(edited.iter().map(String::as_str)));
-            let change = Vec::from_iter(edits.iter().map(Edit::printed));
+            let change = Vec::from_iter(edits.iter().cloned().map(<[String; 4]>::from));
 
-            let counted = change.iter().filter(|edit| edit.key != "idempotent" && edit.key != "backoff");
-            let mut subjects = Vec::from_iter(counted.map(|edit| &edit.subject));
+            let counted = change.iter().filter(|[_, key, ..]| key != "idempotent" && key != "backoff");
+            let mut subjects = Vec::from_iter(counted.map(|[subject, ..]| subject));
             // A failover is one change, and so are the retries that bridge it.
-            if change.iter().any(|edit| edit.key == "mode") {
+            if change.iter().any(|[_, key, ..]| key == "mode") {
                 subjects.dedup();
             }
             prop_assert!(subjects.len() <= 3, "{change:?}");

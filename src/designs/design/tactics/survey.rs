@@ -186,11 +186,6 @@ impl Metrics<'_> {
         self.failing.errors.iter().filter(|it| counts(it.0)).map(|it| it.1).sum()
     }
 
-    /// How many have failed, other than by a refusal.
-    pub fn failures(self) -> u64 {
-        self.errors(Reason::ALL) - self.errors(&[Reason::Rejected])
-    }
-
     /// How many attempts have repeated a call.
     pub fn retries(self) -> u64 {
         self.failing.attempts.unwrap_or(0).saturating_sub(self.failing.requests)

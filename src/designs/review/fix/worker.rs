@@ -2,7 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use language::edit::Evidence;
+use language::edit::{Cure, Evidence};
 use language::promises::PromiseId;
 use pattern::statistics::Statistics;
 use run::Sim;

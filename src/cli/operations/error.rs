@@ -2,8 +2,8 @@
 
 use crate::crash;
 use crate::problems::Problems;
+use pattern::diagnostic::Message;
 use review::stages;
-use run::diagnostic::Message;
 
 /// The error of an operation on one scenario. It does not name the scenario, since only the caller knows its name.
 #[derive(Debug)]

@@ -74,8 +74,6 @@ pub struct Form {
     pub settings: Vec<Setting>,
     /// What it does, one operation a line, if it has operations.
     pub operations: Option<String>,
-    /// Some steps that it could do as well.
-    pub steps: Vec<String>,
 }
 
 /// A setting of a part.
@@ -155,8 +153,6 @@ pub enum Change {
     Load(u32),
     /// Replaces what a block does, one operation a line.
     Operations(String, String),
-    /// Adds a step to the first operation of a block.
-    Step(String, String),
     /// Replaces a promise by another one. Either can be empty, to add or to remove one.
     Promise(String, String),
 }

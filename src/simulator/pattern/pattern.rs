@@ -230,7 +230,7 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
     fn testify(&self, _evidence: &Evidence<Self>, _testimony: &mut Testimony) {}
     /// Lets its nodes report to a tracer from now on. Returns whether they do.
     #[doc(hidden)]
-    fn trace(&mut self, _tracer: crate::tracing::Tracer) -> bool {
+    fn trace(&mut self, _tracer: crate::telemetry::Tracer) -> bool {
         false
     }
 

@@ -26,7 +26,6 @@ pub mod assessment;
 mod checkpoint;
 mod circumstances;
 pub mod condition;
-pub mod diagnostic;
 mod earlier_states;
 pub mod entry;
 #[cfg(not(target_arch = "wasm32"))]
@@ -38,7 +37,6 @@ mod last_operation;
 pub mod line_reader;
 pub mod monitor;
 pub mod panic;
-pub mod parser;
 pub mod replay;
 pub mod requirements;
 #[allow(clippy::module_inception, reason = "the file is named for the type in it")]

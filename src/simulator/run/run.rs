@@ -364,7 +364,7 @@ impl Sim for Run {
         crate::replay::Replay::new(moment, self.config.clone())
     }
 
-    fn set_tracer(&mut self, tracer: pattern::tracing::Tracer) {
+    fn set_tracer(&mut self, tracer: pattern::telemetry::Tracer) {
         self.here.protocol.trace(tracer);
     }
 

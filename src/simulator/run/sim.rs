@@ -138,7 +138,7 @@ pub trait Sim {
     /// A replay with a tracer that begins before a time, if the pattern can be traced. It does not change the run.
     fn replay(&self, before: Time) -> Option<crate::replay::Replay>;
     /// Replaces the tracer of the state at the cursor, if the pattern can be traced. Earlier states keep theirs.
-    fn set_tracer(&mut self, tracer: pattern::tracing::Tracer);
+    fn set_tracer(&mut self, tracer: pattern::telemetry::Tracer);
     /// The content of a message in flight.
     fn message(&self, id: MessageId) -> Option<MessageView>;
     /// The log messages of nodes, by the number in [`kernel::record::EventKind::Noted`].

@@ -17,7 +17,7 @@ use super::timed;
 use super::timed::Totals;
 use super::{Scenario, comments, end, limits, naming, places, sides};
 use kernel::time::Time;
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 use run::syntax::{SyntaxError, Tokens, nearest};
 
 const KEYWORD: &str = "branch";

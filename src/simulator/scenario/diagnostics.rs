@@ -3,7 +3,7 @@
 use std::fmt;
 
 use kernel::order::by_key;
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 
 use crate::ScriptError;
 pub use crate::script::parse;

@@ -14,10 +14,10 @@ use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use kernel::verdicts::{CheckFailure, Violation};
+use pattern::language::Language;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult, ignore_obligations_after};
 use run::frame::PropertyStatus;
-use run::parser::Parser;
 use run::requirements::is_required;
 
 use crate::{Scenario, limits};
@@ -185,20 +185,20 @@ pub fn spelled_out(scenario: &Scenario, at: Time) -> Scenario {
 
 /// Whether the design of a scenario has a statement that promises the property with this index.
 pub fn states(scenario: &Scenario, property: usize) -> bool {
-    ask(scenario, |parser, lines| (parser.states)(lines, property)).unwrap_or_default()
+    ask(scenario, |language, lines| language.states(lines, property)).unwrap_or_default()
 }
 
 /// Whether a run has to recover even without a promise: it is that of a design, and no fault lasts.
 pub fn must_recover(scenario: &Scenario, sim: &dyn Sim) -> bool {
-    scenario.pattern.language().and_then(Parser::of).is_some() && run::faults::have_ended(sim)
+    scenario.pattern.language().is_some() && run::faults::have_ended(sim)
 }
 
-fn ask<T>(scenario: &Scenario, question: impl FnOnce(&Parser, &[&str]) -> T) -> Option<T> {
-    let parser = Parser::of(scenario.pattern.language()?)?;
+fn ask<T>(scenario: &Scenario, question: impl FnOnce(&dyn Language, &[&str]) -> T) -> Option<T> {
+    let language = scenario.pattern.language?;
     let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
     // Without statements, a pattern has its default ones.
     let statements = (scenario.pattern.read)(&lines).ok()?;
-    Some(question(parser, &statements.iter().map(String::as_str).collect::<Vec<_>>()))
+    Some(question(language, &statements.iter().map(String::as_str).collect::<Vec<_>>()))
 }
 
 /// The actions of a run that take effect. If it is ended early, the repairs that its scenario plans still come.
@@ -213,7 +213,7 @@ fn with_loads_stopped(scenario: &Scenario, mut actions: Vec<Timed>, at: Time) ->
         _ => None,
     };
 
-    for stop in ask(scenario, |parser, lines| (parser.stop_loads)(lines)).unwrap_or_default() {
+    for stop in ask(scenario, |language, lines| language.stop_loads(lines)).unwrap_or_default() {
         actions.retain(|timed| timed.at <= at || recipient(&timed.action) != recipient(&stop));
         actions.push(Timed { at, action: stop });
     }

@@ -12,9 +12,9 @@ use kernel::action::LinkSettings;
 use kernel::ids::Names;
 use kernel::order::by_key;
 use kernel::time::Time;
+use pattern::diagnostic::Message;
 use pattern::language::Language;
 use pattern::value::Value;
-use run::diagnostic::Message;
 use run::entry::{Entry, ParamInfo, Setup};
 use run::syntax;
 use run::syntax::{Groups, SyntaxError, Token, Tokens};
@@ -69,7 +69,7 @@ impl<'a> Header<'a> {
             Some(language) => {
                 header.add_all(statements, language, errors);
                 if let Some(until) = header.until.as_mut().filter(|_| context.version == 1) {
-                    until.text = language.upgrade(&[&until.text]).concat().into();
+                    until.text = language.upgrade_version_1(&[&until.text]).concat().into();
                 }
             }
             None => {

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::diagnostics::{Diagnostic, Span};
 use super::limits;
-use run::diagnostic::{Message, token_at};
+use pattern::diagnostic::{Message, token_at};
 use run::syntax;
 use run::syntax::{SyntaxError, Token, Tokens};
 

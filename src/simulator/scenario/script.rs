@@ -14,7 +14,7 @@ use super::timed;
 use super::timed::Totals;
 use super::{Scenario, blocks, comments, end, limits, naming, places, sides, upgrade, versions};
 use kernel::time::Time;
-use run::diagnostic::Message;
+use pattern::diagnostic::Message;
 use run::entry::Entry;
 use run::syntax::{SyntaxError, Tokens};
 

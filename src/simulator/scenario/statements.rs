@@ -3,12 +3,10 @@
 use super::diagnostics::{Diagnostic, Errors};
 use super::line::{Mistake, Statement, texts};
 use super::script::Context;
-use super::upgrade;
 use pattern::declare::StatementSpec;
-use pattern::language::Language;
-use run::diagnostic::Located;
+use pattern::diagnostic::Located;
+use pattern::language::{Language, StandIn};
 use run::entry::Entry;
-use run::parser::{Diagnosis, Parser, StandIn};
 use run::syntax::Tokens;
 
 /// The canonical form of a pattern's statements in a text of some version. `keywords` are the others that the
@@ -27,7 +25,7 @@ pub fn read(
     let lines = texts(&statements);
 
     (entry.read)(&lines).map_err(|first| {
-        let mut diagnosis = diagnose(language, &lines, keywords);
+        let mut diagnosis = language.diagnose(&lines, keywords);
         if diagnosis.errors.is_empty() {
             diagnosis.errors.push(Located::from_statement_error(first));
         }
@@ -62,14 +60,6 @@ fn read_plain(
     errors.report(canonical.map_err(|error| locate(error, statements))).ok_or(None)
 }
 
-fn diagnose(language: &dyn Language, lines: &[&str], keywords: &[&str]) -> Diagnosis {
-    if let Some(parser) = Parser::of(language) {
-        return (parser.diagnose)(lines, keywords);
-    }
-    let errors = language.errors(lines, keywords).into_iter();
-    Diagnosis { errors: errors.map(Located::from_statement_error).collect(), stand_in: None }
-}
-
 /// Checks that a statement is one of the known ones. `others` are further keywords that it may mean.
 pub fn check_keyword(
     statement: &Statement,
@@ -101,12 +91,10 @@ fn complete<'a>(
         return all;
     }
     if context.version == 1 {
-        all = rewritten(&all, language.upgrade(&texts(&all)));
+        all = rewritten(&all, language.upgrade_version_1(&texts(&all)));
     }
-    if context.version <= 2
-        && let Some(upgraded) = upgrade::from_version_2(language, &texts(&all), context.actions)
-    {
-        all = rewritten(&all, upgraded);
+    if context.version <= 2 {
+        all = rewritten(&all, language.upgrade_version_2(&texts(&all), &texts(context.actions)));
     }
     all
 }

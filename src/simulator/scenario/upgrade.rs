@@ -2,18 +2,15 @@
 
 use super::Scenario;
 use super::line::{self, Statement, texts};
-use pattern::language::Language;
-use run::parser::{Parser, UPGRADE_MARK};
+use pattern::language::UPGRADE_MARK;
 
 /// Rewrites statements that were stored apart from their scenario. They need not be valid.
 pub fn draft(scenario: &Scenario, statements: &str) -> String {
+    let Some(language) = scenario.pattern.language else { return statements.into() };
     let text = scenario.to_text();
     let actions = actions(&line::split(&text).unwrap_or_default());
     let lines: Vec<&str> = statements.split('\n').collect();
-
-    let upgraded =
-        scenario.pattern.language().and_then(|language| from_version_2(language, &lines, &actions));
-    upgraded.map_or_else(|| statements.into(), |lines| lines.join("\n"))
+    language.upgrade_version_2(&lines, &texts(&actions)).join("\n")
 }
 
 /// The lines that begin with a time, which becomes one word. An upgrade can depend on their actions.
@@ -25,15 +22,6 @@ pub(super) fn actions<'a>(lines: &[Statement<'a>]) -> Vec<Statement<'a>> {
             text: line::join_units(&statement.text).into(),
         })
         .collect()
-}
-
-/// `None` for the language of another crate, whose defaults have not changed.
-pub(super) fn from_version_2(
-    language: &dyn Language,
-    statements: &[&str],
-    actions: &[Statement],
-) -> Option<Vec<String>> {
-    Some((Parser::of(language)?.from_version_2)(statements, &texts(actions)))
 }
 
 /// Whether an upgrade has added settings to the statements of a scenario.

@@ -13,7 +13,6 @@ use super::{Scenario, requirements};
 use kernel::action::{Action, LinkSettings, Timed};
 use pattern::language::Language;
 use run::entry::Entry;
-use run::parser::Parser;
 
 /// The version with the present defaults, with which a new text begins.
 pub const CURRENT: u32 = 3;
@@ -41,7 +40,7 @@ fn of_branch(scenario: &Scenario) -> u32 {
     } else {
         1
     };
-    language.and_then(Parser::of).map_or(own, |parser| own.max((parser.version)(&setup.statements)))
+    language.map_or(own, |language| own.max(language.version(&setup.statements)))
 }
 
 /// The network of a pattern in a text that does not state one.

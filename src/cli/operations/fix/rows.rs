@@ -1,6 +1,6 @@
 //! The serialized form of a search for repairs; the help of `faultline fix` documents it.
 
-use pattern::tactics::Edit;
+use language::edit::Edit;
 use review::fix::{Figures, Load, Report};
 use serde::Serialize;
 
@@ -70,9 +70,9 @@ pub struct CureRow<'a> {
 
 #[derive(Serialize)]
 pub struct EditRow<'a> {
-    subject: &'a str,
+    subject: String,
     key: &'a str,
-    value: &'a str,
+    value: String,
     text: &'a str,
 }
 
@@ -105,7 +105,7 @@ pub fn of(report: &Report) -> Vec<Row<'_>> {
     let repairs = (1..).zip(&report.repairs).map(|(rank, repair)| Row::Repair {
         rank,
         tactics: std::slice::from_ref(&repair.tactic),
-        edits: repair.edits.iter().map(|typed| edit(typed.printed())).collect(),
+        edits: repair.edits.iter().map(edit).collect(),
         runs: repair.runs,
         undecided: repair.undecided,
         warning: repair.warning(),
@@ -142,8 +142,9 @@ pub fn of(report: &Report) -> Vec<Row<'_>> {
         .collect()
 }
 
-fn edit(Edit { subject, key, value, text }: &Edit) -> EditRow<'_> {
-    EditRow { subject: subject.trim_end_matches(':'), key, value, text }
+fn edit(edit: &Edit) -> EditRow<'_> {
+    let (key, value) = edit.key_and_value();
+    EditRow { subject: edit.subject().trim_end_matches(':').into(), key, value, text: &edit.text }
 }
 
 fn metrics(figures: &Figures) -> Metrics<'_> {

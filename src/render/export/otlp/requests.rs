@@ -14,10 +14,8 @@ use kernel::time::Time;
 use language::model::Model;
 use pattern::architecture::{Architecture, Block, Kind as BlockKind};
 use pattern::statistics::Phase;
-use pattern::telemetry::{Event, Operation, OperationKind, Reason};
-use pattern::tracing::Source;
+use pattern::telemetry::{Event, Operation, OperationKind, Reason, Source};
 use review::why::traces::{self, SpanRef, Trace, Traces};
-use run::replay::TypedReplay;
 use view::text::count;
 
 /// The number of spans from which requests are sampled. They take about 25 MB.
@@ -26,7 +24,7 @@ const SPANS_MAX: usize = 50_000;
 /// Passes on the events from the start of an excerpt to its end, or a little beyond the one for which `each` returns
 /// false.
 fn replay(excerpt: &Excerpt, mut each: impl FnMut(Time, NodeId, Event) -> bool) {
-    let Some(mut replay) = TypedReplay::of(&*excerpt.sim, excerpt.from) else { return };
+    let Some(mut replay) = excerpt.sim.replay(excerpt.from) else { return };
     let mut continues = true;
     while continues {
         let has_arrived = replay.advance(excerpt.to(), crate::PORTION, &mut |at, node, event| {

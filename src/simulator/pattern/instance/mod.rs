@@ -31,7 +31,7 @@ use crate::declare::{Cluster, Nodes};
 use crate::figure::{Figure, Illustrated};
 use crate::handler::{self, Event, Handled, Subject};
 use crate::statistics::Statistics;
-use crate::tracing::Tracer;
+use crate::telemetry::Tracer;
 use crate::view::{MessageView, NodeView, collect};
 use observations::Observations;
 

@@ -1,8 +1,9 @@
 //! Validates text from users, and creates error messages for unknown words.
 
 use super::tokens::{SyntaxError, Token};
-use crate::diagnostic::Message;
 use kernel::ids::Names;
+use pattern::diagnostic::Message;
+pub use pattern::diagnostic::{nearest, quoted};
 
 /// Whether a character is not allowed in any text: names, titles, notes, inputs and comments. These
 /// are control characters, what XML cannot hold, and what is invisible or reorders other text.
@@ -123,29 +124,4 @@ pub(super) fn follows(name: &str, next: &str) -> bool {
 /// A name without the number at its end.
 pub(super) fn letters(name: &str) -> &str {
     name.trim_end_matches(|c: char| c.is_ascii_digit())
-}
-
-/// A text in quotation marks, shortened if it is long.
-pub fn quoted(text: &str) -> String {
-    const SHOWN: usize = 40;
-    match text.char_indices().nth(SHOWN) {
-        Some((end, _)) => format!("“{}…”", &text[..end]),
-        None => format!("“{text}”"),
-    }
-}
-
-/// The most similar known word, if it is similar enough; or the only one that begins with `word`,
-/// or with which `word` begins.
-pub fn nearest<'k>(word: &str, known: &[&'k str]) -> Option<&'k str> {
-    let slips = |candidate: &&str| strsim::osa_distance(word, candidate);
-    let best = known.iter().copied().min_by_key(|candidate| slips(candidate))?;
-    if slips(&best) <= 1 + best.len() / 5 {
-        return Some(best);
-    }
-    let begins = |candidate: &&str| {
-        let shorter = word.len().min(candidate.len());
-        shorter >= 4 && (word.starts_with(*candidate) || candidate.starts_with(word))
-    };
-    let mut begun = known.iter().copied().filter(begins);
-    begun.next().filter(|_| begun.next().is_none())
 }

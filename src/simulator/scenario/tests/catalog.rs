@@ -16,6 +16,7 @@ pub static CATALOG: [&Entry; 1] = [&PATTERN];
 
 pub static PATTERN: Entry = Entry {
     editor: None,
+    language: None,
     info: &INFO,
     info_for: |_| &INFO,
     statements: &[StatementSpec { example: "greeting hello", help: "Says hello." }],

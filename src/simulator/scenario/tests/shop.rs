@@ -7,7 +7,8 @@ use kernel::time::Duration;
 use pattern::declare::{
     Info, InputSpec, ParamSpec, Property, Role, Safeguard, StatementError, StatementSpec,
 };
-use pattern::language::{Group, Language};
+use pattern::diagnostic::Located;
+use pattern::language::{Diagnosis, Group, Language};
 use pattern::view::{MessageView, NodeView};
 use pattern::{Cx, HasKind, Pattern, Variant};
 use run::entry::Entry;
@@ -87,12 +88,16 @@ impl Language for Services {
         LinkSettings { latency: Latency::Fixed(Duration(500)), ..LinkSettings::default() }
     }
 
-    fn upgrade(&self, statements: &[&str]) -> Vec<String> {
+    fn upgrade_version_1(&self, statements: &[&str]) -> Vec<String> {
         let upgrade = |line: &&str| line.replace("service api", "service api workers=4");
         statements.iter().map(upgrade).collect()
     }
 
-    fn errors(&self, statements: &[&str], keywords: &[&str]) -> Vec<StatementError> {
+    fn upgrade_version_2(&self, statements: &[&str], _: &[&str]) -> Vec<String> {
+        statements.iter().map(|line| line.to_string()).collect()
+    }
+
+    fn diagnose(&self, statements: &[&str], keywords: &[&str]) -> Diagnosis {
         let error = |(statement, line): (usize, &&str)| {
             let is_known = line.starts_with([' ', '#']) || line.starts_with("service ");
             let (at, message) = match line.find('?') {
@@ -100,9 +105,12 @@ impl Language for Services {
                 None if is_known => return None,
                 None => (0, format!("Not one of {} keywords", keywords.len() + 1)),
             };
-            Some(StatementError { statement, at, message })
+            Some(Located { statement, at, message: message.into() })
         };
-        statements.iter().enumerate().filter_map(error).collect()
+        Diagnosis {
+            errors: statements.iter().enumerate().filter_map(error).collect(),
+            stand_in: None,
+        }
     }
 
     fn groups(&self, _: &[&str]) -> Vec<Group> {
@@ -158,7 +166,7 @@ impl Pattern for Shop {
 
     fn read(&mut self, statements: &[&str]) -> Result<Vec<String>, StatementError> {
         let lines = if statements.is_empty() { &[self.0] } else { statements };
-        let error = Services.errors(lines, &[]).into_iter().next();
+        let error = Services.diagnose(lines, &[]).errors.first().map(Located::to_statement_error);
         error.map_or_else(|| Ok(lines.iter().map(|line| line.to_string()).collect()), Err)
     }
 

@@ -143,7 +143,7 @@ test("one of several diagrams is chosen, in a document saved as UTF-16", async (
 test("after an error, the choice or the file that caused it can be taken back", async ({ page }) => {
   const alert = dialog(page).getByRole("alert");
   await open(page);
-  await give(page, { "shop.mmd": "graph TD\n  app --> mail\n", "<b>a</b>.png": Buffer.from("\x89PNG\r\n", "latin1") });
+  await give(page, { "shop.mmd": "graph TD\n  app --> mail\n", "<b>a</b>.png": Buffer.from("\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "latin1") });
   await expect(alert).toHaveText("<b>a</b>.png is not text but a PNG image.");
   await expect(button(page, "Open")).toBeDisabled();
   await button(page, "Remove <b>a</b>.png").click();

@@ -71,8 +71,8 @@ pub fn collect(page: &Path) -> Result<()> {
 fn chunk_entry(path: &str, is_pattern: impl Fn(&str) -> bool) -> Option<Value> {
     let (name, _hash) = path.strip_prefix("parts/")?.rsplit_once('-')?;
     let pattern = match name {
-        // A reviewer does not need the import, which would add a seventh to the file.
-        "import" => return None,
+        // A reviewer needs neither the import, which would add a seventh to the file, nor other encodings than UTF-8.
+        "import" | "decoder" => return None,
         "design" | "editor" => Some("design".into()),
         _ => is_pattern(name).then(|| name.replace('_', "-")),
     };
@@ -139,5 +139,6 @@ mod tests {
         assert_eq!(pattern_of("parts/new-1.wasm"), Some(Value::Null));
         assert_eq!(pattern_of("parts/redis_lock-1.wasm"), Some("redis-lock".into()));
         assert_eq!(pattern_of("parts/import-1.wasm"), None);
+        assert_eq!(pattern_of("parts/decoder-1.wasm"), None);
     }
 }

@@ -27,7 +27,7 @@ pub(crate) fn scenario_in(file: &str, bytes: &[u8]) -> Result<Option<String>, St
 
 /// The text of the scenario, if the file is an HTML file of ours.
 pub(crate) fn scenario_in_html(file: &str, bytes: &[u8]) -> Option<String> {
-    if !html::is_html(&decode(bytes)) {
+    if !html::is_html(&encoding::decode_lossy(bytes)) {
         return None;
     }
     scenario_in(file, bytes).ok()?
@@ -37,11 +37,8 @@ fn link_in(file: &str, bytes: &[u8]) -> Result<Option<String>, String> {
     if document::has_extension(file) {
         return Ok(None);
     }
-    embedded::link_in(&decode(bytes)).transpose().map_err(|cause| format!("{file} {cause}"))
-}
-
-/// A link is ASCII, so it survives another encoding, and a character that is cut in two.
-fn decode(bytes: &[u8]) -> String {
-    let head = &bytes[..bytes.len().min(document::BYTES as usize)];
-    encoding::decode(head).unwrap_or_else(|_| String::from_utf8_lossy(head).into())
+    // A link is ASCII, so it survives any encoding, and the cut at the end of a long file.
+    embedded::link_in(&encoding::decode_lossy(bytes))
+        .transpose()
+        .map_err(|cause| format!("{file} {cause}"))
 }

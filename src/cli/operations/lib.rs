@@ -9,7 +9,7 @@
 //! 2. [`why::run`] explains each broken promise, on the threads of an [`environment::Environment`].
 //! 3. The command serializes each chain of the report as a line.
 //!
-//! Serialized fields are the released JSON output, with times in microseconds. Fields that only the text needs are
+//! Serialized fields are the JSON output, with times in microseconds. Fields that only the text needs are
 //! skipped.
 //!
 //! The patterns are a parameter, so editing one does not rebuild this crate. It uses threads and files, and is

@@ -126,7 +126,7 @@ fn own_text(source: &Source, patterns: Patterns) -> Result<String, &'static str>
     }
 
     let old = fs::read_to_string(path).map_err(|_| "the file cannot be read as UTF-8")?;
-    let text = encoding::normalise(old.clone());
+    let text = encoding::normalise(&old);
     if !document::is_scenario(&text) {
         return Err(NO_FILE);
     } else if Scenario::parse(above_rule(&text), patterns).ok().as_ref() != Some(&source.scenario) {
@@ -138,7 +138,7 @@ fn own_text(source: &Source, patterns: Patterns) -> Result<String, &'static str>
 /// The text of an edited scenario, which differs from the original text only in the lines concerned. If that would
 /// not parse as the edited scenario, it is the printed form.
 pub fn rewrite(original: &str, edited: &Scenario, patterns: Patterns) -> String {
-    let text = encoding::normalise(original.into());
+    let text = encoding::normalise(original);
     let scenario = above_rule(&text);
     let parse = |text: &str| Scenario::parse(text, patterns).map_err(|error| error.message);
     let new = merge::rewrite(scenario, edited, &parse) + &text[scenario.len()..];

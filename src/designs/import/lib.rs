@@ -47,9 +47,7 @@ mod tests;
 
 pub use connection::{ArrowKind, Connection};
 pub use kind::Kind;
-pub use source::File;
-#[doc(hidden)]
-pub use source::{Reference, is_manifest, is_trace, kustomize_references};
+pub use source::{File, Reference, is_manifest, is_trace, kustomize_references};
 pub use urls::cited_reference;
 
 /// The result of [`import`].

@@ -9,7 +9,9 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{ClipboardEvent, DragEvent, Element, File, FileList, HtmlElement};
 use yew::Callback;
 
+use crate::chunks;
 use crate::dom::browser::{self, Listener};
+use crate::dom::standalone;
 use page_core::command::Command;
 use page_core::importing::draft::Source;
 use page_core::importing::update::{for_files, for_paste, for_paste_in_editor};
@@ -139,6 +141,15 @@ pub fn read(files: &FileList, run: Callback<Command>) {
 async fn text_of(file: &File) -> Result<String, String> {
     let bytes = JsFuture::from(file.array_buffer()).await;
     let bytes = bytes.map_err(|_| "cannot be read: if it is a folder, choose the files in it")?;
-    // The browser would silently replace what is not UTF-8.
-    Ok(encoding::decode(&Uint8Array::new(&bytes).to_vec())?)
+    let bytes = Uint8Array::new(&bytes).to_vec();
+    if standalone::is_on() {
+        // A saved HTML file lacks the decoder.
+        let text = str::from_utf8(&bytes)
+            .map_err(|_| "is not text in UTF-8: open it in the full Faultline page")?;
+        return Ok(encoding::normalise(text).into_owned());
+    }
+
+    let decode =
+        chunks::decoder().await.map_err(|_| catalogue::not_loaded("needs a decoder, which"))?;
+    decode(&bytes)
 }

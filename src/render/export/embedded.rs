@@ -8,7 +8,7 @@ use crate::html;
 /// The fragment of a link to what a file shows; `None` if the file has another format. The error is a sentence without
 /// its subject.
 pub fn link_in(text: &str) -> Option<Result<String, String>> {
-    let text = text.trim_start_matches('\u{feff}').trim_start();
+    let text = text.trim_start();
     if html::is_html(text) {
         Some(html::link_in(text).map(String::from))
     } else if is_svg(text) {

@@ -1,8 +1,7 @@
 //! Finds the fenced code blocks of a Markdown document, as GitHub and mdBook do.
 //!
 //! `pulldown-cmark` decides what is a fence and what it contains. This crate adds what its events lack: line
-//! numbers, the opening line as it is written, and whether the fence is closed. Lines may end with LF, CRLF or CR,
-//! and a byte-order mark is skipped.
+//! numbers, the opening line as it is written, and whether the fence is closed. Lines may end with LF, CRLF or CR.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -66,18 +65,15 @@ impl<'a> Fence<'a> {
             .any(|line| line.trim_end().ends_with(marker));
 
         let range = range.start..range.start + source.len();
-        let before = before.trim_start_matches(BYTE_ORDER_MARK);
         Fence { line, range, before, marker, info, text, is_closed, source }
     }
 }
 
-const BYTE_ORDER_MARK: char = '\u{feff}';
 const LINE_ENDINGS: [char; 2] = ['\r', '\n'];
 
 /// The fences of a document, in order.
 pub fn fences(document: &str) -> Vec<Fence<'_>> {
-    let body = with_line_feeds(document.trim_start_matches(BYTE_ORDER_MARK));
-    let start = document.len() - body.len();
+    let body = with_line_feeds(document);
     let mut events = Parser::new_ext(&body, Options::ENABLE_FOOTNOTES).into_offset_iter();
 
     let mut fences = Vec::new();
@@ -91,15 +87,16 @@ pub fn fences(document: &str) -> Vec<Fence<'_>> {
 
         line += body[line_offset..range.start].matches('\n').count() as u32;
         line_offset = range.start;
-        fences.push(Fence::new(document, start + range.start..start + range.end, line, &content));
+        fences.push(Fence::new(document, range, line, &content));
     }
     fences
 }
 
 /// The lines of a document as [`Fence::line`] counts them, without their endings.
 pub fn lines(document: &str) -> impl Iterator<Item = &str> {
-    let body = document.trim_start_matches(BYTE_ORDER_MARK);
-    body.split_terminator('\n').flat_map(|line| line.strip_suffix('\r').unwrap_or(line).split('\r'))
+    document
+        .split_terminator('\n')
+        .flat_map(|line| line.strip_suffix('\r').unwrap_or(line).split('\r'))
 }
 
 /// The info string of the fence that a line would open by itself, however far it is indented.

@@ -5,7 +5,7 @@ use super::*;
 #[test]
 fn a_fence_is_the_same_with_any_line_ending() {
     for ending in ["\n", "\r\n", "\r"] {
-        let document = "\u{feff}# Größe\n\n> 1. ~~~~ sh x=1\n>    a\n>\n>      b\n>    ~~~~\nEnd\n"
+        let document = "# Größe\n\n> 1. ~~~~ sh x=1\n>    a\n>\n>      b\n>    ~~~~\nEnd\n"
             .replace('\n', ending);
         let [fence] = &fences(&document)[..] else { panic!("one fence in {document:?}") };
 

@@ -1,129 +1,168 @@
 //! Turns the bytes of a file into text, whichever editor or shell saved it.
+//!
+//! `chardetng` guesses the encoding and `encoding_rs` decodes it. Their tables are large, so the page calls [`decode`] only
+//! through a chunk of its own.
 
-/// The first bytes of files that are not text, and what to say about them.
-const SIGNATURES: &[(&[u8], &str)] = &[
-    (b"\x1f\x8b", "is not text but a gzip archive: unpack it first"),
-    (b"\x28\xb5\x2f\xfd", "is not text but a Zstandard archive: unpack it first"),
-    (b"\xfd7zXZ", "is not text but an xz archive: unpack it first"),
-    (b"PK\x03\x04", "is not text but a zip archive or an office document"),
-    (b"%PDF-", "is not text but a PDF document"),
-    (b"\x89PNG", "is not text but a PNG image"),
-    (b"\xff\xd8\xff", "is not text but a JPEG image"),
-    (b"GIF89a", "is not text but a GIF image"),
-    (b"GIF87a", "is not text but a GIF image"),
-    (b"\xff\xfe\0\0", "is encoded as UTF-32: save it as UTF-8"),
-    (b"\0\0\xfe\xff", "is encoded as UTF-32: save it as UTF-8"),
-];
+use std::borrow::Cow;
 
-/// The characters 0x80 to 0x9f of Windows-1252. A space stands for a byte that is unassigned, or
-/// that is far more likely to begin a character of Shift JIS.
-const WINDOWS_1252: &str = "€ ‚ „…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ";
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use infer::MatcherType;
 
-/// The text of a file in UTF-8, UTF-16 or Windows-1252, with `\n` as line ends and without a
-/// byte-order mark. The error is a sentence without its subject: `is not text but a PNG image`.
-pub fn decode(bytes: &[u8]) -> Result<String, &'static str> {
-    if let Some((_, cause)) = SIGNATURES.iter().find(|(start, _)| bytes.starts_with(start)) {
-        return Err(cause);
-    }
-    let text = match bytes {
-        [0xff, 0xfe, ..] | [1..0x80, 0, _, 0, ..] => utf_16(bytes, u16::from_le_bytes)?,
-        [0xfe, 0xff, ..] | [0, 1..0x80, 0, _, ..] => utf_16(bytes, u16::from_be_bytes)?,
-        _ => match str::from_utf8(bytes) {
-            Ok(text) if !text.contains('\0') => text.to_string(),
-            _ if bytes.iter().any(|&it| is_binary(it.into())) => return Err(binary(bytes)),
-            _ => windows_1252(bytes).ok_or("is in an unknown encoding: save it as UTF-8")?,
-        },
-    };
-    Ok(normalise(text))
-}
+/// The detector reads this many bytes from the first one that is not ASCII. At 3 MB a second, all of a trace could take a minute.
+const SAMPLE_BYTES: usize = 16 << 10;
 
-/// A text with `\n` as line ends, and without a byte-order mark.
-pub fn normalise(text: String) -> String {
-    if !text.starts_with('\u{feff}') && !text.contains('\r') {
-        return text;
-    }
-    text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n")
-}
+/// Any Western top-level domain. Without one, the detector takes a short text with `ï` or `£` for Baltic or Polish.
+const WESTERN_DOMAIN: &[u8] = b"uk";
 
-/// Whether a character is a control character that texts do not have.
-fn is_binary(c: char) -> bool {
-    matches!(c, '\0'..'\t' | '\x0e'..'\x1a')
-}
+/// The text of a file in UTF-8, Windows-1252, or UTF-16 with a byte-order mark, as by [`normalise`]. The error is a sentence
+/// without its subject: `is not text but a PNG image`.
+pub fn decode(bytes: &[u8]) -> Result<String, String> {
+    let (text, encoding, is_malformed) = read(bytes);
+    // Windows-1252 has a character for every byte, so only control characters tell binary data from it.
+    let has_controls = || text.contains(|c| matches!(c, '\0'..'\t' | '\x0e'..'\x1a'));
+    let is_binary = if encoding == UTF_8 { text.contains('\0') } else { has_controls() };
+    // A PDF document need not have any.
+    let is_pdf = bytes.get(..4).is_some_and(infer::archive::is_pdf);
 
-/// What to say about binary data without a signature.
-fn binary(bytes: &[u8]) -> &'static str {
-    let has = |at: usize, mark: &[u8]| bytes.get(at..).is_some_and(|it| it.starts_with(mark));
-    if has(8, b"WEBP") {
-        "is not text but a WebP image"
-    } else if has(257, b"ustar") {
-        "is not text but a tar archive: unpack it first"
-    } else if (0..4096).any(|at| has(at, b"\x0a\x0cservice.name")) {
-        "is not text but a trace in protobuf: export it as JSON"
+    let name = encoding.name();
+    if is_binary || is_pdf {
+        Err(not_text(bytes))
+    } else if ![UTF_8, WINDOWS_1252, UTF_16LE, UTF_16BE].contains(&encoding) {
+        Err(format!("seems to be encoded as {name}: save it as UTF-8"))
+    } else if is_malformed {
+        Err(format!("is not valid {name}: save it as UTF-8"))
     } else {
-        "is not text"
+        Ok(normalise(&text).into_owned())
     }
 }
 
-fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, &'static str> {
-    let (pairs, rest) = bytes.as_chunks();
-    let text: Result<String, _> = char::decode_utf16(pairs.iter().map(|it| unit(*it))).collect();
-    text.ok().filter(|text| rest.is_empty() && !text.contains(is_binary)).ok_or("is not text")
+/// What can be read of any bytes, even if [`decode`] rejects them. It has no byte-order mark, but its own line ends.
+pub fn decode_lossy(bytes: &[u8]) -> Cow<'_, str> {
+    read(bytes).0
 }
 
-/// Reads the bytes that are not valid UTF-8 as Windows-1252, unless they come in runs, as they do in
-/// the encodings of other scripts than Latin.
-fn windows_1252(bytes: &[u8]) -> Option<String> {
-    if bytes.split(u8::is_ascii).any(|run| run.len() > 3 && str::from_utf8(run).is_err()) {
-        return None;
+/// The encoding in which [`decode`] reads a file.
+pub fn of(bytes: &[u8]) -> &'static Encoding {
+    read(bytes).1
+}
+
+/// A text with `\n` as line ends, and without a byte-order mark. Text that does not come from [`decode`] needs this.
+pub fn normalise(text: &str) -> Cow<'_, str> {
+    let text = text.trim_start_matches('\u{feff}');
+    if text.contains('\r') {
+        text.replace("\r\n", "\n").replace('\r', "\n").into()
+    } else {
+        text.into()
     }
-    let mut text = String::new();
-    for chunk in bytes.utf8_chunks() {
-        text += chunk.valid();
-        for &byte in chunk.invalid() {
-            let c = WINDOWS_1252.chars().nth(usize::from(byte & 0x7f)).unwrap_or(byte.into());
-            text.push(Some(c).filter(|&c| c != ' ')?);
+}
+
+/// The text, its encoding, and whether some bytes are invalid in that. A byte-order mark overrules the guess.
+fn read(bytes: &[u8]) -> (Cow<'_, str>, &'static Encoding, bool) {
+    let first = Encoding::ascii_valid_up_to(bytes);
+    let end = bytes.len().min(first + SAMPLE_BYTES);
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    // It weighs each character against the two before it.
+    detector.feed(&bytes[first.saturating_sub(2)..end], end == bytes.len());
+    detector.guess(Some(WESTERN_DOMAIN), Utf8Detection::Allow).decode(bytes)
+}
+
+/// What to say about binary data. `infer` must not be asked about text: it takes `BMW` for a bitmap and `MZ` for a program.
+fn not_text(bytes: &[u8]) -> String {
+    let Some(format) =
+        infer::get(bytes).filter(|format| format.matcher_type() != MatcherType::Text)
+    else {
+        let attribute = b"\x0a\x0cservice.name";
+        if bytes.windows(attribute.len()).take(4096).any(|window| window == attribute) {
+            return "is not text but a trace in protobuf: export it as JSON".into();
         }
+        return "is not text, or is UTF-32 or UTF-16 without a byte-order mark: save it as UTF-8"
+            .into();
+    };
+
+    let name = format.extension().to_ascii_uppercase();
+    let article = if name.starts_with(['A', 'I', 'O']) { "an" } else { "a" };
+    match format.matcher_type() {
+        MatcherType::Image => format!("is not text but {article} {name} image"),
+        // Traces often come compressed.
+        _ if name == "GZ" => "is not text but a gzip archive: unpack it first".into(),
+        _ => format!("is not text but a file in the format {name}"),
     }
-    Some(text)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::decode;
+    use super::*;
 
     #[test]
     fn every_way_to_save_a_text_gives_the_same_text() {
         let text = "title Café “Zoë” – 5 €\nseed 1\n";
-        for mark in ["", "\u{feff}"] {
-            for end in ["\n", "\r\n", "\r"] {
-                let saved = format!("{mark}{}", text.replace('\n', end));
-                let utf_16 = |unit: fn(u16) -> [u8; 2]| saved.encode_utf16().flat_map(unit);
-                let (little, big) = (utf_16(u16::to_le_bytes), utf_16(u16::to_be_bytes));
-                for bytes in [saved.bytes().collect::<Vec<_>>(), little.collect(), big.collect()] {
-                    assert_eq!(decode(&bytes).as_deref(), Ok(text));
-                }
+        for end in ["\n", "\r\n", "\r"] {
+            let plain = text.replace('\n', end);
+            let marked = format!("\u{feff}{plain}");
+            let utf_16 = |unit: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(unit).collect();
+            let files: [Vec<u8>; 5] = [
+                plain.as_bytes().into(),
+                marked.as_bytes().into(),
+                utf_16(u16::to_le_bytes),
+                utf_16(u16::to_be_bytes),
+                WINDOWS_1252.encode(&plain).0.into(),
+            ];
+            for bytes in files {
+                assert_eq!(decode(&bytes).as_deref(), Ok(text));
             }
         }
-        let windows = b"title Caf\xe9 \x93Zo\xeb\x94 \x96 5 \x80\r\nseed 1\r\n";
-        assert_eq!(decode(windows).as_deref(), Ok(text));
         assert_eq!(decode(b"").as_deref(), Ok(""));
     }
 
     #[test]
+    fn one_or_two_western_characters_are_enough() {
+        let words = "Café Zoë Größe Müller naïve señor São ação Ærø crème œuvre École Übung ¿Qué città \
+                     5€ £5 ©2026 20°C 5µs 2×3 “Shop” ‘a’ it’s l’été „Größe“ «Zoë» – a—b wait… 5\u{a0}s";
+        for word in words.split(' ') {
+            for text in [format!("title {word}\nseed 1\n"), format!("title {word}")] {
+                assert_eq!(decode(&WINDOWS_1252.encode(&text).0).as_ref(), Ok(&text));
+                assert_eq!(decode(text.as_bytes()).as_ref(), Ok(&text));
+            }
+        }
+    }
+
+    #[test]
+    fn a_long_text_is_judged_where_it_stops_being_ascii() {
+        let late = "# plain\n".repeat(SAMPLE_BYTES) + "title Café\n";
+        assert_eq!(decode(&WINDOWS_1252.encode(&late).0), Ok(late.clone()));
+
+        // The sample ends within a character.
+        let dense = "€".repeat(SAMPLE_BYTES);
+        assert_eq!(decode(dense.as_bytes()), Ok(dense.clone()));
+    }
+
+    #[test]
+    fn text_may_begin_like_a_binary_format() {
+        for start in ["BMW", "MZ", "GIF", "ID3", "%!", "<html>", "<?xml", "#!/bin/sh", "On %PDF"] {
+            let text = format!("{start} --> Café\n");
+            assert_eq!(decode(text.as_bytes()).as_ref(), Ok(&text));
+            assert_eq!(decode(&WINDOWS_1252.encode(&text).0).as_ref(), Ok(&text));
+        }
+    }
+
+    #[test]
     fn a_refusal_names_the_cause() {
-        let files: [(&[u8], &str); 9] = [
-            (b"\x1f\x8b\x08\0", "gzip"),
-            (b"PK\x03\x04\x14\0", "zip"),
-            (b"\x89PNG\r\n\x1a\n", "PNG"),
-            (b"RIFF\x10\x02\0\0WEBPVP8", "WebP"),
+        let files: [(&[u8], &str); 11] = [
+            (b"\x1f\x8b\x08\0", "a gzip archive"),
+            (b"PK\x03\x04\x14\0", "ZIP"),
+            (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "a PNG image"),
+            (b"RIFF\x10\x02\0\0WEBPVP8", "a WEBP image"),
+            (b"%PDF-1.4\n1 0 obj\n", "PDF"),
             (b"\x0a\x9c\x01\x0a\x16\x0a\x14\x0a\x0cservice.name\x12\x04", "protobuf"),
             (b"\xff\xfe\0\0a\0\0\0", "UTF-32"),
-            (b"A[\xd1\xe5\xf0\xe2\xe5\xf0]", "unknown encoding"),
-            (b"\xff\xfea\0b", "is not text"),
+            (b"s\0e\0e\0d\0", "UTF-16 without a byte-order mark"),
+            (b"A[\xd1\xe5\xf0\xe2\xe5\xf0]", "windows-1251"),
+            (b"\xff\xfea\0b", "is not valid UTF-16LE"),
             (b"\x7fELF\x02\x01\x01\0", "is not text"),
         ];
         for (bytes, cause) in files {
-            assert!(decode(bytes).is_err_and(|it| it.contains(cause)), "{cause}");
+            assert!(decode(bytes).is_err_and(|sentence| sentence.contains(cause)), "{cause}");
         }
     }
 }

@@ -90,7 +90,8 @@ fn a_block_is_the_same_in_every_container_and_encoding() {
             );
         }
     }
-    let utf_16: Vec<u8> = good.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let utf_16: Vec<u8> =
+        format!("\u{feff}{good}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     assert_eq!(out(&["digest", &save(&folder, "README", utf_16)], ""), digest);
 }
 

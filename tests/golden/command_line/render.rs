@@ -123,7 +123,7 @@ fn no_other_byte_changes_however_the_document_is_saved() {
         |it| it.into(),
         |it| format!("\u{feff}{it}").into(),
         |it| format!("\u{feff}{it}").encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        |it| it.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        |it| format!("\u{feff}{it}").encode_utf16().flat_map(u16::to_be_bytes).collect(),
         |it| it.chars().map(|it| it as u8).collect(),
     ];
     for encode in encodings {

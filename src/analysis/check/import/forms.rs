@@ -24,9 +24,8 @@ pub fn each(
     text: &str,
     mut take: impl FnMut(usize, &Edn) -> Result<(), String>,
 ) -> Result<bool, String> {
-    let text = plain_lines(text);
-    let json = is_json(&text);
-    let text = if json { Cow::from(&*text) } else { literals::simplify(&text) };
+    let json = is_json(text);
+    let text = if json { Cow::from(text) } else { literals::simplify(text) };
     let one = if json { first_of_json } else { first_of_edn };
     let mut forms = Forms { rest: &text, line: 1 };
     let mut open: Option<(char, usize)> = None;
@@ -59,13 +58,6 @@ pub fn each(
             Err(format!("line {line} cannot be read: its “{bracket}” is never closed"))
         }
     }
-}
-
-/// Removes a byte-order mark, and converts lines that end in a carriage return alone to line feeds.
-pub fn plain_lines(text: &str) -> Cow<'_, str> {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let returns_only = text.contains('\r') && !text.trim_end().contains('\n');
-    if returns_only { text.replace('\r', "\n").into() } else { text.into() }
 }
 
 /// The unparsed rest of a text, and its line number.
@@ -260,8 +252,8 @@ mod tests {
         let expected = vec![(1, "{a 1}".to_string()), (3, "{b [1 2]}".into())];
         for text in [
             "{:a 1} ; no value\n#_{:c 3}\n{:b [1 2]}\n#_4",
-            "\u{feff}[{:a 1},\n\n{:b #{2 1}} #_5]",
-            "{:a 1N} ; no value\r\r{:b [1 2]}\r",
+            "[{:a 1},\n\n{:b #{2 1}} #_5]",
+            "{:a 1N} ; no value\n\n{:b [1 2]}\n",
             "{\"a\": 1.0}\n\n{\"b\": [1, 2]}",
             "({:a 1}\r\n\r\n{:b (1 2)}) []",
             "[{\"a\": 1},\n\n{\"b\": [1, 2]}]",

@@ -12,7 +12,7 @@ use crate::history::{Call, NEVER, Operation, Outcome, Value};
 /// Reads a history.
 pub fn read(text: &str) -> Result<History, String> {
     let mut pairing = Pairing::default();
-    for (text, line) in forms::plain_lines(text).lines().zip(1..) {
+    for (text, line) in text.lines().zip(1..) {
         match event(text, line).map_err(|reason| format!("line {line}: {reason}"))? {
             Some(Event { process: NEMESIS, .. }) => pairing.skip(),
             Some(event) => pairing.event(event)?,
@@ -103,12 +103,6 @@ mod tests {
         let expected =
             [("read nil".into(), 0, 2), ("compare-and-set 1 to 2 (refused)".into(), 3, 4)];
         assert_eq!(told, expected);
-    }
-
-    #[test]
-    fn lines_may_end_in_carriage_returns() {
-        let log = "0 :invoke :read nil\n0 :ok :read 3\n";
-        assert_eq!(read(&log.replace('\n', "\r")), Ok(read(log).expect("it is a history")));
     }
 
     #[test]

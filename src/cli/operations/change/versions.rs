@@ -30,7 +30,7 @@ use crate::problems::Problems;
 use crate::progress::Progress;
 use crate::source::Source;
 use crate::{contents, files};
-use scenario::Scenario;
+use scenario::{Scenario, encoding};
 
 /// The percentage of their lines that two versions share, at least, if nothing else says that they belong together.
 const SIMILAR: usize = 50;
@@ -134,7 +134,7 @@ fn has_fence_with_include(repository: &Repository, path: &str) -> Result<bool, S
 fn is_unrelated(path: &str, bytes: &Bytes) -> bool {
     let is_foreign = |bytes: &Vec<u8>| {
         files::decode(path, bytes, document::BYTES, document::LIMIT).is_err()
-            && !document::has_blocks(&String::from_utf8_lossy(bytes))
+            && !document::has_blocks(&encoding::decode_lossy(bytes))
     };
     document::has_extension(path) && bytes.as_ref().map_or(true, is_foreign)
 }

@@ -42,8 +42,8 @@ pub use syntax::{BYTES, LIMIT};
 /// The most blocks in a document.
 const BLOCKS: usize = 1_000;
 
-/// The blocks of a document in their order, including those with `ignore`. The text may have a byte order mark
-/// and any line ends. A block's errors are reported by [`Block::parse`].
+/// The blocks of a document in their order, including those with `ignore`. The text may have any line ends.
+/// A block's errors are reported by [`Block::parse`].
 pub(crate) fn blocks(text: &str, includes: Includes) -> Vec<Block> {
     let mut blocks = fences::find(text, BLOCKS + 1);
     let mut lines_by_name = BTreeMap::new();

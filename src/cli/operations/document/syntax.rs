@@ -29,6 +29,6 @@ pub fn is_version(line: &str) -> bool {
 
 /// The first line that is neither empty nor a comment.
 pub fn first_statement(text: &str) -> Option<&str> {
-    let mut lines = text.trim_start_matches('\u{feff}').split(['\n', '\r']).map(str::trim);
+    let mut lines = text.split(['\n', '\r']).map(str::trim);
     lines.find(|line| !line.is_empty() && !line.starts_with('#'))
 }

@@ -33,7 +33,7 @@ pub fn render(
     base: Option<&str>,
     environment: &Environment,
 ) -> Result<Option<String>, Problems> {
-    let text = encoding::normalise(content.into());
+    let text = encoding::normalise(content);
     let manuscript = Manuscript { name, path, text: &text, is_mkdocs: false };
     let revision = Draft::of(&manuscript, base, environment)?.revise(|exhibit| {
         let [light, dark] = exhibit.pictures.each_ref().map(|it| STANDARD.encode(it));

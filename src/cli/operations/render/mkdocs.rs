@@ -1,15 +1,20 @@
 //! What differs for a page of a MkDocs site, whose Markdown is not CommonMark.
 
-use std::fs;
+use std::io;
 use std::path::Path;
 
-use crate::document::Block;
+use crate::document::{self, Block};
+use crate::files;
 
 /// Whether a document is in the `docs_dir` of a `mkdocs.yml` above it.
 pub fn has_page(document: &Path) -> bool {
     let Ok(document) = document.canonicalize() else { return false };
     let pages = |folder: &Path| {
-        let read = |file| fs::read_to_string(folder.join(file)).ok();
+        let read = |file| {
+            let path = folder.join(file);
+            files::read_text(path.to_str()?, &mut io::empty(), document::BYTES, document::LIMIT)
+                .ok()
+        };
         let config = ["mkdocs.yml", "mkdocs.yaml"].into_iter().find_map(read)?;
         let value =
             config.lines().find_map(|line| line.strip_prefix("docs_dir:")?.split(" #").next());

@@ -2,45 +2,33 @@
 
 use std::ops::Range;
 
+use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+
 /// New lines in place of old ones, which are counted from 0. Lines can be inserted anywhere but before the first.
 pub struct Edit {
     pub old: Range<usize>,
     pub new: Vec<String>,
 }
 
-/// How a file that [`scenario::encoding::decode`] accepts is encoded.
-#[derive(Clone, Copy)]
-enum Encoding {
-    Utf8,
-    /// UTF-16, with the function for its byte order.
-    Utf16(fn(u16) -> [u8; 2]),
-    /// An encoding of which only ASCII is certain. Other characters are written as character references.
-    Legacy,
-}
-
-impl Encoding {
-    fn of(bytes: &[u8]) -> Encoding {
-        match bytes {
-            [0xff, 0xfe, ..] | [1..0x80, 0, _, 0, ..] => Encoding::Utf16(u16::to_le_bytes),
-            [0xfe, 0xff, ..] | [0, 1..0x80, 0, _, ..] => Encoding::Utf16(u16::to_be_bytes),
-            _ if str::from_utf8(bytes).is_ok() => Encoding::Utf8,
-            _ => Encoding::Legacy,
-        }
-    }
-
-    fn encode(self, text: &str) -> Vec<u8> {
+/// New text for a file in this encoding.
+fn encode(text: &str, encoding: &Encoding) -> Vec<u8> {
+    // `encoding_rs` does not write UTF-16.
+    if encoding == UTF_16LE {
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect()
+    } else if encoding == UTF_16BE {
+        text.encode_utf16().flat_map(u16::to_be_bytes).collect()
+    } else if encoding == UTF_8 {
+        text.into()
+    } else {
+        // Any other encoding is a guess. Character references are right even if it is wrong.
         let ascii = |c: char| if c.is_ascii() { c.into() } else { format!("&#{};", u32::from(c)) };
-        match self {
-            Encoding::Utf8 => text.into(),
-            Encoding::Utf16(unit) => text.encode_utf16().flat_map(unit).collect(),
-            Encoding::Legacy => text.chars().map(ascii).collect::<String>().into(),
-        }
+        text.chars().map(ascii).collect::<String>().into()
     }
 }
 
 /// A file as lines.
 pub struct Lines<'a> {
-    encoding: Encoding,
+    encoding: &'static Encoding,
     byte_order_mark: &'a [u8],
     /// The content and the ending of each line. Only the last one has no ending.
     lines: Vec<(&'a [u8], &'a [u8])>,
@@ -48,10 +36,9 @@ pub struct Lines<'a> {
 
 impl<'a> Lines<'a> {
     pub fn of(bytes: &'a [u8]) -> Lines<'a> {
-        let encoding = Encoding::of(bytes);
-        let marks: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
-        let mark = marks.iter().find(|it| bytes.starts_with(it)).map_or(0, |it| it.len());
-        let endings = ["\r\n", "\n", "\r"].map(|it| encoding.encode(it));
+        let encoding = scenario::encoding::of(bytes);
+        let mark = Encoding::for_bom(bytes).map_or(0, |(_, length)| length);
+        let endings = ["\r\n", "\n", "\r"].map(|ending| encode(ending, encoding));
         let (mut lines, mut start, mut at) = (Vec::new(), mark, mark);
         while at < bytes.len() {
             if let Some(ending) = endings.iter().find(|it| bytes[at..].starts_with(it)) {
@@ -69,7 +56,7 @@ impl<'a> Lines<'a> {
     /// Whether an edit changes more than blank lines, which formatters of Markdown add and remove.
     pub fn is_changed_by(&self, edit: &Edit) -> bool {
         let has_text = |line: &&[u8]| !line.iter().all(|it| b"> \t\0".contains(it));
-        let new: Vec<_> = edit.new.iter().map(|it| self.encoding.encode(it)).collect();
+        let new: Vec<_> = edit.new.iter().map(|line| encode(line, self.encoding)).collect();
         let old = self.lines[edit.old.clone()].iter().map(|(content, _)| *content);
         old.filter(has_text).ne(new.iter().map(Vec::as_slice).filter(has_text))
     }
@@ -80,7 +67,7 @@ impl<'a> Lines<'a> {
         let (mut lines, mut kept) = (Vec::new(), 0);
         for Edit { old, new } in edits {
             lines.extend(self.lines[kept..old.start].iter().map(owned));
-            lines.extend(new.iter().map(|it| (self.encoding.encode(it), &[][..])));
+            lines.extend(new.iter().map(|line| (encode(line, self.encoding), &[][..])));
             kept = old.end;
         }
         lines.extend(self.lines[kept..].iter().map(owned));

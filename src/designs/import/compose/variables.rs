@@ -21,7 +21,7 @@ impl Variables {
     /// variables, and its own earlier ones.
     pub fn parse(&self, text: &str) -> Vec<(String, String, usize)> {
         let (mut own, mut settings) = (BTreeMap::new(), Vec::new());
-        let mut rest = text.trim_start_matches('\u{feff}');
+        let mut rest = text;
         let (mut start, mut index) = (rest, 0);
         while !rest.is_empty() {
             index += start[..start.len() - rest.len()].matches('\n').count();

@@ -257,11 +257,7 @@ fn outside(text: &str, blocks: &[Block]) -> String {
 
 /// A text as it was typed, with `\n` as line ends.
 pub fn text_of(text: &str) -> Cow<'_, str> {
-    let text = text.trim_start_matches('\u{feff}');
-    pasted::restored(match text.contains('\r') {
-        true => text.replace("\r\n", "\n").replace('\r', "\n").into(),
-        false => text.into(),
-    })
+    pasted::restored(scenario::encoding::normalise(text))
 }
 
 /// Empties the lines of `//` comments above JSON, such as the name of its file.

@@ -38,7 +38,7 @@ pub fn for_files(files: Vec<Source>) -> Command {
 
 /// The command for a text that was pasted onto the page.
 pub fn for_paste(text: String) -> Command {
-    let text = encoding::normalise(text);
+    let text = encoding::normalise(&text).into_owned();
     if Clipping::read(&text).is_some() {
         return Command::Stage(StageCommand::Cards(CardsCommand::Paste(text)));
     }
@@ -50,7 +50,7 @@ pub fn for_paste(text: String) -> Command {
 
 /// The command for a text that was pasted into the text of a design. A word or a step needs none.
 pub fn for_paste_in_editor(text: String) -> Option<Command> {
-    let text = encoding::normalise(text);
+    let text = encoding::normalise(&text).into_owned();
     let is_whole = text.trim().contains('\n') || text.starts_with(['{', '[']);
     (is_whole && !is_meant(&text)).then(|| add_pasted(text, Origin::Editor))
 }

@@ -12,7 +12,7 @@ use scenario::salvage::{is_wrapped_link, salvage};
 
 /// Opens a text; the error says why it cannot be opened.
 pub fn open(text: &str) -> Result<Opened, String> {
-    let text = text.trim_start_matches('\u{feff}').trim();
+    let text = text.trim();
     if let Some(fragment) = link_in(text) {
         return share::open(fragment);
     }
@@ -25,7 +25,7 @@ pub fn open(text: &str) -> Result<Opened, String> {
 /// Whether a text is meant for the page: it looks like a scenario, a link or a saved value,
 /// valid or not.
 pub fn is_meant(text: &str) -> bool {
-    let text = text.trim_start_matches('\u{feff}').trim();
+    let text = text.trim();
     link_in(text).is_some() || format::is_encoded(text) || text.lines().any(opens)
 }
 
@@ -85,10 +85,9 @@ mod tests {
         let fenced = format!("# A review\n\nSee:\n\n```faultline\n{RAFT}```\n\nAnd so on.\n");
         let tildes = fenced.replace("```", "~~~").replace('\n', "\r\n");
         let commented = format!("# Ours\n\n{RAFT}");
-        let marked = format!("\u{feff}{RAFT}");
         let linked = format!("https://example.org/faultline/{packed}\n");
         let wrapped = format!("<{}\r\n> {}>.", &linked[..50], linked[50..].trim_end());
-        for text in [RAFT, &fenced, &tildes, &commented, &marked, &linked, &packed, &wrapped] {
+        for text in [RAFT, &fenced, &tildes, &commented, &linked, &packed, &wrapped] {
             assert_eq!(title(text).as_deref(), Ok("A test"), "{text}");
             assert!(is_meant(text), "{text}");
         }

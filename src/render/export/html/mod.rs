@@ -26,7 +26,7 @@ const VERSION: u32 = 1;
 
 /// Whether a text is an HTML document.
 pub fn is_html(text: &str) -> bool {
-    let text = text.trim_start_matches('\u{feff}').trim_start();
+    let text = text.trim_start();
     let begins_with =
         |start: &str| text.get(..start.len()).is_some_and(|own| own.eq_ignore_ascii_case(start));
     begins_with("<!doctype html") || begins_with("<html")
@@ -59,7 +59,7 @@ mod tests {
     #[test]
     fn the_link_is_found_after_a_formatter_or_a_minifier() {
         for html in [
-            "\u{feff}<!DOCTYPE html>\r\n<script\r\n  data-faultline-file='1'\r\n  type=\"text/plain\"\r\n>\r\n  #1az&t=1s\r\n</script>",
+            "<!DOCTYPE html>\r\n<script\r\n  data-faultline-file='1'\r\n  type=\"text/plain\"\r\n>\r\n  #1az&t=1s\r\n</script>",
             "<html><script data-faultline-file=1>#1az&t=1s</script>",
         ] {
             assert!(is_html(html));

@@ -13,6 +13,7 @@ use export::json;
 use kernel::prose;
 use operations::parallel::{cores, for_each};
 use run::entry::Entry;
+use textwrap::{Options, WordSplitter};
 
 /// Measures patterns and compares them in a table
 #[derive(clap::Args)]
@@ -173,13 +174,6 @@ fn split_title(title: &str) -> (&str, &str) {
 
 /// A paragraph in lines of limited width, of which all but the first are indented.
 fn wrap(text: &str, indent: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split(' ') {
-        match lines.last_mut() {
-            Some(line) if line.len() + word.len() < WIDTH => *line += &format!(" {word}"),
-            Some(_) => lines.push(format!("{indent}{word}")),
-            None => lines.push(word.into()),
-        }
-    }
-    lines.join("\n")
+    let options = Options::new(WIDTH).subsequent_indent(indent).break_words(false);
+    textwrap::fill(text, options.word_splitter(WordSplitter::NoHyphenation))
 }

@@ -2,6 +2,8 @@
 
 use observer::Tone;
 use run::syntax::shown;
+use textwrap::core::Fragment;
+use textwrap::wrap_algorithms::wrap_first_fit;
 
 use crate::markdown::{escape, link};
 
@@ -104,17 +106,33 @@ impl Table {
 
 /// The lines of a text, broken at spaces, but not before a unit of time.
 fn wrap(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace().map(shown) {
-        let is_unit = matches!(word.trim_end_matches(['.', ',', ';']), "s" | "ms");
-        match lines.last_mut() {
-            Some(line) if is_unit || line.chars().count() + word.chars().count() < width => {
-                *line += &format!(" {word}");
-            }
-            _ => lines.push(word.to_string()),
-        }
-    }
+    let is_unit = |word: &str| matches!(word.trim_end_matches(['.', ',', ';']), "s" | "ms");
+    let words: Vec<String> = text.split_whitespace().map(shown).collect();
+    let phrases: Vec<Phrase> = words.chunk_by(|_, next| is_unit(next)).map(Phrase).collect();
+
+    let lines =
+        wrap_first_fit(&phrases, &[width as f64]).into_iter().filter(|line| !line.is_empty());
     lines
+        .map(|line| Vec::from_iter(line.iter().map(|phrase| phrase.0.join(" "))).join(" "))
+        .collect()
+}
+
+/// A word and its unit, if it has one. The unit may overhang the line.
+#[derive(Debug)]
+struct Phrase<'a>(&'a [String]);
+
+impl Fragment for Phrase<'_> {
+    fn width(&self) -> f64 {
+        self.0[0].chars().count() as f64
+    }
+
+    fn whitespace_width(&self) -> f64 {
+        (1 + self.0[1..].iter().map(|unit| 1 + unit.len()).sum::<usize>()) as f64
+    }
+
+    fn penalty_width(&self) -> f64 {
+        0.0
+    }
 }
 
 #[cfg(test)]
@@ -150,6 +168,12 @@ mod tests {
 One \*seed\*.
 ";
         assert_eq!(table().to_markdown(), expected);
+    }
+
+    #[test]
+    fn a_unit_stays_beside_its_number() {
+        assert_eq!(wrap("“a” for 15 ms, or 2 s then", 10), ["“a” for 15 ms,", "or 2 s", "then"]);
+        assert!(wrap(" ", 10).is_empty());
     }
 
     #[test]

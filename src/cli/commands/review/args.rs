@@ -290,11 +290,8 @@ impl Args {
     }
 }
 
-/// A text as one word of a shell command.
+/// A text as one word of a shell command. `shlex` would quote all of `key=value`, which an argument does not need.
 fn shell_word(text: &str) -> String {
-    let is_plain = |letter: char| letter.is_alphanumeric() || "-_./:=".contains(letter);
-    match text.chars().all(is_plain) {
-        true => text.into(),
-        false => format!("'{}'", text.replace('\'', "'\\''")),
-    }
+    let quote = |part| shlex::try_quote(part).unwrap_or_default();
+    text.split('=').map(quote).collect::<Vec<_>>().join("=")
 }

@@ -244,12 +244,14 @@ fn the_documented_scripts_divide_a_search() {
     let manual = include_str!("../../docs/guides/search.md");
     let (_, whole) = shell(WHOLE);
 
-    let script = manual.split("```sh\n").find(|block| block.starts_with("for shard in"));
-    let script = script.and_then(|block| block.split_once("```")).expect("the loop").0;
+    let fences = commonmark::fences(manual);
+    let script =
+        &fences.iter().find(|fence| fence.text.starts_with("for shard in")).expect("the loop").text;
     assert_eq!(sh(&format!("{script}\ncat all.json")), whole);
 
-    let (_, job) = manual.split_once("- >-\n").expect("the job's command");
-    let job = job.split_once("```").expect("an end").0.replace('\n', " ");
+    let (_, job) =
+        fences.iter().find_map(|fence| fence.text.split_once("- >-\n")).expect("the job's command");
+    let job = job.replace('\n', " ");
     let parts = (0..4).map(|index| sh(&format!("JOB_COMPLETION_INDEX={index}\n{job}")));
     assert_eq!(parts.collect::<String>(), whole);
 }

@@ -28,8 +28,9 @@ fn read(path: &str) -> String {
 /// The first story of a combination, without its notes.
 fn story(folder: &str) -> String {
     let text = read(&format!("src/designs/design/gallery/{folder}/doc.md"));
-    let lines = text.lines().skip_while(|line| !line.starts_with("```faultline")).skip(1);
-    let lines = lines.take_while(|line| *line != "```").filter(|line| !line.contains(" note "));
+    let fence = commonmark::fences(&text).into_iter().find(|fence| fence.language() == "faultline");
+    let story = fence.expect(folder).text;
+    let lines = story.lines().filter(|line| !line.contains(" note "));
     lines.flat_map(|line| [line, "\n"]).collect()
 }
 

@@ -139,9 +139,9 @@ fn source(story: &str) -> (String, &str) {
 fn scenario(story: &str) -> String {
     let (link, id) = source(story);
     let document = read(&path("docs/handbook").join(link));
-    let mut fences = document.split("```faultline id=");
-    let fence = fences.find(|fence| fence.split_whitespace().next() == Some(id)).expect(story);
-    fence.split_inclusive('\n').skip(1).take_while(|line| !line.starts_with("```")).collect()
+    let start = ["faultline", &format!("id={id}")];
+    let mut fences = commonmark::fences(&document).into_iter();
+    fences.find(|fence| fence.info.split_whitespace().take(2).eq(start)).expect(story).text
 }
 
 /// The ids of the findings without the story's own faults, so that the review has to provoke the harm by itself.

@@ -4,8 +4,6 @@ use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
-
 pub fn path(relative: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(relative)
 }
@@ -57,18 +55,18 @@ pub struct Fence<'a> {
 }
 
 pub fn fences(page: &str) -> Vec<Fence<'_>> {
-    let fence = |(event, whole): (Event, Range<usize>)| {
-        let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else { return None };
+    let fence = |fence: commonmark::Fence| {
+        let whole = &fence.range;
         let start = whole.start + page[whole.start..].find('\n')? + 1;
         let end = page[..whole.end].rfind('\n')? + 1;
         Some(Fence {
-            language: info.split([' ', ',']).next()?.to_string(),
+            language: fence.language().split(',').next()?.to_string(),
             above: &page[..whole.start],
             code: &page[start..end],
             range: start..end,
         })
     };
-    Parser::new(page).into_offset_iter().filter_map(fence).collect()
+    commonmark::fences(page).into_iter().filter_map(fence).collect()
 }
 
 /// The link from a chapter to the text of a pattern. In the book it leads to the pattern's page; with `#story`, to that run.

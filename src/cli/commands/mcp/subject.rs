@@ -78,7 +78,7 @@ fn unknown_fault(unknown: &UnknownName, plan: &Plan) -> String {
 
 /// The scenarios in the arguments `scenario` and `block`: at least one.
 pub fn sources(call: Call, cx: &mut Context) -> Result<Vec<Source>, Failure> {
-    let text = encoding::normalise(call.arguments.text("scenario").unwrap_or_default().into());
+    let text = encoding::normalise(call.arguments.text("scenario").unwrap_or_default());
     let (word, block) = (text.trim(), call.arguments.text("block"));
     if block.is_some() && !document::is_document(NAME, &text) {
         return Err("block: the scenario is not a Markdown document with fences"

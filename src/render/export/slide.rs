@@ -8,7 +8,6 @@ use super::machine::MachineCard;
 use super::{Excerpt, sheet, svg, totals};
 use observer::{Headline, Story};
 use pattern::architecture::Architecture;
-use pattern::figure::cause::without_cause;
 use scenario::captions;
 use view::architecture::details::Details;
 use view::architecture::marks::Marks;
@@ -53,7 +52,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         None => svg::stage(
             excerpt,
             &explanation,
-            story.figure(sim).map(|figure| without_cause(&figure).into_owned()),
+            story.figure(sim).map(|figure| figure.with_cause(None)),
             area,
             &[],
         ),

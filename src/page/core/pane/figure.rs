@@ -5,7 +5,6 @@ use crate::session::Session;
 use crate::shared::ByAddress;
 use kernel::time::Time;
 use pattern::figure::Figure;
-use pattern::figure::cause::without_cause;
 use run::frame::Frame;
 use std::rc::Rc;
 use view::drawing::colours::Owners;
@@ -86,7 +85,10 @@ impl Pane {
         let known = before.as_ref().map_or(&[][..], |it| &it.items);
         let draw = self.painter.unwrap_or(figure::draw_grids);
         // The cause is the line below the headline, and a frame stays the same while only time passes.
-        let drawn = draw(&without_cause(&data), &Frame { now, ..Frame::clone(frame) }, size);
+        let bare =
+            data.cause.is_some().then(|| pattern::figure::Figure::clone(&data).with_cause(None));
+        let drawn =
+            draw(bare.as_ref().unwrap_or(&data), &Frame { now, ..Frame::clone(frame) }, size);
         let shared = |item: Item| match known.iter().find(|it| it.key == item.key) {
             Some(same) if **same == item => Rc::clone(same),
             _ => Rc::new(item),

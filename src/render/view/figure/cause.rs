@@ -4,7 +4,6 @@ use super::{Item, SMALLEST};
 use crate::drawing::{Colour, Font, Path};
 use crate::geometry::{Rect, point};
 use pattern::figure::Figure;
-use pattern::figure::cause::cause_of;
 use run::frame::Frame;
 
 const FONT: Font = Font::plain(12.0);
@@ -22,7 +21,7 @@ pub(super) fn draw(
     frame: &Frame,
     (width, height): (f64, f64),
 ) -> (Option<Item>, (f64, f64)) {
-    let Some(cause) = cause_of(figure) else {
+    let Some(cause) = &figure.cause else {
         return (None, (width, height));
     };
 

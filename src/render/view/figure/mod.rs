@@ -29,7 +29,6 @@ pub mod waterfall;
 use crate::drawing::{Colour, Font};
 use crate::geometry::{Rect, point};
 use canvas::Canvas;
-use pattern::figure::cause::title;
 use pattern::figure::{Content, Figure};
 use run::frame::Frame;
 
@@ -85,11 +84,11 @@ fn draw_panels(
         let mut canvas = Canvas::new(frame, area.width(), area.height() - TITLE);
         let used = draw_kind(&panel.content, &mut canvas);
         let (font, corner) = (Font::bold(13.0), point(area.left, area.top));
-        let fitted = canvas.fit_or_cut(font, title(panel), area.width());
+        let fitted = canvas.fit_or_cut(font, &panel.title, area.width());
         let heading = Item {
             key: format!("{index}"),
             node: None,
-            description: canvas.words(title(panel)),
+            description: canvas.words(&panel.title),
             at: corner,
             elements: vec![font.write(&fitted, point(0.0, 13.0), Colour::Ink).into()],
         };

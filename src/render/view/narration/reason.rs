@@ -11,7 +11,6 @@ use kernel::time::Time;
 use observer::Story;
 use observer::story::{Attribution, Cause};
 use pattern::figure::Figure;
-use pattern::figure::cause::cause_of;
 use run::Sim;
 use run::faults::injected::{Fault, describe};
 
@@ -21,7 +20,9 @@ const WORDS_MAX: usize = 26;
 /// The line, with the labels of nodes and without its last full stop. `None` if nothing is known.
 pub fn reason(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Option<String> {
     let sentences = match &story.attribution.faults[..] {
-        [] => vec![figure.map(|figure| cause_of(figure).unwrap_or(&figure.sentence))?.to_owned()],
+        [] => {
+            vec![figure.map(|figure| figure.cause.as_ref().unwrap_or(&figure.sentence))?.to_owned()]
+        }
         _ => of_faults(story, sim, figure),
     };
     let sentences = sentences
@@ -109,7 +110,7 @@ fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<Strin
 
     // What the state of the run adds: how its violation came about, or that a leader does not know that it was replaced.
     let mechanism = figure
-        .and_then(cause_of)
+        .and_then(|figure| figure.cause.as_deref())
         .filter(|_| story.violated().is_some_and(|broken| !broken.is_past()));
     let deposed = story.result.as_ref().and_then(|result| result.deposed);
     let deposed =

@@ -11,11 +11,10 @@
 //!   searches pay nothing, and it cannot change a run.
 //! - **A figure marks evidence from the state, never from the story**, so it is right for any settings and faults. Its
 //!   sentence is the caption whenever a story has none.
-//! - **A figure names the cause where its marks show only the harm** ([`cause`]). A test compares
+//! - **A figure names the cause where its marks show only the harm** ([`Figure::cause`]). A test compares
 //!   every figure with runs under random faults.
 
 pub mod causality;
-pub mod cause;
 pub mod chart;
 pub mod graph;
 pub mod grid;
@@ -47,6 +46,9 @@ pub struct Figure {
     pub panels: Vec<Panel>,
     /// What matters most now, in one sentence without a full stop. It is the caption when a story has none.
     pub sentence: String,
+    /// Why what it marks has happened: a clause without a full stop, derived from the state of the run. It is drawn
+    /// below the panels.
+    pub cause: Option<String>,
     /// The latest faults, for time axes. The run adds them.
     pub outages: Vec<Outage>,
 }
@@ -54,7 +56,7 @@ pub struct Figure {
 /// A part of a figure.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Panel {
-    /// What it shows, such as `Logs`. Read it with [`cause::title`], since the first one also stores the cause.
+    /// What it shows, such as `Logs`.
     pub title: String,
     /// Its data.
     pub content: Content,
@@ -154,13 +156,19 @@ pub struct Chip {
 impl Figure {
     /// A figure with one panel.
     pub fn new(title: &str, content: Content, sentence: String) -> Figure {
-        Figure { panels: Vec::new(), sentence, outages: Vec::new() }.and(title, content)
+        Figure { panels: Vec::new(), sentence, cause: None, outages: Vec::new() }
+            .and(title, content)
     }
 
     /// The same with another panel.
     pub fn and(mut self, title: &str, content: Content) -> Figure {
         self.panels.push(Panel { title: title.into(), content });
         self
+    }
+
+    /// The same with this cause.
+    pub fn with_cause(self, cause: Option<String>) -> Figure {
+        Figure { cause, ..self }
     }
 }
 

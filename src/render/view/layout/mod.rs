@@ -57,12 +57,12 @@ pub struct Layout {
     pub sides: Vec<Option<u16>>,
     /// The areas of the groups, in the same order. They are not drawn, and may overlap.
     pub islands: Vec<Island>,
-    /// The lines between them.
+    /// The index of the group from which the others are cut off; 0 if there are no islands.
+    pub main_side: usize,
+    /// The lines between the groups.
     pub faults: Vec<PartitionLine>,
     /// The area for the homes of nodes: the stage without its margins.
     pub bounds: Rect,
-    /// Empty: nodes that reach all groups of a partition stay at home.
-    pub common_area: Rect,
 }
 
 /// The area of a group of connected nodes.
@@ -70,8 +70,6 @@ pub struct Layout {
 pub struct Island {
     /// The corners of its outline.
     pub outline: Vec<Point>,
-    /// The outline as SVG path data.
-    pub path: String,
     /// Its centre.
     pub centre: Point,
 }
@@ -129,7 +127,7 @@ impl Layout {
         layout.carry(grip, at);
         layout.groups = groups.to_vec();
         layout.sides = sides(groups, self.nodes.len());
-        let before = self.groups.get(places::main_side(self)).map(Vec::as_slice);
+        let before = self.groups.get(self.main_side).map(Vec::as_slice);
         cracked(layout, left_behind(before, &self.moved(grip), groups))
     }
 

@@ -7,7 +7,7 @@ use super::partition_line::{self, LABEL, nearest_free};
 use super::territory::{Claim, Territories};
 use super::{DragTarget, Island, Layout, SIDES_MAX, sides};
 use crate::drawing::Font;
-use crate::geometry::{Point, Rect, crossing, hull, mean, point, polyline, rank};
+use crate::geometry::{Point, Rect, crossing, hull, mean, point, rank};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use pattern::sides::Sides;
@@ -147,16 +147,16 @@ pub(crate) fn side_tags(layout: &Layout) -> Vec<(Rect, String)> {
 
 /// A layout with the cracks between its groups, the longest first. No node moves. `None` leaves the main side to the usual rule.
 pub(super) fn cracked(mut layout: Layout, main: Option<usize>) -> Layout {
-    (layout.islands, layout.faults) = (Vec::new(), Vec::new());
+    layout.islands.clear();
+    layout.faults.clear();
+    layout.main_side = 0;
     if !(1..=SIDES_MAX).contains(&layout.groups.len()) {
         return layout;
     }
     let bodies = bodies(&layout);
     layout.islands = (0..layout.groups.len()).map(|side| island(&bodies, side)).collect();
     let main = main.unwrap_or_else(|| Sides::default().usual(&layout.groups));
-    // A released layout has no field for its main side, but this area is empty anywhere.
-    let centre = layout.islands.get(main).map(|island| island.centre).unwrap_or_default();
-    layout.common_area = Rect::spanned(centre, centre);
+    layout.main_side = if main < layout.groups.len() { main } else { 0 };
 
     let territories = with_bystanders(&layout, &bodies);
     let cards: Vec<Rect> = bodies.iter().map(|body| body.area).collect();
@@ -170,7 +170,7 @@ pub(super) fn cracked(mut layout: Layout, main: Option<usize>) -> Layout {
 fn island(bodies: &[Body], side: usize) -> Island {
     let own = bodies.iter().filter(|body| body.side == Some(side));
     let outline = hull(&own.flat_map(|body| body.area.grown(2.0).corners()).collect::<Vec<_>>());
-    Island { path: polyline(&outline) + "Z", centre: mean(&outline), outline }
+    Island { centre: mean(&outline), outline }
 }
 
 fn territories(layout: &Layout, bodies: &[Body]) -> Territories {
@@ -178,16 +178,10 @@ fn territories(layout: &Layout, bodies: &[Body]) -> Territories {
     Territories::of(claims.collect(), span(layout, bodies))
 }
 
-/// The side from which the others are cut off, as [`cracked`] has marked it.
-pub(super) fn main_side(layout: &Layout) -> usize {
-    let mark = point(layout.common_area.left, layout.common_area.top);
-    layout.islands.iter().position(|island| island.centre == mark).unwrap_or(0)
-}
-
 /// The territories with the cards that reach all sides. Behind a crack those would look cut off, so they join the main
 /// side, unless that would put a crack around them.
 fn with_bystanders(layout: &Layout, bodies: &[Body]) -> Territories {
-    let join = |body: &Body| Body { side: body.side.or(Some(main_side(layout))), ..*body };
+    let join = |body: &Body| Body { side: body.side.or(Some(layout.main_side)), ..*body };
     let joined = territories(layout, &bodies.iter().map(join).collect::<Vec<_>>());
     let mut apart = territories(layout, bodies);
     if joined.pieces <= apart.pieces {

@@ -269,7 +269,7 @@ impl Planner<'_> {
             faults: Vec::new(),
             islands: Vec::new(),
             bounds: self.bounds,
-            common_area: Rect::default(),
+            main_side: 0,
         }
     }
 

@@ -4,7 +4,7 @@
 //! of the main side is in it. Where three sides meet, two cracks together reach from edge to edge.
 
 use super::Layout;
-use super::places::{bodies, main_side, span, stage};
+use super::places::{bodies, span, stage};
 use crate::geometry::{Point, Rect, inside, point, polyline};
 use kernel::order::by_key;
 
@@ -19,9 +19,8 @@ pub(crate) fn path(layout: &Layout) -> String {
 pub(super) fn outlines(layout: &Layout) -> Vec<Vec<Point>> {
     let bodies = bodies(layout);
     let (span, stage) = (span(layout, &bodies), stage(layout));
-    let main = main_side(layout);
     let is_cut_off = |outline: &Vec<Point>| {
-        let mut kept = bodies.iter().filter(|body| body.side == Some(main));
+        let mut kept = bodies.iter().filter(|body| body.side == Some(layout.main_side));
         !kept.any(|body| inside(outline, body.area.centre()))
     };
 

@@ -26,7 +26,7 @@ use view::drawing::{Colour, Element, Font};
 use view::explanation::{self, Cache, Explanation};
 use view::figure::scales::ChartTop;
 use view::geometry::{Rect, clamp, point};
-use view::stage::verdict::{AssessedVerdict, Verdict, assessed_verdicts, for_drawing};
+use view::stage::verdict::{Verdict, verdicts_of};
 use view::text::clock;
 use view::text::decimal::decimal;
 use view::timeline::metrics::{self, Quantity};
@@ -141,7 +141,7 @@ impl<'a> Document<'a> {
     ) -> Result<Document<'a>, String> {
         sheet::omit_early_notes(excerpt);
         let sim = &*excerpt.sim;
-        let mut verdicts = assessed_verdicts(&totals::assess(excerpt.scenario, sim), sim.labels());
+        let mut verdicts = verdicts_of(&totals::assess(excerpt.scenario, sim), sim.labels());
         let so_far = Scenario { until: excerpt.to(), ..excerpt.scenario.clone() };
         let chain = if verdicts.is_empty() { None } else { why::explain(&so_far, None)? };
         let listed =
@@ -231,7 +231,6 @@ impl<'a> Document<'a> {
         });
         layers.push(write(&marks.collect::<Vec<_>>()));
 
-        let verdicts = for_drawing(&verdicts);
         let overlay = Overlay { verdicts: &verdicts, steps: &steps, ..Overlay::default() };
         let readings = Readings::of(&self.architecture, sim, &frame);
         // The numbers of a chain keep the colours that they have in the charts and below them.
@@ -260,9 +259,9 @@ impl<'a> Document<'a> {
 
     /// The verdicts at the cursor. A cause is in the present tense, as in “payments is down”, so it is left to the
     /// chain once an action that is none of its steps may have repaired it.
-    fn verdicts(&self, excerpt: &Excerpt, frame: &Frame) -> Vec<AssessedVerdict> {
+    fn verdicts(&self, excerpt: &Excerpt, frame: &Frame) -> Vec<Verdict> {
         let sim = &*excerpt.sim;
-        let mut verdicts = assessed_verdicts(&totals::assess(excerpt.scenario, sim), &frame.labels);
+        let mut verdicts = verdicts_of(&totals::assess(excerpt.scenario, sim), &frame.labels);
         let Some(chain) = &self.chain else { return verdicts };
 
         let began = chain.steps.first().map_or(Time::ZERO, |step| step.at);
@@ -343,15 +342,10 @@ pub fn calls_of(request: &Waterfall, now: Time) -> Vec<Call> {
 }
 
 /// Adds the cause to the verdict that a chain explains.
-pub fn explain(verdicts: &mut [AssessedVerdict], chain: &Chain) {
-    if let Some(explained) = verdicts.iter_mut().find(|verdict| verdict.index == chain.property) {
-        add_cause(&mut explained.verdict, &chain.cause);
-    }
-}
-
-/// Ends the reason of a verdict with the cause of a chain.
-pub fn add_cause(verdict: &mut Verdict, cause: &str) {
-    if !cause.is_empty() {
-        verdict.why = format!("{}, because {cause}", verdict.why.trim_end_matches('.'));
+pub fn explain(verdicts: &mut [Verdict], chain: &Chain) {
+    if let Some(explained) = verdicts.iter_mut().find(|verdict| verdict.index == chain.property)
+        && !chain.cause.is_empty()
+    {
+        explained.why = format!("{}, because {}", explained.why.trim_end_matches('.'), chain.cause);
     }
 }

@@ -22,7 +22,7 @@ use view::geometry::{Point, Rect, point};
 use view::image::animation::keyframes::jumps;
 use view::image::svg::{Palette, escape};
 use view::shape::Anchor;
-use view::stage::verdict::{AssessedVerdict, Severity, Verdict};
+use view::stage::verdict::{Severity, Verdict};
 use view::text::clock;
 
 /// The width of every picture: that of a document's column on GitHub, so that the smallest text keeps its 11 px there.
@@ -162,11 +162,11 @@ pub(crate) fn subject(excerpt: &Excerpt) -> String {
 }
 
 /// A verdict on a plate below a height. Without one, the column is empty.
-pub(crate) fn banner(verdict: Option<&AssessedVerdict>, top: f64) -> Column {
-    let Some(assessed @ AssessedVerdict { verdict, .. }) = verdict else {
+pub(crate) fn banner(verdict: Option<&Verdict>, top: f64) -> Column {
+    let Some(verdict) = verdict else {
         return Column::below(top);
     };
-    plate(&format!("{}: {}", assessed.heading(), verdict.why), colour(verdict), top)
+    plate(&format!("{}: {}", verdict.heading(), verdict.why), colour(verdict), top)
 }
 
 /// A headline on a plate below a height.

@@ -16,7 +16,7 @@ use view::architecture::svg::{document, framed};
 use view::drawing::svg::elements;
 use view::geometry::Rect;
 use view::image::svg::LIGHT;
-use view::stage::verdict::{assessed_verdicts, for_drawing};
+use view::stage::verdict::verdicts_of;
 use view::timeline::metrics;
 
 use crate::sheet::WIDTH;
@@ -71,9 +71,8 @@ fn still_of(example: &Example, marks: &Marks) -> Result<Figure, String> {
     let samples = Vec::from_iter(sim.samples().iter().filter(|sample| sample.to <= end).cloned());
     sim.seek(at)?;
 
-    let mut verdicts = assessed_verdicts(&sim.assess(), sim.labels());
+    let mut verdicts = verdicts_of(&sim.assess(), sim.labels());
     verdicts.retain(|verdict| verdict.index == *property);
-    let verdicts = for_drawing(&verdicts);
     let overlay = Overlay { verdicts: &verdicts, ..Overlay::default() };
     let mut layouts = diagram(scenario, &design, sim.as_ref(), &overlay, marks);
 

@@ -3,7 +3,7 @@
 //! A check names all nodes that its sentence is about, and a history checker knows only clients. The records tell who
 //! gave the response that was wrong.
 
-use super::verdict::{Verdict, assessed_verdicts, for_drawing};
+use super::verdict::{Verdict, verdicts_of};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::record::{EventKind, Record};
@@ -13,12 +13,11 @@ use run::assessment::Assessment;
 
 /// The verdicts of a run, that of its story first, each with the nodes to mark.
 pub fn verdicts(sim: &dyn Sim, assessments: &[Assessment]) -> Vec<Verdict> {
-    let mut assessed = assessed_verdicts(assessments, sim.labels());
-    if assessed.len() > 1 {
+    let mut verdicts = verdicts_of(assessments, sim.labels());
+    if verdicts.len() > 1 {
         let gravest = gravest_property(sim, assessments);
-        by_key(&mut assessed, |verdict| u64::from(Some(verdict.index) != gravest));
+        by_key(&mut verdicts, |verdict| u64::from(Some(verdict.index) != gravest));
     }
-    let mut verdicts = for_drawing(&assessed);
     // The promises of a design name their blocks themselves.
     if sim.language().is_none() {
         for verdict in verdicts.iter_mut().filter(|verdict| !verdict.nodes.is_empty()) {

@@ -1,14 +1,11 @@
 //! The verdict in the picture: the properties that do not hold, each with a sentence and the nodes that
 //! it concerns.
 
-use crate::geometry::{Point, clamp, point};
-use crate::layout::Layout;
 use crate::text;
 use kernel::ids::{NodeId, RecordId};
 use kernel::order::by_key;
 use kernel::time::Time;
 use kernel::world::{BEYOND, WEAK};
-use pattern::declare::Outline;
 use pattern::labels::Labels;
 use run::assessment::{Assessment, PropertyResult};
 use run::frame::{PropertyFrame, PropertyStatus};
@@ -100,47 +97,26 @@ pub struct Verdict {
     pub nodes: Vec<NodeId>,
     /// The record of the violation.
     pub record: Option<RecordId>,
-}
-
-impl Verdict {
-    /// What has happened, with its time.
-    pub fn heading(&self) -> String {
-        self.heading_with(self.severity.name())
-    }
-
-    fn heading_with(&self, term: &str) -> String {
-        let at = text::clock(self.at);
-        match self.severity {
-            Severity::Over => format!("Known limitation at {at}, now over"),
-            Severity::Limitation | Severity::Beyond => format!("{}, at {at}", text::capital(term)),
-            Severity::Stuck => format!("Stuck since {at}"),
-            Severity::Violated => format!("Violated at {at}"),
-        }
-    }
-}
-
-/// A verdict with all that is needed to put it into words. [`Verdict`] is released, and cannot gain these fields.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AssessedVerdict {
-    pub verdict: Verdict,
     /// The index of the property.
     pub index: usize,
     is_weak_configuration: bool,
 }
 
-impl AssessedVerdict {
-    fn of(index: usize, assessment: &Assessment, labels: &Labels) -> Option<AssessedVerdict> {
-        let (severity, at) = (Severity::of(assessment)?, assessment.broken_at()?);
-        let (property, violation) = (&assessment.property, assessment.violation.as_ref()?);
-        let nodes = if severity > Severity::Over { violation.nodes.clone() } else { Vec::new() };
-        let record = match &property.status {
+impl Verdict {
+    fn of(index: usize, assessment: &Assessment, labels: &Labels) -> Option<Verdict> {
+        let severity = Severity::of(assessment)?;
+        let violation = assessment.violation.as_ref()?;
+        let record = match &assessment.property.status {
             PropertyStatus::Violated(breach) => Some(breach.record),
             _ => None,
         };
-        let why = labels.substitute(&violation.message);
-        let verdict = Verdict { severity, at, property: property.name, why, nodes, record };
-        Some(AssessedVerdict {
-            verdict,
+        Some(Verdict {
+            severity,
+            at: assessment.broken_at()?,
+            property: assessment.property.name,
+            why: labels.substitute(&violation.message),
+            nodes: if severity > Severity::Over { violation.nodes.clone() } else { Vec::new() },
+            record,
             index,
             is_weak_configuration: assessment.is_weak_configuration,
         })
@@ -148,12 +124,20 @@ impl AssessedVerdict {
 
     /// The term for its severity.
     pub fn term(&self) -> &'static str {
-        term(self.verdict.severity, self.is_weak_configuration)
+        term(self.severity, self.is_weak_configuration)
     }
 
     /// What has happened, with its time.
     pub fn heading(&self) -> String {
-        self.verdict.heading_with(self.term())
+        let at = text::clock(self.at);
+        match self.severity {
+            Severity::Over => format!("Known limitation at {at}, now over"),
+            Severity::Limitation | Severity::Beyond => {
+                format!("{}, at {at}", text::capital(self.term()))
+            }
+            Severity::Stuck => format!("Stuck since {at}"),
+            Severity::Violated => format!("Violated at {at}"),
+        }
     }
 }
 
@@ -163,67 +147,14 @@ pub fn term(severity: Severity, is_weak_configuration: bool) -> &'static str {
 }
 
 /// The properties that are violated: the most serious ones first, and of those the earliest.
-pub fn assessed_verdicts(assessments: &[Assessment], labels: &Labels) -> Vec<AssessedVerdict> {
-    let verdict = |(index, assessment)| AssessedVerdict::of(index, assessment, labels);
-    let mut found: Vec<AssessedVerdict> =
-        assessments.iter().enumerate().filter_map(verdict).collect();
+pub fn verdicts_of(assessments: &[Assessment], labels: &Labels) -> Vec<Verdict> {
+    let verdict = |(index, assessment)| Verdict::of(index, assessment, labels);
+    let mut found: Vec<Verdict> = assessments.iter().enumerate().filter_map(verdict).collect();
     // Times need far fewer than 60 bits.
-    by_key(&mut found, |AssessedVerdict { verdict, .. }| {
+    by_key(&mut found, |verdict| {
         (Severity::Violated as u64 - verdict.severity as u64) << 60 | verdict.at.0
     });
     found
-}
-
-/// The properties that are violated, in the order of [`assessed_verdicts`], for drawing.
-pub fn verdicts_of(assessments: &[Assessment], labels: &Labels) -> Vec<Verdict> {
-    for_drawing(&assessed_verdicts(assessments, labels))
-}
-
-/// Verdicts in the form that the stage draws.
-pub fn for_drawing(verdicts: &[AssessedVerdict]) -> Vec<Verdict> {
-    verdicts.iter().map(|assessed| assessed.verdict.clone()).collect()
-}
-
-/// A marked node on the stage.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Mark {
-    /// The severity of the worst verdict that concerns the node.
-    pub severity: Severity,
-    /// The centre of the node.
-    pub at: Point,
-    /// The shape of the node.
-    pub outline: Outline,
-    /// The radius of the mark around it, or half its side.
-    pub radius: f64,
-}
-
-impl Mark {
-    /// The mark of a node.
-    pub fn of(layout: &Layout, id: NodeId, severity: Severity) -> Mark {
-        let build = layout.build(id);
-        // Between the timer's ring and the label. A small node has no room there, so it covers the ring.
-        let radius =
-            layout.measures.ring(build) + clamp(5.0 * layout.measures.scale - 3.0, 0.0, 2.0);
-        Mark { severity, at: layout.at(id), outline: build.outline, radius }
-    }
-
-    /// The centre of the sign, at the top of the mark, or at the left of a square, whose badge
-    /// extends to its top.
-    pub fn sign(&self) -> Point {
-        match self.outline {
-            Outline::Square => self.at - point(self.radius, 0.0),
-            Outline::Circle | Outline::Hexagon => self.at - point(0.0, self.radius),
-        }
-    }
-}
-
-/// The marks of all nodes that verdicts concern, if they are drawn one by one.
-pub fn marks(verdicts: &[Verdict], layout: &Layout) -> Vec<Mark> {
-    let mark = |id: &NodeId| {
-        let concerns = verdicts.iter().find(|it| it.nodes.contains(id))?;
-        Some(Mark::of(layout, *id, concerns.severity))
-    };
-    layout.drawn.iter().filter_map(mark).collect()
 }
 
 #[cfg(test)]
@@ -310,9 +241,8 @@ mod tests {
         let mut results = [Assessment::from(property.clone()), Assessment::from(property)];
         results[1].is_weak_configuration = true;
 
-        let verdicts = assessed_verdicts(&results, sim.labels());
-        let term_of =
-            |index| verdicts.iter().find(|found| found.index == index).map(AssessedVerdict::term);
+        let verdicts = verdicts_of(&results, sim.labels());
+        let term_of = |index| verdicts.iter().find(|found| found.index == index).map(Verdict::term);
         assert_eq!([0, 1].map(term_of), [Some(BEYOND), Some(WEAK)]);
     }
 

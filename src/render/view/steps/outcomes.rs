@@ -1,7 +1,7 @@
 //! The steps that the records do not have: what became of requests, and the harm.
 
 use super::{RunStep, StepKind};
-use crate::stage::verdict::{Severity, assessed_verdicts};
+use crate::stage::verdict::{Severity, verdicts_of};
 use crate::timeline::metrics::{loads, success_rate};
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
@@ -33,17 +33,17 @@ impl Outcomes {
     }
 
     pub fn add_harms(&mut self, assessments: &[Assessment], sim: &dyn Sim) {
-        for found in assessed_verdicts(assessments, sim.labels()) {
+        for found in verdicts_of(assessments, sim.labels()) {
             if self.harms.iter().all(|(index, _)| *index != found.index) {
                 // At the time of its step, a limitation is not over.
-                let severity = found.verdict.severity.max(Severity::Limitation);
+                let severity = found.severity.max(Severity::Limitation);
                 let term = match severity {
                     Severity::Beyond => found.term(),
                     // The step is at the start of the wait, when the property is not stuck yet.
                     Severity::Stuck => "deadline will be missed",
                     _ => severity.name(),
                 };
-                let step = RunStep::harm(found.verdict.at, severity, term, &found.verdict.why);
+                let step = RunStep::harm(found.at, severity, term, &found.why);
                 self.harms.push((found.index, step));
             }
         }

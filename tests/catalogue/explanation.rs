@@ -14,7 +14,6 @@ use scenario::Scenario;
 use scenario::sandbox::Declaration;
 use view::arrows::place;
 use view::drawing::Colour;
-use view::explanation::design::step_marks;
 use view::explanation::{Cache, EVENTS_MAX, Event, Kind, explain};
 use view::geometry::{Rect, nearest_on};
 use view::layout::Layout;
@@ -244,7 +243,8 @@ fn the_chain_of_a_healed_design_fades_on_the_replica_that_it_names() {
     let scenario = story("github-2018", "Cross-region failover: acknowledged writes lost");
     let (sim, _) = export::verdict::run_to(&scenario, &scenario.end()).expect("it runs");
     let told = Story::tested(&*sim, &sim.assess());
-    let marks = step_marks(&export::list::of_story(&scenario, &*sim, &told).list);
+    let marks =
+        view::explanation::design::steps(&export::list::of_story(&scenario, &*sim, &told).list);
 
     let marks = marks[..4].iter().map(|mark| (sim.names().of(mark.node.unwrap()), mark.colour));
     let colours = [Colour::Quiet, Colour::Quiet, Colour::Quiet, Colour::Violation];

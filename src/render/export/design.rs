@@ -20,7 +20,7 @@ use view::architecture::details::Details;
 use view::architecture::marks::Marks;
 use view::architecture::plan::{Folding, Layout, Plan};
 use view::architecture::readings::Readings;
-use view::architecture::scene::{Overlay, Step, draw, step_number};
+use view::architecture::scene::{Overlay, draw, step_number};
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Element, Font};
 use view::explanation::{self, Cache, Explanation};
@@ -203,10 +203,9 @@ impl<'a> Document<'a> {
         let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
         let frame = sim.frame();
         let verdicts = self.verdicts(excerpt, &frame);
-        let steps = self
-            .chain
-            .as_ref()
-            .map_or_else(|| explanation::design::steps(&self.explanation), steps);
+        // The numbers of a chain keep the colours that they have in the charts and below them.
+        let of_chain = self.chain.as_ref().map(|chain| super::list::of_chain(chain, false));
+        let steps = explanation::design::steps(of_chain.as_ref().unwrap_or(&self.explanation));
         let write = |drawn: &[Element]| elements(drawn, palette);
 
         let head = sheet::head(excerpt, self.title, Some(self.whole));
@@ -233,16 +232,7 @@ impl<'a> Document<'a> {
 
         let overlay = Overlay { verdicts: &verdicts, steps: &steps, ..Overlay::default() };
         let readings = Readings::of(&self.architecture, sim, &frame);
-        // The numbers of a chain keep the colours that they have in the charts and below them.
-        let of_chain = self.chain.as_ref().map(|chain| super::list::of_chain(chain, false));
-        let marks = explanation::design::step_marks(of_chain.as_ref().unwrap_or(&self.explanation));
-        let mut items = draw(
-            &self.plan,
-            &readings,
-            &self.details,
-            &overlay,
-            &Marks { steps: marks, ..Marks::default() },
-        );
+        let mut items = draw(&self.plan, &readings, &self.details, &overlay, &Marks::default());
         if let Some(harmed) = &self.harmed {
             let made = calls_of(harmed, frame.now);
             items.push(calls::draw(&self.plan, &readings, harmed.request.number, &made, &items));
@@ -302,11 +292,6 @@ impl<'a> Document<'a> {
         foot.drawn.extend([events, notes].concat());
         Column { bottom, ..foot }
     }
-}
-
-/// The steps of a chain, for a diagram.
-pub fn steps(chain: &Chain) -> Vec<Step> {
-    chain.steps.iter().map(|it| Step { at: it.at, block: it.block, edge: it.edge }).collect()
 }
 
 /// The calls that a request has made by a time, for a diagram. Of too many, the last successful ones are left out.

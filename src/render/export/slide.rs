@@ -125,7 +125,7 @@ fn diagram(
         &Readings::of(design, sim, &frame),
         &details,
         &overlay,
-        &Marks { steps: explanation::design::step_marks(explanation), places, ..Marks::default() },
+        &Marks { places, ..Marks::default() },
     );
     let body: String = items.iter().map(|item| elements(&item.elements, palette)).collect();
     format!(

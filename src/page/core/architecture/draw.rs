@@ -96,14 +96,12 @@ impl Pane {
         }
         let frame = Rc::clone(self.session.frame());
         // The numbers on the cards are those of the list beside or below them.
-        let steps = match self.review.chain().filter(|_| self.review.marks().findings.is_empty()) {
-            Some(chain) => export::design::steps(chain),
-            None if has_list && shows_own_numbers => design::steps(self.arrows.explanation()),
-            None => Vec::new(),
-        };
+        let steps = design::steps(self.arrows.explanation());
+        let shows_steps = shows_own_numbers && (has_list || self.review.chain().is_some());
         let overlay = Overlay {
             verdicts: &verdicts,
             steps: &steps,
+            hides_steps: !shows_steps,
             focus: &focus,
             followed: followed.map_or(&[], |it| &it.edges),
             unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
@@ -120,7 +118,6 @@ impl Pane {
             &diagram.details,
             &overlay,
             &Marks {
-                steps: design::step_marks(self.arrows.explanation()),
                 selected_card: selection.node().and_then(|node| diagram.card_of(node)),
                 selected_route: match selection {
                     Selection::Link(a, b) => diagram.route_of(a, b),

@@ -15,8 +15,6 @@ pub(super) const DOT_RADIUS: f64 = 3.6;
 pub struct Marks {
     /// The findings, the gravest first.
     pub findings: Vec<Badge>,
-    /// One for each numbered step.
-    pub steps: Vec<StepMark>,
     /// The block that limits the capacity.
     pub bottleneck: Option<usize>,
     /// The edges that it asks about. Their assumptions are spelled out however many there are.
@@ -28,13 +26,6 @@ pub struct Marks {
     pub selected_route: Option<usize>,
     /// Where the user has dropped what is cut off. The plan has those of cards and regions already.
     pub places: Vec<scenario::places::Place>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct StepMark {
-    /// The replica that the step is about, which matters where a block has several cards.
-    pub node: Option<kernel::ids::NodeId>,
-    pub colour: Colour,
 }
 
 /// The number of a finding, on the card of its block.

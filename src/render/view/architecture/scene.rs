@@ -61,10 +61,11 @@ pub enum Subject {
 pub struct Step {
     /// When it began.
     pub at: Time,
-    /// The index of its block.
-    pub block: usize,
-    /// The index of its edge.
-    pub edge: Option<usize>,
+    /// The index of its block. A step without one keeps its number, but no card has it.
+    pub block: Option<usize>,
+    /// The replica that it is about, which matters where a block has several cards.
+    pub node: Option<kernel::ids::NodeId>,
+    pub colour: Colour,
 }
 
 /// What a diagram shows besides the metrics.
@@ -74,6 +75,8 @@ pub struct Overlay<'a> {
     pub verdicts: &'a [Verdict],
     /// The chain of causes.
     pub steps: &'a [Step],
+    /// Whether the steps are only in a list, because the cards have other numbers.
+    pub hides_steps: bool,
     /// The blocks in focus. If there are any, the others are faint.
     pub focus: &'a [usize],
     /// The edges that a request has passed.
@@ -228,7 +231,8 @@ struct Scene<'a> {
 impl Scene<'_> {
     /// The steps that have begun, with their numbers.
     fn steps(&self) -> impl Iterator<Item = (usize, &Step)> {
-        (1..).zip(self.overlay.steps).filter(|(_, it)| it.at <= self.readings.frame.now)
+        let shown = if self.overlay.hides_steps { &[] } else { self.overlay.steps };
+        (1..).zip(shown).filter(|(_, step)| step.at <= self.readings.frame.now)
     }
 
     fn is_faint(&self, card: usize) -> bool {
@@ -411,7 +415,7 @@ impl Scene<'_> {
 
         // The cards of a block in several regions have the same title, so they name the replicas that a list tells apart.
         let design = self.readings.architecture;
-        let mut named = self.marks.steps.iter().filter_map(|mark| design.block_of(mark.node?));
+        let mut named = self.overlay.steps.iter().filter_map(|step| design.block_of(step.node?));
         let is_named = named.any(|block| {
             card.blocks == [block] && card.nodes.len() < design.blocks[block].ids().count()
         });
@@ -459,11 +463,12 @@ impl Scene<'_> {
     }
 
     /// The card of a step's node, or else the first one of its block.
-    fn card_of(&self, number: usize, step: &Step) -> Option<usize> {
+    fn card_of(&self, step: &Step) -> Option<usize> {
         let cards = || self.plan.cards.iter();
-        let node = self.marks.steps.get(number - 1).and_then(|mark| mark.node);
-        let of_node = node.and_then(|node| cards().position(|card| card.nodes.contains(&node)));
-        of_node.or_else(|| cards().position(|card| card.blocks.contains(&step.block)))
+        let of_node =
+            step.node.and_then(|node| cards().position(|card| card.nodes.contains(&node)));
+        let block = step.block?;
+        of_node.or_else(|| cards().position(|card| card.blocks.contains(&block)))
     }
 
     /// A block that is in several regions has its marks on its first card.
@@ -494,12 +499,8 @@ impl Scene<'_> {
         }
         // The room of one badge keeps two series from reading as one.
         let mut gap = if steps.is_empty() { 0.0 } else { Series::Steps.width(1) };
-        for (number, _) in
-            self.steps().filter(|(number, step)| self.card_of(*number, step) == Some(card))
-        {
-            let plain = cause_colour(number == self.overlay.steps.len());
-            let colour = self.marks.steps.get(number - 1).map_or(plain, |mark| mark.colour);
-            add(Series::Causes, number, colour, std::mem::take(&mut gap));
+        for (number, step) in self.steps().filter(|(_, step)| self.card_of(step) == Some(card)) {
+            add(Series::Causes, number, step.colour, std::mem::take(&mut gap));
         }
         for badge in findings {
             add(Series::Findings, badge.number, badge.colour(), std::mem::take(&mut gap));

@@ -2,7 +2,6 @@
 
 use super::impact::Impact;
 use super::{Event, Explanation, Kind, Place};
-use crate::architecture::marks::StepMark;
 use crate::architecture::scene::Step;
 use crate::steps::FAILING_BELOW;
 use crate::timeline::metrics::success_rate;
@@ -13,7 +12,7 @@ use observer::story::{CHAIN_MAX, Trigger, is_breaker_open};
 use pattern::architecture::Architecture;
 use pattern::telemetry::Reason;
 use run::Sim;
-use run::faults::{Episode, Target};
+use run::faults::Episode;
 use run::monitor::Sample;
 
 /// Metrics show that calls get no response up to this much later.
@@ -148,30 +147,14 @@ fn last_edge(design: &Architecture, has_trouble: impl Fn(usize) -> bool) -> Opti
 
 /// The numbers of a design's list, for its diagram.
 pub fn steps(explanation: &Explanation) -> Vec<Step> {
-    let step = |event: &Event| match event.place {
-        Place::Block { block, edge, .. } => Step { at: event.at, block, edge },
-        // It keeps its number, but no card has it.
-        _ => Step { at: event.at, block: usize::MAX, edge: None },
+    let step = |event: &Event| {
+        let (block, node) = match event.place {
+            Place::Block { block, node, .. } => (Some(block), node),
+            _ => (None, None),
+        };
+        Step { at: event.at, block, node, colour: event.colour() }
     };
     explanation.events.iter().map(step).collect()
-}
-
-/// What a diagram needs for each of those steps that the released [`Step`] has no field for.
-pub fn step_marks(explanation: &Explanation) -> Vec<StepMark> {
-    let mark = |event: &Event| {
-        let node = if let Place::Block { node, .. } = event.place { node } else { None };
-        StepMark { node, colour: event.colour() }
-    };
-    explanation.events.iter().map(mark).collect()
-}
-
-/// The block that a fault has struck: for a partition, the first one of its smallest side.
-pub fn struck_block(design: &Architecture, sim: &dyn Sim, fault: &Episode) -> Option<usize> {
-    let node = match fault.target {
-        Target::Node(node) | Target::Link(_, node) => node,
-        Target::Network => *fault.cut_off(sim).first()?,
-    };
-    design.block_of(node)
 }
 
 /// The calls that fail in a sample. A failure spreads to the callers, so these are calls whose callee has no failing ones of its own.

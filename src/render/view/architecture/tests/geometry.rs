@@ -35,7 +35,12 @@ pub(super) fn designs() -> Vec<Scenario> {
 
 /// A diagram soon after its first action, with the number of a step on each card.
 fn items(diagram: &Diagram) -> Vec<Item> {
-    let step = |block| Step { at: Time::ZERO, block, edge: None };
+    let step = |block| Step {
+        at: Time::ZERO,
+        block: Some(block),
+        node: None,
+        colour: crate::drawing::Colour::Fault,
+    };
     let steps: Vec<Step> = (0..diagram.architecture.blocks.len()).map(step).collect();
     let frame = diagram.sim.frame();
     let readings = Readings::of(&diagram.architecture, &*diagram.sim, &frame);

@@ -117,7 +117,9 @@ impl Moment<'_> {
                 Quantity::Latency => ("p99 ".into(), String::new()),
                 Quantity::Rate => (String::new(), "/s".into()),
                 Quantity::Retries => ("+".into(), " retries".into()),
-                Quantity::InFlight => (String::new(), format!(" {}", chart.name)),
+                Quantity::InFlight | Quantity::Damage(_) => {
+                    (String::new(), format!(" {}", chart.name))
+                }
                 Quantity::Errors => continue,
                 _ => (format!("{} ", chart.name), String::new()),
             };

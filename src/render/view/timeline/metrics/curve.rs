@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use super::counters::{growth, highest_utilisation};
-use super::quantity::{Measure, Quantity, RESPONSES, Source};
+use super::quantity::{Quantity, RESPONSES, Source};
 use super::trailing::{self, ENOUGH_REQUESTS, Pace};
 use crate::timeline::scale::Scale;
 use kernel::time::{Duration, Time};
@@ -30,12 +30,10 @@ pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> 
     let end = samples.len().min(samples.partition_point(|it| it.to < scale.to) + 1);
     let column = |it: &Rc<Sample>| (scale.x(it.to) / COLUMN).floor();
     let columns = samples[first..end].chunk_by(|a, b| column(a) == column(b));
-    let quantity = match source.measure {
-        Measure::Quantity(quantity) if !quantity.is_gauge() => quantity,
-        Measure::Quantity(_) | Measure::Damage(_) => {
-            return columns.map(|group| highest_level(source, group)).collect();
-        }
-    };
+    let quantity = source.quantity;
+    if quantity.is_gauge() {
+        return columns.map(|group| highest_level(source, group)).collect();
+    }
 
     let parts = &source.parts;
     let over = |from: Time, to: Time| trailing::sum(samples, parts, from, to);
@@ -110,7 +108,7 @@ fn total(source: &Source, sample: &Sample, count: impl Fn(&Window) -> u32) -> u3
 
 /// The least window of a curve. Arrivals are random, so the curve of a low rate would be all noise in a long run.
 fn smoothing(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Duration {
-    if source.measure != Measure::Quantity(Quantity::Rate) {
+    if source.quantity != Quantity::Rate {
         return Duration::ZERO;
     }
     let wanted = Pace::after(samples, &source.parts).time_for(ENOUGH_REQUESTS);

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use super::quantity::Measure;
 use super::{HEAD, LABELS, LINE, MetricChart, Metrics, Quantity, StepMark, Subject};
 use crate::architecture::scene::step_number;
 use crate::charts::axis;
@@ -57,7 +56,7 @@ pub fn ground(metrics: &Metrics) -> Vec<Element> {
     let mut elements = vec![title(metrics).into()];
     for chart in &metrics.charts {
         let [name, value] = label_places(metrics, chart);
-        let scale = format!("max {}", chart.source.measure.text(chart.top));
+        let scale = format!("max {}", chart.quantity.text(chart.top));
         let end = value.start + point(value.room, 0.0);
         elements.extend([
             plane(chart).level(0.0, Colour::Line).into(),
@@ -90,14 +89,14 @@ pub fn curve(chart: &MetricChart, scale: &Scale) -> Vec<Element> {
         }
         visible.push(at(pair[1].x.min(right)));
     }
-    plane.curve(&visible, Pen { is_filled: true, ..Pen::nth(0, colour(chart)) })
+    plane.curve(&visible, Pen { is_filled: true, ..Pen::nth(0, chart.quantity.colour()) })
 }
 
 /// The value of each chart in its place.
 pub fn readings(metrics: &Metrics, values: &[String]) -> Vec<Element> {
     let reading = |(chart, value): (&MetricChart, &String)| {
         let [_, place] = label_places(metrics, chart);
-        BOLD.write(value, place.start, colour(chart)).into()
+        BOLD.write(value, place.start, chart.quantity.colour()).into()
     };
     let known = metrics.charts.iter().zip(values).filter(|(_, value)| !value.is_empty());
     known.map(reading).collect()
@@ -115,13 +114,6 @@ pub(super) fn title(metrics: &Metrics) -> Text {
     let (area, title) = (metrics.area, &metrics.title);
     let at = point(area.left + 4.0, area.top + LINE);
     BOLD.write(&BOLD.shorten(title, area.width() / 2.0), at, Colour::Ink)
-}
-
-fn colour(chart: &MetricChart) -> Colour {
-    match chart.source.measure {
-        Measure::Quantity(quantity) => colours::tone(quantity.tone()),
-        Measure::Damage(_) => Colour::Violation,
-    }
 }
 
 fn plane(chart: &MetricChart) -> Plane {

@@ -60,7 +60,7 @@ pub struct Metrics {
 pub struct MetricChart {
     /// Its name, such as `api queue`.
     pub name: String,
-    /// What it measures; [`Quantity::InFlight`] if it counts damage.
+    /// What it measures.
     pub quantity: Quantity,
     /// The value at the top of its area. That at the bottom is 0.
     pub top: f64,
@@ -91,7 +91,7 @@ pub(crate) fn success_rate(window: &run::monitor::Window) -> Option<f64> {
 pub fn values_now(metrics: &Metrics, sim: &dyn Sim) -> Vec<String> {
     let totals = sim.statistics();
     let value = |(chart, sampled): (&MetricChart, String)| {
-        chart.source.level(&totals).map_or(sampled, |level| chart.source.measure.text(level))
+        chart.source.level(&totals).map_or(sampled, |level| chart.quantity.text(level))
     };
     metrics.charts.iter().zip(metrics.values(sim.samples(), sim.now())).map(value).collect()
 }
@@ -142,7 +142,7 @@ impl Metrics {
                 right: scale.right,
                 bottom: top + pitch,
             };
-            let (name, quantity) = (source.name.clone(), source.measure.released());
+            let (name, quantity) = (source.name.clone(), source.quantity);
             let mut chart = MetricChart { name, quantity, top: 0.0, area, points, source };
             chart.top = chart.own_top();
             metrics.charts.push(chart);
@@ -153,7 +153,8 @@ impl Metrics {
     /// Raises each scale to that of the same quantity in other charts, so that both can be compared by eye.
     pub fn match_scales(&mut self, others: &[(Quantity, f64)]) {
         for chart in &mut self.charts {
-            let tops = others.iter().filter(|it| it.0 == chart.quantity).map(|it| it.1);
+            let tops =
+                others.iter().filter(|it| it.0.shares_scale_with(chart.quantity)).map(|it| it.1);
             chart.top = tops.fold(chart.top, f64::max);
         }
     }
@@ -167,7 +168,7 @@ impl Metrics {
     pub fn values(&self, samples: &[Rc<Sample>], at: Time) -> Vec<String> {
         let passed = &samples[..samples.partition_point(|sample| sample.to <= at)];
         let text = |it: &MetricChart| {
-            curve::value_after(&it.source, passed).map(|value| it.source.measure.text(value))
+            curve::value_after(&it.source, passed).map(|value| it.quantity.text(value))
         };
         self.charts.iter().map(|it| text(it).unwrap_or_default()).collect()
     }
@@ -211,7 +212,7 @@ impl MetricChart {
     /// The value of its curve at a time, with its unit.
     pub fn text_at(&self, at: Time) -> Option<String> {
         let passed = self.points.partition_point(|it| it.0 <= at);
-        Some(self.source.measure.text(self.points.get(passed.checked_sub(1)?)?.1))
+        Some(self.quantity.text(self.points.get(passed.checked_sub(1)?)?.1))
     }
 
     /// The chart in words, for those who do not see it. `value` is that at the cursor.
@@ -219,7 +220,7 @@ impl MetricChart {
         let first_of = |better: fn(f64, f64) -> bool| {
             let best =
                 self.points.iter().reduce(|best, it| if better(it.1, best.1) { it } else { best });
-            best.map(|(at, value)| (self.source.measure.text(*value), clock(*at)))
+            best.map(|(at, value)| (self.quantity.text(*value), clock(*at)))
         };
         let range = match first_of(|a, b| a < b).zip(first_of(|a, b| a > b)) {
             None => return format!("{}: no data yet", self.name),
@@ -234,6 +235,6 @@ impl MetricChart {
     }
 
     fn own_top(&self) -> f64 {
-        self.source.measure.top(self.points.iter().map(|it| it.1).fold(0.0, f64::max))
+        self.quantity.top(self.points.iter().map(|it| it.1).fold(0.0, f64::max))
     }
 }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use super::counters::Harm;
 use crate::charts::plane::round_up;
+use crate::drawing::{Colour, colours};
 use crate::text::{count, short, span};
 use kernel::time::Duration;
 use pattern::architecture::{Architecture, Kind};
@@ -49,60 +50,22 @@ pub enum Quantity {
     Lag,
     /// The requests or calls that have begun and not ended.
     InFlight,
-}
-
-/// What a chart shows.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Measure {
-    Quantity(Quantity),
     /// How much damage of one kind has been done so far.
     Damage(&'static Damage),
 }
 
-impl Measure {
-    /// A value with its unit.
-    pub fn text(self, value: f64) -> String {
-        match self {
-            Measure::Quantity(quantity) => quantity.text(value),
-            Measure::Damage(_) => count(value as u64),
-        }
-    }
-
-    /// The top of a scale for values up to `peak`: a round number, and so high that a trifle stays small.
-    pub fn top(self, peak: f64) -> f64 {
-        use Quantity::*;
-        let least = match self {
-            Measure::Quantity(SuccessRate | Utilisation | HitRate) => return 100.0,
-            Measure::Quantity(Rate | Errors | Retries) => 1.0,
-            Measure::Quantity(Latency) => 1_000.0,
-            Measure::Quantity(Queue | Lag | InFlight) | Measure::Damage(_) => 10.0,
-        };
-        // A histogram puts a timeout of 2 s a little above that.
-        round_up(((peak / 1.01).max(least) * 10.0).ceil() as u64) as f64 / 10.0
-    }
-
-    /// The value of the released field `MetricChart::quantity`, by which charts also share their scales. [`Quantity`]
-    /// cannot gain a variant, so damage is reported as another plain count.
-    pub fn released(self) -> Quantity {
-        match self {
-            Measure::Quantity(quantity) => quantity,
-            Measure::Damage(_) => Quantity::InFlight,
-        }
-    }
-}
-
-/// A measure of one part, or of several together.
+/// A quantity of one part, or of several together.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Source {
     pub name: String,
-    pub measure: Measure,
+    pub quantity: Quantity,
     /// The indexes among the parts of a sample.
     pub parts: Vec<usize>,
 }
 
 impl Source {
     pub fn new(name: String, quantity: Quantity, parts: Vec<usize>) -> Source {
-        Source { name, measure: Measure::Quantity(quantity), parts }
+        Source { name, quantity, parts }
     }
 
     /// One for each kind of damage that some blocks have suffered by the end of some samples.
@@ -110,13 +73,9 @@ impl Source {
         let Some(last) = samples.last() else { return Vec::new() };
         let mut sources: Vec<Source> = Vec::new();
         for harm in blocks.iter().flat_map(|block| Harm::among(monitor::counters(last, *block))) {
-            let measure = Measure::Damage(harm.kind);
-            if sources.iter().all(|known| known.measure != measure) {
-                sources.push(Source {
-                    name: harm.kind.many.into(),
-                    measure,
-                    parts: blocks.to_vec(),
-                });
+            let quantity = Quantity::Damage(harm.kind);
+            if sources.iter().all(|known| known.quantity != quantity) {
+                sources.push(Source::new(quantity.name().into(), quantity, blocks.to_vec()));
             }
         }
         sources
@@ -124,26 +83,26 @@ impl Source {
 
     /// Its level at the end of a sample.
     pub fn level_after(&self, sample: &Sample) -> Option<f64> {
-        match self.measure {
-            Measure::Quantity(quantity) => quantity.of(sample.parts.get(*self.parts.first()?)?),
-            Measure::Damage(kind) => {
+        match self.quantity {
+            Quantity::Damage(kind) => {
                 let counters = self.parts.iter().map(|part| monitor::counters(sample, *part));
                 Some(counters.map(|counters| Harm::total(kind, counters) as f64).sum())
             }
+            quantity => quantity.of(sample.parts.get(*self.parts.first()?)?),
         }
     }
 
     /// Its value among the metrics of a moment, if it is a level.
     pub fn level(&self, totals: &[Statistics]) -> Option<f64> {
-        match self.measure {
-            Measure::Quantity(quantity) => {
+        match self.quantity {
+            Quantity::Damage(kind) => {
+                let parts = self.parts.iter().filter_map(|part| totals.get(*part));
+                Some(parts.map(|part| Harm::total(kind, statistics::counters(part)) as f64).sum())
+            }
+            quantity => {
                 let mut moment = Window::default();
                 moment.gauges = totals.get(*self.parts.first()?)?.gauges();
                 quantity.of(&moment).filter(|_| quantity.is_gauge())
-            }
-            Measure::Damage(kind) => {
-                let parts = self.parts.iter().filter_map(|part| totals.get(*part));
-                Some(parts.map(|part| Harm::total(kind, statistics::counters(part)) as f64).sum())
             }
         }
     }
@@ -252,22 +211,44 @@ impl Quantity {
             Quantity::Queue => "queue",
             Quantity::Lag => "lag",
             Quantity::InFlight => "in flight",
+            Quantity::Damage(kind) => kind.many,
         }
     }
 
     /// Its colour.
-    pub fn tone(self) -> Tone {
-        match self {
+    pub(super) fn colour(self) -> Colour {
+        let tone = match self {
             Quantity::SuccessRate | Quantity::HitRate => Tone::Good,
             Quantity::Latency | Quantity::Errors => Tone::Bad,
             Quantity::Retries | Quantity::Queue | Quantity::Lag => Tone::Trying,
             Quantity::Rate | Quantity::Utilisation | Quantity::InFlight => Tone::Leading,
-        }
+            Quantity::Damage(_) => return Colour::Violation,
+        };
+        colours::tone(tone)
+    }
+
+    /// The top of a scale for values up to `peak`: a round number, and so high that a trifle stays small.
+    pub(super) fn top(self, peak: f64) -> f64 {
+        use Quantity::*;
+        let least = match self {
+            SuccessRate | Utilisation | HitRate => return 100.0,
+            Rate | Errors | Retries => 1.0,
+            Latency => 1_000.0,
+            Queue | Lag | InFlight | Damage(_) => 10.0,
+        };
+        // A histogram puts a timeout of 2 s a little above that.
+        round_up(((peak / 1.01).max(least) * 10.0).ceil() as u64) as f64 / 10.0
+    }
+
+    /// Whether their charts have the same scale in a comparison. Damage of all kinds shares that of requests in flight.
+    pub(super) fn shares_scale_with(self, other: Quantity) -> bool {
+        let is_count = |quantity| matches!(quantity, Quantity::InFlight | Quantity::Damage(_));
+        self == other || is_count(self) && is_count(other)
     }
 
     /// Whether it is read at a moment, instead of being counted over some time.
     pub(super) fn is_gauge(self) -> bool {
-        matches!(self, Quantity::Queue | Quantity::Lag | Quantity::InFlight)
+        matches!(self, Quantity::Queue | Quantity::Lag | Quantity::InFlight | Quantity::Damage(_))
     }
 
     /// Its value in a window, if anything happened that gives it one. Shares are in percent, and latencies in
@@ -296,6 +277,8 @@ impl Quantity {
             Quantity::Queue => Some(window.gauges.queue.into()),
             Quantity::Lag => Some(window.gauges.lag.into()),
             Quantity::InFlight => Some(window.gauges.in_flight.into()),
+            // It is in the counters of a sample.
+            Quantity::Damage(_) => None,
         }
     }
 
@@ -321,7 +304,9 @@ impl Quantity {
                 span(Duration(micros.saturating_add(unit / 2) / unit * unit))
             }
             Quantity::Rate | Quantity::Errors | Quantity::Retries => format!("{}/s", number(value)),
-            Quantity::Queue | Quantity::Lag | Quantity::InFlight => count(value as u64),
+            Quantity::Queue | Quantity::Lag | Quantity::InFlight | Quantity::Damage(_) => {
+                count(value as u64)
+            }
         }
     }
 }

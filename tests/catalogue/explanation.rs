@@ -95,7 +95,7 @@ fn check_numbers(sim: &dyn Sim, events: &[Event], size: (f64, f64), context: &st
     }
 
     let stage = Rect { left: 0.0, top: 0.0, right: size.0, bottom: size.1 };
-    let cards = layout.parts(&layout.ids().collect::<Vec<_>>(), layout.measures).concat();
+    let cards = layout.areas(&layout.ids().collect::<Vec<_>>());
     for mark in &marks {
         let context = format!("{context}, on {size:?}: {mark:?}");
         assert!(stage.covers(mark.disc), "{context}");

@@ -7,9 +7,8 @@
 //! * [`linearizability`] checks that a complete history is linearizable. [`online`] checks a run
 //!   incrementally.
 //! * [`session`], [`causal`] and [`convergence`] check weaker guarantees, in histories in which
-//!   each value identifies its write ([`unique_writes`]). [`offline`] applies such a check to a
-//!   run.
-//! * [`workloads`] checks transactions and the other workloads of Jepsen. `versioned` looks for the
+//!   each value identifies its write ([`unique_writes`]).
+//! * [`workloads`] checks transactions and the other workloads of Jepsen. [`versioned`] looks for the
 //!   same cycles during a run, where the version that each read saw is known.
 //!
 //! The checkers see a run only through its history ([`kernel::history`]). [`import`] reads the
@@ -26,12 +25,10 @@ pub mod history;
 pub mod import;
 pub mod linearizability;
 pub mod model;
-pub mod offline;
 pub mod online;
 mod search;
 pub mod session;
 pub mod unique_writes;
-#[doc(hidden)]
 pub mod versioned;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod workloads;

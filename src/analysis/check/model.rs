@@ -40,7 +40,6 @@ pub trait Model {
 
 /// The models whose histories can be checked without keeping a state for each step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Collection {
     /// As [`Queue`].
     Queue,

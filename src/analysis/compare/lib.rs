@@ -20,10 +20,7 @@ pub mod spread;
 pub mod statistics;
 mod visible;
 
-pub use results::{
-    AnswerDifference, PropertyDifference, answer_differences, property_differences,
-    result_differences,
-};
+pub use results::{AnswerDifference, answer_differences, result_differences};
 pub use visible::{VisibleDifference, visible_difference};
 
 use kernel::ids::Names;

@@ -3,10 +3,7 @@
 use super::union;
 use run::Sim;
 use run::assessment::Assessment;
-use run::frame::{Frame, PropertyFrame, PropertyStatus};
-
-/// The status of a property in both runs; `None` if a run's pattern does not have it.
-pub type PropertyDifference = [Option<PropertyFrame>; 2];
+use run::frame::PropertyStatus;
 
 /// An operation of a client in both runs.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,14 +30,6 @@ pub fn result_differences(a: &[Assessment], b: &[Assessment]) -> Vec<[Option<Ass
             (Some(_), None) | (None, Some(_)) | (None, None) => true,
         })
         .collect()
-}
-
-/// The same for two frames, which do not say whether a property was exercised.
-pub fn property_differences(a: &Frame, b: &Frame) -> Vec<PropertyDifference> {
-    let [a, b]: [Vec<Assessment>; 2] =
-        [a, b].map(|frame| frame.properties.iter().cloned().map(Assessment::from).collect());
-    let frames = |pair: [Option<Assessment>; 2]| pair.map(|it| it.map(|it| it.property));
-    result_differences(&a, &b).into_iter().map(frames).collect()
 }
 
 /// Whether two statuses are the same, except for record numbers.

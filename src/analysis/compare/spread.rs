@@ -5,7 +5,6 @@
 //! workers and machines.
 
 use crate::statistics::{MetricName, Row, RunMetric, RunStatistics, Unit, rows, run_metrics};
-use kernel::ids::Seed;
 use kernel::order::{by_key, quantile};
 use kernel::time::Time;
 use run::Sim;
@@ -95,23 +94,6 @@ pub struct Tally {
     pub counts: [u64; 4],
     /// The first seed with which it is stuck or violated.
     pub first: Option<u64>,
-}
-
-/// Runs a scenario to its end with a seed, and optionally a limit on its records. The result of each property also says
-/// whether it was exercised. The error says why the run cannot start, or was stopped.
-pub fn run_with_results(
-    scenario: &Scenario,
-    seed: u64,
-    records: Option<u32>,
-) -> Result<(SeedRun, Vec<PropertyResult>), String> {
-    let mut scenario = scenario.clone();
-    scenario.setup.seed = Seed(seed);
-    let (mut sim, end) = (scenario.start()?, scenario.end());
-    if let Some(records) = records {
-        sim.limit(records);
-    }
-    let ending = end.reach(sim.as_mut())?;
-    Ok(summarize(&scenario, sim.as_ref(), ending, |frame| figures(sim.as_ref(), frame)))
 }
 
 /// The figures of a run that has kept its records.

@@ -198,7 +198,6 @@ pub fn statistics(sims: [(&dyn Sim, &Frame, &RunStatistics); 2]) -> Vec<Statisti
 }
 
 /// The same from what the nodes have counted, for runs that have discarded records.
-#[doc(hidden)]
 pub fn statistics_without_records(sims: [(&dyn Sim, &Frame); 2]) -> Vec<Statistic> {
     side_by_side(sims.map(|(sim, frame)| {
         let parts = sim.statistics();

@@ -176,5 +176,5 @@ fn results_are_compared_without_record_numbers() {
     assert_eq!(answers.len(), 1, "{answers:?}");
     assert_eq!((answers[0].client.as_str(), answers[0].number), ("n0", 2));
     assert_eq!(answers[0].sides, [None, Some("get x: no response yet".into())]);
-    assert!(property_differences(&a.frame(), &b.frame()).is_empty());
+    assert!(result_differences(&a.assess(), &b.assess()).is_empty());
 }

@@ -19,8 +19,8 @@ use view::drawing::colours::Owners;
 use view::drawing::svg::elements;
 use view::explanation::{Cache, explain};
 use view::geometry::point;
+use view::image::animation::Animation;
 use view::image::animation::keyframes::{PlaybackTime, changes, jumps, moves};
-use view::image::animation::{Animation, show, show_arrows};
 use view::image::legend::legend;
 use view::image::svg::{Palette, escape};
 use view::layout;
@@ -198,14 +198,13 @@ fn roll(
         known = sim.position() as usize;
         let owners = Owners::of(sim.figure().as_ref(), sim.info(), &frame).with_past_faults(sim);
         let results = sim.assess();
-        show(animation, &frame, &owners, &culprits::verdicts(sim, &results));
+        animation.show(&frame, &owners, &culprits::verdicts(sim, &results));
 
         let next = sim.next_at().filter(|at| *at <= to);
         if next.is_none_or(|next| next > arrows_due) {
             let mut story = Story::of(sim, &results, report_of(sim).as_ref());
             reruns.test(&mut story, sim, u32::MAX);
-            show_arrows(
-                animation,
+            animation.show_arrows(
                 &frame,
                 &owners,
                 &explain(excerpt.scenario, sim, &story, &mut cache).events,

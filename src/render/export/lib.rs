@@ -14,14 +14,12 @@
 //! `Excerpt::omit`.
 
 pub mod animated;
-#[doc(hidden)]
 pub mod capacity;
 pub mod clocks;
 mod column;
 pub mod comparison;
 pub mod contrast;
 pub mod decision_table;
-#[doc(hidden)]
 pub mod design;
 pub mod embedded;
 pub mod html;
@@ -269,7 +267,6 @@ impl<'a> Excerpt<'a> {
     }
 
     /// What the format has sampled or cut while it wrote the excerpt, in sentences.
-    #[doc(hidden)]
     pub fn omitted(&self) -> Option<String> {
         (!self.omissions.is_empty()).then(|| self.omissions.join(". ") + ".")
     }
@@ -366,7 +363,6 @@ impl<'a> Excerpt<'a> {
     }
 
     /// Like [`Excerpt::for_each_line`], with the names that the user gave to nodes.
-    #[doc(hidden)]
     pub fn for_each_named_line(
         &mut self,
         mut visit: impl FnMut(&dyn Sim, &Record, &Line) -> io::Result<()>,

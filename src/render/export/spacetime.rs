@@ -16,7 +16,7 @@ use view::drawing::{Colour, Font};
 use view::geometry::{clamp, point};
 use view::image::svg::escape;
 use view::shape::Anchor;
-use view::spacetime::{Diagram, Extent, Source, picture, with_requests};
+use view::spacetime::{Diagram, Extent, Source, picture};
 use view::text::clock;
 use view::text::decimal::tenths;
 use view::timeline::Timeline;
@@ -42,7 +42,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         width: WIDTH - NAMES - 24.0,
         height: clamp(lanes, HEIGHT.1, HEIGHT.2),
     };
-    let diagram = with_requests(Diagram::of(source, room, None), sim);
+    let diagram = Diagram::of(source, room, None).with_requests(sim);
 
     let kinds = source.info.messages;
     let labels = diagram.labels(time_range, |arrow| {

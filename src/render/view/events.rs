@@ -149,19 +149,9 @@ impl EventRows {
         EventRows { filter, ..EventRows::default() }
     }
 
-    /// Checks up to `most` further records; true when all have been checked.
-    pub fn extend(&mut self, records: &Records, info: &Info, most: usize) -> bool {
-        self.check(records, info, &|_| false, most)
-    }
-
-    /// The same, without listing requests as faults.
-    pub(crate) fn check(
-        &mut self,
-        records: &Records,
-        info: &Info,
-        is_request: &dyn Fn(&Record) -> bool,
-        most: usize,
-    ) -> bool {
+    /// Checks up to `most` further records; true when all have been checked. Requests are not listed as faults.
+    pub fn extend(&mut self, sim: &dyn Sim, most: usize) -> bool {
+        let records = sim.records();
         if follow_window(&mut self.start, records, &mut self.ids) {
             self.checked = 0;
         }
@@ -169,8 +159,9 @@ impl EventRows {
         let end = records.len().min(self.checked.saturating_add(most));
         let new = records.range(self.checked..end).zip(self.checked as u32..);
         let of_faults = self.filter.kind == EventCategory::Faults;
-        let new = new.filter(|(record, _)| !(of_faults && is_request(record)));
-        self.ids.extend(new.filter(|(it, _)| self.filter.passes(it, info)).map(|(_, id)| id));
+        let new =
+            new.filter(|(record, _)| !(of_faults && run::faults::is_request_record(record, sim)));
+        self.ids.extend(new.filter(|(it, _)| self.filter.passes(it, sim.info())).map(|(_, id)| id));
         self.checked = end.max(self.checked);
         self.checked >= records.len()
     }
@@ -184,16 +175,6 @@ impl EventRows {
     pub fn filter(&self) -> Filter {
         self.filter
     }
-}
-
-/// Like [`EventRows::extend`], but the run's requests are not listed as faults.
-pub fn extend_rows(rows: &mut EventRows, sim: &dyn Sim, most: usize) -> bool {
-    rows.check(
-        sim.records(),
-        sim.info(),
-        &|record| run::faults::is_request_record(record, sim),
-        most,
-    )
 }
 
 /// Removes the ids of records that a run has discarded since its first one was `start`. True if it has gone back and
@@ -380,7 +361,7 @@ mod tests {
     fn rows(sim: &dyn Sim, filter: Filter) -> Vec<u32> {
         let mut rows = EventRows::of(filter);
         // Small portions give the same result.
-        while !rows.extend(sim.records(), sim.info(), 7) {}
+        while !rows.extend(sim, 7) {}
         rows.ids().to_vec()
     }
 

@@ -2,7 +2,7 @@
 //!
 //! Path data has one decimal, because a tenth of a pixel is invisible and short strings are faster.
 
-use std::f64::consts::{FRAC_PI_2, TAU};
+use std::f64::consts::FRAC_PI_2;
 use std::fmt::Write;
 use std::ops::{Add, Mul, Sub};
 
@@ -265,46 +265,6 @@ fn half_hull(points: impl Iterator<Item = Point>) -> Vec<Point> {
     chain
 }
 
-/// The outline of a group of nodes: a smooth, slightly irregular convex shape around rectangles,
-/// about `pad` away from them. The same `key` gives the same irregularity.
-///
-/// It is a Minkowski mean of two shapes: the padded hull, which has flat sides, and an ellipse of
-/// the same size, which cuts off corners. The share of the ellipse is as large as possible while
-/// all rectangles stay inside.
-pub fn blob(rects: &[Rect], pad: f64, key: u64) -> Vec<Point> {
-    let corners = rects.iter().map(|rect| rect.corners()).collect::<Vec<_>>().concat();
-    let Some(whole) = rects.iter().copied().reduce(Rect::union) else { return Vec::new() };
-    let half = point(whole.width() / 2.0 + pad, whole.height() / 2.0 + pad);
-    let outermost = |out: Point| {
-        corners.iter().copied().max_by(|a, b| a.dot(out).total_cmp(&b.dot(out))).unwrap_or_default()
-    };
-    let shape = |round: f64| {
-        (0..64).map(|i| polar(TAU * f64::from(i) / 64.0)).map(move |out| {
-            let reach = point(half.x * out.x, half.y * out.y).length().max(1e-9);
-            let oval = whole.centre()
-                + point(half.x * half.x * out.x / reach, half.y * half.y * out.y / reach);
-            (outermost(out) + out * pad).towards(oval, round)
-        })
-    };
-    let soft = [0.6, 0.5, 0.4, 0.3, 0.2, 0.1].map(|round| (round, 24));
-    let even = soft
-        .into_iter()
-        .chain([(0.1, 40), (0.0, 40), (0.0, 120)])
-        .map(|(round, count)| resample(&shape(round).collect::<Vec<_>>(), count))
-        .find(|outline| corners.iter().all(|corner| inside(outline, *corner)))
-        .unwrap_or_else(|| shape(0.0).collect());
-    let centre = mean(&even);
-    // The irregularity only moves points outwards, so the rectangles stay inside.
-    let phase = noise(key, 0) * TAU;
-    even.iter()
-        .map(|at| {
-            let out = *at - centre;
-            let swell = 0.5 + 0.5 * polar(3.0 * out.y.atan2(out.x) + phase).y;
-            *at + out.unit() * (swell * pad * 0.2)
-        })
-        .collect()
-}
-
 /// The unit vector at an angle, clockwise from the right.
 ///
 /// It is computed to ten digits by a Taylor series around the nearest quarter turn. So it is the
@@ -329,24 +289,6 @@ pub fn polar(angle: f64) -> Point {
 pub fn mean(points: &[Point]) -> Point {
     let sum = points.iter().fold(Point::default(), |sum, at| sum + *at);
     sum * (1.0 / points.len().max(1) as f64)
-}
-
-/// `count` equally spaced points along a closed polygon.
-fn resample(polygon: &[Point], count: usize) -> Vec<Point> {
-    let sides: Vec<(Point, Point)> = sides(polygon).collect();
-    let total: f64 = sides.iter().map(|(a, b)| a.distance(*b)).sum();
-    let mut result = Vec::with_capacity(count);
-    let (mut side, mut passed) = (0, 0.0);
-    for i in 0..count {
-        let target = total * i as f64 / count as f64;
-        while side + 1 < sides.len() && passed + sides[side].0.distance(sides[side].1) < target {
-            passed += sides[side].0.distance(sides[side].1);
-            side += 1;
-        }
-        let (a, b) = sides[side];
-        result.push(a.towards(b, ((target - passed) / a.distance(b).max(1e-9)).min(1.0)));
-    }
-    result
 }
 
 /// The sides of a closed polygon.
@@ -430,21 +372,6 @@ pub fn polyline(points: &[Point]) -> String {
     path
 }
 
-/// Path data of a closed curve through points, without corners (Catmull-Rom).
-pub fn smooth(points: &[Point]) -> String {
-    let Some(first) = points.first() else { return String::new() };
-    let n = points.len();
-    let mut path = format!("M{first}");
-    for i in 0..n {
-        let (before, a) = (points[(i + n - 1) % n], points[i]);
-        let (b, after) = (points[(i + 1) % n], points[(i + 2) % n]);
-        let (c1, c2) = (a + (b - before) * (1.0 / 6.0), b - (after - a) * (1.0 / 6.0));
-        let _ = write!(path, " C{c1} {c2} {b}");
-    }
-    path.push('Z');
-    path
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -483,22 +410,6 @@ mod tests {
     }
 
     #[test]
-    fn a_blob_holds_its_rectangles_and_stays_near_them() {
-        let rects = [
-            Rect::around(point(0.0, 0.0), 80.0, 80.0),
-            Rect::around(point(20.0, 300.0), 200.0, 30.0),
-        ];
-        for key in 0..50 {
-            let outline = blob(&rects, 20.0, key);
-            for corner in rects.iter().flat_map(|rect| rect.corners()) {
-                assert!(inside(&outline, corner), "key {key} leaves out {corner:?}");
-            }
-            let reach = rects[0].union(rects[1]).grown(20.0 * 1.5);
-            assert!(outline.iter().all(|at| reach.contains(*at)), "key {key} reaches too far");
-        }
-    }
-
-    #[test]
     fn segments_cross_where_they_should() {
         let (a, b) = (point(0.0, 0.0), point(10.0, 0.0));
         assert_eq!(crossing(a, b, point(4.0, -1.0), point(4.0, 1.0)), Some(0.4));
@@ -533,7 +444,5 @@ mod tests {
     #[test]
     fn paths_are_written_with_one_decimal() {
         assert_eq!(polyline(&[point(1.0, 2.25), point(-3.0, 0.04)]), "M1.0 2.3 L-3.0 0.0");
-        assert!(smooth(&[point(0., 0.), point(9., 0.), point(9., 9.)]).ends_with('Z'));
-        assert_eq!(smooth(&[]), "");
     }
 }

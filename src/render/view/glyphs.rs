@@ -3,7 +3,7 @@
 //! Messages point to the right and are at most 18 by 12 pixels. Filled shapes are filled with the
 //! colour of the message's kind; the others are stroked with it.
 
-use std::f64::consts::{PI, TAU};
+use std::f64::consts::PI;
 
 use super::geometry::polar;
 use super::text::decimal::tenths;
@@ -42,7 +42,6 @@ pub const fn is_round(glyph: Glyph) -> bool {
 pub const CROSS: &str = "M-5 -5L5 5M5 -5L-5 5";
 
 /// The sign on a link that is cut in both directions.
-#[doc(hidden)]
 pub const BREAK: &str = "M-4 -8L-1 8M1 -8L4 8";
 
 /// The sign on a link that is cut in one direction: an arrow with a bar.
@@ -69,24 +68,9 @@ pub fn outline(outline: Outline, radius: f64) -> String {
     }
 }
 
-/// The line around a node for its timer or a mark, clockwise from the top, and its length.
-pub fn ring(shape: Outline, radius: f64) -> (String, f64) {
-    match shape {
-        // The four corners are a little shorter than their sides would be.
-        Outline::Square => (outline(shape, radius), 8.0 * radius - 7.5),
-        Outline::Circle | Outline::Hexagon => (outline(Outline::Circle, radius), TAU * radius),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_ring_runs_clockwise_from_the_top() {
-        assert!(ring(Outline::Hexagon, 40.0).0.starts_with("M0 -40.0A40.0 40.0 0 1 1 0 40.0"));
-        assert!(ring(Outline::Square, 28.0).0.starts_with("M0 -28.0H23.0"));
-    }
 
     #[test]
     fn outlines_are_closed() {

@@ -29,22 +29,15 @@
 //!   gives up widgets, badges, tiers and labels, in that order, until it fits (`view::layout::candidates`). A node's
 //!   symbol follows from the name of its role (`view::symbol`).
 
-#[doc(hidden)]
 pub mod architecture;
-#[doc(hidden)]
 pub mod arrows;
-#[doc(hidden)]
 pub mod capacity;
 pub mod charts;
-#[doc(hidden)]
 pub mod cluster;
 pub mod diagram;
-#[doc(hidden)]
 pub mod drawing;
 pub mod events;
-#[doc(hidden)]
 pub mod explanation;
-#[doc(hidden)]
 pub mod figure;
 pub mod geometry;
 pub mod glyphs;
@@ -55,10 +48,8 @@ pub mod narration;
 pub mod shape;
 pub mod spacetime;
 pub mod stage;
-#[doc(hidden)]
 pub mod steps;
 pub mod summary;
-#[doc(hidden)]
 pub mod symbol;
 #[cfg(test)]
 mod test_cluster;

@@ -1,7 +1,6 @@
 //! The basic shapes of all pictures. The page and SVG documents draw them in the same way.
 //!
-//! A shape has a meaning, its [`Ink`], which becomes a class on the page and a colour in a
-//! document. The width of a text depends on its font, so it is estimated from the characters, with
+//! A shape has a meaning, its [`Ink`], which decides its colours. The width of a text depends on its font, so it is estimated from the characters, with
 //! some reserve.
 
 use super::geometry::{Point, Rect, point};
@@ -64,8 +63,8 @@ pub enum Ink {
     Rule,
     /// A thick line.
     Band(Tone),
-    /// A thin line; the number selects the dashes, to distinguish lines of the same tone.
-    Line(Tone, u8),
+    /// A thin line.
+    Line(Tone),
     /// A value, in a monospaced font.
     Value,
     /// A value with a tone.
@@ -84,28 +83,9 @@ impl Ink {
             | Ink::Open(tone)
             | Ink::Level(tone)
             | Ink::Band(tone)
-            | Ink::Line(tone, _)
+            | Ink::Line(tone)
             | Ink::Toned(tone) => Some(tone),
             Ink::Frame | Ink::Rule | Ink::Value | Ink::Label | Ink::Wrong => None,
-        }
-    }
-
-    /// The name of its class on the page.
-    pub fn class(self) -> &'static str {
-        match self {
-            Ink::Settled(_) => "settled",
-            Ink::Open(_) => "open-box",
-            Ink::Frame => "frame",
-            Ink::Level(_) => "level",
-            Ink::Rule => "rule",
-            Ink::Band(_) => "band",
-            Ink::Line(_, 0) => "plot",
-            Ink::Line(_, 1) => "plot dash",
-            Ink::Line(..) => "plot dots",
-            Ink::Value => "value",
-            Ink::Toned(_) => "value toned",
-            Ink::Label => "label",
-            Ink::Wrong => "value wrong",
         }
     }
 

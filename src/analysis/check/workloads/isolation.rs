@@ -113,7 +113,6 @@ impl fmt::Display for ConsistencyModel {
 
 /// An anomaly, and what follows from it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Evidence {
     /// What happened.
     pub anomaly: Anomaly,
@@ -123,7 +122,6 @@ pub struct Evidence {
 
 /// The result of checking a history against consistency models.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Analysis {
     /// The number of transactions.
     pub judged: usize,

@@ -13,7 +13,6 @@ pub struct Grid {
 
 impl ComparisonTable {
     /// A grid of the patterns and their measures, and another one of the measures that are taken at several settings.
-    #[doc(hidden)]
     pub fn grids(&self, patterns: &[&Entry]) -> Vec<Grid> {
         if self.columns.iter().any(|column| matches!(column.method, Method::Strategy(_))) {
             return vec![self.strategy_grid(patterns)];
@@ -73,13 +72,11 @@ impl ComparisonTable {
     }
 
     /// The columns whose help explains the table: one of each measure.
-    #[doc(hidden)]
     pub fn measures(&self) -> impl Iterator<Item = &'static Column> + use<> {
         self.columns.chunk_by(|a, b| a.title == b.title).map(|it| &it[0])
     }
 
     /// Whether any cell summarises several runs.
-    #[doc(hidden)]
     pub fn is_sampled(&self) -> bool {
         self.columns.iter().any(|it| !it.is_exact)
     }

@@ -32,7 +32,6 @@ use strategies::{
     StrategyColumn, bulkheads, consistency, idempotency, jitter, limiters, partitioning,
 };
 
-#[doc(hidden)]
 pub use grid::Grid;
 
 /// How many runs are measured for each cell.
@@ -109,7 +108,6 @@ pub struct Measurement {
 
 /// The values of all runs of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Summary {
     /// The number of runs.
     pub runs: u32,

@@ -74,8 +74,6 @@ pub struct Progress {
     pub limit: u32,
     /// The number of actions of the best scenario.
     pub actions: usize,
-    /// Whether the last attempt found a smaller scenario.
-    pub smaller: bool,
 }
 
 /// What a pass proposes.
@@ -366,7 +364,6 @@ impl Iterator for Shrink {
             attempts: self.attempts,
             limit: self.limit,
             actions: smaller.as_ref().unwrap_or(&self.best).scenario.setup.actions.len(),
-            smaller: smaller.is_some(),
         };
         if let Some(smaller) = smaller {
             if let Some(part) = part {

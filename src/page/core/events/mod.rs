@@ -169,7 +169,7 @@ impl EventTable {
         let position = sim.position();
         let mut done = true;
         if visible {
-            done &= events::extend_rows(&mut self.rows, sim, PORTION);
+            done &= self.rows.extend(sim, PORTION);
             done &= self.search.as_mut().is_none_or(|search| search.resume(sim, late));
         }
         let ids: &[u32] = match &self.search {

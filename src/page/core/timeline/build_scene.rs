@@ -14,7 +14,7 @@ use kernel::time::Time;
 use run::Sim;
 use std::rc::Rc;
 use view::spacetime::cone::{Cone, event_of};
-use view::spacetime::{BOTTOM, Diagram, Extent, Label, Source, TOP, picture, with_requests};
+use view::spacetime::{BOTTOM, Diagram, Extent, Label, Source, TOP, picture};
 use view::text;
 use view::timeline::lane::Periods;
 use view::timeline::window::Window;
@@ -147,7 +147,7 @@ fn scene(
     let SceneKey { visible, width, height, wanted, .. } = scene_key;
     let sim = pane.session.sim();
     let room = Extent { time_range, visible, width, height };
-    let diagram = with_requests(Diagram::of(source(sim, wanted), room, cone), sim);
+    let diagram = Diagram::of(source(sim, wanted), room, cone).with_requests(sim);
 
     let (labels, known) = (labels(pane, &diagram), pane.session.known_until());
     let frame = Rc::clone(pane.session.frame());

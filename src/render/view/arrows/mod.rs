@@ -61,7 +61,7 @@ pub fn hit(marks: &[Mark], at: Point) -> Option<&Mark> {
 pub fn place(layout: &Layout, events: &[Event], reserved: &[Rect]) -> Vec<Mark> {
     let stage = Rect::spanned(Point::default(), point(layout.size.0, layout.size.1)).grown(-2.0);
     let nodes: Vec<_> = layout.representatives().collect();
-    let mut taken = layout.parts(&nodes, layout.measures).concat();
+    let mut taken = layout.areas(&nodes);
     taken.extend(layout.fault_labels().iter().map(|at| Rect::around(*at, LABEL.0, LABEL.1)));
     taken.extend(side_tags(layout).iter().map(|(area, _)| *area));
     taken.extend(reserved);

@@ -38,7 +38,7 @@ pub(super) fn route(
     let [sender, receiver] =
         [arrow.id.from, arrow.id.to].map(|node| match layout.node_group_of(node) {
             Some(group) => group.area.grown(MARGIN),
-            None => layout.measures.parts(layout.at(node), layout.build(node))[0].grown(MARGIN),
+            None => layout.card(node).grown(MARGIN),
         });
 
     let mut best = Vec::new();

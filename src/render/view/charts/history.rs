@@ -174,11 +174,6 @@ impl HistoryChart {
         let to = rows.iter().map(|row| row.to.unwrap_or(now)).max().unwrap_or(now);
         HistoryChart { keys: keys(&rows), rows, earlier, from, to, faults }
     }
-
-    /// The index of the operation that a record began or answered.
-    pub fn row_of(&self, record: RecordId) -> Option<usize> {
-        self.rows.iter().position(|it| it.invoked == record || it.answered == Some(record))
-    }
 }
 
 /// The drawn chart.
@@ -398,12 +393,11 @@ mod tests {
             let moment = (position, between);
             HistoryChart::of(sim.history(), sim.records(), moment, &sim.frame().properties)
         };
-        let row =
-            |shown: &HistoryChart| shown.rows[shown.row_of(invoked).expect("it is there")].clone();
-        assert_eq!(row(&shown(answered.0)).outcome, BarKind::Open);
-        assert_eq!(row(&shown(answered.0)).answer, "no response yet");
-        assert_ne!(row(&shown(answered.0 + 1)).outcome, BarKind::Open);
-        assert_eq!(shown(invoked.0).row_of(invoked), None, "it has not been asked yet");
+        let row = |position| shown(position).rows.into_iter().find(|row| row.invoked == invoked);
+        assert_eq!(row(answered.0).unwrap().outcome, BarKind::Open);
+        assert_eq!(row(answered.0).unwrap().answer, "no response yet");
+        assert_ne!(row(answered.0 + 1).unwrap().outcome, BarKind::Open);
+        assert!(row(invoked.0).is_none(), "it has not been asked yet");
     }
 
     #[test]

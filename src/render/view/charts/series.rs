@@ -113,7 +113,6 @@ impl ChartData {
     }
 
     /// Takes the series of a design from all samples of its run, instead of from its records.
-    #[doc(hidden)]
     pub fn extend_sampled(&mut self, design: (&Info, &Architecture), samples: &[Rc<Sample>]) {
         for series in self.charts.iter_mut().flatten() {
             if !matches!(series.values, Values::Sampled(_)) {
@@ -126,7 +125,6 @@ impl ChartData {
     }
 
     /// Whether it has done so.
-    #[doc(hidden)]
     pub fn is_sampled(&self) -> bool {
         self.charts.iter().flatten().any(|it| matches!(it.values, Values::Sampled(_)))
     }

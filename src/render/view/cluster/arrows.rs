@@ -22,11 +22,8 @@ pub fn reserved(layout: &Layout, frame: &Frame, owners: &Owners) -> Vec<Rect> {
             past_fault_tag(layout, node, owners).map(|tag| tag.area.moved(layout.at(node.id))),
         );
         for impairment in impairments(frame, node) {
-            let (area, ..) = layout.measures.mark_within(
-                layout.clearance(node.id),
-                layout.build(node.id),
-                &impairment,
-            );
+            let letters = impairment.tag().chars().count();
+            let (area, _) = layout.measures.mark(layout.build(node.id), impairment.kind, letters);
             areas.push(area.moved(layout.at(node.id)));
         }
     }

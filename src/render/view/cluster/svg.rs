@@ -1,8 +1,7 @@
 //! Writes the items of a cluster as SVG, for documents and thumbnails.
 
 use super::ground::CUT_OFF;
-use super::motion::cross;
-use super::{Item, Layer, Scene, Subject, arrows, ground};
+use super::{Item, Scene, Subject, arrows, ground};
 use crate::architecture::svg::framed;
 use crate::arrows::place;
 use crate::drawing::colours::Owners;
@@ -41,15 +40,6 @@ pub fn picture(
     let messages =
         [scene.messages(unlabelled, &|id| Some(sim.message(id)?.label)), arrows::item(&marks)];
     document(&scene, &explanation.bystanders, &messages, palette)
-}
-
-/// A document with a scene whose run is unknown, and a cross for each position in `lost`.
-pub(crate) fn picture_of_frame(scene: &Scene, lost: &[Point], palette: &Palette) -> String {
-    let mut messages = scene.messages(&[], &|_| None);
-    messages
-        .layers
-        .extend(lost.iter().map(|at| Layer::path("cross-mark", cross()).turned(*at, 0.0)));
-    document(scene, &[], &[messages], palette)
 }
 
 fn document(scene: &Scene, bystanders: &[NodeId], messages: &[Item], palette: &Palette) -> String {

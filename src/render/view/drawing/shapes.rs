@@ -45,9 +45,7 @@ fn paint(path: Path, ink: Ink) -> Path {
         Ink::Frame => path.filled(Colour::Card).stroked(colour, 1.0),
         Ink::Level(_) => path.tinted(colour),
         Ink::Band(_) => path.stroked(colour, 4.0),
-        Ink::Line(_, 0) => path.stroked(colour, 1.5),
-        Ink::Line(_, 1) => path.stroked(colour, 1.5).dashed(Some("5 3")),
-        Ink::Line(..) => path.stroked(colour, 1.5).dashed(Some("1.5 3")),
+        Ink::Line(_) => path.stroked(colour, 1.5),
         Ink::Rule | Ink::Value | Ink::Toned(_) | Ink::Label | Ink::Wrong => {
             path.stroked(colour, 1.0)
         }

@@ -1,12 +1,5 @@
 //! The colours of SVG documents, and the escaping of their text.
 
-use crate::cluster::{self, Scene};
-use crate::drawing::colours::Owners;
-use crate::geometry::Point;
-use crate::layout::Layout;
-use crate::stage::verdict::{Severity, Verdict};
-use pattern::declare::{Info, Tone};
-use run::frame::Frame;
 use run::syntax::refused;
 
 /// The colours of a picture.
@@ -50,41 +43,6 @@ pub const DARK: Palette = Palette {
     tones: ["#93A0AD", "#58B0EA", "#F0A93B", "#3CC29A", "#FF7A45"],
 };
 
-impl Palette {
-    /// The colour of a tone.
-    pub fn tone(&self, tone: Tone) -> &'static str {
-        match tone {
-            Tone::Quiet => self.tones[0],
-            Tone::Leading => self.tones[1],
-            Tone::Trying => self.tones[2],
-            Tone::Good => self.tones[3],
-            Tone::Bad => self.tones[4],
-        }
-    }
-
-    /// The colour of a verdict.
-    pub fn verdict(&self, severity: Severity) -> &'static str {
-        match severity {
-            Severity::Over => self.tone(Tone::Quiet),
-            Severity::Limitation | Severity::Beyond => self.verdicts[1],
-            Severity::Stuck | Severity::Violated => self.verdicts[0],
-        }
-    }
-}
-
-/// Draws the stage at a moment, with its verdicts. `lost` has the positions of recently lost messages. A frame tells
-/// neither owners nor what messages say, so nodes have the colours of their states, and labels only the kind.
-pub fn picture(
-    layout: &Layout,
-    (frame, verdicts): (&Frame, &[Verdict]),
-    lost: &[Point],
-    info: &Info,
-    palette: &Palette,
-) -> String {
-    let scene = Scene { info, layout, frame, owners: &Owners::default(), verdicts };
-    cluster::svg::picture_of_frame(&scene, lost, palette)
-}
-
 /// Escapes a text for SVG.
 pub fn escape(text: &str) -> String {
     let mut safe = String::with_capacity(text.len());
@@ -106,6 +64,8 @@ pub fn escape(text: &str) -> String {
 mod tests {
     use super::*;
 
+    use crate::cluster::svg::picture;
+    use crate::layout::Layout;
     use kernel::action::{Action, Timed};
     use kernel::ids::NodeId;
     use kernel::time::Time;
@@ -122,7 +82,7 @@ mod tests {
             run.seek(Time(1_000_000)).expect("a second is short");
             let frame = run.frame();
             let layout = Layout::of(run.info(), run.roles(), &frame.partition, (1096.0, 671.0));
-            picture(&layout, (&frame, &[]), &[layout.nodes[0]], run.info(), &LIGHT)
+            picture(&*run, &layout, (&frame, &[]), &Default::default(), &LIGHT)
         })
     }
 

@@ -54,7 +54,6 @@ impl Thumbnail {
     }
 
     /// Begins the picture for a card of this width: the pattern's figure at the scenario's last note.
-    #[doc(hidden)]
     pub fn for_card(scenario: &Scenario, width: f64) -> Result<Thumbnail, String> {
         let mut thumbnail = Thumbnail::of(scenario)?;
         thumbnail.sim.illustrate()?;

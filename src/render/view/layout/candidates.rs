@@ -39,8 +39,7 @@ pub fn in_order(stage: (f64, f64)) -> impl Iterator<Item = (Measures, f64)> {
         (0.5, 0, false, 200.0),
         (0.4, 0, false, 205.0),
     ];
-    let size =
-        |(scale, cells, badges, cost)| (Measures { scale, cells, badges, beside: false }, cost);
+    let size = |(scale, cells, badges, cost)| (Measures { scale, cells, badges }, cost);
     magnified.into_iter().chain(others).map(size)
 }
 

@@ -8,7 +8,7 @@ use crate::geometry::{Point, Rect, clamp, point, polar};
 use kernel::ids::NodeId;
 
 pub(crate) use super::measures::TIMER_GAP;
-pub use super::measures::{Measures, NodeShape, TARGET, inner_name};
+pub use super::measures::{Measures, NodeShape};
 
 /// The card of a node on the stage.
 pub fn card(layout: &Layout, node: NodeId) -> Rect {
@@ -257,7 +257,7 @@ pub fn grid(count: usize, region: Rect) -> (Vec<Point>, f64, Point) {
 mod tests {
     use super::*;
 
-    const ROOM: Measures = Measures { scale: 1.0, cells: 4, badges: true, beside: false };
+    const ROOM: Measures = Measures { scale: 1.0, cells: 4, badges: true };
     const REGION: Rect = Rect { left: 0.0, top: 0.0, right: 500.0, bottom: 600.0 };
 
     fn bearings(of: usize, indices: impl IntoIterator<Item = usize>) -> Vec<f64> {

@@ -64,16 +64,14 @@ fn illegible(layout: &Layout, info: &Info) -> Option<String> {
         if let Some(name) = names.find(|name| font.shorten(name, caption.width()) != *name) {
             return Some(format!("{id:?} cannot show “{name}”"));
         }
-        let parts = measures.parts(at, build);
-        let crosses = |part: &Rect| taken.iter().any(|it| it.overlaps(part.grown(-0.5)));
-        let foreign = layout.node_groups.iter().filter(|it| !it.members.contains(id));
-        let in_box = |part: &Rect| foreign.clone().any(|it| it.area.overlaps(part.grown(-0.5)));
-        if let Some(part) =
-            parts.iter().find(|it| !stage.covers(it.grown(-0.5)) || crosses(it) || in_box(it))
-        {
-            return Some(format!("{id:?} crosses something at {part:?}"));
+        let card = layout.card(*id);
+        let inner = card.grown(-0.5);
+        let crosses = taken.iter().any(|other| other.overlaps(inner));
+        let mut foreign = layout.node_groups.iter().filter(|group| !group.members.contains(id));
+        if !stage.covers(inner) || crosses || foreign.any(|group| group.area.overlaps(inner)) {
+            return Some(format!("{id:?} crosses something at {card:?}"));
         }
-        taken.extend(parts);
+        taken.push(card);
     }
     layout.node_groups.iter().find_map(|group| {
         let role = &info.roles[usize::from(group.role)];

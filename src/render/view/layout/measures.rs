@@ -69,13 +69,8 @@ pub(super) fn letters(text: &str, is_bold: bool) -> u8 {
     (Font { is_bold, ..Font::plain(1.0) }.width(text) / LETTER + 0.01).ceil().min(LONGEST) as u8
 }
 
-/// The name of a node, unless its label repeats it.
-pub fn inner_name<'a>(name: &'a str, label: &str, build: NodeShape) -> &'a str {
-    if build.label > 0 && name == label { "" } else { name }
-}
-
 /// The smallest radius of the area in which a node can be pressed: 24 pixels across, as WCAG 2.5.8 asks.
-pub const TARGET: f64 = 12.0;
+const TARGET: f64 = 12.0;
 
 /// The sizes of a drawing. All nodes of a stage share them.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -86,22 +81,9 @@ pub struct Measures {
     pub cells: usize,
     /// Whether cards have a line of facts.
     pub badges: bool,
-    /// Has no effect: widgets are inside their cards.
-    pub beside: bool,
 }
 
 impl Measures {
-    /// The radius of the largest circle within a card.
-    pub fn radius(self, build: NodeShape) -> f64 {
-        let card = self.footprint(Point::default(), build);
-        card.width().min(card.height()) / 2.0
-    }
-
-    /// The least distance of a timer's line from the centre of its card.
-    pub fn ring(self, build: NodeShape) -> f64 {
-        self.radius(build) + TIMER_GAP
-    }
-
     /// The radius of a card's corners.
     pub(crate) fn corner(self, build: NodeShape) -> f64 {
         self.scale * if build.is_client() { 5.0 } else { 12.0 }
@@ -196,11 +178,6 @@ impl Measures {
             bottom: bottom - 2.0,
             ..self.line(centre, build, 0).grown(1.0)
         })
-    }
-
-    /// The areas of everything at a node, which is only its card.
-    pub fn parts(self, centre: Point, build: NodeShape) -> Vec<Rect> {
-        vec![self.footprint(centre, build)]
     }
 
     /// The card of a node.

@@ -74,16 +74,6 @@ pub struct Island {
     pub centre: Point,
 }
 
-/// The free space beside a node, as x coordinates relative to its centre.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Clearance {
-    /// Where it ends on the left.
-    pub left: f64,
-    /// Where it ends on the right.
-    pub right: f64,
-}
-
 /// With more groups than this, a partition has no cracks, and only the links show it.
 const SIDES_MAX: usize = 16;
 
@@ -198,15 +188,18 @@ impl Layout {
         self.builds.get(node.index()).copied().unwrap_or(NodeShape::SERVER)
     }
 
-    /// The node's radius.
-    pub fn radius(&self, node: NodeId) -> f64 {
-        self.measures.radius(self.build(node))
+    /// The area of the node's card.
+    pub fn card(&self, node: NodeId) -> Rect {
+        self.measures.footprint(self.at(node), self.build(node))
     }
 
-    /// The edges of the stage, relative to the centre of a node.
-    #[doc(hidden)]
-    pub fn clearance(&self, node: NodeId) -> Clearance {
-        Clearance { left: -self.at(node).x, right: self.size.0 - self.at(node).x }
+    /// The areas of the cards of some nodes, and of the boxes that they represent.
+    pub fn areas(&self, ids: &[NodeId]) -> Vec<Rect> {
+        let drawn = ids.iter().filter(|id| self.node_group_of(**id).is_none());
+        let is_represented =
+            |group: &&NodeGroup| group.representative().is_some_and(|id| ids.contains(&id));
+        let boxes = self.node_groups.iter().filter(is_represented).map(|group| group.area);
+        drawn.map(|id| self.card(*id)).chain(boxes).collect()
     }
 
     /// The index of the node's group; `None` if it reaches all groups.
@@ -251,26 +244,13 @@ impl Layout {
             .map_or_else(|| self.at(node), |node_group| node_group.area.centre())
     }
 
-    /// Where a line from a node leaves its card, or the box that hides it. The last argument is not used.
-    pub fn edge(&self, node: NodeId, from: Point, to: Point, _reach: f64) -> Point {
+    /// Where a line from a node leaves its card, or the box that hides it.
+    pub fn edge(&self, node: NodeId, from: Point, to: Point) -> Point {
         let area = match self.node_group_of(node) {
-            None => self.measures.parts(self.at(node), self.build(node))[0],
+            None => self.card(node),
             Some(node_group) => node_group.area,
         };
         area.grown(2.0).exit(from, to)
-    }
-
-    /// The areas of everything at some nodes, including the boxes of node groups.
-    pub fn parts(&self, ids: &[NodeId], measures: Measures) -> Vec<Vec<Rect>> {
-        let drawn = ids.iter().filter(|id| self.node_group_of(**id).is_none());
-        let boxes = self
-            .node_groups
-            .iter()
-            .filter(|it| it.representative().is_some_and(|it| ids.contains(&it)));
-        drawn
-            .map(|id| measures.parts(self.at(*id), self.build(*id)))
-            .chain(boxes.map(|node_group| vec![node_group.area]))
-            .collect()
     }
 }
 

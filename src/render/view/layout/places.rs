@@ -73,7 +73,7 @@ pub(crate) fn holder(layout: &Layout, node: NodeId) -> DragTarget {
 /// The area of a card or a box.
 pub fn area(layout: &Layout, grip: DragTarget) -> Rect {
     match grip {
-        DragTarget::Node(id) => layout.measures.footprint(layout.at(id), layout.build(id)),
+        DragTarget::Node(id) => layout.card(id),
         DragTarget::NodeGroup(index) => {
             layout.node_groups.get(index).map_or(Rect::default(), |group| group.area)
         }

@@ -296,7 +296,7 @@ impl Planner<'_> {
         let wordless = |build: &NodeShape| NodeShape { letters: 0, label: 0, ..*build };
         let builds = self.builds.iter().map(wordless).collect();
         Planner { builds, ..self.clone() }
-            .finish(Measures { scale, cells: 0, badges: false, beside: false }, positions)
+            .finish(Measures { scale, cells: 0, badges: false }, positions)
     }
 
     fn all_nodes(&self) -> Vec<NodeId> {

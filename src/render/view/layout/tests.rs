@@ -45,19 +45,13 @@ fn every_layout() -> impl Iterator<Item = (String, Layout)> {
     })
 }
 
-fn parts(layout: &Layout, id: NodeId) -> Vec<Rect> {
-    layout.measures.parts(layout.at(id), layout.build(id))
-}
-
 /// Asserts that nothing overlaps or leaves the stage.
 fn assert_clear(name: &str, layout: &Layout) {
     let stage = Rect { left: 0.0, top: 0.0, right: layout.size.0, bottom: layout.size.1 };
     for a in layout.ids() {
-        assert!(parts(layout, a).iter().all(|part| stage.covers(*part)), "{name}: {a:?}");
+        assert!(stage.covers(layout.card(a)), "{name}: {a:?}");
         for b in layout.ids().filter(|b| *b > a) {
-            let touch = parts(layout, a)
-                .iter()
-                .any(|part| parts(layout, b).iter().any(|other| part.overlaps(*other)));
+            let touch = layout.card(a).overlaps(layout.card(b));
             assert!(!touch, "{name}: {a:?} and {b:?} overlap");
         }
     }
@@ -199,14 +193,14 @@ fn assert_node_groups_clear(name: &str, layout: &Layout) {
             assert!(!node_group.area.overlaps(other.area), "{name}: boxes overlap");
         }
         for id in &layout.drawn {
-            let rects = parts(layout, *id);
+            let card = layout.card(*id);
             if node_group.members.contains(id) {
                 // The area below the counts.
                 let foot = node_group.line_at(node_group.lines).y - 8.0;
                 let rest = Rect { top: foot, ..node_group.area };
-                assert!(rects.iter().all(|it| rest.covers(*it)), "{name}: {id:?} in its box");
+                assert!(rest.covers(card), "{name}: {id:?} in its box");
             } else {
-                assert!(!rects.iter().any(|it| it.overlaps(node_group.area)), "{name}: {id:?}");
+                assert!(!card.overlaps(node_group.area), "{name}: {id:?}");
             }
         }
         assert!(
@@ -216,9 +210,7 @@ fn assert_node_groups_clear(name: &str, layout: &Layout) {
     }
     for (nth, a) in layout.drawn.iter().enumerate() {
         for b in &layout.drawn[..nth] {
-            let apart = !parts(layout, *a)
-                .iter()
-                .any(|part| parts(layout, *b).iter().any(|other| part.overlaps(*other)));
+            let apart = !layout.card(*a).overlaps(layout.card(*b));
             assert!(apart, "{name}: {a:?} and {b:?} overlap");
         }
     }

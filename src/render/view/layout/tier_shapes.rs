@@ -25,13 +25,6 @@ impl TierShape {
         TierShape { spots, extent }
     }
 
-    /// Mirrors the positions within the same area.
-    pub fn mirror(&mut self) {
-        let xs = || self.spots.iter().map(|it| it.x);
-        let (low, high) = (xs().fold(f64::MAX, f64::min), xs().fold(f64::MIN, f64::max));
-        self.spots.iter_mut().for_each(|spot| spot.x = low + high - spot.x);
-    }
-
     fn overlaps(&self, foot: Rect) -> bool {
         let spots = self.spots.iter().enumerate();
         spots.into_iter().any(|(i, a)| {

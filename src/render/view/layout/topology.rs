@@ -83,15 +83,13 @@ fn hidden(layout: &Layout) -> Vec<String> {
 /// The overlapping areas.
 fn overlaps(layout: &Layout) -> Vec<String> {
     let stage = Rect { left: 0.0, top: 0.0, right: layout.size.0, bottom: layout.size.1 };
-    let parts = |id: &NodeId| layout.measures.parts(layout.at(*id), layout.build(*id));
     let mut list = Vec::new();
     for (i, a) in layout.drawn.iter().enumerate() {
-        if !parts(a).iter().all(|part| stage.covers(*part)) {
+        if !stage.covers(layout.card(*a)) {
             list.push(format!("{} leaves the stage", a.0));
         }
         for b in &layout.drawn[..i] {
-            let other = parts(b);
-            if parts(a).iter().any(|part| other.iter().any(|it| part.overlaps(*it))) {
+            if layout.card(*a).overlaps(layout.card(*b)) {
                 list.push(format!("{} on {}", a.0, b.0));
             }
         }

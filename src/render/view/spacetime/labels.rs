@@ -50,7 +50,6 @@ pub fn fitted(records: &Records, info: &Info, range: Window) -> Window {
 
 impl Diagram {
     /// Labels for as many arrows as have room within a time range. `texts` gives those of an arrow, the longest first.
-    #[doc(hidden)]
     pub fn labels(
         &self,
         within: Window,

@@ -14,7 +14,6 @@ mod sampling;
 use std::ops::Range;
 
 use cone::{Cone, Relation, process};
-#[doc(hidden)]
 pub use labels::{Label, fitted};
 pub use lanes::Lane;
 pub use navigation::Direction;
@@ -177,20 +176,12 @@ impl Source<'_> {
     }
 }
 
-/// Gives the requests of a run their own mark instead of that of a fault.
-pub fn with_requests(diagram: Diagram, sim: &dyn run::Sim) -> Diagram {
-    diagram.mark_requests(sim.records(), &|record| run::faults::is_request_record(record, sim))
-}
-
 impl Diagram {
-    pub(crate) fn mark_requests(
-        mut self,
-        records: &Records,
-        is_request: &dyn Fn(&Record) -> bool,
-    ) -> Diagram {
+    /// Gives the requests of a run their own mark instead of that of a fault.
+    pub fn with_requests(mut self, sim: &dyn run::Sim) -> Diagram {
         for event in self.events.iter_mut().filter(|it| it.mark == EventMark::Acted) {
-            let first = records.get(event.records.start as usize);
-            if first.is_some_and(is_request) {
+            let first = sim.records().get(event.records.start as usize);
+            if first.is_some_and(|record| run::faults::is_request_record(record, sim)) {
                 event.mark = EventMark::Client;
             }
         }

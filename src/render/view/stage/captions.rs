@@ -110,8 +110,7 @@ impl Caption<'_> {
 pub fn arrange(layout: &Layout, captions: &[Caption], reserved: &[Rect]) -> Vec<Option<Placed>> {
     let stage =
         Rect { left: 2.0, top: TOP, right: layout.size.0 - 2.0, bottom: layout.size.1 - 2.0 };
-    let mut taken =
-        layout.parts(&layout.representatives().collect::<Vec<_>>(), layout.measures).concat();
+    let mut taken = layout.areas(&layout.representatives().collect::<Vec<_>>());
     // A label must not look like another line of a node's own text.
     taken.iter_mut().for_each(|part| *part = part.grown(2.0));
     taken.extend_from_slice(reserved);

@@ -37,8 +37,7 @@ impl MessagePath {
         let (a, b) = (layout.at(from), layout.at(to));
         let along = (b - a).unit();
         let lane = along.turned() * (5.0 * layout.measures.scale);
-        let reach = |id: NodeId| layout.measures.ring(layout.build(id)) + 2.0;
-        let (start, end) = (layout.edge(from, a, b, reach(from)), layout.edge(to, b, a, reach(to)));
+        let (start, end) = (layout.edge(from, a, b), layout.edge(to, b, a));
         let (start, end) = if (end - start).dot(along) > 0.0 {
             (start + lane, end + lane)
         } else {
@@ -134,8 +133,8 @@ mod tests {
             MessagePath::of(&layout, NodeId(0), NodeId(2)),
             MessagePath::of(&layout, NodeId(2), NodeId(0)),
         );
-        assert!(there.at(0.0).distance(layout.at(NodeId(0))) < 1.5 * layout.radius(NodeId(0)));
-        assert!(there.at(1.0).distance(layout.at(NodeId(2))) < 1.5 * layout.radius(NodeId(2)));
+        assert!(layout.card(NodeId(0)).grown(12.0).contains(there.at(0.0)));
+        assert!(layout.card(NodeId(2)).grown(12.0).contains(there.at(1.0)));
         assert!((there.at(0.5).distance(back.at(0.5)) - 10.0 * layout.measures.scale).abs() < 0.1);
         assert!(((there.angle - back.angle).abs() - 180.0).abs() < 1e-6);
     }

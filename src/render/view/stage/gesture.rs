@@ -142,11 +142,6 @@ pub fn join(layout: &Layout, grip: DragTarget, island: Option<usize>) -> DropEff
     settle(layout, groups)
 }
 
-/// The groups that dropping something at a point would create, for the preview.
-pub fn preview(layout: &Layout, grip: DragTarget, at: Point) -> Vec<Vec<NodeId>> {
-    groups_after(layout, drop(layout, grip, at))
-}
-
 /// The groups that an effect leaves.
 pub fn groups_after(layout: &Layout, effect: DropEffect) -> Vec<Vec<NodeId>> {
     match effect {

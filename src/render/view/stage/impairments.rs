@@ -2,7 +2,6 @@
 //! border of the card.
 
 use crate::geometry::{Point, Rect};
-use crate::layout::Clearance;
 use crate::layout::formation::{Measures, NodeShape};
 use kernel::clock::{Drift, Offset};
 use kernel::flights::Flight;
@@ -42,20 +41,6 @@ pub enum ImpairmentKind {
     Slow,
     /// Messages from and to it are held. Shown at the lower right.
     Clogged,
-}
-
-impl ImpairmentKind {
-    /// The shape as SVG path data on a grid of 10 by 10, to be stroked.
-    pub fn glyph(self) -> &'static str {
-        match self {
-            // The face of a clock.
-            ImpairmentKind::Clock => "M9 5a4 4 0 1 1-8 0a4 4 0 1 1 8 0ZM5 2.8V5l1.8 1",
-            // An hourglass.
-            ImpairmentKind::Slow => "M2 1h6L2 9h6Z",
-            // A blocked pipe.
-            ImpairmentKind::Clogged => "M.5 3h9M.5 7h9M5 1v8",
-        }
-    }
 }
 
 /// The impairments of a node at a moment.
@@ -109,18 +94,6 @@ fn rate(drift: Drift) -> String {
 }
 
 impl Measures {
-    /// The area of an impairment's tag on a card at the origin, its font size, and its short text.
-    #[doc(hidden)]
-    pub fn mark_within(
-        self,
-        _free: Clearance,
-        build: NodeShape,
-        impairment: &Impairment,
-    ) -> (Rect, f64, &str) {
-        let (area, size) = self.mark(build, impairment.kind, impairment.tag().chars().count());
-        (area, size, &impairment.text)
-    }
-
     /// The area of a tag with this many characters, and its font size.
     pub fn mark(self, build: NodeShape, kind: ImpairmentKind, characters: usize) -> (Rect, f64) {
         let (card, letters) = (self.footprint(Point::default(), build), self.letters());
@@ -147,7 +120,7 @@ mod tests {
     #[test]
     fn marks_of_any_length_keep_clear_of_each_other_and_of_the_facts() {
         for scale in [1.0, 0.8, 0.6] {
-            let measures = Measures { scale, cells: 3, badges: true, beside: false };
+            let measures = Measures { scale, cells: 3, badges: true };
             for build in [NodeShape::SERVER, NodeShape::CLIENT] {
                 for length in 2..=16 {
                     let rects = KINDS.map(|kind| measures.mark(build, kind, length).0);
@@ -165,7 +138,7 @@ mod tests {
     #[test]
     fn a_wrong_clock_leaves_the_sign_of_a_verdict_free() {
         for scale in [1.0, 0.8, 0.6] {
-            let measures = Measures { scale, cells: 3, badges: true, beside: false };
+            let measures = Measures { scale, cells: 3, badges: true };
             let card = measures.footprint(Point::default(), NodeShape::SERVER);
             let sign = Rect::around(Point { x: card.right, y: card.top }, 24.0, 24.0);
             for length in 2..=16 {

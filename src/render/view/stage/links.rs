@@ -77,7 +77,6 @@ impl LinkShape {
 
 /// How links are drawn while nothing is wrong with them and they carry no message. The more there
 /// are, the less each of them says.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Idle {
     /// As thin lines: they show who talks to whom.
@@ -101,7 +100,6 @@ impl Idle {
 
 /// SVG path data of the links that carry these messages, which are given by their ends. Empty if so many
 /// carry one that they would be a web again.
-#[doc(hidden)]
 pub fn busy(layout: &Layout, ends: impl Iterator<Item = (NodeId, NodeId)>) -> String {
     let is_drawn = |id: NodeId| layout.hidden_in.get(id.index()) == Some(&None);
     let mut links: Vec<(NodeId, NodeId)> = Vec::new();
@@ -199,7 +197,7 @@ pub fn bands(layout: &Layout) -> Vec<Band> {
 
 fn band(layout: &Layout, representative: NodeId, other: NodeId) -> Band {
     let (a, b) = (layout.middle(representative), layout.middle(other));
-    let ends = (layout.edge(representative, a, b, 0.0), layout.edge(other, b, a, 0.0));
+    let ends = (layout.edge(representative, a, b), layout.edge(other, b, a));
     let separated = layout.separated(representative, other);
     let gaps = if separated { faults_between(layout, ends.0, ends.1) } else { Vec::new() };
     Band { path: broken(ends, &gaps, GAP), separated }
@@ -214,7 +212,7 @@ fn shape(
     client: bool,
 ) -> LinkShape {
     let (from, to) = (layout.at(a), layout.at(b));
-    let ends = (layout.edge(a, from, to, 0.0), layout.edge(b, to, from, 0.0));
+    let ends = (layout.edge(a, from, to), layout.edge(b, to, from));
     let gaps = match state {
         LinkState::Whole | LinkState::CutOneWay(..) => Vec::new(),
         LinkState::Separated => faults_between(layout, ends.0, ends.1),

@@ -7,13 +7,10 @@
 
 pub mod branches;
 pub mod impaired;
-#[doc(hidden)]
 pub mod lane;
 pub mod markers;
 pub mod message_kinds;
-#[doc(hidden)]
 pub mod metrics;
-#[doc(hidden)]
 pub mod picture;
 pub mod scale;
 pub mod state_counts;
@@ -166,11 +163,6 @@ impl Timeline {
         self.moments.get(self.moments.partition_point(|moment| moment.record < position))
     }
 
-    /// The last interesting moment before a time.
-    pub fn previous(&self, before: Time) -> Option<&Moment> {
-        self.moments[..self.moments.partition_point(|moment| moment.at < before)].last()
-    }
-
     /// The times during which nodes were slow or clogged.
     pub fn impairments(&self) -> &[ImpairedPeriod] {
         self.impairments.all()
@@ -182,7 +174,6 @@ impl Timeline {
     }
 
     /// The number of violations.
-    #[doc(hidden)]
     pub fn violations(&self) -> usize {
         self.violations
     }

@@ -103,8 +103,6 @@ fn moments_lead_forward_and_back() {
     assert_eq!(timeline.next(0).map(|it| it.at), Some(Time(100)));
     assert_eq!(timeline.next(2).map(|it| it.at), Some(Time(300)));
     assert_eq!(timeline.next(4), None);
-    assert_eq!(timeline.previous(Time(300)).map(|it| it.at), Some(Time(100)));
-    assert_eq!(timeline.previous(Time(100)), None);
 }
 
 #[test]

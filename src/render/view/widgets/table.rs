@@ -106,7 +106,7 @@ fn padlock(left: f64, middle: f64, size: f64) -> Shape {
         t(0.12 * size),
         r = t(0.3 * w)
     );
-    Shape::Path(d, Ink::Line(Tone::Trying, 0))
+    Shape::Path(d, Ink::Line(Tone::Trying))
 }
 
 /// The x coordinates of the columns, with one for locks if there are any. The widths are

@@ -84,7 +84,7 @@ fn samples(count: usize) -> Vec<Widget> {
 fn rooms() -> impl Iterator<Item = (Rect, Measures)> {
     let sizes = [(1.0, 8), (0.8, 5), (0.6, 3), (0.36, 2)];
     sizes.into_iter().flat_map(|(scale, cells)| {
-        let measures = Measures { scale, cells, badges: true, beside: false };
+        let measures = Measures { scale, cells, badges: true };
         (1..=8).flat_map(move |columns| (1..=6).map(move |rows| Room { columns, rows })).filter_map(
             move |room| {
                 let build = NodeShape { room, outline: Outline::Hexagon, ..NodeShape::SERVER };
@@ -138,7 +138,7 @@ fn texts(pieces: &[Piece]) -> Vec<&str> {
         .collect()
 }
 
-const USUAL: Measures = Measures { scale: 1.0, cells: 8, badges: true, beside: false };
+const USUAL: Measures = Measures { scale: 1.0, cells: 8, badges: true };
 const ROW: Rect = Rect { left: 0.0, top: 0.0, right: 96.0, bottom: 26.0 };
 
 #[test]

@@ -140,7 +140,7 @@ impl Plan {
     /// Lays out a design without pins, for a stage of this size.
     ///
     /// The plan is larger than the stage if the design does not fit, so scale or scroll an area of [`Plan::size`]. The
-    /// arrangement is the same on every stage, whereas 0.3.0 folded groups and changed the direction to fit.
+    /// arrangement is the same on every stage.
     pub fn of(architecture: &Architecture, folding: &Folding, size: (f64, f64)) -> Plan {
         Layout::of(architecture, &Details::default(), folding).within(size)
     }

@@ -148,9 +148,42 @@ impl<'a> Animation<'a> {
         self.layout = Some(layout);
     }
 
-    /// Shows the next frame, with its verdicts.
-    pub fn show_with(&mut self, frame: &Frame, verdicts: &[Verdict]) {
-        show(self, frame, &Owners::default(), verdicts);
+    /// Shows the next frame, with the owners of its nodes and its verdicts.
+    pub fn show(&mut self, frame: &Frame, owners: &Owners, verdicts: &[Verdict]) {
+        let Some(layout) = &self.layout else { return };
+        let (info, palette, at) = (self.info, self.palette, self.clock.at(frame.now));
+        let scene = Scene { info, layout, frame, owners, verdicts };
+        self.grounds.set(at, items(&ground(layout, frame, false), palette));
+        self.node_groups.set(at, items(&scene.node_groups(), palette));
+
+        for (index, actor) in self.nodes.iter_mut().enumerate() {
+            let id = NodeId(index as u16);
+            let Some(item) = layout.drawn.contains(&id).then(|| scene.node(id)).flatten() else {
+                actor.looks.set(at, String::new());
+                continue;
+            };
+            // Its position has keyframes of its own.
+            actor.looks.set(at, items(&[Item { at: Point::default(), ..item }], palette));
+
+            let node = &frame.nodes[index];
+            actor.show_timer(
+                at,
+                frame.now,
+                motion::timer(info, node).map(|timer| (timer.set, timer.due)),
+            );
+            actor
+                .rings
+                .set(at, (motion::ring(layout, id), paint(owners.look(info, node).body, palette)));
+        }
+        self.fly_on(frame, owners);
+    }
+
+    /// Shows the numbers of these events from a frame on.
+    pub fn show_arrows(&mut self, frame: &Frame, owners: &Owners, chosen: &[Event]) {
+        let Some(layout) = &self.layout else { return };
+        let placed = place(layout, chosen, &arrows::reserved(layout, frame, owners));
+        let look = items(&[arrows::item(&placed)], self.palette);
+        self.arrows.set(self.clock.at(frame.now), look);
     }
 
     /// Marks where a message was lost.
@@ -223,44 +256,6 @@ impl<'a> Animation<'a> {
         }
         self.flying = staying;
     }
-}
-
-/// Shows the next frame of an animation, with the owners of its nodes and its verdicts.
-pub fn show(animation: &mut Animation, frame: &Frame, owners: &Owners, verdicts: &[Verdict]) {
-    let Some(layout) = &animation.layout else { return };
-    let (info, palette, at) = (animation.info, animation.palette, animation.clock.at(frame.now));
-    let scene = Scene { info, layout, frame, owners, verdicts };
-    animation.grounds.set(at, items(&ground(layout, frame, false), palette));
-    animation.node_groups.set(at, items(&scene.node_groups(), palette));
-
-    for (index, actor) in animation.nodes.iter_mut().enumerate() {
-        let id = NodeId(index as u16);
-        let Some(item) = layout.drawn.contains(&id).then(|| scene.node(id)).flatten() else {
-            actor.looks.set(at, String::new());
-            continue;
-        };
-        // Its position has keyframes of its own.
-        actor.looks.set(at, items(&[Item { at: Point::default(), ..item }], palette));
-
-        let node = &frame.nodes[index];
-        actor.show_timer(
-            at,
-            frame.now,
-            motion::timer(info, node).map(|timer| (timer.set, timer.due)),
-        );
-        actor
-            .rings
-            .set(at, (motion::ring(layout, id), paint(owners.look(info, node).body, palette)));
-    }
-    animation.fly_on(frame, owners);
-}
-
-/// Shows the numbers of these events from a frame on.
-pub fn show_arrows(animation: &mut Animation, frame: &Frame, owners: &Owners, chosen: &[Event]) {
-    let Some(layout) = &animation.layout else { return };
-    let placed = place(layout, chosen, &arrows::reserved(layout, frame, owners));
-    let look = items(&[arrows::item(&placed)], animation.palette);
-    animation.arrows.set(animation.clock.at(frame.now), look);
 }
 
 impl AnimatedNode {

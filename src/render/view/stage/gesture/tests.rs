@@ -151,6 +151,7 @@ fn a_client_that_is_put_back_reaches_all_sides_again() {
 
 #[test]
 fn a_preview_is_what_the_drop_will_make() {
+    let preview = |layout: &Layout, grip, at| groups_after(layout, drop(layout, grip, at));
     let separated = stage(&[&[0], &[1, 2, 3, 4]]);
     assert_eq!(
         preview(&separated, DragTarget::Node(NodeId(0)), separated.at(NodeId(0))),

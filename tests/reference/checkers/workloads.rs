@@ -13,6 +13,10 @@ fn bank(recorded: &[Recorded]) -> Result<Report, String> {
     bank::check(bank::Bank::default(), recorded)
 }
 
+fn lists(recorded: &[Recorded]) -> Result<Report, String> {
+    list_append::analyze(recorded, &[ConsistencyModel::default()]).map(Report::from)
+}
+
 /// Elle accepts this history even as strictly serializable, because it ignores the read of a value that nobody wrote.
 fn registers(recorded: &[Recorded]) -> Result<Report, String> {
     let serializable = ConsistencyModel::named("serializable").expect("a model");
@@ -22,8 +26,8 @@ fn registers(recorded: &[Recorded]) -> Result<Report, String> {
 /// The file, its judge, and the anomalies that are expected: none if it is valid, and `any` if only
 /// that it is not is known.
 const HISTORIES: &[(&str, Judge, &[&str])] = &[
-    ("elle-cli/histories/elle/paper-example.edn", list_append::check, &["G-single"]),
-    ("elle-cli/histories/elle/paper-example.json", list_append::check, &["G-single"]),
+    ("elle-cli/histories/elle/paper-example.edn", lists, &["G-single"]),
+    ("elle-cli/histories/elle/paper-example.json", lists, &["G-single"]),
     ("elle-cli/histories/elle/rw-register.edn", registers, &[]),
     ("elle-cli/histories/elle/rw-register.json", registers, &[]),
     ("elle-cli/histories/jepsen/bank.edn", bank, &[]),

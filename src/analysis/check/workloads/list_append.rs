@@ -8,7 +8,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Report;
 use super::dependencies::{Dependencies, Write};
 use super::isolation::Isolation::{self, ReadCommitted, ReadUncommitted, Snapshot};
 use super::isolation::{self, Analysis, Anomalies, ConsistencyModel, Inference};
@@ -16,11 +15,6 @@ use super::transactions::{End, Transaction, supersedes};
 use crate::graph::Kind;
 use crate::history::Value;
 use crate::import::pairing::Recorded;
-
-/// Checks that a history is strictly serializable.
-pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
-    analyze(recorded, &[ConsistencyModel::default()]).map(Report::from)
-}
 
 /// Checks a history against consistency models.
 pub fn analyze(recorded: &[Recorded], models: &[ConsistencyModel]) -> Result<Analysis, String> {

@@ -80,7 +80,7 @@ pub fn paint(colour: Colour, palette: &Palette) -> &'static str {
         Colour::Warning => palette.tones[2],
         Colour::Good => palette.tones[3],
         Colour::Fault => palette.fault,
-        Colour::Violation => palette.verdicts[0],
+        Colour::Violation => palette.violation,
         Colour::Amber => themed("#A36200", "#F0A93B"),
         Colour::Violet => themed("#7B55B3", "#B99AF0"),
         Colour::Teal => themed("#0B7483", "#5CCFDB"),

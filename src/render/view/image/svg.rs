@@ -15,8 +15,8 @@ pub struct Palette {
     pub island: &'static str,
     /// Faults.
     pub fault: &'static str,
-    /// Properties that do not hold: violated or stuck ones, and known limitations.
-    pub verdicts: [&'static str; 2],
+    /// Properties that are violated or stuck.
+    pub violation: &'static str,
     /// The colours of the tones: quiet, leading, trying, good, bad.
     pub tones: [&'static str; 5],
 }
@@ -28,7 +28,7 @@ pub const LIGHT: Palette = Palette {
     line: "#D9D5CA",
     island: "#EFECE4",
     fault: "#D1440C",
-    verdicts: ["#A3195B", "#955A00"],
+    violation: "#A3195B",
     tones: ["#5E6B78", "#0072B2", "#D98200", "#00805F", "#D1440C"],
 };
 
@@ -39,7 +39,7 @@ pub const DARK: Palette = Palette {
     line: "#30363C",
     island: "#1E2328",
     fault: "#FF7A45",
-    verdicts: ["#F58FC0", "#F0A93B"],
+    violation: "#F58FC0",
     tones: ["#93A0AD", "#58B0EA", "#F0A93B", "#3CC29A", "#FF7A45"],
 };
 

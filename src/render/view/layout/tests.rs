@@ -135,9 +135,9 @@ fn everything_is_large_enough_to_read_and_to_touch() {
         // A phone has space for the states of more than two islands only without widgets.
         let is_crowded = layout.size == PHONE && layout.groups.len() > 2;
         assert!(is_crowded || measures.badges && measures.cells >= 2, "{name}: {measures:?}");
-        // Parts do not overlap, so these areas do not either.
+        // Cards do not overlap, so these areas do not either.
         for id in layout.ids() {
-            let node = parts(&layout, id)[0];
+            let node = layout.card(id);
             assert!(node.width() >= 24.0 && node.height() >= 24.0, "{name}: {measures:?}");
         }
     }

@@ -6,7 +6,7 @@ use super::{HEAD, LABELS, LINE, MetricChart, Metrics, Quantity, StepMark, Subjec
 use crate::architecture::scene::step_number;
 use crate::charts::axis;
 use crate::charts::plane::{Pen, Plane};
-use crate::drawing::{Colour, Element, Font, Path, Text, colours};
+use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, point, polyline};
 use crate::shape::Anchor;
 use crate::timeline::scale::Scale;

@@ -35,11 +35,11 @@ pub(crate) fn show_the_point(suite: &Conformance, failures: &mut Failures) {
         let first = story.setup.actions.first().map(|it| it.at);
         let mut sim = story.start().expect("the story starts");
         sim.illustrate().and_then(|()| sim.seek(last.at)).expect("the story ends");
-        let panels = sim.figure().map(|it| it.panels);
+        let panels = sim.figure().map(|figure| (figure.panels, figure.cause));
         let (now, verdicts) = (sim.frame(), verdicts_of(&sim.assess(), sim.labels()));
         let mut frame = |at| {
             sim.seek(at).expect("the story ends");
-            (sim.frame(), sim.figure().map(|it| it.panels))
+            (sim.frame(), sim.figure().map(|figure| (figure.panels, figure.cause)))
         };
         let marked = verdicts.iter().any(|it| !it.nodes.is_empty())
             || now.nodes.iter().any(|it| it.status != Status::Up);
@@ -137,8 +137,7 @@ fn overlaps(layout: &Layout, frame: &Frame) -> Option<String> {
         |id: &NodeId| layout.node_groups.iter().any(|node_group| node_group.members.contains(id));
     for id in layout.drawn.iter().copied().filter(|id| !example(id)) {
         let (at, build) = (layout.at(id), layout.build(id));
-        let parts = layout.measures.parts(at, build).into_iter();
-        all.extend(parts.map(|part| (id, part)));
+        all.push((id, layout.measures.footprint(at, build)));
     }
     let boxes = layout
         .node_groups

@@ -8,7 +8,6 @@ use super::{Cluster, MemberState, Message, Status, Swim, Verb};
 use common::logs::talk;
 use common::pool_figure::solid;
 use kernel::vec_map::VecMap;
-use pattern::figure::cause::with_cause;
 use pattern::figure::chart::{Chart, Curve};
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::timeline::{Lane, LaneId, Timeline};
@@ -102,7 +101,7 @@ impl Illustrator<Swim> for Gossip {
         if params.members > GRID_MAX {
             figure.panels.reverse();
         }
-        with_cause(figure, self.cause(params, cluster))
+        figure.with_cause(self.cause(params, cluster))
     }
 }
 

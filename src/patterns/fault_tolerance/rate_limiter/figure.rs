@@ -13,7 +13,6 @@ use super::message::Message;
 use super::{FIXED_WINDOW, GATEWAY, GCRA, LEAKY_BUCKET, SLIDING_COUNTER, SLIDING_LOG};
 use super::{Node, ROLES, RateLimiter as Params, TOKEN_BUCKET};
 use common::pool_figure::{idle, outage, silence, solid};
-use pattern::figure::cause::with_cause;
 use pattern::figure::chart::{Arrivals, Chart, Curve};
 use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::timeline::{Entry, Lane, LaneId, Shape, Timeline};
@@ -123,7 +122,7 @@ impl Illustrator<Params> for Decisions {
         let title = format!("The {name}: {rate}|The {name}");
         let figure = Figure::new(&title, self.timeline(params, role, spike, cluster.now), caption)
             .and("The latest decisions", self.rows(params, cluster));
-        with_cause(figure, spike.and_then(|spike| history.cause(params, cluster, role, spike)))
+        figure.with_cause(spike.and_then(|spike| history.cause(params, cluster, role, spike)))
     }
 }
 

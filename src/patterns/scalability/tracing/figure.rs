@@ -7,7 +7,6 @@ use super::{CLIENT, GATEWAY, Message, Node, Request, TraceContext, Tracing, Work
 use common::pool_figure::{outage, silence, solid};
 use common::steps::stopped;
 use common::truetime::in_millis;
-use pattern::figure::cause::with_cause;
 use pattern::figure::waterfall::{Part, Span, Waterfall};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
@@ -117,7 +116,7 @@ impl Illustrator<Tracing> for Traces {
         if let Some((which, calls)) = second {
             figure = figure.and(&title(which, calls), waterfall(params, cluster, calls));
         }
-        with_cause(figure, cause.flatten())
+        figure.with_cause(cause.flatten())
     }
 }
 

@@ -14,7 +14,6 @@ use super::service::State;
 use super::{Message, Mode, Node, Outbox, Path, Timer};
 use common::steps::{obstacle, stalled};
 use kernel::vec_map::VecMap;
-use pattern::figure::cause::with_cause;
 use pattern::figure::offsets::{Cell, Offsets, Row};
 use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
@@ -167,7 +166,7 @@ impl Drawing<'_> {
         rows.push(topic);
         rows.extend(self.past.consumers.iter().map(|(_, effects)| effects_row(effects)));
         let content = Content::Offsets(Offsets { sample: "order 7 placed|out of order", rows });
-        with_cause(Figure::new("From commit to effect", content, sentence), cause)
+        Figure::new("From commit to effect", content, sentence).with_cause(cause)
     }
 
     /// The latest changes that the database has committed.

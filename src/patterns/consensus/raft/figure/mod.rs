@@ -20,7 +20,6 @@ use common::logs::{Logs, Part, Replica, Replicated, Words, leadership, talk};
 use common::quorum::NodeSet;
 use disks::Disks;
 use kernel::history::Key;
-use pattern::figure::cause::with_cause;
 use pattern::figure::grid::{Cell, Grid};
 use pattern::figure::{Content, Figure, Hue, Illustrator};
 use pattern::handler::Event;
@@ -91,7 +90,7 @@ impl Illustrator<Raft> for AlignedLogs {
         let cause = (self.causes.of_violation(cluster))
             .or_else(|| self.stale_read.as_ref()?.cause.clone())
             .or_else(|| self.causes.of_outage(params, cluster));
-        with_cause(figure, cause)
+        figure.with_cause(cause)
     }
 }
 

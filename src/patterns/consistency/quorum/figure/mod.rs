@@ -13,7 +13,6 @@ use super::*;
 use crate::shared::accesses::{Accesses, RequestId};
 use common::quorum::NodeSet;
 use kernel::vec_map::VecMap;
-use pattern::figure::cause::with_cause;
 use pattern::figure::ledger::marked;
 use pattern::figure::quorums::{self, Member};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
@@ -115,7 +114,7 @@ impl Illustrator<Quorum> for Overlap {
             }
             None => Figure::new(&title, replicas, caption).and("Requests", self.accesses.table()),
         };
-        with_cause(figure, self.cause(params, cluster, key))
+        figure.with_cause(self.cause(params, cluster, key))
     }
 }
 

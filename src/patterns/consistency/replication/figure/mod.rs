@@ -12,7 +12,6 @@ use causes::{Causes, StaleRead};
 use common::allowance::is_stopped;
 use common::logs::talk;
 use common::steps::obstacle;
-use pattern::figure::cause::with_cause;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
@@ -103,7 +102,7 @@ impl Illustrator<Replication> for Logs {
         };
         let cause = self.mark(&mut grid, params, cluster);
         let caption = self.caption(params, cluster);
-        with_cause(Figure::new("Logs and acknowledged writes", Content::Grid(grid), caption), cause)
+        Figure::new("Logs and acknowledged writes", Content::Grid(grid), caption).with_cause(cause)
     }
 }
 

@@ -12,7 +12,6 @@ use super::{Acks, Kafka, Message, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer}
 use common::quorum::NodeSet;
 use common::steps::{obstacle, stopped};
 use kernel::vec_map::VecMap;
-use pattern::figure::cause::with_cause;
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Panel, Step};
 use pattern::prelude::*;
 
@@ -76,6 +75,6 @@ impl News {
             News::Violation(sentence, cause) => (sentence, cause),
             News::Trouble(sentence) | News::Normal(sentence) => (sentence, None),
         };
-        with_cause(Figure { panels, sentence, outages: Vec::new() }, cause)
+        Figure { panels, sentence, cause, outages: Vec::new() }
     }
 }

@@ -17,7 +17,6 @@ use common::placement::{position, successor};
 use common::steps::{named, obstacle};
 use kernel::order::by_key;
 use kernel::vec_map::VecMap;
-use pattern::figure::cause::with_cause;
 use pattern::figure::ledger::marked;
 use pattern::figure::ring::{Bar, Key, Owner, Ring, VirtualNode};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
@@ -109,7 +108,7 @@ impl Illustrator<Sharding> for Placement {
         let (result, caption) = scene.conclusion();
         let ring =
             Ring { owners, points: scene.points(), keys: scene.keys(), bars: scene.bars(), result };
-        with_cause(Figure::new(title, Content::Ring(ring), caption), scene.cause())
+        Figure::new(title, Content::Ring(ring), caption).with_cause(scene.cause())
     }
 }
 

@@ -9,8 +9,8 @@ mod entry;
 mod recalled;
 mod scope;
 
-use std::time::{Duration, UNIX_EPOCH};
-
+use jiff::Timestamp;
+use jiff::tz::Offset;
 use kernel::prose::{count, list};
 use scenario::Scenario;
 use serde::{Serialize, Serializer};
@@ -145,9 +145,10 @@ impl Report {
 
 /// The day in UTC, such as "3 Mar 2026".
 pub fn date(unix_time: u64) -> String {
-    // The format of HTTP has the day between its weekday and its time, and ends with the year 9999.
-    let time = UNIX_EPOCH + Duration::from_secs(unix_time.min(253_402_300_799));
-    httpdate::fmt_http_date(time)[5..16].trim_start_matches('0').into()
+    let second = i64::try_from(unix_time).unwrap_or(i64::MAX);
+    let time = Timestamp::from_second(second).unwrap_or(Timestamp::MAX);
+    let day = Offset::UTC.to_datetime(time).date();
+    day.strftime("%-d %b %Y").to_string()
 }
 
 fn verdict(results: &Results) -> String {

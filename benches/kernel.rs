@@ -9,7 +9,7 @@
 //! - deadlines and liveness checks that need no event, and checks that know which event they follow;
 //! - one binary heap for every size of cluster, without a special case for short queues;
 //! - stopping a handler that loops forever, and `Cx::bug`;
-//! - the hooks for geography, metrics, windows of records, figures and new parameters of released patterns.
+//! - the hooks for geography, metrics, windows of records and figures.
 
 mod stopwatch;
 

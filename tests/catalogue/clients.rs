@@ -76,7 +76,7 @@ impl Pattern for Appender {
 
     type Node = ();
     type Disk = Log;
-    type Msg = std::convert::Infallible;
+    type Msg = ();
     type Timer = Timer;
     type Input = ();
     type Audit = u32;

@@ -1,4 +1,4 @@
-//! Programs written against 0.3.0 get usable results from the items whose behaviour has changed since.
+//! A plan holds the whole design, and connecting two blocks gives a design that runs.
 
 use catalogue::ALL;
 use pattern::editor::Change;
@@ -8,7 +8,7 @@ use view::architecture::readings::Readings;
 use view::architecture::scene::{Overlay, scene};
 use view::geometry::Rect;
 
-/// A design in the language of 0.3.0.
+/// A design with these statements.
 fn design(statements: &str) -> Scenario {
     Scenario::parse(&format!("faultline 2\npattern design\n{statements}\nuntil 1s\n"), ALL).unwrap()
 }
@@ -71,7 +71,7 @@ fn a_plan_that_fits_has_the_size_of_its_stage() {
 }
 
 #[test]
-fn every_kind_of_connection_still_adds_its_edge() {
+fn every_kind_of_connection_adds_its_edge() {
     let mut scenario = design(
         "load users open 5/s\n  do api.get\nservice api\n  on get: work 1ms\n  on put: work 2ms\n\
          service pay\n  on charge: work 1ms\nservice mail\n  on deliver: work 1ms\n\
@@ -91,7 +91,6 @@ fn every_kind_of_connection_still_adds_its_edge() {
     }
 }
 
-/// In 0.3.0, only the first operation got the call, and it called the first of the other block.
 #[test]
 fn a_service_can_be_connected_to_one_that_calls_it_back() {
     for (operations, expected) in [

@@ -4,7 +4,6 @@
 use std::fs;
 use std::path::Path;
 
-use catalogue;
 use kernel::REVISION;
 use kernel::time::Time;
 use proptest::prelude::*;

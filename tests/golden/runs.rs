@@ -16,7 +16,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use catalogue;
 use export::jsonl;
 use kernel::record::{EventKind, Record};
 use kernel::time::Time;

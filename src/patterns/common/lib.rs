@@ -31,7 +31,6 @@
 //! | [`facts`] | for views: the facts and the log tail on a card |
 //! | [`steps`] | for figures: which transaction is shown |
 //! | [`truetime`] | a clock that returns an uncertainty interval |
-//! | [`released_doc`] | the documentation of a released type, without the stories that need later options |
 //! | [`unhashed`] | data that does not influence the protocol |
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
@@ -56,7 +55,6 @@ pub mod pool;
 pub mod pool_figure;
 pub mod queue;
 pub mod quorum;
-pub mod released_doc;
 pub mod replicated;
 pub mod row_locks;
 pub mod shared_log;

@@ -36,9 +36,6 @@ type Handler<P, E> = fn(&P, &mut <P as Pattern>::Node, &mut <P as Pattern>::Disk
 pub enum Mutation<P: Pattern> {
     /// The handlers run with other parameters than the checks see.
     Params(fn(&mut P)),
-    /// The same for the options of an extended pattern, which the function downcasts.
-    #[doc(hidden)]
-    Options(fn(&mut dyn std::any::Any)),
     /// This replaces [`Pattern::on_message`], which it may call.
     Message(Handler<P, (NodeId, P::Msg)>),
     /// This replaces [`Pattern::on_timer`], which it may call.

@@ -9,7 +9,6 @@ use kernel::time::{Duration, Time};
 use kernel::verdicts::{CheckFailure, Verdict};
 use kernel::world::World;
 
-use crate::extension::Options;
 use crate::handler::Event;
 use crate::scope::Network;
 use crate::survivors::connects_survivors;
@@ -74,13 +73,6 @@ impl Requests {
         let earlier = self.deadline.get().unwrap_or(deadline);
         self.deadline.set(Some(earlier.min(deadline)));
     }
-
-    fn extend(&self, other: Requests) {
-        other.named.into_inner().into_iter().for_each(|id| self.name(id));
-        if let Some(deadline) = other.deadline.get() {
-            self.check_at(deadline);
-        }
-    }
 }
 
 /// The state of all nodes, for checks.
@@ -115,16 +107,6 @@ pub trait Nodes<P: Pattern> {
     fn cause(&self) -> Option<&Cause<P>> {
         None
     }
-    /// The sender and the message of that event, if it is one and the checks need it.
-    #[doc(hidden)]
-    fn message(&self) -> Option<(NodeId, &P::Msg)> {
-        self.cause()?.message.as_ref().map(|(from, message)| (*from, message))
-    }
-    /// The parameters that the pattern has gained since its release.
-    #[doc(hidden)]
-    fn options(&self) -> Options<'_, P> {
-        Options::DEFAULT
-    }
 }
 
 impl<'a, P: Pattern> Cluster<'a, P> {
@@ -149,22 +131,6 @@ impl<'a, P: Pattern> Cluster<'a, P> {
     /// The same in a world.
     pub(crate) fn within(self, world: &'a World, trigger: Trigger) -> Self {
         Cluster { world: Some(world), trigger, ..self }
-    }
-
-    /// Lets a check of another pattern with the same nodes run on this event.
-    #[inline]
-    pub(crate) fn lend<Q: Pattern<Node = P::Node, Disk = P::Disk>, T>(
-        &self,
-        nodes: &dyn Nodes<Q>,
-        check: impl FnOnce(&Cluster<Q>) -> T,
-    ) -> T {
-        let Cluster { changed, world, cut_off, trigger, subject, record, now, .. } = *self;
-        let requests = Requests::default();
-        let lent =
-            Cluster { nodes, changed, world, cut_off, trigger, requests, subject, record, now };
-        let result = check(&lent);
-        self.requests.extend(lent.requests);
-        result
     }
 
     /// For a figure: when the result came about that the run's story tells in the past tense.
@@ -192,7 +158,8 @@ impl<'a, P: Pattern> Cluster<'a, P> {
     /// The sender and the message, if the checked event is one. It needs [`Pattern::CHECKS_MESSAGES`].
     pub fn message(&self) -> Option<(NodeId, &P::Msg)> {
         debug_assert!(P::CHECKS_MESSAGES, "the pattern does not declare that it checks messages");
-        self.nodes.message().filter(|(_, message)| self.received(message.kind()))
+        let (from, message) = self.nodes.cause()?.message.as_ref()?;
+        self.received(message.kind()).then_some((*from, message))
     }
 
     /// Whether the checked event is a timer of the same kind as this one.

@@ -110,7 +110,6 @@ impl<P: Pattern> Subject<'_, P> {
             journal,
             has_read_clock,
             bug,
-            host: None,
         };
         handler(node, disk, &mut cx);
         Handled { has_read_clock: cx.has_read_clock.into_inner(), bug: cx.bug }

@@ -38,7 +38,6 @@ pub mod doc;
 pub mod dyn_pattern;
 pub mod editor;
 #[doc(hidden)]
-pub mod extension;
 pub mod fault;
 pub mod fault_model;
 pub mod figure;

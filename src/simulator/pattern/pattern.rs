@@ -7,7 +7,6 @@
 use std::borrow::Cow;
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
-use std::panic::AssertUnwindSafe;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::clients::{Evidence, Journal, Testimony};
@@ -16,7 +15,6 @@ use crate::declare::{
     Tone,
 };
 use crate::editor::Editor;
-use crate::extension::Host;
 use crate::figure::Illustration;
 use crate::inputs::InputKind;
 use crate::language::Language;
@@ -133,12 +131,7 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
     }
     /// For how long the transport sends a message again that a cut has lost, as TCP does. By default it stays lost.
     #[doc(hidden)]
-    fn retransmits(
-        &self,
-        _from: NodeId,
-        _to: NodeId,
-        _: &Self::Msg,
-    ) -> Option<kernel::time::Duration> {
+    fn retransmits(&self, _from: NodeId, _to: NodeId, _: &Self::Msg) -> Option<Duration> {
         None
     }
     /// The name of a node for texts, such as `n0`.
@@ -265,13 +258,6 @@ const EFFECTS_MAX: usize = 2_000_000;
 /// The most random numbers that a handler may draw in one event.
 pub(crate) const DRAWS_MAX: u64 = 10_000_000;
 
-/// Removes a timer from a list, and returns the index that it had.
-pub(crate) fn take_timer<T: Eq>(timers: &mut Vec<T>, timer: &T) -> Option<u32> {
-    let index = timers.iter().position(|set| set == timer)?;
-    remove(timers, index);
-    Some(index as u32)
-}
-
 /// The interface of a handler: what it can read of its surroundings, and its effects.
 ///
 /// A handler with millions of effects or random numbers in one event is in an endless loop. It panics, which
@@ -292,8 +278,6 @@ pub struct Cx<'a, P: Pattern> {
     pub(crate) has_read_clock: AtomicBool,
     /// The first broken invariant that the handler has reported.
     pub(crate) bug: Option<&'static str>,
-    /// If the pattern runs as part of an extended one, this replaces `timers` and `messages`.
-    pub(crate) host: Option<AssertUnwindSafe<Host<'a, P>>>,
 }
 
 impl<'a, P: Pattern> Cx<'a, P> {
@@ -359,10 +343,7 @@ impl<'a, P: Pattern> Cx<'a, P> {
     /// Sends a message to another node.
     pub fn send(&mut self, to: NodeId, msg: P::Msg) {
         let kind = msg.kind();
-        let handle = match &mut self.host {
-            None => self.messages.insert(msg),
-            Some(host) => host.messages.store(msg),
-        };
+        let handle = self.messages.insert(msg);
         self.effects().list.push(Effect::Send(to, kind, handle as MessageHandle));
     }
 
@@ -381,10 +362,7 @@ impl<'a, P: Pattern> Cx<'a, P> {
 
     /// Adds a timer that replaces the one that had the index `old`.
     fn push_timer(&mut self, timer: P::Timer, old: Option<u32>, after: Duration) {
-        match &mut self.host {
-            None => self.timers.push(timer),
-            Some(host) => host.timers.add(timer),
-        }
+        self.timers.push(timer);
         self.effects().list.push(Effect::SetTimer(timer.kind(), old, after));
     }
 
@@ -407,7 +385,6 @@ impl<'a, P: Pattern> Cx<'a, P> {
 
     /// The node's timers that are set.
     pub fn timers(&self) -> &[P::Timer] {
-        debug_assert!(self.host.is_none(), "an extended pattern has timers of another type");
         self.timers
     }
 
@@ -420,10 +397,9 @@ impl<'a, P: Pattern> Cx<'a, P> {
 
     /// Removes a timer, if it is set, and returns its index.
     fn remove_timer(&mut self, timer: P::Timer) -> Option<u32> {
-        match &mut self.host {
-            None => take_timer(self.timers, &timer),
-            Some(host) => host.timers.take(timer),
-        }
+        let index = self.timers.iter().position(|set| *set == timer)?;
+        remove(self.timers, index);
+        Some(index as u32)
     }
 
     /// Logs a short text for the table of events. Use `format_args!` for texts with several parts: the

@@ -7,7 +7,6 @@ pub use crate::declare::{
     Safeguard, StoryPanel, Tone,
 };
 #[doc(hidden)]
-pub use crate::extension::{Extended, Extensible};
 pub use crate::fault::Fault;
 pub use crate::figure::Illustration;
 pub use crate::macros::{

@@ -1,11 +1,11 @@
-//! The notes of built-in patterns that were released in other words.
+//! The notes of built-in patterns whose digests have other words.
 //!
-//! A run's digest includes the texts of its notes, and published links have digests. So a reworded note is hashed in its
-//! released words. To reword a note, add a row here; `tests/links` fails without it.
+//! A run's digest includes the texts of its notes, and published links have digests. So a reworded note is hashed in the
+//! words that those links have. To reword a note, add a row here; `tests/links` fails without it.
 
 use kernel::effect::{REWORDED, Report};
 
-/// The text of a note today, and as it was released. `{}` stands for a value.
+/// The text of a note today, and in digests. `{}` stands for a value.
 type Rewording = (&'static str, &'static str);
 
 #[rustfmt::skip]
@@ -87,7 +87,7 @@ pub(crate) const fn of(id: &str) -> &'static [Rewording] {
     &[]
 }
 
-/// Adds its released words to a note that has any, in the form that the kernel hashes.
+/// Adds the words of its digest to a note that has any, in the form that the kernel hashes.
 pub(crate) fn apply(rewordings: &[Rewording], report: Option<&mut Report>) {
     let Some(Report::Note(text)) = report else { return };
     if let Some(released) = rewordings.iter().find_map(|rewording| released(text, *rewording)) {

@@ -20,17 +20,12 @@ use kernel::time::{Duration, Time};
 
 use crate::Pattern;
 use crate::declare::{AlwaysCheck, Cluster};
-use crate::extension::Options;
 use crate::odds::{attempts, both, not};
 
 /// Whether the subject of a property occurs in the event that a node has just handled.
 pub type Subject<P> = fn(&P, &<P as Pattern>::Audit, &Cluster<P>, NodeId) -> bool;
 /// Checks what a property assumes of the parameters and the network; the error says what is not so.
 pub type Assumption<P> = fn(&P, Network) -> Result<(), String>;
-/// An [`Assumption`] that depends on options.
-type AssumptionWith<P> = fn(&P, Options<P>, Network) -> Result<(), String>;
-/// Whether a property applies, if that depends on options.
-type AppliesWith<P> = fn(&P, Options<P>) -> bool;
 /// A condition on the state of all nodes and links.
 pub type Condition<P> = fn(&P, &<P as Pattern>::Audit, &Cluster<P>) -> bool;
 /// The keys of the outstanding work.
@@ -49,10 +44,8 @@ type Explained<F> = Option<(&'static str, F)>;
 /// The scope of a property.
 pub struct Scope<P: Pattern> {
     pub(crate) only_if: Explained<fn(&P) -> bool>,
-    pub(crate) only_with: Explained<AppliesWith<P>>,
     pub(crate) subject: Explained<Subject<P>>,
     pub(crate) assumes: Option<Assumption<P>>,
-    pub(crate) assumes_with: Option<AssumptionWith<P>>,
     pub(crate) despite: Option<Condition<P>>,
     pub(crate) work: Option<(WorkKeys<P>, WorkSentence<P>)>,
     pub(crate) undecided: Option<Doubt<P>>,
@@ -67,10 +60,8 @@ impl<P: Pattern> Scope<P> {
     /// it is judged only while all nodes and links work.
     pub const ALL: Scope<P> = Scope {
         only_if: None,
-        only_with: None,
         subject: None,
         assumes: None,
-        assumes_with: None,
         despite: None,
         work: None,
         undecided: None,
@@ -89,12 +80,6 @@ impl<P: Pattern> Scope<P> {
     /// applicable* for the reason given, such as `only with pre_vote=on`.
     pub const fn only_if(self, reason: &'static str, applies: fn(&P) -> bool) -> Scope<P> {
         Scope { only_if: Some((reason, applies)), ..self }
-    }
-
-    /// [`Scope::only_if`] for a condition on the options of an extended pattern.
-    #[doc(hidden)]
-    pub const fn only_with(self, reason: &'static str, applies: AppliesWith<P>) -> Scope<P> {
-        Scope { only_with: Some((reason, applies)), ..self }
     }
 
     /// The property is *not exercised* until its subject has occurred: something on which the check could have failed.
@@ -117,12 +102,6 @@ impl<P: Pattern> Scope<P> {
     /// breaks, that is reported as a *weak configuration*.
     pub const fn assumes(self, assumption: Assumption<P>) -> Scope<P> {
         Scope { assumes: Some(assumption), ..self }
-    }
-
-    /// [`Scope::assumes`] for an assumption about the options of an extended pattern.
-    #[doc(hidden)]
-    pub const fn assumes_with(self, assumption: AssumptionWith<P>) -> Scope<P> {
-        Scope { assumes_with: Some(assumption), ..self }
     }
 
     /// A liveness property is also judged while faults last, if enough nodes and links work: see
@@ -167,31 +146,12 @@ impl<P: Pattern> Scope<P> {
 
     /// Why the property does not apply with these parameters; `None` if it does.
     pub fn inapplicable(&self, pattern: &P) -> Option<&'static str> {
-        self.restriction().filter(|_| !self.applies(pattern, Options::DEFAULT))
-    }
-
-    /// What is said if the property does not apply.
-    pub(crate) const fn restriction(&self) -> Option<&'static str> {
-        match (self.only_with, self.only_if) {
-            (Some((reason, _)), _) | (None, Some((reason, _))) => Some(reason),
-            (None, None) => None,
-        }
-    }
-
-    pub(crate) fn applies(&self, pattern: &P, options: Options<P>) -> bool {
-        self.only_if.is_none_or(|(_, applies)| applies(pattern))
-            && self.only_with.is_none_or(|(_, applies)| applies(pattern, options))
+        self.only_if.filter(|(_, applies)| !applies(pattern)).map(|(reason, _)| reason)
     }
 
     /// Checks what the property assumes.
-    pub(crate) fn assumed(
-        &self,
-        pattern: &P,
-        options: Options<P>,
-        network: Network,
-    ) -> Result<(), String> {
-        self.assumes.map_or(Ok(()), |assumes| assumes(pattern, network))?;
-        self.assumes_with.map_or(Ok(()), |assumes| assumes(pattern, options, network))
+    pub(crate) fn assumed(&self, pattern: &P, network: Network) -> Result<(), String> {
+        self.assumes.map_or(Ok(()), |assumes| assumes(pattern, network))
     }
 
     /// Whether it says what exercises the property.

@@ -9,7 +9,6 @@ use super::Occasion;
 use crate::Pattern;
 use crate::cluster::{Cluster, Trigger};
 use crate::declare::Check;
-use crate::extension::Options;
 use crate::instance::Members;
 use crate::scope::{Network, Scope};
 use crate::survivors::Survivors;
@@ -167,7 +166,7 @@ impl<P: Pattern> Conditions for Typed<'_, P> {
     }
 
     fn assumed(&self, property: usize, network: Network) -> Result<(), String> {
-        Scope::of(property).assumed(self.pattern, Options::DEFAULT, network)
+        Scope::of(property).assumed(self.pattern, network)
     }
 
     fn missing_subject(&self, property: usize) -> Option<&'static str> {

@@ -14,7 +14,6 @@ use slab::Slab;
 
 use super::{Figure, Outage};
 use crate::cluster::Cluster;
-use crate::extension::{Either, Extended, Extensible};
 use crate::handler::Event;
 use crate::{HasKind, Pattern};
 
@@ -33,13 +32,13 @@ pub trait Illustrator<P: Pattern>: Clone + Default + UnwindSafe + RefUnwindSafe 
 pub struct Step<'a, P: Pattern> {
     /// The node.
     pub node: NodeId,
-    /// The event that it has handled; none at the start, after an action, and if it is an addition to the pattern.
+    /// The event that it has handled; none at the start, and after an action.
     pub event: Option<&'a Event<'a, P>>,
     /// When the message of that event was sent; otherwise the time of the step.
     pub sent_at: Time,
     world: &'a World,
-    /// Finds a message by its handle.
-    messages: &'a dyn Fn(usize) -> Option<&'a P::Msg>,
+    /// The messages in flight, by their handles.
+    messages: &'a Slab<P::Msg>,
 }
 
 impl<'a, P: Pattern> Step<'a, P> {
@@ -62,7 +61,7 @@ impl<'a, P: Pattern> Step<'a, P> {
     /// The messages that it has sent, each after its receiver.
     pub fn sent(&self) -> impl Iterator<Item = (NodeId, &'a P::Msg)> + use<'a, P> {
         let messages = self.messages;
-        sends(self.world).filter_map(move |(to, handle)| Some((to, messages(handle)?)))
+        sends(self.world).filter_map(move |(to, handle)| Some((to, messages.get(handle)?)))
     }
 
     /// When a timer of this kind will expire, if the node has just set one.
@@ -94,45 +93,6 @@ impl<P: Pattern> Illustration<P> {
     /// The value of [`Pattern::FIGURE`] for an illustrator.
     pub const fn by<I: Illustrator<P>>() -> Option<Illustration<P>> {
         Some(Illustration(|| Box::new(I::default())))
-    }
-}
-
-impl<P: Extensible> Illustration<Extended<P>> {
-    /// That of the released pattern.
-    pub(crate) const fn of_released() -> Option<Illustration<Extended<P>>> {
-        if P::FIGURE.is_none() {
-            return None;
-        }
-        Some(Illustration(|| Box::new(Released(P::FIGURE.expect("it has a figure").0()))))
-    }
-}
-
-/// The illustrator of a released pattern, in the extended one.
-struct Released<P>(Box<dyn Erased<P>>);
-
-impl<P: Extensible> Erased<Extended<P>> for Released<P> {
-    fn see(&mut self, it: &Extended<P>, cluster: &Cluster<Extended<P>>, step: &Step<Extended<P>>) {
-        let event = match step.event {
-            Some(Event::Boot) => Some(Event::Boot),
-            Some(Event::Message(from, Either::Released(it))) => {
-                Some(Event::Message(*from, it.clone()))
-            }
-            Some(Event::Timer(Either::Released(timer))) => Some(Event::Timer(*timer)),
-            Some(Event::Input(Either::Released(input))) => Some(Event::Input(input)),
-            _ => None,
-        };
-        let messages = &|handle| (step.messages)(handle)?.released();
-        let Step { node, sent_at, world, .. } = *step;
-        let step = Step { node, event: event.as_ref(), sent_at, world, messages };
-        it.check(cluster, |it, cluster| self.0.see(it, cluster, &step));
-    }
-
-    fn draw(&self, it: &Extended<P>, cluster: &Cluster<Extended<P>>) -> Figure {
-        it.check(cluster, |it, cluster| self.0.draw(it, cluster))
-    }
-
-    fn copy(&self) -> Box<dyn Erased<Extended<P>>> {
-        Box::new(Released(self.0.copy()))
     }
 }
 
@@ -193,7 +153,6 @@ impl<P: Pattern> Illustrated<P> {
         (event, handle): (&Event<P>, Option<MessageHandle>),
     ) {
         let sent_at = self.past.note_event(world, handle);
-        let messages = &|handle| messages.get(handle);
         let step = Step { node, event: Some(event), sent_at, world, messages };
         self.illustrator.see(pattern, cluster, &step);
     }
@@ -201,7 +160,7 @@ impl<P: Pattern> Illustrated<P> {
     /// Shows it all nodes, if there was an action since it has last seen them.
     pub(crate) fn see_actions(&mut self, pattern: &P, cluster: &Cluster<P>, world: &World) {
         if self.past.note_actions(world) {
-            let messages = &|_| None;
+            let messages = &Slab::new();
             for node in cluster.ids() {
                 let step = Step { node, event: None, sent_at: world.now, world, messages };
                 self.illustrator.see(pattern, cluster, &step);

@@ -58,14 +58,8 @@ macro_rules! params {
         impl Default for $pattern {
             fn default() -> $pattern {
                 // A constant is copied as a whole, which is less code than to set each field.
-                *<$pattern as $crate::extension::Parameters>::DEFAULT
+                *const { &$pattern { $($key: $default,)* $($guard: true,)* } }
             }
-        }
-
-        impl $crate::extension::Parameters for $pattern {
-            const DEFAULT: &'static $pattern = &$pattern { $($key: $default,)* $($guard: true,)* };
-            const PARAMETERS: &'static [$crate::macros::support::ParamSpec<$pattern>] = $pattern::PARAMS;
-            const SWITCHES: &'static [$crate::macros::support::Safeguard<$pattern>] = $pattern::SAFEGUARDS;
         }
 
         impl $pattern {

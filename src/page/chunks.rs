@@ -50,9 +50,9 @@ use page_core::stage::Stage;
 use page_core::startup::first_drag;
 use page_core::startup::update::StartupSources;
 use page_core::storage::file;
+use scenario::Scenario;
 use scenario::link::Link;
 use scenario::salvage::salvage;
-use scenario::{Scenario, encoding};
 
 static INTERACTIVE: InteractiveChunk = InteractiveChunk {
     begin: App::begin,
@@ -144,16 +144,6 @@ chunk! {
             open: Model::open,
         };
         Ok(&OPENER)
-    }
-}
-
-/// Turns the bytes of a file into text.
-pub type Decode = fn(&[u8]) -> Result<String, String>;
-
-chunk! {
-    /// Loads the chunk with the tables of encodings.
-    pub fn decoder() -> Result<Decode, LoadError> {
-        Ok(encoding::decode)
     }
 }
 

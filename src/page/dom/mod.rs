@@ -4,6 +4,7 @@
 pub mod browser;
 pub mod clipboard;
 pub mod crash_guard;
+pub mod decoder;
 pub mod docs;
 pub mod embed;
 pub mod files;

@@ -9,8 +9,8 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{ClipboardEvent, DragEvent, Element, File, FileList, HtmlElement};
 use yew::Callback;
 
-use crate::chunks;
 use crate::dom::browser::{self, Listener};
+use crate::dom::decoder::decoder;
 use crate::dom::standalone;
 use page_core::command::Command;
 use page_core::importing::draft::Source;
@@ -149,7 +149,6 @@ async fn text_of(file: &File) -> Result<String, String> {
         return Ok(encoding::normalise(text).into_owned());
     }
 
-    let decode =
-        chunks::decoder().await.map_err(|_| catalogue::not_loaded("needs a decoder, which"))?;
+    let decode = decoder().await.map_err(|_| catalogue::not_loaded("needs a decoder, which"))?;
     decode(&bytes)
 }

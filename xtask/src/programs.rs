@@ -22,7 +22,7 @@ const SWEEPS: [&str; 12] = [
     "each_short_help_fits_a_screen_and_its_examples_run",
     "damaged_examples_are_refused_in_a_sentence_or_give_designs",
     "every_part_of_the_sample_designs_is_cut_off_alone",
-    "every_topic_of_every_release_opens",
+    "every_listed_topic_opens",
     "an_edited_story_of_every_pattern_says_the_same_everywhere",
     "a_review_finds_what_the_rows_say",
     "the_evidence_for_our_test_designs_is_true",

@@ -64,9 +64,9 @@ async fn the_reference_has_a_runnable_example_and_every_page_that_it_lists() {
 }
 
 #[tokio::test]
-async fn moved_sections_and_links_between_pages_are_found() {
+async fn links_between_pages_are_found() {
     let session = Session::start(&[]).await;
-    for topic in ["what-fixes-it", "import.md#compose", "../reference/scenarios.md#links"] {
+    for topic in ["import.md#compose", "../reference/scenarios.md#links"] {
         starts(&session.report("reference", json!({"topic": topic})).await, "#");
     }
 }

@@ -16,6 +16,7 @@ use crate::runtime::timers::Timer;
 /// A node does nothing about an event, so the promises must not hear of its last one again.
 fn ignore(node: &mut Node) {
     node.observations.0.clear();
+    node.deeds.0.clear();
 }
 
 /// A node responds with a success, and does nothing else.

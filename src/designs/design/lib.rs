@@ -137,7 +137,7 @@ impl Design {
 
     /// Lets a node handle an event.
     fn handle(&self, node: &mut Node, disk: &mut Disk, event: Event, kernel: &mut Cx<Design>) {
-        let Node { state, common, observations, block, .. } = node;
+        let Node { state, common, observations, deeds, block, .. } = node;
         let Disk { serial, meters, kept, .. } = disk;
         let model = &*self.model;
         let block = model.block(*block);
@@ -146,8 +146,9 @@ impl Design {
         meters.last = now;
 
         // The promises have seen those of the last event.
-        let observations = &mut observations.0;
+        let (observations, deeds) = (&mut observations.0, &mut deeds.0);
         observations.clear();
+        deeds.clear();
 
         // A busy node keeps most of its timers itself, behind one of the kernel. The one that is due may have been cancelled.
         let event = match event {
@@ -156,8 +157,18 @@ impl Design {
         };
         if let Some(event) = event {
             let tracer = self.tracer.as_ref();
-            let mut cx =
-                Context { model, block, now, kernel, common, meters, observations, serial, tracer };
+            let mut cx = Context {
+                model,
+                block,
+                now,
+                kernel,
+                common,
+                meters,
+                observations,
+                deeds,
+                serial,
+                tracer,
+            };
             let has_led = state.leads();
             state.handle(event, kept, &mut cx);
             match (has_led, state.leads()) {
@@ -281,7 +292,7 @@ impl Pattern for Design {
         *boots += 1;
 
         let mut common = Common::default();
-        let mut observations = Vec::new();
+        let (mut observations, mut deeds) = Default::default();
         let cx = &mut Context {
             model,
             block,
@@ -290,6 +301,7 @@ impl Pattern for Design {
             common: &mut common,
             meters,
             observations: &mut observations,
+            deeds: &mut deeds,
             serial,
             tracer: self.tracer.as_ref(),
         };
@@ -298,6 +310,7 @@ impl Pattern for Design {
             state,
             common,
             observations: common::unhashed::Unhashed(observations),
+            deeds: common::unhashed::Unhashed(deeds),
             block: model.node_blocks[id.index()],
             id,
         }
@@ -356,8 +369,8 @@ impl Pattern for Design {
         statistics::collect(self, cluster)
     }
 
-    fn count_damage(&self, audit: &Audit, _: &Cluster<Design>, parts: &mut [Statistics]) {
-        audit.report_damage(parts);
+    fn count_damage(&self, audit: &Audit, cluster: &Cluster<Design>, parts: &mut [Statistics]) {
+        audit.report_damage(&self.model, cluster, parts);
     }
 
     fn trace(&mut self, tracer: Tracer) -> bool {

@@ -43,6 +43,9 @@ pub struct Statistics {
     /// How each node stands at the end of that time: those of a block, or those that call along an edge.
     #[doc(hidden)]
     pub nodes: Vec<NodeStatus>,
+    /// The effects that a block has had more than once for a request.
+    #[doc(hidden)]
+    pub repeats: Option<Repeats>,
     /// What only pictures show. It is not merged with other runs.
     counters: Vec<Counter>,
     /// The waits of the requests that have not ended, and are not merely in flight.
@@ -50,6 +53,19 @@ pub struct Statistics {
     /// For a load that calls several operations: the one at which all its failures occurred, as `shop.order`.
     failing_operation: Option<String>,
     mechanisms: Mechanisms,
+}
+
+/// The repeated effects in one block.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Repeats {
+    /// How many requests have any.
+    pub requests: u64,
+    /// Whether each has only one.
+    pub is_twice: bool,
+    /// Their fact, if all have the same: `charged`.
+    pub fact: Option<String>,
+    /// Whether they break a promise.
+    pub is_forbidden: bool,
 }
 
 /// How often something has happened since the start of a run.
@@ -91,6 +107,15 @@ pub enum Counted {
     Compensations,
 }
 
+/// How much damage of some classes a part has.
+pub fn damaged(part: &Statistics, is_meant: impl Fn(DamageClass) -> bool) -> u64 {
+    let amount = |counter: &Counter| match counter.subject {
+        Counted::Damage(_, kind) if is_meant(kind.class) => counter.total,
+        _ => 0,
+    };
+    counters(part).iter().map(amount).sum()
+}
+
 /// A kind of damage to data.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub struct Damage {
@@ -104,10 +129,12 @@ pub struct Damage {
 /// What a [`Damage`] means for the data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DamageClass {
-    /// An acknowledged write is gone for good.
-    Lost,
+    /// What this noun names is gone for good: `acknowledged write`.
+    Lost(&'static str),
     /// A request has taken effect more than once.
     Duplicated,
+    /// A failed request has had an effect elsewhere, and lacks the one that it requires here.
+    HalfDone,
     /// Data is stale, late or inconsistent, which may pass.
     Other,
 }

@@ -19,7 +19,7 @@ use crate::quantity::{Multiplier, Rate};
 use crate::runtime::context::{Context, MIN_DELAY};
 use crate::runtime::failure::Reason;
 use crate::runtime::message::{Origin, Outcome};
-use crate::runtime::observation::Observation;
+use crate::runtime::observation::{Deed, Observation};
 use crate::runtime::runner::{self, Client, Runner, Task};
 use crate::runtime::slots::Handle;
 use crate::runtime::timers::Timer;
@@ -253,6 +253,7 @@ impl Load {
         cx.kernel.measure(Metric::Latency, u32::try_from(latency.0 / 1_000).unwrap_or(u32::MAX));
         // A rejection is a response of a system that works.
         let is_served = error.is_none_or(|it| it.is_final());
+        cx.deeds.extend((!is_served).then_some(Deed::Failed(origin.request)));
         if !is_served && !cx.meters.failed_at.contains(&address) {
             cx.meters.failed_at.push(address);
         }

@@ -23,7 +23,7 @@ use crate::runtime::context::{Common, Context};
 use crate::runtime::keys::KeyTable;
 use crate::runtime::message::{Body, Message, Reply};
 use crate::runtime::meter::Meters;
-use crate::runtime::observation::Observation;
+use crate::runtime::observation::{Deed, Observation};
 use crate::runtime::runner::Journal;
 use crate::runtime::supervisor::{Death, Supervisor};
 use crate::runtime::timers::Timer;
@@ -36,6 +36,7 @@ pub struct Node {
     pub(crate) common: Common,
     /// What its last event has done, for the promises.
     pub(crate) observations: Unhashed<Vec<Observation>>,
+    pub(crate) deeds: Unhashed<Vec<Deed>>,
     pub(crate) block: u8,
     pub(crate) id: NodeId,
 }

@@ -1,13 +1,16 @@
 //! The recovery time objective (RTO) of a load: no outage lasts longer than a limit, whether or not its fault is repaired.
 //!
-//! An outage begins with the first of several failed requests, and ends when requests succeed again. It is too long if a
-//! request fails that was sent after the limit, or if one waits for the whole limit while none succeeds.
+//! It is broken by any gap between successes that the headline would state as longer. An outage can also leave some kinds of
+//! request unharmed. Then it begins with the first of several failed requests, and is too long if one fails that was sent after
+//! the limit.
 
 use kernel::prose::exact_duration;
 use std::collections::{BTreeMap, VecDeque};
 
+use common::unhashed::Unhashed;
 use kernel::time::{Duration, Time};
 use kernel::verdicts::Verdict;
+use pattern::ledger::Gaps;
 
 use super::{Checks, Occasion};
 use crate::model::BlockId;
@@ -27,17 +30,26 @@ pub struct Downtime {
     /// The latest requests that have ended: when each was sent, and whether it failed.
     recent: VecDeque<(Time, bool)>,
     down_since: Option<Time>,
-    last_success: Time,
+    gaps: Unhashed<Gaps>,
 }
 
 impl Downtime {
     pub fn new(load: BlockId, limit: Duration) -> Downtime {
-        let (open, recent, down_since, last_success) = Default::default();
-        Downtime { load, limit, open, recent, down_since, last_success }
+        let (open, recent, down_since, gaps) = Default::default();
+        Downtime { load, limit, open, recent, down_since, gaps }
     }
 
-    /// Takes in the outcome of a request, and returns for how long the outage is known to have lasted.
-    fn end(&mut self, sent: Time, has_failed: bool, now: Time) -> Duration {
+    /// Takes in the outcome of a request, and returns whether a gap between successes has exceeded the limit.
+    fn has_long_gap(&mut self, request: u32, has_failed: bool, now: Time) -> bool {
+        let gaps = &mut self.gaps.0;
+        gaps.end(now, request.into(), !has_failed);
+        let may_be_long = gaps.unserved_since().is_some_and(|since| now.since(since) > self.limit);
+        let longest = if may_be_long { gaps.up_to(now).longest } else { gaps.longest };
+        longest.is_some_and(|gap| gap.length() > self.limit)
+    }
+
+    /// Takes in the outcome of a request, and returns for how long failures are known to have lasted.
+    fn failing_for(&mut self, sent: Time, has_failed: bool) -> Duration {
         if self.recent.len() == RECENT {
             self.recent.pop_front();
         }
@@ -56,7 +68,7 @@ impl Downtime {
             self.down_since = None;
             self.recent.clear();
         }
-        now.since(sent.max(std::mem::replace(&mut self.last_success, now)))
+        Duration::ZERO
     }
 }
 
@@ -65,13 +77,18 @@ impl Checks for Downtime {
         let now = at.cluster.now;
         match *news {
             _ if at.block_id() != self.load => {}
-            Observation::Began(request) => _ = self.open.insert(request, now),
+            Observation::Began(request) => {
+                self.open.insert(request, now);
+                self.gaps.0.want(now, request.into());
+            }
             Observation::Ended { request, error } => {
                 at.exercise();
                 let Some(sent) = self.open.remove(&request) else { return Ok(()) };
                 // A rejection is a response of a system that works.
                 let has_failed = error.is_some_and(|reason| !reason.is_final());
-                if self.end(sent, has_failed, now) > self.limit {
+                if self.has_long_gap(request, has_failed, now)
+                    || self.failing_for(sent, has_failed) > self.limit
+                {
                     let (load, limit) = (at.name(), exact_duration(self.limit));
                     return at.violation(format!(
                         "the outage for {load} has lasted longer than {limit}"

@@ -49,12 +49,10 @@ impl Amounts {
 
     /// A violation by a fact and an earlier one of the same request.
     fn clash(&self, request: u32, what: String, at: &Occasion) -> Verdict {
-        let is_forbidden = matches!(self.promise.0, Facts::Never(..));
-        at.damage_to(
-            request,
-            at.node,
-            if is_forbidden { damage::FORBIDDEN } else { damage::DUPLICATE },
-        );
+        match self.promise.0 {
+            Facts::Never(..) => at.damage_to(request, at.node, damage::FORBIDDEN),
+            _ => at.repeat(request, self.facts().1),
+        }
         at.blame_request(request);
         let earlier = self.recent.0.iter().rev().find(|it| it.0 == request);
         let reason = match earlier {

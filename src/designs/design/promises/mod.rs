@@ -2,14 +2,17 @@
 //!
 //! The first property is `recovery`. Each of the others stands for one promise of the scenario, and has a
 //! [`Monitor`]: of `facts`, of a load's `objective` or `downtime`, of the `rows` or the `reads` of stores, of a projection that `follows` its source, or of
-//! `levels`. Those that are about data also count the `damage`.
+//! `levels`. Those that are about data also count the `damage`, and `integrity` counts the gravest kinds without any promise.
 
 mod damage;
 mod downtime;
+mod durability;
 mod facts;
 mod follows;
+mod integrity;
 mod ledger;
 mod levels;
+mod marks;
 mod objective;
 mod reads;
 pub mod recovery;
@@ -17,7 +20,7 @@ mod rows;
 pub mod subjects;
 
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
 
 use common::unhashed::Unhashed;
@@ -31,7 +34,7 @@ use pattern::statistics::{self, Counted, Damage, Statistics};
 use pattern::telemetry::{Event, Tracer, Witness};
 
 use crate::Design;
-use crate::model::{Block, BlockId, Claim, Key, Model, Objective};
+use crate::model::{Block, BlockId, Claim, FactId, Key, Model, Objective};
 use crate::runtime::observation::{Fact, Observation};
 
 /// Declares recovery, and a property for each of the promises that a design can have.
@@ -82,8 +85,8 @@ pub struct Audit {
     monitors: Vec<Watch>,
     /// What the event that is being checked has done, without repetitions.
     news: Vec<Observation>,
-    /// The last commit that was heard of, for each log and term.
-    heard: BTreeMap<(NodeId, u32), u64>,
+    heard: durability::Heard,
+    integrity: integrity::Integrity,
     /// The nodes that an input makes slower or less reliable than declared.
     impaired: BTreeSet<NodeId>,
     /// The nodes whose process a deploy is replacing.
@@ -206,6 +209,16 @@ impl Occasion<'_> {
     /// The metrics of a run and the size of a finding both come from here, so they agree.
     fn count(&self, node: NodeId, kind: &'static Damage, cases: u64, request: Option<u32>) {
         self.tally.borrow_mut().add(kind, node, cases, self.model);
+        self.trace(node, cases, request);
+    }
+
+    /// Counts that a request has had a fact again at its node.
+    fn repeat(&self, request: u32, fact: FactId) {
+        self.tally.borrow_mut().add_repeat(request, Some(fact), self.node, self.model);
+        self.trace(self.node, 1, Some(request));
+    }
+
+    fn trace(&self, node: NodeId, cases: u64, request: Option<u32>) {
         if let Some(tracer) = self.tracer.filter(|_| cases > 0) {
             let event = Event::Damaged { property: self.property, request, cases };
             tracer.report(self.cluster.now, node, event);
@@ -314,6 +327,7 @@ impl Audit {
     /// Takes in an event, before the promises that still hold are checked.
     pub fn observe(&mut self, design: &Design, cluster: &Cluster<Design>, id: NodeId) {
         self.collect_news(&design.model, cluster, id);
+        self.integrity.observe(&design.model, cluster, id);
 
         for Broken { index, node, unread } in &mut self.broken {
             let (checks, mut at) = self.monitors[*index].at(design, *index + 1, cluster, *node);
@@ -326,11 +340,15 @@ impl Audit {
     }
 
     /// Adds the damage so far to the metrics of the blocks.
-    pub fn report_damage(&self, parts: &mut [Statistics]) {
-        damage::report(
-            self.broken.iter().map(|broken| &self.monitors[broken.index].tally.0),
-            parts,
-        );
+    pub fn report_damage(
+        &self,
+        model: &Model,
+        cluster: &Cluster<Design>,
+        parts: &mut [Statistics],
+    ) {
+        let promised = self.broken.iter().map(|broken| &self.monitors[broken.index].tally.0);
+        let unpromised = self.integrity.tally(model, cluster);
+        damage::report(&Vec::from_iter(promised), &unpromised, model, parts);
         for Broken { index, .. } in &self.broken {
             let total = self.monitors[*index].tally.0.total();
             // The first property is the recovery, which no monitor checks.
@@ -363,24 +381,12 @@ impl Audit {
                 Observation::Deploying(false) => _ = self.deploying.remove(&id),
                 Observation::Killed(true) => _ = self.killed.insert(id),
                 Observation::Killed(false) => _ = self.killed.remove(&id),
-                // A primary that has lost its disk numbers its commits anew.
-                Observation::Promoted { log, term, last, .. } => {
-                    self.heard.entry((*log, *term)).and_modify(|it| *it = last.index().min(*it));
-                }
-                Observation::Replicated { leader, term, index, news } => {
-                    let heard = self.heard.entry((*leader, *term)).or_default();
-                    if *index > *heard {
-                        *heard = *index;
-                        self.news.extend_from_slice(news);
-                    }
+                _ if !self.heard.is_new(observation) => continue,
+                Observation::Replicated { news, .. } => {
+                    self.news.extend_from_slice(news);
                     continue;
                 }
-                Observation::Committed { log, version, commit } => {
-                    let heard = self.heard.entry((*log, version.term())).or_default();
-                    if version.index() <= *heard {
-                        continue;
-                    }
-                    *heard = version.index();
+                Observation::Committed { commit, .. } => {
                     let (request, key, order) = (commit.request, commit.key, commit.order);
                     let facts = commit.facts.iter().map(|&(fact, amount)| Fact {
                         fact,
@@ -443,6 +449,6 @@ impl Audit {
 
     /// About how many bytes it takes.
     pub fn size(&self) -> u64 {
-        self.monitors.iter().map(|it| it.monitor.size()).sum()
+        self.monitors.iter().map(|it| it.monitor.size()).sum::<u64>() + self.integrity.size()
     }
 }

@@ -8,11 +8,12 @@ use kernel::ids::{NodeId, RecordId};
 use kernel::time::{Duration, Time};
 use kernel::verdicts::Verdict;
 
+use super::durability::{History, Losses, log_of};
 use super::ledger::Deadlines;
 use super::{Checks, Occasion, damage};
 use crate::model::{self, BlockId, Comparison, Key, Kind, Model};
 use crate::runtime::observation::Observation;
-use crate::runtime::statement::{Commit, TransactionId, Version};
+use crate::runtime::statement::{Commit, TransactionId};
 
 /// A rule for each commit of a store.
 #[derive(Clone, Debug, Hash)]
@@ -107,123 +108,29 @@ impl Checks for Writes {
     }
 }
 
-/// Follows the primaries of a shard, to tell when an acknowledged commit is not in the log of the latest one.
-#[derive(Clone, Debug, Default, Hash)]
-struct History {
-    /// The last commit that was acknowledged, with its request.
-    acknowledged: Option<(Version, u32, Unhashed<RecordId>)>,
-    /// The latest term, and the last entry that its primary had when it took over.
-    latest: (u32, Version),
-}
-
-impl History {
-    /// The request whose acknowledged commit is lost by this news, and the record of that commit.
-    fn loses(&mut self, news: &Observation, record: RecordId) -> Option<(u32, RecordId)> {
-        match news {
-            Observation::Committed { version, commit, .. }
-                if version.term() < self.latest.0 && *version > self.latest.1 =>
-            {
-                return Some((commit.request, record));
-            }
-            Observation::Committed { version, commit, .. }
-                if self.acknowledged.is_none_or(|it| it.0 < *version) =>
-            {
-                self.acknowledged = Some((*version, commit.request, Unhashed(record)));
-            }
-            Observation::Promoted { term, last, .. } if *term >= self.latest.0 => {
-                if *term > self.latest.0 {
-                    self.latest = (*term, *last);
-                }
-                return self
-                    .acknowledged
-                    .take_if(|it| it.0 > *last)
-                    .map(|(_, request, record)| (request, record.0));
-            }
-            _ => {}
-        }
-        None
-    }
-}
-
-/// The log that news are about.
-fn log_of(news: &Observation) -> Option<NodeId> {
-    if let Observation::Committed { log, .. } | Observation::Promoted { log, .. } = news {
-        Some(*log)
-    } else {
-        None
-    }
-}
-
 /// Acknowledged writes stay.
 #[derive(Clone, Debug, Hash)]
 pub struct Durability {
     store: BlockId,
-    logs: BTreeMap<NodeId, History>,
-    acknowledged: Unhashed<BTreeMap<NodeId, damage::Acknowledged>>,
-    /// Without a primary: the latest acknowledged version of each row.
-    rows: BTreeMap<Key, Version>,
+    losses: Losses,
 }
 
 impl Durability {
     pub fn new(store: BlockId) -> Durability {
-        Durability {
-            store,
-            logs: BTreeMap::new(),
-            acknowledged: Unhashed::default(),
-            rows: BTreeMap::new(),
-        }
-    }
-
-    /// Without a primary, a write is lost with the last disk that has it. These are the keys of such writes.
-    fn wiped_keys(&self, at: &Occasion) -> Vec<Key> {
-        let disk = at.cluster.disk(at.node);
-        let is_wiped =
-            disk.boots == 0 || disk.kept.has_lost_data && disk.kept.data.row_count() == 0;
-        if at.block_id() != self.store || !is_wiped {
-            return Vec::new();
-        }
-        let has = |node: NodeId, key: Key, version: Version| {
-            at.cluster.disk(node).kept.data.row(key, 0).version >= version
-        };
-        let is_lost = |(key, version): &(&Key, &Version)| {
-            !at.block().ids().any(|node| has(node, **key, **version))
-        };
-        self.rows.iter().filter(is_lost).map(|(key, _)| *key).collect()
+        Durability { store, losses: Losses::default() }
     }
 }
 
 impl Checks for Durability {
     fn observe(&mut self, news: &Observation, at: &mut Occasion) -> Verdict {
-        let Some(log) = log_of(news).filter(|_| at.block_id() == self.store) else { return Ok(()) };
-        if let Observation::Committed { commit, .. } = news {
-            at.exercise();
-            if let Some(version) = commit.timestamp {
-                commit.writes.iter().for_each(|write| {
-                    _ = self
-                        .rows
-                        .entry(write.key)
-                        .and_modify(|it| *it = version.max(*it))
-                        .or_insert(version)
-                });
-            }
-        }
-        if matches!(&at.block().kind, Kind::Store(it) if it.is_leaderless()) {
+        if at.block_id() != self.store {
             return Ok(());
         }
+        *at.is_exercised |= matches!(news, Observation::Committed { .. });
+        let lost = self.losses.observe(news, at.block(), at.cluster.record);
+        at.damage_at(at.node, damage::LOST_WRITE, lost.count);
 
-        let history = self.logs.entry(log).or_default();
-        let lost = history.loses(news, at.cluster.record);
-        let acknowledged = self.acknowledged.0.entry(log).or_default();
-        match *news {
-            Observation::Committed { .. } if lost.is_some() => at.damage(damage::LOST_WRITE),
-            Observation::Committed { version, .. } => acknowledged.add(version),
-            Observation::Promoted { term, last, .. } if term == history.latest.0 => {
-                at.damage_at(at.node, damage::LOST_WRITE, acknowledged.truncate(last));
-            }
-            _ => {}
-        }
-
-        let Some((request, record)) = lost else { return Ok(()) };
+        let Some((request, record)) = lost.example else { return Ok(()) };
         at.blame_request(request);
         let reason = match news {
             Observation::Promoted { .. } => format!(
@@ -239,22 +146,25 @@ impl Checks for Durability {
     }
 
     fn conclude(&mut self, at: &mut Occasion) -> Verdict {
-        at.cluster.violation_if(self.wiped_keys(at).first(), |key| {
+        if at.block_id() != self.store {
+            return Ok(());
+        }
+        let wiped = self.losses.wiped_keys(at.block(), at.cluster, at.node);
+        at.cluster.violation_if(wiped.first(), |key| {
             at.blame_key(*key);
             format!("{} had the last copy of an acknowledged write of key {key}", at.name())
         })
     }
 
     fn count_missing(&mut self, at: &Occasion) {
-        for key in self.wiped_keys(at) {
-            self.rows.remove(&key);
-            at.damage(damage::LOST_WRITE);
+        if at.block_id() == self.store {
+            let lost = self.losses.forget_wiped(at.block(), at.cluster, at.node);
+            at.damage_at(at.node, damage::LOST_WRITE, lost);
         }
     }
 
     fn size(&self) -> u64 {
-        24 * self.rows.len() as u64
-            + self.acknowledged.0.values().map(damage::Acknowledged::size).sum::<u64>()
+        self.losses.size()
     }
 }
 

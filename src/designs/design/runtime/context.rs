@@ -6,9 +6,9 @@ use kernel::time::{Duration, Time};
 use pattern::Cx;
 use pattern::telemetry::{Change, Tracer};
 
-use super::message::{Caller, Message, Outcome};
+use super::message::{Caller, Message, Origin, Outcome};
 use super::meter::Meters;
-use super::observation::Observation;
+use super::observation::{Deed, EventKey, Observation, Stage};
 use super::timers::{Backlog, Timer};
 use crate::Design;
 use crate::declaration::WAITING;
@@ -39,6 +39,7 @@ pub struct Context<'a, 'w> {
     pub common: &'a mut Common,
     pub meters: &'a mut Meters,
     pub observations: &'a mut Vec<Observation>,
+    pub deeds: &'a mut Vec<Deed>,
     /// The last serial number, which is on the disk.
     pub serial: &'a mut u32,
     pub tracer: Option<&'a Tracer>,
@@ -141,6 +142,19 @@ impl<'a> Context<'a, '_> {
         }
         if !self.model.promises.is_empty() {
             self.observations.push(observation);
+        }
+    }
+
+    /// Tells the checks what has become of a store's log.
+    pub fn observe_log(&mut self, news: Observation) {
+        self.deeds.push(Deed::Logged(news.clone()));
+        self.observe(news);
+    }
+
+    /// Tells them how far the event of a request has come.
+    pub fn advance_event(&mut self, key: EventKey, stage: Stage) {
+        if key.request != Origin::PROBE {
+            self.deeds.push(Deed::Event(key, stage));
         }
     }
 

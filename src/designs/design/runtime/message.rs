@@ -241,7 +241,7 @@ impl Request {
 
 impl Origin {
     /// The number of health checks and of the steps at start-up, which no load sends.
-    const PROBE: u32 = u32::MAX;
+    pub const PROBE: u32 = u32::MAX;
 
     /// The origin of a health check.
     pub fn probe() -> Origin {

@@ -1,4 +1,4 @@
-//! What nodes tell the checks of the promises. No node reads it.
+//! What nodes tell the checks. No node reads it.
 
 use std::sync::Arc;
 
@@ -6,9 +6,10 @@ use kernel::ids::NodeId;
 use kernel::time::Duration;
 
 use super::failure::Reason;
-use super::message::Seen;
+use super::keys::IdempotencyKey;
+use super::message::{Event, Origin, Seen};
 use super::statement::{Commit, Version};
-use crate::model::{FactId, Key};
+use crate::model::{BlockId, FactId, Key};
 
 /// Something that has happened at a node.
 #[derive(Clone, Debug)]
@@ -78,4 +79,54 @@ pub struct Fact {
     pub key: Key,
     /// The place of the request among those of its key.
     pub order: u32,
+}
+
+/// What a node has done to data. Unlike an [`Observation`], this is told without any promise, and is no reason to check one.
+#[derive(Clone, Debug)]
+pub enum Deed {
+    /// A step has stated a fact.
+    Fact {
+        fact: FactId,
+        amount: i64,
+        by: IdempotencyKey,
+    },
+    /// A step of this request is being undone.
+    Compensating(u32),
+    /// A user's request has ended with an error that is no proper response.
+    Failed(u32),
+    /// A store has committed, has a new primary, or was emptied.
+    Logged(Observation),
+    Event(EventKey, Stage),
+    /// The node of a broker has begun to lead in this term.
+    Leads(u32),
+}
+
+/// What all copies of an event for one consumer group have in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct EventKey {
+    pub broker: BlockId,
+    pub request: u32,
+    pub path: u32,
+}
+
+impl EventKey {
+    pub fn of(broker: BlockId, subscription: u16, event: &Event) -> EventKey {
+        EventKey::of_task(broker, event.origin.then(subscription.into()))
+    }
+
+    /// That of the event which a task with this origin processes.
+    pub fn of_task(broker: BlockId, Origin { request, path, .. }: Origin) -> EventKey {
+        EventKey { broker, request, path }
+    }
+}
+
+/// How far an event has come.
+#[derive(Clone, Copy, Debug)]
+pub enum Stage {
+    /// The leader of this term has published it.
+    Accepted(u32),
+    /// The broker no longer has it.
+    HandedOver,
+    /// It is processed, or is a dead letter.
+    Done,
 }

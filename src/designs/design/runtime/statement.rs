@@ -113,6 +113,8 @@ pub struct Commit {
     pub request: u32,
     pub key: Key,
     pub order: u32,
+    /// The path of its first statement, which a repetition has too.
+    pub path: Unhashed<u32>,
     pub writes: Vec<RowWrite>,
     pub facts: Vec<(FactId, i64)>,
     pub events: Vec<(EdgeId, Event)>,

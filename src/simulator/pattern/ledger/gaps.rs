@@ -23,7 +23,7 @@ impl Stretch {
 }
 
 /// The gaps of one class of requests.
-#[derive(Clone, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Gaps {
     /// The serial number of the newest request, while it waits.
     newest: Option<u64>,
@@ -53,12 +53,14 @@ impl Gaps {
         gaps
     }
 
-    pub(super) fn want(&mut self, since: Time, serial: u64) {
+    /// A request begins.
+    pub fn want(&mut self, since: Time, serial: u64) {
         self.newest = Some(serial);
         self.waiting_since.get_or_insert(since.max(self.last_served));
     }
 
-    pub(super) fn end(&mut self, now: Time, serial: u64, is_served: bool) {
+    /// A request ends.
+    pub fn end(&mut self, now: Time, serial: u64, is_served: bool) {
         if is_served {
             self.close(now);
             self.last_served = now;

@@ -17,6 +17,7 @@ use super::topics::{Change, Topics, Version};
 use crate::blocks::terms;
 use crate::model::{self, Acks};
 use crate::runtime::message::Message;
+use crate::runtime::observation::Deed;
 use crate::runtime::timers::Timer;
 
 /// The maximum number of changes that a leader keeps for followers.
@@ -129,6 +130,7 @@ impl Handler<'_, '_, '_> {
         let followers = self.peers().map(follower).collect();
         self.broker.role = Role::Leader { log: VecDeque::new(), followers };
         self.open_groups();
+        self.cx.deeds.push(Deed::Leads(self.disk.term));
 
         if self.declared.replicas > 1 {
             self.cx.cancel_timer(Timer::Takeover);

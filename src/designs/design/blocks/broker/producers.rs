@@ -13,7 +13,7 @@ use crate::model::{Fails, Overflow, Reliability};
 use crate::runtime::failure::Reason;
 use crate::runtime::keys::IdempotencyKey;
 use crate::runtime::message::{Body, Caller, Event, Origin, Reply, Request};
-use crate::runtime::observation::{Fact, Observation};
+use crate::runtime::observation::{EventKey, Fact, Observation, Stage};
 use crate::runtime::slots::{Handle, Slots};
 use crate::runtime::timers::Timer;
 
@@ -175,13 +175,17 @@ impl Handler<'_, '_, '_> {
         }
     }
 
-    /// Tells the promises of the event that is published next.
+    /// Tells the checks of the event that is published next.
     fn observe(&mut self, staged: &Staged) {
         let Event { topic, value, origin: Origin { request, key, .. } } = staged.event;
         let cx = &mut *self.cx;
         let declared = &cx.block.operations[usize::from(topic)];
         cx.trace_effect(request, None, || Effect::Published { topic: declared.name.clone(), key });
         declared.fact.into_iter().for_each(|fact| cx.trace_fact(request, None, fact, 1));
+        for subscription in self.declared.groups_of(topic) {
+            let key = EventKey::of(cx.block_id(), subscription, &staged.event);
+            cx.advance_event(key, Stage::Accepted(self.disk.term));
+        }
 
         let order = self.disk.next_order(topic, self.declared);
         let fact = |fact| Observation::Fact(Fact { fact, amount: 1, request, key, order });

@@ -15,6 +15,7 @@ use crate::runtime::context::{Context, MIN_DELAY};
 use crate::runtime::failure::Reason;
 use crate::runtime::message::{Event, Message};
 use crate::runtime::meter::{Meter, Transition};
+use crate::runtime::observation::{EventKey, Stage};
 
 /// A consumer group while its broker handles an event.
 pub struct Reader<'a, 'b, 'w> {
@@ -67,6 +68,12 @@ impl Reader<'_, '_, '_> {
             error: error.map(|reason| reason.word()),
         });
         self.dead.extend(error.map(|_| stored.event));
+
+        // Otherwise its consumer has said that it is done.
+        if error.is_some() || self.subscription.commit == model::Commit::Before {
+            let key = EventKey::of(self.cx.block_id(), self.id, &stored.event);
+            self.cx.advance_event(key, error.map_or(Stage::HandedOver, |_| Stage::Done));
+        }
     }
 
     /// The back-off after so many failed deliveries of an event; none if it is given up. Without a number of retries,

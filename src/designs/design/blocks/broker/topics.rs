@@ -200,6 +200,22 @@ impl Topics {
         self.topics[subscription.topic].unacknowledged(of(subscription, partition))
     }
 
+    /// The events that a group is not done with, each with its subscription.
+    pub fn pending<'a>(
+        &'a self,
+        declared: &'a model::Broker,
+    ) -> impl Iterator<Item = (u16, &'a Event)> {
+        let groups = (0..).zip(declared.subscriptions.iter().zip(&self.groups));
+        groups.flat_map(move |(id, (subscription, position))| {
+            let partitions = 0..declared.partitions.unwrap_or(1);
+            let unread = partitions.flat_map(move |index| self.unread(subscription, index));
+            let taken = position.taken.values().map(|pending| &pending.stored);
+            let staged = self.staged.iter().map(|staged| &staged.event);
+            let events = unread.chain(taken).map(|stored| &stored.event).chain(staged);
+            events.map(move |event| (id, event))
+        })
+    }
+
     /// The lag of the group that is furthest behind.
     pub(super) fn lag(&self) -> u32 {
         self.groups.iter().map(|group| group.lag).max().unwrap_or(0)

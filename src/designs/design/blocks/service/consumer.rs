@@ -9,10 +9,11 @@ use common::unhashed::Unhashed;
 use kernel::ids::NodeId;
 use kernel::time::Time;
 
-use super::Handler;
+use super::{Handler, Service};
 use crate::blocks::broker::{Acknowledgement, Delivery, POLL, Poll, Receipt};
-use crate::model::{self, Block, Kind, Polling};
+use crate::model::{self, Block, Kind, Model, Polling};
 use crate::runtime::message::{Event, Message, Outcome};
+use crate::runtime::observation::{EventKey, Stage};
 use crate::runtime::runner::{Client, Task};
 use crate::runtime::timers::Timer;
 
@@ -47,6 +48,31 @@ impl Consumer {
     pub fn size(&self) -> u64 {
         self.batches.values().map(|it| 100 + 80 * it.left.len() as u64).sum()
     }
+}
+
+impl Service {
+    /// The events that it has got and not finished.
+    pub fn events<'a>(
+        &'a self,
+        model: &'a Model,
+        block: &'a Block,
+    ) -> impl Iterator<Item = EventKey> {
+        let begun = self.runner.tasks.iter().filter_map(|(_, task)| event_of(task, model, block));
+        let consumers = block.operations.iter().zip(&self.consumers);
+        let consumers =
+            consumers.filter_map(|(operation, state)| Some((operation.consumer?, state)));
+        begun.chain(consumers.flat_map(move |(declared, state)| {
+            let broker = model.edge(declared.edge).from;
+            let events = state.batches.values().flat_map(|batch| &batch.left);
+            events.map(move |event| EventKey::of(broker, declared.subscription, event))
+        }))
+    }
+}
+
+/// The event that a task processes, if it is that of a consumer.
+fn event_of(task: &Task, model: &Model, block: &Block) -> Option<EventKey> {
+    let consumer = block.operations[usize::from(task.operation)].consumer?;
+    Some(EventKey::of_task(model.edge(consumer.edge).from, task.origin))
 }
 
 /// Where an operation gets its events.
@@ -212,6 +238,14 @@ impl<'b> Handler<'_, 'b, '_> {
         task.value = event.value;
         self.admit(task, consumer.edge);
         true
+    }
+
+    /// Tells the checks if a task has processed an event. A saga can do that after a restart, when nobody waits for it.
+    pub(super) fn note_processed(&mut self, task: &Task, result: &Outcome) {
+        let is_processed = result.err().is_none_or(|failure| failure.reason.is_final());
+        if let Some(key) = event_of(task, self.cx.model, self.cx.block).filter(|_| is_processed) {
+            self.cx.advance_event(key, Stage::Done);
+        }
     }
 
     /// An event was processed, or has failed. One that is rejected counts as processed.

@@ -146,6 +146,11 @@ impl Service {
         self.runner.view(model, block, now, view);
     }
 
+    /// The numbers of the requests that it works on.
+    pub fn requests(&self) -> impl Iterator<Item = u32> {
+        self.runner.tasks.iter().map(|(_, task)| task.origin.request)
+    }
+
     pub fn leads(&self) -> bool {
         self.token.is_some()
     }
@@ -471,6 +476,7 @@ impl Handler<'_, '_, '_> {
         let concurrent = &mut self.it.concurrent[usize::from(task.operation)];
         *concurrent = concurrent.saturating_sub(1);
         respond(handle, &task, result, self.cx);
+        self.note_processed(&task, &result);
         if let Some(worker) = task.worker {
             self.release(worker);
         }

@@ -1,6 +1,7 @@
 //! The disk of a store's node: its rows and all else that its log changes. Replicas apply the same entries.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use common::lease::Lease;
@@ -28,10 +29,26 @@ pub struct Data {
     pub leases: BTreeMap<Key, Lease<u32>>,
     /// The transactions that have voted to commit, and wait for the decision.
     pub prepared: BTreeMap<TransactionId, Arc<Commit>>,
-    /// The commits that the promises have yet to hear of.
-    pub unobserved: VecDeque<(Version, Arc<Commit>)>,
+    pub unobserved: Unobserved,
     /// The events that no broker has acknowledged yet, each with the index of its entry.
     pub outbox: VecDeque<(u64, EdgeId, Event)>,
+}
+
+/// The commits that the checks have yet to hear of, each with whether a promise is about it.
+#[derive(Clone, Debug, Default)]
+pub struct Unobserved(pub VecDeque<(Version, Arc<Commit>, bool)>);
+
+impl Unobserved {
+    fn promised(&self) -> impl Iterator<Item = (Version, &Arc<Commit>)> {
+        self.0.iter().filter(|it| it.2).map(|it| (it.0, &it.1))
+    }
+}
+
+/// The others are only counted, and must leave the digests of snapshots as they are.
+impl Hash for Unobserved {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        Vec::from_iter(self.promised()).hash(state);
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -128,22 +145,27 @@ impl Data {
         }
         self.outbox
             .extend(commit.events.iter().map(|(edge, event)| (self.last.index(), *edge, *event)));
-        if is_watched || !commit.facts.is_empty() || commit.part_of.is_some() {
-            self.unobserved.push_back((self.last, commit));
-        }
+        let is_promised = is_watched || !commit.facts.is_empty() || commit.part_of.is_some();
+        self.unobserved.0.push_back((self.last, commit, is_promised));
     }
 
-    /// The index up to which all commits were observed and all events published.
+    /// The index up to which the promises have heard of their commits, and all events are published.
     pub fn relayed(&self) -> u64 {
-        let firsts =
-            [self.unobserved.front().map(|it| it.0.index()), self.outbox.front().map(|it| it.0)];
+        let promised = self.unobserved.promised().next().map(|it| it.0.index());
+        let firsts = [promised, self.outbox.front().map(|it| it.0)];
         firsts.into_iter().flatten().min().map_or(self.last.index(), |first| first - 1)
     }
 
+    /// The index up to which all commits were observed.
+    pub fn observed(&self) -> u64 {
+        self.unobserved.0.front().map_or(self.last.index(), |first| first.0.index() - 1)
+    }
+
     /// Forgets what the primary has observed and published.
-    pub fn forget_relayed(&mut self, index: u64) {
-        while self.unobserved.pop_front_if(|it| it.0.index() <= index).is_some() {}
-        while self.outbox.pop_front_if(|it| it.0 <= index).is_some() {}
+    pub fn forget_relayed(&mut self, relayed: u64, observed: u64) {
+        while self.unobserved.0.pop_front_if(|it| it.0.index() <= relayed.min(observed)).is_some() {
+        }
+        while self.outbox.pop_front_if(|it| it.0 <= relayed).is_some() {}
     }
 
     /// The number of rows that were written.
@@ -154,7 +176,7 @@ impl Data {
     /// About how many bytes it takes.
     pub fn size(&self) -> u64 {
         let small = self.rows.len() + self.fences.len() + self.leases.len();
-        let commits = self.prepared.len() + self.unobserved.len();
+        let commits = self.prepared.len() + self.unobserved.0.len();
         48 * small as u64 + 400 * commits as u64 + 100 * self.outbox.len() as u64 + self.keys.size()
     }
 }

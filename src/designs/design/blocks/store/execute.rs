@@ -224,7 +224,8 @@ impl Handler<'_, '_, '_> {
 
 /// A commit of a request, without any change yet.
 pub(super) fn new_commit(origin: &Origin) -> Commit {
-    Commit { request: origin.request, key: origin.key, order: origin.order, ..Commit::default() }
+    let Origin { request, key, order, path, .. } = *origin;
+    Commit { request, key, order, path: Unhashed(path), ..Commit::default() }
 }
 
 /// The other request that has written a row since a request read this version of it.

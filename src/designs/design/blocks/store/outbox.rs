@@ -11,7 +11,7 @@ use super::data::Entry;
 use crate::model::EdgeId;
 use crate::runtime::calls::{Aim, Outgoing, Owner, Persistence};
 use crate::runtime::message::{Body, Event, Origin};
-use crate::runtime::observation::Observation;
+use crate::runtime::observation::{Deed, Observation};
 
 /// The maximum number of events that are published together.
 const BATCH: usize = 500;
@@ -28,10 +28,15 @@ impl Handler<'_, '_, '_> {
             return false;
         }
         let (durable, log) = (self.durable(), self.log());
-        while let Some((version, commit)) =
-            self.data.unobserved.pop_front_if(|it| it.0.index() <= durable)
+        while let Some((version, commit, is_promised)) =
+            self.data.unobserved.0.pop_front_if(|it| it.0.index() <= durable)
         {
-            self.cx.observe(Observation::Committed { log, version, commit });
+            let has_writes = !commit.writes.is_empty();
+            let news = Observation::Committed { log, version, commit };
+            if is_promised {
+                self.cx.observe(news.clone());
+            }
+            self.cx.deeds.extend(has_writes.then_some(Deed::Logged(news)));
         }
         // Only a store that calls other blocks can have an outbox.
         if !self.cx.block.edges.is_empty() {
@@ -74,7 +79,7 @@ impl Handler<'_, '_, '_> {
             return;
         }
         self.append(Entry::Truncate);
-        self.cx.observe(Observation::Truncated);
+        self.cx.observe_log(Observation::Truncated);
         for &(edge, subscription) in self
             .declared
             .projections

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use common::unhashed::Unhashed;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::view::NodeView;
@@ -35,6 +36,7 @@ pub enum Replication {
         after: u64,
         entries: Vec<Entry>,
         relayed: u64,
+        observed: Unhashed<u64>,
     },
     Snapshot(Arc<Data>),
     /// The last index of a backup, unless it needs a snapshot, and whether it has missed entries after that.
@@ -175,7 +177,7 @@ impl Handler<'_, '_, '_> {
         };
         let backups = self.peers().filter(|_| self.declared.has_backups()).map(backup).collect();
         self.it.role = Role::Primary(Primary { backups, ..Primary::default() });
-        self.cx.observe(Observation::Promoted { log: self.log(), term: *self.term, last, sum });
+        self.cx.observe_log(Observation::Promoted { log: self.log(), term: *self.term, last, sum });
         self.restore_prepared();
         if self.declared.has_backups() {
             self.cx.cancel_timer(Timer::Takeover);
@@ -273,7 +275,7 @@ impl Handler<'_, '_, '_> {
         let Role::Primary(Primary { log, backups, delayed, .. }) = &mut self.it.role else {
             return;
         };
-        let relayed = self.data.relayed();
+        let (relayed, observed) = (self.data.relayed(), Unhashed(self.data.observed()));
         let last = self.data.last.index() - delayed.len() as u64;
         let kept = log.len().saturating_sub(delayed.len());
         for backup in backups {
@@ -289,6 +291,7 @@ impl Handler<'_, '_, '_> {
                     after,
                     entries,
                     relayed,
+                    observed,
                 }),
             );
         }
@@ -324,11 +327,11 @@ impl Handler<'_, '_, '_> {
             | Replication::Vote(_)
             | Replication::PreVote(_)
             | Replication::RequestVote { .. } => return,
-            Replication::Entries { after, entries, relayed, .. }
+            Replication::Entries { after, entries, relayed, observed, .. }
                 if is_current && self.data.term == term =>
             {
                 let has_gap = self.on_entries(after, entries);
-                self.data.forget_relayed(relayed);
+                self.data.forget_relayed(relayed, observed.0);
                 return self.confirm(from, true, has_gap);
             }
             Replication::Snapshot(data)

@@ -29,7 +29,7 @@ use super::faults::Faults;
 use super::keys::IdempotencyKey;
 use super::message::{Message, Origin, Outcome};
 use super::meter::{Meters, Transition, Usage};
-use super::observation::{Fact, Observation};
+use super::observation::{Deed, Fact, Observation};
 use super::slots::{Handle, Slots};
 use super::statement::TransactionId;
 use super::timers::Timer;
@@ -338,6 +338,14 @@ impl Runner {
                         let sum = self.facts.entry(*fact).or_default();
                         *sum = sum.saturating_add(amount);
                         cx.trace_fact(request, Some(handle), *fact, amount);
+                        let by = task.origin_of(0).idempotency_key();
+                        let is_effect = amount != 0
+                            && cx.block.operations[usize::from(task.operation)].has_own_effects();
+                        cx.deeds.extend(is_effect.then_some(Deed::Fact {
+                            fact: *fact,
+                            amount,
+                            by,
+                        }));
                         cx.observe(Observation::Fact(Fact {
                             fact: *fact,
                             amount,
@@ -498,6 +506,7 @@ impl Runner {
                 let undo =
                     super::calls::Outgoing { owner: Owner::Aside(handle), ..undo.call.clone() };
                 note(cx, SagaState::Running, SagaState::Compensating);
+                cx.deeds.push(Deed::Compensating(task.origin.request));
                 cx.meters.edges[cx.model.edge(undo.edge).slot].compensations += 1;
                 self.calls.start(undo, cx);
             }

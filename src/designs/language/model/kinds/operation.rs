@@ -48,6 +48,17 @@ pub struct Consumer {
 }
 
 impl Operation {
+    /// Whether its facts are effects of their own. Beside a call that changes something, a fact only names what that has done.
+    pub fn has_own_effects(&self) -> bool {
+        let may_change = |request: &crate::model::Request| {
+            use crate::model::Query::{Operation, Publish, Write};
+            matches!(request.query, Operation(..) | Write(_) | Publish(..))
+        };
+        !self.program.iter().any(
+            |step| matches!(step, Instruction::Call(call) if call.requests.iter().any(may_change)),
+        )
+    }
+
     /// An operation without steps.
     pub(in crate::model) fn new(name: String, settings: &Settings) -> Operation {
         Operation {

@@ -1,0 +1,188 @@
+//! Finds the requests that are half done: they have failed with an effect in one block, and none in another that they require.
+//!
+//! A block is required if every request of the load has an effect there. So nothing under a condition, a `try` or a fallback
+//! is. A saga, a compensation and a cron job may each set a request right, so those leave nothing half done.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use kernel::time::Time;
+use pattern::declare::Cluster;
+
+use super::IN_FLIGHT_MAX;
+use crate::Design;
+use crate::blocks::State;
+use crate::model::{Arrivals, BlockId, Instruction, Kind, Model, Operation, Query, Request};
+use crate::promises::marks::Marks;
+
+/// Calls can form a cycle.
+const CALLS_MAX: usize = 1_000;
+
+#[derive(Clone, Debug, Default)]
+pub struct Halves {
+    /// For each load, the blocks that it requires in their order, if there are several.
+    required: Option<Arc<[Vec<BlockId>]>>,
+    affected: Marks<BlockId>,
+    failed: Marks<()>,
+    compensated: Marks<()>,
+    /// The latest failures, whose calls may still be on their way.
+    recent: VecDeque<(Time, u32)>,
+}
+
+impl Halves {
+    fn is_followed(&mut self, request: u32, model: &Model) -> bool {
+        let required = self.required.get_or_insert_with(|| required(model));
+        !required.is_empty() && !required[request as usize % required.len()].is_empty()
+    }
+
+    pub fn affect(&mut self, request: u32, block: BlockId, model: &Model) {
+        if self.is_followed(request, model) {
+            self.affected.insert(request, block);
+        }
+    }
+
+    pub fn compensate(&mut self, request: u32) {
+        self.compensated.insert(request, ());
+    }
+
+    pub fn fail(&mut self, request: u32, now: Time, model: &Model) {
+        if self.is_followed(request, model) {
+            self.failed.insert(request, ());
+            self.recent.push_back((now, request));
+            while self.recent.pop_front_if(|(at, _)| now.since(*at) >= IN_FLIGHT_MAX).is_some() {}
+        }
+    }
+
+    /// For each such request, the first block that lacks its effect.
+    pub fn lacking(&self, cluster: &Cluster<Design>) -> Vec<BlockId> {
+        let Some(required) = self.required.as_ref().filter(|_| !self.recent.is_empty()) else {
+            return Vec::new();
+        };
+        // A paused node may yet do anything.
+        if cluster.ids().any(|id| cluster.is_paused(id)) {
+            return Vec::new();
+        }
+        let recent = self.recent.iter().filter(|(at, _)| cluster.now.since(*at) < IN_FLIGHT_MAX);
+        let mut open = BTreeSet::from_iter(recent.map(|(_, request)| *request));
+        for id in cluster.ids() {
+            if let Some(State::Service(service)) = cluster.node(id).map(|node| &node.state) {
+                open.extend(service.requests());
+            }
+        }
+
+        let lacks = |(request, ()): (u32, ())| {
+            let has = |block: &&BlockId| self.affected.contains(request, **block);
+            let mut blocks = required[request as usize % required.len()].iter();
+            let is_left = blocks.clone().any(|block| has(&block))
+                && !open.contains(&request)
+                && !self.compensated.contains(request, ());
+            blocks.find(|block| is_left && !has(block)).copied()
+        };
+        self.failed.iter().filter_map(lacks).collect()
+    }
+
+    /// About how many bytes it takes.
+    pub fn size(&self) -> u64 {
+        self.affected.size() + self.failed.size() + self.compensated.size()
+    }
+}
+
+fn required(model: &Model) -> Arc<[Vec<BlockId>]> {
+    let loads = || model.loads.iter().map(|load| (*load, model.block(*load)));
+    let has_job = loads().any(|(_, block)| {
+        matches!(&block.kind, Kind::Load(load) if matches!(load.arrivals, Arrivals::Every(_)))
+    });
+    let of_load = |(id, load): (BlockId, &crate::model::Block)| {
+        let mut walk = Walk { model, blocks: Vec::new(), calls: 0 };
+        load.operations.first().and_then(|operation| walk.operation(id, operation));
+        if has_job || walk.blocks.len() < 2 { Vec::new() } else { walk.blocks }
+    };
+    loads().map(of_load).collect()
+}
+
+/// Follows the steps that every request takes. Its methods return `None` where the rest is uncertain.
+struct Walk<'a> {
+    model: &'a Model,
+    blocks: Vec<BlockId>,
+    calls: usize,
+}
+
+impl Walk<'_> {
+    fn operation(&mut self, block: BlockId, operation: &Operation) -> Option<()> {
+        self.calls += 1;
+        if operation.is_saga || self.calls > CALLS_MAX {
+            return None;
+        }
+        let program = &operation.program;
+
+        let mut address = 0;
+        while let Some(step) = program.get(address) {
+            address += 1;
+            match step {
+                Instruction::Fact(..) if operation.has_own_effects() => self.require(block),
+                Instruction::Call(call) => {
+                    call.requests.iter().try_for_each(|request| self.request(request))?;
+                }
+                Instruction::Unless(_, to) | Instruction::Try(to) => {
+                    let to = usize::from(*to);
+                    let end = match program[to - 1] {
+                        Instruction::Jump(over) => usize::from(over),
+                        _ => to,
+                    };
+                    // A handler with a call may be a compensation.
+                    let is_call = |it: &Instruction| {
+                        matches!(
+                            it,
+                            Instruction::Call(_) | Instruction::Send(_) | Instruction::Fact(..)
+                        )
+                    };
+                    if matches!(step, Instruction::Try(_)) && program[to..end].iter().any(is_call) {
+                        self.blocks.clear();
+                        return None;
+                    }
+                    address = end;
+                }
+                // Its writes take effect together.
+                Instruction::Begin(.., end) => {
+                    let inside = &program[address..usize::from(*end)];
+                    let store = inside.iter().map_while(|step| match step {
+                        Instruction::Unless(..) | Instruction::Try(_) => None,
+                        Instruction::Call(call) => Some(&call.requests[..]),
+                        _ => Some(&[][..]),
+                    });
+                    let first = store.flatten().find(|it| matches!(it.query, Query::Write(_)));
+                    first.into_iter().try_for_each(|write| self.request(write))?;
+                    address = usize::from(*end);
+                }
+                Instruction::Jump(_) | Instruction::Fail | Instruction::Reject => return None,
+                _ => {}
+            }
+        }
+        Some(())
+    }
+
+    fn request(&mut self, request: &Request) -> Option<()> {
+        let edge = self.model.edge(request.edge);
+        let callee = self.model.block(edge.to);
+        match (&request.query, &callee.kind) {
+            _ if edge.policy.has_fallback => {}
+            (Query::Operation(index, _), _) => {
+                self.operation(edge.to, &callee.operations[usize::from(*index)])?;
+            }
+            (Query::Write(_), Kind::Store(_)) => self.require(edge.to),
+            (Query::Publish(topic, _), Kind::Broker(broker))
+                if broker.groups_of(*topic).next().is_some() =>
+            {
+                self.require(edge.to);
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    fn require(&mut self, block: BlockId) {
+        if !self.blocks.contains(&block) {
+            self.blocks.push(block);
+        }
+    }
+}

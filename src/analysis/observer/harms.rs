@@ -7,11 +7,11 @@ use kernel::prose::{self, agree, count, number};
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
 use pattern::ledger::{self, Slot};
-use pattern::statistics::DamageClass;
 use run::Sim;
-use run::assessment::{Assessment, PropertyResult, ongoing_results};
+use run::assessment::{Assessment, PropertyResult};
+use scenario::Scenario;
 
-use crate::story::{Fact, report_of};
+use crate::story::{Fact, final_results, report_of};
 use crate::{Count, Harm, Story};
 
 /// A property whose name is a longer sentence goes by its id.
@@ -21,6 +21,8 @@ const NAME_MAX: usize = 60;
 pub enum Metric {
     /// Operations that have suffered a harm.
     Harmed(Harm),
+    /// Requests that have had only some of their effects.
+    HalfDone,
     /// 1 if the property with this id is broken.
     Property(&'static str),
     /// Running nodes that a failure detector takes for dead.
@@ -82,9 +84,9 @@ impl Metric {
 }
 
 impl Harms {
-    /// The harms up to the cursor.
-    pub fn of(sim: &dyn Sim) -> Harms {
-        let assessments = ongoing_results(sim);
+    /// The harms of a scenario's run that ends at its cursor.
+    pub fn of(scenario: &Scenario, sim: &dyn Sim) -> Harms {
+        let assessments = final_results(scenario, sim);
         let report = report_of(sim);
         let story = Story::of(sim, &assessments, report.as_ref());
 
@@ -166,12 +168,16 @@ impl Harms {
     }
 
     fn add_outcomes(&mut self, sim: &dyn Sim, story: &Story) {
-        let (mut lost, mut duplicated, mut backlog) = (0, 0, 0);
+        let (mut lost, mut duplicated, mut halves, mut backlog) = (0, 0, 0, 0);
+        let mut subject = "";
         for outcome in &story.outcomes {
             let size = outcome.size.unwrap_or(0);
             match &outcome.fact {
-                Fact::Damaged(damage) if damage.class == DamageClass::Lost => lost += size,
-                Fact::Damaged(_) => duplicated += size,
+                Fact::Lost(noun) => {
+                    (subject, lost) = (if lost == 0 { *noun } else { "record" }, lost + size);
+                }
+                Fact::Repeated(..) => duplicated += size,
+                Fact::HalfDone(_) => halves += size,
                 Fact::Backlog(_, false) | Fact::Lag(_) => backlog += size,
                 _ => {}
             }
@@ -183,11 +189,16 @@ impl Harms {
         self.add(Metric::Backlog, Gravity::Delay, backlog, "backlog", clause);
 
         if sim.language().is_some() {
-            let clause = counted(lost, "acknowledged write", "is lost", "are lost");
-            self.add(Metric::Harmed(Harm::Lost), Gravity::Data, lost, "writes lost", clause);
-            let clause = counted(duplicated, "effect", "is duplicated", "are duplicated");
+            let clause = match lost {
+                0 => "no data is lost".into(),
+                _ => counted(lost, subject, "is lost", "are lost"),
+            };
+            self.add(Metric::Harmed(Harm::Lost), Gravity::Data, lost, "data lost", clause);
+            let clause = counted(duplicated, "request", "takes effect twice", "take effect twice");
             let metric = Metric::Harmed(Harm::Duplicated);
             self.add(metric, Gravity::Data, duplicated, "duplicates", clause);
+            let clause = counted(halves, "request", "is left half done", "are left half done");
+            self.add(Metric::HalfDone, Gravity::Data, halves, "half done", clause);
         }
         if let Some(detection) = sim.testimony().detection {
             let value = detection.misjudged as u64;
@@ -204,9 +215,8 @@ impl Harms {
             return;
         }
 
-        let name = found.property.name;
-        let term = name.split_once(": ").map_or(name, |(term, _)| term);
-        let name = if term.len() <= NAME_MAX { term } else { found.property.id };
+        let name = Some(term(found)).filter(|term| term.len() <= NAME_MAX);
+        let name = name.unwrap_or(found.property.id);
         let is_told = story.broken.as_ref().is_some_and(|broken| broken.index == index);
         let declared = if is_told { story.property_clause(sim) } else { None };
         let is_declared = declared.is_some();
@@ -261,6 +271,13 @@ impl Harms {
         let clause = format!("the slowest success takes {}", time(slowest));
         self.add(Metric::SlowestRequest, Gravity::Delay, slowest, "slowest success", clause);
     }
+}
+
+/// The name of a property without its explanation: `Durability`.
+pub(crate) fn term(found: &Assessment) -> &str {
+    // In a name such as `With acks=all: …` that part is a condition.
+    let split = found.property.name.split_once(": ").filter(|(term, _)| !term.starts_with("With"));
+    split.map_or(found.property.name, |(term, _)| term)
 }
 
 /// `no request fails`, `1 request fails` or `4 requests fail`.

@@ -63,15 +63,19 @@ impl Count {
         self.count == 0 && !self.is_partial
     }
 
-    /// `3 acknowledged records lost`.
-    pub(crate) fn phrase(&self) -> String {
-        let Count { count, ref noun, ref verb, .. } = *self;
-        let noun = prose::noun(count, noun);
-        let what = match self.harm {
+    /// What follows its number: `acknowledged records lost`.
+    pub(crate) fn label(&self) -> String {
+        let (noun, verb) = (prose::noun(self.count, &self.noun), &self.verb);
+        match self.harm {
             Harm::Lost => format!("acknowledged {noun} {verb}"),
             Harm::Stale => format!("{verb} {noun}"),
             Harm::Duplicated | Harm::Reordered | Harm::Skipped => format!("{noun} {verb}"),
-        };
+        }
+    }
+
+    /// `3 acknowledged records lost`.
+    pub(crate) fn phrase(&self) -> String {
+        let (count, what) = (self.count, self.label());
         match (count, self.is_partial) {
             (0, true) => format!("{what}: unknown"),
             (0, false) => format!("no {what}"),

@@ -1,12 +1,12 @@
 //! The numbered list of a run. For a design with a broken promise it is the chain of causes, which `view` cannot compute.
 
 use kernel::time::Time;
-use observer::{Headline, Story};
+use observer::Story;
 use review::why::{self, Chain};
 use run::Sim;
 use scenario::Scenario;
 use view::explanation::{Cache, Event, Explanation, Kind, Place, explain};
-use view::narration::{reason, tested_reason};
+use view::narration::{fault_lines, reason, tested_reason};
 
 /// How a run has come about.
 pub struct Account {
@@ -18,12 +18,12 @@ pub struct Account {
 /// What the command line prints of a run whose records were discarded.
 pub struct Replay {
     pub list: Explanation,
-    /// How far the replay has come. If that is not the cursor, it has no result and no cause.
+    /// How far the replay has come. If that is not the cursor, it has none of the following.
     pub until: Time,
-    /// The headline, if it states a result of the pattern's own.
-    pub result: Option<Headline>,
-    /// The line below the headline, if the run has faults.
-    pub cause: Option<String>,
+    /// The headline's sentence, if the run has a result of the pattern's own, for which a run needs its records.
+    pub result: Option<String>,
+    /// If the run has faults or such a result: the sentence below the headline, and the faults as a list.
+    pub below: Vec<String>,
 }
 
 /// Replays a run up to its cursor, with at most some records. A design's account needs none, so it is not replayed.
@@ -42,15 +42,14 @@ pub fn replay(
     let story = Story::tested(told, &told.assess());
     let Account { list, reason } = account(scenario, told, &story);
 
-    let is_current = told.now() == sim.now();
-    let result = (is_current && story.result.is_some()).then(|| story.headline(told, sim.labels()));
-    let cause = if is_current && !story.attribution.faults.is_empty() { reason } else { None };
-    Ok(Replay {
-        list,
-        until: told.now(),
-        result,
-        cause: cause.map(|cause| sim.labels().sentence(&cause)),
-    })
+    let mut replay = Replay { list, until: told.now(), result: None, below: Vec::new() };
+    if told.now() == sim.now() {
+        let faults = fault_lines(&story, told);
+        let reason = reason.filter(|_| !faults.is_empty() || story.result.is_some());
+        replay.below.extend(reason.map(|it| sim.labels().sentence(&it)).into_iter().chain(faults));
+        replay.result = story.result.is_some().then(|| story.headline(told, sim.labels()).lead);
+    }
+    Ok(replay)
 }
 
 /// The account of a story, which is that of the run at its cursor.
@@ -81,9 +80,8 @@ pub fn with_chain(
         list = of_chain(chain, story.is_over());
         list.events.extend(recovery);
 
-        let steps: Vec<_> = chain.steps.iter().map(|step| step.at).collect();
         if !chain.cause.is_empty() {
-            line = Some(tested_reason(story, sim, &chain.cause, &steps));
+            line = Some(tested_reason(&chain.cause));
         }
     }
     Account { list, reason: line }

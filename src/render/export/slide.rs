@@ -69,7 +69,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{stage}{texts}</svg>")
 }
 
-/// The pattern and the time, the headline, the line that says why, and the latest note of a user.
+/// The pattern and the time, the headline, the faults, the line that says why, and the latest note of a user.
 fn head(excerpt: &Excerpt, story: &Story, reason: Option<String>) -> Column {
     let (sim, small) = (&*excerpt.sim, Font::plain(13.0));
     let mut head = Column { left: MARGIN, right: SIZE.0 - MARGIN, ..Column::below(10.0) };
@@ -81,11 +81,14 @@ fn head(excerpt: &Excerpt, story: &Story, reason: Option<String>) -> Column {
     let now = small.write(&clock(sim.now()), point(head.right, head.bottom), Colour::Quiet);
     head.drawn.push(now.anchored(Anchor::End).into());
 
-    let Headline { title, tone, .. } = story.headline(sim, sim.labels());
+    let Headline { lead, numbers, tone, .. } = story.headline(sim, sim.labels());
     head.bottom += 4.0;
-    head.write(&format!("{}.", title.sentence), Font::bold(20.0), sheet::colour_of(tone));
-    if !title.verdict.is_empty() {
-        head.write(&capital(&title.verdict), small, Colour::Quiet);
+    head.write(&format!("{lead}."), Font::bold(20.0), sheet::colour_of(tone));
+    let numbers = Vec::from_iter(numbers.iter().map(ToString::to_string)).join(" · ");
+    for line in [capital(&numbers)].into_iter().chain(view::narration::faults(story, sim)) {
+        if !line.is_empty() {
+            head.write(&small.shorten(&line, NOTE_WIDTH_MAX), small, Colour::Quiet);
+        }
     }
 
     // A caption that still holds takes the second line, as on the page.

@@ -7,7 +7,7 @@
 //! |---|---|---|
 //! | `outcomes` | 8 acknowledged writes are lost; no request succeeded for 1 s | the ledger, the history and the properties |
 //! | `result` | n1 took over after 1 s, if nothing graver has happened | the pattern's declarations (`results`) |
-//! | `attribution` | the loss needs the cut, and the crash made no difference | `reruns` without each fault |
+//! | `attribution` | the cut is the cause, and the crash has no effect | `reruns` without each fault |
 //! | [`Story::steps`] | the cut, the lost copy, the promotion, the loss, the heal | the records, back from the deciding one |
 
 mod outcomes;
@@ -31,16 +31,17 @@ use pattern::figure::Figure;
 use pattern::ledger::{self, Ledger};
 use pattern::statistics::{Counted, Counter, Statistics, counters};
 use run::Sim;
-use run::assessment::{Assessment, PropertyResult};
+use run::assessment::{Assessment, PropertyResult, ongoing_results};
 use run::faults::injected::{Fault, injected};
 use run::faults::{self, Episode};
 use run::frame::PropertyStatus;
+use scenario::{Scenario, drain};
 
 use crate::{Count, Harm, Report, Service};
-pub(crate) use outcomes::{Fact, Outcome, Purpose};
+pub(crate) use outcomes::{Fact, MANY_MIN, Outcome, Purpose};
 pub use outcomes::{Kind, Tone};
 pub(crate) use price::Price;
-pub use reruns::{Attribution, Cause, Reruns};
+pub use reruns::{Attribution, Mark, Reruns};
 pub use results::{Declared, Shown, Trigger, declared_results, declared_safeguards};
 pub use steps::{CHAIN_MAX, STEPS_MAX, Step, StepKind, is_breaker_open};
 
@@ -154,70 +155,52 @@ impl Story {
         self.outcomes[0].kind
     }
 
-    /// The outcomes that the title states: one beside a result, and else up to two.
-    pub(crate) fn stated(&self) -> Vec<&Outcome> {
-        let mut outcomes = self.outcomes.iter();
-        if let Some(result) = &self.result {
-            return Vec::from_iter(outcomes.find(|outcome| result.is_sized_by(outcome)));
-        }
-
+    /// The outcome that the headline is about.
+    pub(crate) fn lead(&self) -> &Outcome {
+        let find = |is_meant: fn(&Fact) -> bool| self.outcomes.iter().find(|it| is_meant(&it.fact));
         let first = &self.outcomes[0];
-        // Callers that retry forever have few failures to count.
-        let outnumbers = |next: &&Outcome| {
-            matches!((&first.fact, &next.fact), (Fact::Failures, Fact::Waiting { .. }))
-                && next.size > first.size
-        };
-        let is_grave = |next: &&Outcome| {
-            let is_stall = first.kind == Kind::Well && matches!(next.fact, Fact::Stall { .. });
-            (next.kind <= Kind::Outage || is_stall)
-                && next.tone <= Tone::Warning
-                && !matches!(next.fact, Fact::Broken)
-        };
-        let second = outcomes.clone().skip(1).find(is_grave).or_else(|| outcomes.find(outnumbers));
-        [first].into_iter().chain(second).collect()
+        // A promise about requests counts them only up to its violation, so their total takes its place.
+        let is_objective = matches!(first.fact, Fact::Broken)
+            && !self.parts.is_empty()
+            && self.broken.as_ref().is_some_and(|broken| broken.times == 0);
+        let failures = find(|fact| matches!(fact, Fact::Failures));
+        let lead = failures.filter(|_| is_objective).unwrap_or(first);
+
+        // Callers that wait forever have few failures to count.
+        let waiting = find(|fact| matches!(fact, Fact::Waiting { .. }));
+        let outnumbers = |it: &&Outcome| matches!(lead.fact, Fact::Failures) && it.size > lead.size;
+        waiting.filter(outnumbers).unwrap_or(lead)
     }
 
-    /// Whether the title states only what users got, because the gravest outcome is work that waits for a dead node.
+    /// The result, if the headline states it: there is no harm, or the result is that harm.
+    pub(crate) fn headline_result(&self) -> Option<&Shown> {
+        let lead = self.lead();
+        let is_harmless = lead.kind >= Kind::Blocked
+            || lead.tone > Tone::Warning
+            || matches!(lead.fact, Fact::Backlog(_, true));
+        self.result.as_ref().filter(|result| is_harmless || result.repeats(lead))
+    }
+
+    /// Whether the headline states only what users got, because the gravest outcome is work that waits for a dead node.
     pub(crate) fn hides_backlog(&self) -> bool {
         self.result.is_none()
             && self.is_withstood
-            && matches!(self.stated()[..], [Outcome { fact: Fact::Backlog(_, true), .. }])
+            && matches!(self.lead().fact, Fact::Backlog(_, true))
     }
 
-    /// The gravest harm to users that the title has no room for.
-    pub(crate) fn unstated(&self) -> Option<&Outcome> {
-        let stated = self.stated();
-        self.outcomes.iter().find(|outcome| {
-            matches!(
-                outcome.kind,
-                Kind::Data | Kind::Anomaly | Kind::Failures | Kind::Outage | Kind::Backlog
-            ) && outcome.tone <= Tone::Warning
-                && !matches!(outcome.fact, Fact::Backlog(_, true) | Fact::Damaged(_))
-                && self.result.as_ref().is_none_or(|result| result.is_sized_by(outcome))
-                && !stated.iter().any(|other| std::ptr::eq(*other, *outcome))
-        })
-    }
-
-    /// Whether both state the same things under the same faults, apart from numbers and tense.
+    /// Whether both state the same thing under the same faults, apart from numbers and tense.
     pub fn is_like(&self, other: &Story) -> bool {
-        let facts = |story: &Story| {
-            Vec::from_iter(story.stated().into_iter().map(|outcome| discriminant(&outcome.fact)))
-        };
         let result =
             |story: &Story| story.result.as_ref().map(|result| result.declared.trigger.clone());
         let property = |story: &Story| story.broken.as_ref().map(|broken| broken.index);
         self.attribution.faults == other.attribution.faults
             && (result(self), property(self)) == (result(other), property(other))
-            && facts(self) == facts(other)
+            && discriminant(&self.lead().fact) == discriminant(&other.lead().fact)
     }
 
-    /// The faults that it is about: those that its result needs, or else all.
+    /// The faults that it is about: those that its headline or its result needs, or else all.
     pub fn faults(&self) -> &[Fault] {
-        match &self.attribution.cause {
-            Cause::Needs(faults) | Cause::AnyOf(faults) => faults,
-            Cause::NoFault => &[],
-            Cause::Unknown => &self.attribution.faults,
-        }
+        self.attribution.needed.as_ref().unwrap_or(&self.attribution.faults)
     }
 
     /// The nodes that those faults have struck.
@@ -273,6 +256,20 @@ impl Story {
 /// What clients have seen. A design counts its damage itself.
 pub fn report_of(sim: &dyn Sim) -> Option<Report> {
     if sim.language().is_some() { None } else { crate::observe(sim) }
+}
+
+/// The results of the properties of a run that is not continued. A design's open obligations are decided as `check` does.
+pub fn final_results(scenario: &Scenario, sim: &dyn Sim) -> Vec<Assessment> {
+    let mut results = ongoing_results(sim);
+    if sim.language().is_some() {
+        let ended = Scenario { until: sim.now(), ..scenario.clone() };
+        for (result, decided) in results.iter_mut().zip(drain::obligations(&ended, sim)) {
+            if decided.result.is_broken() {
+                *result = decided;
+            }
+        }
+    }
+    results
 }
 
 pub fn is_client(sim: &dyn Sim, node: NodeId) -> bool {

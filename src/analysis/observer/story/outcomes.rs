@@ -1,4 +1,7 @@
-//! What the users of a run got, from its data, its guarantees and its requests, ranked by gravity.
+//! The tally of a run: what its users got, from its data, its guarantees and its requests.
+//!
+//! The gravest comes first: lost data, repeated or half-done effects, a broken guarantee, abandoned work, failures and outages, slowness,
+//! and last what the design has chosen, such as a known limitation or the stale reads that a setting allows.
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
@@ -6,7 +9,7 @@ use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use pattern::clients::Detection;
 use pattern::ledger::{HANDOVER, LeaderTimes, OVERDUE_MIN, REPLICA_UPDATE};
-use pattern::statistics::{Counted, Damage, DamageClass, Statistics, counters, outcomes};
+use pattern::statistics::{Counted, DamageClass, Repeats, Statistics, counters, damaged, outcomes};
 use pattern::telemetry::Reason;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::faults::{self, Episode, Target};
@@ -21,13 +24,13 @@ pub(super) const OUTAGE_MIN: Duration = Duration::secs(1);
 /// Work that stood still for less than this may only have waited for a poll or a retry.
 pub(super) const STALL_MIN: Duration = Duration::secs(2);
 /// Fewer late requests or unreplicated writes than this occur in any busy system.
-const MANY_MIN: u64 = 10;
+pub(crate) const MANY_MIN: u64 = 10;
 
 /// What a headline leads with, the gravest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
-    /// Data was lost or duplicated.
+    /// Data was lost, or effects were repeated or left half done.
     Data,
     /// A property is broken, with or without an excuse.
     Guarantee,
@@ -75,8 +78,12 @@ pub(crate) enum Fact {
         count: Count,
         is_allowed: bool,
     },
-    /// What the promises of a design have counted.
-    Damaged(&'static Damage),
+    /// What a design has lost, as a noun.
+    Lost(&'static str),
+    /// The effects that the block with this index has repeated.
+    Repeated(usize, Repeats),
+    /// Requests lack their effect in the blocks with these indices.
+    HalfDone(Vec<usize>),
     /// A failure detector takes several running nodes for dead.
     Misjudged(Detection),
     /// The story's broken property.
@@ -88,16 +95,13 @@ pub(crate) enum Fact {
         lone: Option<NodeId>,
     },
     /// Long waits that have ended.
-    Slow {
-        are_many: bool,
-    },
+    Slow,
     /// With whether it is only the lag of a replica that is down, which repeats the fault.
     Backlog(Backlog, bool),
     /// A replica of the store with this index among the parts falls behind.
     Lag(usize),
     /// The servers that make the requests were all down, so the ledger has no request of that time.
     Silence {
-        servers: Vec<NodeId>,
         from: Time,
         length: Duration,
     },
@@ -189,7 +193,8 @@ pub(super) fn of(
     if all.iter().all(|outcome| outcome.kind > Kind::Blocked) {
         all.extend(run.blocked().or_else(|| run.leaderless()));
     }
-    rank(&mut all);
+    let result = run.broken.map(|broken| broken.assessment.result);
+    rank(&mut all, result == Some(PropertyResult::Limitation));
 
     // A replica that lags is no alarm while users are served: that is what the others are for.
     let is_tolerated =
@@ -211,25 +216,31 @@ pub(super) fn stall_of(backlog: &pattern::ledger::Backlog) -> (Time, Time) {
     if backlog.noun == REPLICA_UPDATE { backlog.longest_spell } else { backlog.longest_stall }
 }
 
-/// An outage outranks an anomaly, and a broken property that has an excuse. What is meant to happen comes last.
-fn rank(all: &mut [Outcome]) {
+/// An outage outranks an anomaly, and a broken property that has an excuse.
+fn rank(all: &mut [Outcome], is_limitation: bool) {
+    let has = |kind: Kind| all.iter().any(|outcome| outcome.kind == kind);
     let is_outage = |outcome: &Outcome| {
-        matches!(
-            (outcome.kind, outcome.tone),
-            (Kind::Failures, Tone::Harm) | (Kind::Outage, Tone::Harm)
-        )
+        matches!(outcome.kind, Kind::Failures | Kind::Outage) && outcome.tone == Tone::Harm
     };
     let has_outage = all.iter().any(is_outage);
-    let has_had_outage = [Kind::Failures, Kind::Outage]
-        .iter()
-        .all(|kind| all.iter().any(|outcome| outcome.kind == *kind));
-    by_key(all, |outcome| match (outcome.kind, outcome.tone) {
-        (Kind::Anomaly, Tone::Warning) if has_outage => 2 * Kind::Outage as u64 + 1,
-        (Kind::Guarantee, Tone::Warning) if has_outage || has_had_outage => {
-            2 * Kind::Outage as u64 + 1
+    let has_had_outage = has(Kind::Failures) && has(Kind::Outage);
+
+    // Each kind has a place before it and one after it.
+    let place = |kind: Kind| 3 * kind as u64 + 1;
+    by_key(all, |outcome| match (&outcome.fact, outcome.kind, outcome.tone) {
+        (Fact::Lost(_) | Fact::Harmed { count: Count { harm: Harm::Lost, .. }, .. }, ..) => 0,
+        (Fact::Repeated(..) | Fact::HalfDone(_), _, Tone::Warning) => place(Kind::Data) + 1,
+        (Fact::DeadLetters | Fact::LostCalls, ..) => place(Kind::Failures) - 1,
+        (_, Kind::Guarantee, Tone::Neutral) => place(Kind::Recovered),
+        (Fact::Broken, Kind::Guarantee, _) if is_limitation => place(Kind::Waiting) + 1,
+        (Fact::Harmed { count, .. }, Kind::Anomaly, _) if count.allowed_by.is_some() => {
+            place(Kind::Waiting) + 1
         }
-        (Kind::Guarantee, Tone::Neutral) => 2 * Kind::Recovered as u64,
-        (kind, _) => 2 * kind as u64,
+        (_, Kind::Anomaly, _) if has_outage => place(Kind::Outage) + 1,
+        (_, Kind::Guarantee, Tone::Warning) if has_outage || has_had_outage => {
+            place(Kind::Outage) + 1
+        }
+        (_, kind, _) => place(kind),
     });
 }
 
@@ -251,15 +262,29 @@ impl Evidence<'_> {
         let mut harms: Vec<Outcome> = counted.collect();
 
         for counter in self.parts.iter().flat_map(counters).filter(|counter| counter.total > 0) {
+            // Other damage can heal, so the promise that it has broken tells it.
             let Counted::Damage(_, damage) = counter.subject else { continue };
-            let is_same = |known: &&mut Outcome| matches!(known.fact, Fact::Damaged(other) if other == damage);
-            match harms.iter_mut().find(is_same) {
+            let DamageClass::Lost(noun) = damage.class else { continue };
+            match harms.iter_mut().find(|it| matches!(it.fact, Fact::Lost(other) if other == noun))
+            {
                 Some(known) => known.size = known.size.map(|size| size + counter.total),
-                // Other damage can heal, so the promise that it has broken tells it.
-                None if damage.class == DamageClass::Other => {}
-                None => harms
-                    .push(Fact::Damaged(damage).is(Kind::Data, Tone::Harm).about(counter.total)),
+                None => {
+                    harms.push(Fact::Lost(noun).is(Kind::Data, Tone::Harm).about(counter.total))
+                }
             }
+        }
+        for (block, part) in self.parts.iter().enumerate() {
+            let Some(repeats) = part.repeats.clone() else { continue };
+            let tone = if repeats.is_forbidden { Tone::Harm } else { Tone::Warning };
+            let requests = repeats.requests;
+            harms.push(Fact::Repeated(block, repeats).is(Kind::Data, tone).about(requests));
+        }
+        let halves = self.parts.iter().map(|part| damaged(part, |it| it == DamageClass::HalfDone));
+        let (blocks, sizes): (Vec<usize>, Vec<u64>) =
+            halves.enumerate().filter(|(_, size)| *size > 0).unzip();
+        if !blocks.is_empty() {
+            let size = sizes.iter().sum();
+            harms.push(Fact::HalfDone(blocks).is(Kind::Data, Tone::Warning).about(size));
         }
         harms
     }
@@ -324,7 +349,7 @@ impl Evidence<'_> {
                     .about(service.overdue),
             );
         } else if service.late > 0 && !is_told {
-            all.push(Fact::Slow { are_many }.is(Kind::Waiting, Tone::Warning));
+            all.push(Fact::Slow.is(Kind::Waiting, Tone::Warning));
         }
         all
     }
@@ -411,7 +436,7 @@ impl Evidence<'_> {
             .map(|episode| (first_restart(episode.from).since(episode.from), episode.from));
         let (length, from) = stretches.max().filter(|(length, _)| *length >= OUTAGE_MIN)?;
         let tone = if from + length == now { Tone::Harm } else { Tone::Warning };
-        Some(Fact::Silence { servers, from, length }.is(Kind::Outage, tone))
+        Some(Fact::Silence { from, length }.is(Kind::Outage, tone))
     }
 
     /// The times of an election; `None` for a pattern with clients, and before the first leader.

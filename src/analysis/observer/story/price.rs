@@ -2,7 +2,6 @@
 
 use kernel::time::{Duration, Time};
 use pattern::ledger::{Class, Slot};
-use run::faults::{Episode, Kind};
 
 use super::Evidence;
 use super::outcomes::OUTAGE_MIN;
@@ -20,13 +19,11 @@ pub(crate) enum Price {
     Slower([Duration; 2]),
     /// A few requests were slow, such as those of a failover. A mean would spread their waits over all.
     Tail,
-    /// None: the system has worked under faults of this kind, or of several, and this many.
-    Nothing(Option<Kind>, usize),
 }
 
 impl Price {
     pub(super) fn of(run: &Evidence) -> Option<Price> {
-        run.pause().or_else(|| run.slowdown()).or_else(|| run.withstood())
+        run.pause().or_else(|| run.slowdown())
     }
 }
 
@@ -74,23 +71,5 @@ impl Evidence<'_> {
         } else {
             Price::Tail
         })
-    }
-
-    /// The faults in force, or else those that are over, as far as the system has worked under them.
-    fn withstood(&self) -> Option<Price> {
-        let has_no_users = self.service.requests == 0;
-        let is_withstood = |episode: &&Episode| match self.has_lasting_fault() {
-            true => episode.until.is_none() && (has_no_users || self.is_served_under_faults()),
-            false if has_no_users => episode.lasts_at(episode.from),
-            false => self
-                .ledger
-                .series()
-                .slots()
-                .any(|(at, slot)| episode.lasts_at(at) && slot.served > 0),
-        };
-        let episodes: Vec<&Episode> = self.episodes.iter().filter(is_withstood).collect();
-        let first = episodes.first()?;
-        let is_only = self.episodes.iter().all(|other| other.action == first.action);
-        Some(Price::Nothing(is_only.then_some(first.kind), episodes.len()))
     }
 }

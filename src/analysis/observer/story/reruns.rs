@@ -1,9 +1,7 @@
-//! Finds which faults a story needs, by running it again without them.
+//! Finds which faults a story needs, by running it again without each.
 //!
-//! Say the router and the controller crash, and 22 requests fail. Without the router's crash none does, so the story needs it.
-//! Without the controller's there are still 22, so that one made no difference. If the harm stays without each, but not without
-//! both, each is tried alone. A crash of the shard adds nothing behind a dead router, but is not called harmless, because it
-//! fails requests once the router's crash is taken away.
+//! Say the router and the controller crash, and 22 requests fail. Without the router's crash none does, so that is the cause.
+//! Without the controller's the whole tally is the same, so that has no effect. Faults that stand in for each other get no mark.
 //!
 //! The answer depends only on the scenario and the cursor. A rerun branches off at the fault that it lacks, and then follows the
 //! cursor, so a run that plays pays for each record once.
@@ -23,56 +21,53 @@ use super::{Breaches, Fact, Kind, Outcome, Story, Tone, Trigger, report_of};
 const RECORDS_MAX: u32 = 240_000;
 /// A longer run is not rerun, because one that discards its records would have to be computed again up to its fault.
 const POSITION_MAX: u32 = 2_000_000;
-/// With more faults, a sentence could no longer name them.
+/// With more faults, each rerun would get too small a share of those records.
 const FAULTS_MAX: usize = 6;
 /// A harm that changes by at most this fraction is about the same. Any fault shifts a few requests across a deadline.
 const CHANCE_DIVISOR: u64 = 5;
+/// Two lengths of time that differ by at most this fraction are the same.
+const TIME_DIVISOR: u64 = 20;
 
 /// What reruns have shown of the faults of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Attribution {
     pub faults: Vec<Fault>,
-    pub cause: Cause,
-    /// The faults without all of which the run has the same outcomes.
-    pub harmless: Vec<Fault>,
-    /// Whether those then have exactly the same size.
-    pub is_exact: bool,
-    /// The faults that add nothing only because of the cause. Without that, they would do such harm themselves.
-    pub masked: Vec<Fault>,
+    /// One for each fault. There are none if the reruns are not in yet or are too long, or if there is nothing to explain.
+    pub marks: Vec<Option<Mark>>,
+    /// The faults without which the headline or the result would be gone or smaller; `None` if none stand out.
+    pub(super) needed: Option<Vec<Fault>>,
 }
 
-/// The cause of what the title states.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Cause {
-    /// There is nothing to explain, or the reruns are not in yet, are too long, or single out no fault.
-    Unknown,
-    /// Without any one of these, something that it states is gone or smaller.
-    Needs(Vec<Fault>),
-    /// Each of these causes it alone.
-    AnyOf(Vec<Fault>),
-    /// It is there without any fault.
-    NoFault,
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mark {
+    /// Without the fault, what the headline states is gone or clearly smaller.
+    Cause,
+    /// Without it, the whole tally is the same.
+    NoEffect,
 }
 
-impl Attribution {
-    pub(super) fn unknown(faults: Vec<Fault>) -> Attribution {
-        Attribution {
-            faults,
-            cause: Cause::Unknown,
-            harmless: Vec::new(),
-            is_exact: false,
-            masked: Vec::new(),
+impl Mark {
+    pub fn word(self) -> &'static str {
+        match self {
+            Mark::Cause => "cause",
+            Mark::NoEffect => "no effect",
         }
     }
 }
 
+impl Attribution {
+    pub(super) fn unknown(faults: Vec<Fault>) -> Attribution {
+        Attribution { marks: vec![None; faults.len()], faults, needed: None }
+    }
+}
+
 /// How much of a story a run has.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone)]
 struct Sizes {
-    /// Of its result, and of the harms that its title states.
-    stated: Vec<u64>,
-    /// Of all its outcomes, and of the longest stall of accepted work, which is one only in a run without graver ones.
-    all: Vec<u64>,
+    /// Of what its headline states, and of its result; 0 if that is no harm.
+    stated: [u64; 2],
+    /// Of each of its harms, with by how much that may differ.
+    all: Vec<(u64, u64)>,
     /// The run's own result, and the kinds of its own outcomes.
     kinds: (Option<Trigger>, Vec<Kind>),
     /// Whether its own story is green.
@@ -85,12 +80,28 @@ impl Story {
         let testimony = sim.testimony();
         let ledger = ledger::of(&testimony);
         let size = |outcome: &Outcome| self.size_of(outcome, other, sim, ledger);
-        let hides_backlog = self.hides_backlog();
-        let is_harm = |outcome: &&Outcome| outcome.kind < Kind::Undecided && !hides_backlog;
-        let harms = self.stated().into_iter().filter(is_harm);
+        let result = self.result_in(other, sim, ledger).unwrap_or(0);
+        let headline = match self.headline_result() {
+            Some(_) => result,
+            None if self.lead().kind >= Kind::Undecided || self.hides_backlog() => 0,
+            None => size(self.lead()),
+        };
+
+        let with_tolerance = |outcome: &Outcome| {
+            use Fact::{Outage, Silence, Slow, Stall, Vacancy, Waiting};
+            let is_time = matches!(
+                outcome.fact,
+                Outage(_) | Waiting { .. } | Slow | Vacancy { .. } | Stall { .. } | Silence { .. }
+            );
+            let size = size(outcome);
+            (size, if is_time { size / TIME_DIVISOR } else { 0 })
+        };
+        // A stall is an outcome only in a run without graver ones.
+        let stall = longest_stall(ledger);
+        let all = self.outcomes.iter().map(with_tolerance).chain([(stall, stall / TIME_DIVISOR)]);
         Sizes {
-            stated: self.result_in(other, sim, ledger).into_iter().chain(harms.map(size)).collect(),
-            all: self.outcomes.iter().map(size).chain([longest_stall(ledger)]).collect(),
+            stated: [headline, result],
+            all: all.collect(),
             kinds: (
                 other.result.as_ref().map(|result| result.declared.trigger.clone()),
                 other.outcomes.iter().map(|outcome| outcome.kind).collect(),
@@ -150,8 +161,10 @@ impl Story {
 
     fn size_of(&self, outcome: &Outcome, other: &Story, sim: &dyn Sim, ledger: &Ledger) -> u64 {
         let service = &other.service;
-        let alike = other.outcomes.iter().filter(|found| {
-            found.kind == outcome.kind && discriminant(&found.fact) == discriminant(&outcome.fact)
+        let alike = other.outcomes.iter().filter(|found| match (&found.fact, &outcome.fact) {
+            (Fact::Lost(one), Fact::Lost(other)) => one == other,
+            (Fact::Repeated(one, _), Fact::Repeated(other, _)) => one == other,
+            (one, other) => found.kind == outcome.kind && discriminant(one) == discriminant(other),
         });
         match &outcome.fact {
             Fact::Broken => self.violations_in(other, sim),
@@ -161,7 +174,7 @@ impl Story {
                 let waits = ledger.waiting().map(|request| sim.now().since(request.since));
                 waits.filter(|wait| *wait > ledger::OVERDUE_MIN).map(|wait| wait.0).sum()
             }
-            Fact::Slow { .. } => service.longest_wait,
+            Fact::Slow => service.longest_wait,
             Fact::Vacancy { .. } => ledger.leadership().up_to(sim.now()).none.0,
             Fact::Stall { .. } => longest_stall(ledger),
             Fact::Blocked(own) => {
@@ -214,12 +227,12 @@ impl Reruns {
         };
         let own = story.sizes_in(story, sim);
 
-        // The usual question leaves each fault out twice: with the cause, and without it.
+        // Each fault is left out by itself, and then some together.
         let longest = RECORDS_MAX / (2 * faults.len() as u32);
         let since_fault =
             u64::from(sim.position()) * sim.now().since(first.from()).0 / sim.now().0.max(1);
         let is_affordable = since_fault <= longest.into() && sim.position() <= POSITION_MAX;
-        if !is_affordable || own.stated.iter().all(|size| *size == 0) {
+        if !is_affordable || own.stated == [0; 2] {
             self.0.clear();
             return true;
         }
@@ -254,92 +267,43 @@ struct Trials<'a> {
     used: Vec<Rerun>,
 }
 
-impl<'a> Trials<'a> {
-    /// `None` if a rerun has not reached the cursor, or if no set of faults stands out.
+impl Trials<'_> {
+    /// `None` if a rerun has not reached the cursor.
     fn conclude(&mut self) -> Option<Attribution> {
-        let all: Vec<&Fault> = self.story.attribution.faults.iter().collect();
+        let (faults, own) = (&self.story.attribution.faults, self.own.clone());
         // All of them advance, even if the first is not there yet.
-        let without_each: Vec<_> = all.iter().map(|fault| self.without(&[fault])).collect();
-        let (mut needed, mut idle) = (Vec::new(), Vec::new());
-        for (fault, sizes) in all.iter().zip(without_each) {
-            let sizes = sizes?;
-            if is_milder(&sizes, &self.own) {
-                needed.push(*fault);
-            } else if self.is_alike(&sizes) {
-                idle.push(*fault);
-            }
-        }
-
-        let owned = |faults: &[&Fault]| Vec::from_iter(faults.iter().copied().cloned());
-        let (cause, blamed) = if needed.is_empty() {
-            let calm = self.without(&all)?;
-            if is_milder(&calm, &self.own) {
-                let sufficient = self.sufficient(&all)?;
-                (Cause::AnyOf(owned(&sufficient)), sufficient)
-            } else if are_alike(&self.own.stated, &calm.stated)
-                && (self.own.is_good || !calm.is_good)
-            {
-                (Cause::NoFault, Vec::new())
-            } else {
-                return None;
-            }
-        } else if is_milder(&self.without(&needed)?, &self.own) {
-            (Cause::Needs(owned(&needed)), needed)
-        } else {
-            // Each fault only shifts the run, since the harm is back without all of them.
-            return None;
+        let each = Vec::from_iter(faults.iter().map(|fault| self.without(&[fault])));
+        let each: Vec<Sizes> = each.into_iter().collect::<Option<_>>()?;
+        let those = |is_meant: &dyn Fn(&Sizes) -> bool| -> Vec<&Fault> {
+            faults.iter().zip(&each).filter(|(_, sizes)| is_meant(sizes)).map(|it| it.0).collect()
         };
-        idle.retain(|fault| !blamed.contains(fault));
 
-        let mut masked = Vec::new();
-        for fault in &idle {
-            if self.matters_without(&blamed, &[fault])? {
-                masked.push(*fault);
-            }
-        }
-        idle.retain(|fault| !masked.contains(fault));
+        // If the harm is back without all of them, each has only shifted the run.
+        let mut needed = those(&|rerun| rerun.is_milder(&own));
+        let calm = self.without(&needed)?;
+        needed.retain(|_| calm.is_milder(&own));
+        let causes = those(&|rerun| [rerun, &calm].iter().all(|it| it.lacks(&own, 0)));
 
-        // Faults that can stand in for each other make no difference one by one, but they do together. So does a
-        // fault that prevents or ends a harm.
-        let together = self.without(&idle)?;
-        let is_same = self.is_alike(&together) && together.kinds == self.own.kinds;
-        if !is_same || idle.len() > 1 && self.matters_without(&blamed, &idle)? {
+        // Faults that can stand in for each other have no effect one by one, but they do together.
+        let mut idle = those(&|rerun| rerun.is_same(&own));
+        if !self.without(&idle)?.is_same(&own) {
             idle.clear();
         }
+
+        let mark = |fault: &Fault| match () {
+            _ if causes.contains(&fault) => Some(Mark::Cause),
+            _ => idle.contains(&fault).then_some(Mark::NoEffect),
+        };
+        let is_needless = needed.is_empty() && {
+            let calm = self.without(&Vec::from_iter(faults))?;
+            !calm.is_milder(&own) && !own.is_milder(&calm) && (own.is_good || !calm.is_good)
+        };
+        let is_known = is_needless || !needed.is_empty();
         Some(Attribution {
-            faults: owned(&all),
-            cause,
-            harmless: owned(&idle),
-            is_exact: together == self.own,
-            masked: owned(&masked),
+            faults: faults.clone(),
+            marks: faults.iter().map(mark).collect(),
+            needed: is_known.then(|| needed.into_iter().cloned().collect()),
         })
-    }
-
-    /// The faults of which each alone does the harm; `None` unless it is gone or smaller without all of them.
-    fn sufficient(&mut self, all: &[&'a Fault]) -> Option<Vec<&'a Fault>> {
-        let mut sufficient = Vec::new();
-        for fault in all {
-            let others = Vec::from_iter(all.iter().copied().filter(|other| other != fault));
-            if !is_milder(&self.without(&others)?, &self.own) {
-                sufficient.push(*fault);
-            }
-        }
-        is_milder(&self.without(&sufficient)?, &self.own).then_some(sufficient)
-    }
-
-    /// Whether some faults add to the stated harms once the blamed ones are gone.
-    fn matters_without(&mut self, blamed: &[&Fault], faults: &[&Fault]) -> Option<bool> {
-        let (with, without) = (self.without(blamed)?, self.without(&[blamed, faults].concat())?);
-        // A healthy run has short gaps and waits too, which differ by chance.
-        let mut sizes = self.own.stated.iter().zip(with.stated.iter().zip(&without.stated));
-        Some(
-            sizes
-                .any(|(own, (with, without))| with.saturating_sub(*without) > own / CHANCE_DIVISOR),
-        )
-    }
-
-    fn is_alike(&self, sizes: &Sizes) -> bool {
-        are_alike(&self.own.stated, &sizes.stated) && are_alike(&self.own.all, &sizes.all)
     }
 
     /// Measures the story in the rerun without some faults.
@@ -385,14 +349,20 @@ impl<'a> Trials<'a> {
     }
 }
 
-/// Whether something that the title states is gone in a rerun, or smaller by more than chance.
-fn is_milder(rerun: &Sizes, own: &Sizes) -> bool {
-    own.stated
-        .iter()
-        .zip(&rerun.stated)
-        .any(|(own, other)| own.saturating_sub(*other) > own / CHANCE_DIVISOR)
-}
+impl Sizes {
+    /// Whether one of the stated things is gone, or smaller by more than chance.
+    fn lacks(&self, own: &Sizes, stated: usize) -> bool {
+        own.stated[stated].saturating_sub(self.stated[stated]) > own.stated[stated] / CHANCE_DIVISOR
+    }
 
-fn are_alike(own: &[u64], others: &[u64]) -> bool {
-    own.iter().zip(others).all(|(own, other)| own.abs_diff(*other) <= own / CHANCE_DIVISOR)
+    fn is_milder(&self, own: &Sizes) -> bool {
+        self.lacks(own, 0) || self.lacks(own, 1)
+    }
+
+    fn is_same(&self, own: &Sizes) -> bool {
+        let mut all = own.all.iter().zip(&self.all);
+        self.kinds == own.kinds
+            && !self.is_milder(own)
+            && all.all(|((own, tolerance), (other, _))| own.abs_diff(*other) <= *tolerance)
+    }
 }

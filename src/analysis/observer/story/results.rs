@@ -81,7 +81,7 @@ pub struct Shown {
     /// The record at which it first held, if it has one.
     pub record: Option<RecordId>,
     /// The time from which on a rerun must have it to count as the same.
-    pub(super) since: Time,
+    pub(crate) since: Time,
 }
 
 /// The results of a pattern, in their order. A line that names nothing is left out, which a test notices.
@@ -191,23 +191,15 @@ impl Trigger {
 }
 
 impl Shown {
-    /// Whether an outcome gives it a size, and does not only repeat it.
-    pub(super) fn is_sized_by(&self, outcome: &Outcome) -> bool {
-        let has_no_size = matches!(
-            outcome.fact,
-            Fact::Broken
-                | Fact::Kept { .. }
-                | Fact::InFlight
-                | Fact::Blocked(_)
-                | Fact::Backlog(_, true)
-        );
-        let repeats = matches!(
-            (&self.declared.trigger, &outcome.fact),
+    /// Whether it states an outcome in the pattern's own words.
+    pub(crate) fn repeats(&self, outcome: &Outcome) -> bool {
+        match (&self.declared.trigger, &outcome.fact) {
+            (trigger, Fact::Broken) => trigger.is_property(),
             (Trigger::Outage, Fact::Outage(_))
-                | (Trigger::Backlog, Fact::Backlog(..) | Fact::Stall { .. })
-                | (Trigger::Takeover(..), Fact::Vacancy { since: None, .. })
-        );
-        !has_no_size && !repeats
+            | (Trigger::Backlog, Fact::Backlog(..) | Fact::Stall { .. })
+            | (Trigger::Takeover(..), Fact::Vacancy { since: None, .. }) => true,
+            _ => false,
+        }
     }
 }
 

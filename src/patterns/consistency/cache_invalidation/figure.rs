@@ -189,6 +189,11 @@ fn fault_caption(params: &Params, cluster: &Cluster) -> Option<String> {
     for (server, consequence) in consequences {
         let mut running = clients(params, cluster).filter(|id| cluster.node(*id).is_some());
         if let Some(client) = running.find(|id| silence(cluster, server, *id).is_some()) {
+            // A client without the database either gains nothing by bypassing the cache.
+            if server == THE_CACHE && silence(cluster, source, client).is_some() {
+                let client = cluster.name(client);
+                return Some(format!("{client} gets no response from the cache or {database}"));
+            }
             let server = if server == THE_CACHE { "the cache" } else { cluster.name(server) };
             let client = cluster.name(client);
             return Some(format!("{client} gets no response from {server}, so {consequence}"));

@@ -291,7 +291,10 @@ impl History {
     /// Without a spike, the caption describes an outage, or else the last window.
     fn caption(&self, params: &Params, cluster: &Cluster, role: u8) -> String {
         let store = params.store();
-        if let Some(reason) = params.gateway_ids().find_map(|id| silence(cluster, id, store)) {
+        // A gateway that no client reaches has no requests to decide about.
+        let mut asked =
+            params.gateway_ids().filter(|id| outage(cluster, *id, params.clients).is_none());
+        if let Some(reason) = asked.find_map(|id| silence(cluster, id, store)) {
             let store = cluster.name(store);
             let does = if params.fail_closed { "closed and rejects" } else { "open and admits" };
             return format!("{store} {reason}: a gateway without it fails {does} every request");

@@ -16,7 +16,7 @@ use language::input::{Fault, Input};
 use language::input_of;
 use pattern::language::Group;
 use pattern::sides::Sides;
-pub use reason::{reason, tested_reason};
+pub use reason::{Chip, chips, fault_lines, faults, reason, tested_reason};
 use run::Sim;
 use run::entry::Entry;
 use run::faults;

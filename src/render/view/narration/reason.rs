@@ -1,120 +1,83 @@
-//! The line below a headline, which says what reruns have shown of a story's faults.
-//!
-//! ```text
-//! Because the router is down. It made no difference to this that the controller was paused for 2 s
-//! ```
-//!
-//! Until the reruns are in, it only states the faults. A run without any gets the sentence of its figure.
+//! What stands below a headline: its faults as a list, and one sentence of how it came about.
 
 use kernel::prose;
-use kernel::time::Time;
 use observer::Story;
-use observer::story::{Attribution, Cause};
+use observer::story::Mark;
 use pattern::figure::Figure;
 use run::Sim;
-use run::faults::injected::{Fault, describe};
+use run::faults::Kind;
+use run::faults::injected::describe;
 
-/// A phone has three lines for this many words.
-const WORDS_MAX: usize = 26;
+/// Of more faults than this, the latest are listed.
+const LISTED_MAX: usize = 6;
 
-/// The line, with the labels of nodes and without its last full stop. `None` if nothing is known.
-pub fn reason(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Option<String> {
-    let sentences = match &story.attribution.faults[..] {
-        [] => {
-            vec![figure.map(|figure| figure.cause.as_ref().unwrap_or(&figure.sentence))?.to_owned()]
-        }
-        _ => of_faults(story, sim, figure),
-    };
-    let sentences = sentences
-        .iter()
-        .map(|sentence| sim.labels().sentence(&prose::sentence_case(sentence, sim.names())));
-    Some(Vec::from_iter(sentences).join(". ")).filter(|line| !line.is_empty())
+/// An item of that list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Chip {
+    /// Its index among the story's faults.
+    pub fault: usize,
+    /// With the labels of nodes: `Bank was slow, 2 s to 5 s`.
+    pub text: String,
+    pub mark: Option<Mark>,
+    /// Whether it lasts until it is repaired, unlike the loss of one message.
+    pub has_length: bool,
 }
 
-/// The line for a cause that a review's experiments have confirmed, after the one fault that it needs. `steps` are the times of
-/// the chain of causes, which begins with the needed faults.
-pub fn tested_reason(story: &Story, sim: &dyn Sim, cause: &str, steps: &[Time]) -> String {
-    let mut needed = story.attribution.faults.clone();
-    needed.retain(|fault| {
-        steps.split_last().is_some_and(|(_, before)| before.contains(&fault.from()))
+pub fn chips(story: &Story, sim: &dyn Sim) -> Vec<Chip> {
+    let faults = &story.attribution.faults;
+    let chip = |fault: usize| Chip {
+        fault,
+        text: sentence(&describe(sim, &faults[fault]), sim),
+        mark: story.attribution.marks[fault],
+        has_length: faults[fault].episodes.iter().all(|it| it.kind != Kind::Momentary),
+    };
+    (faults.len().saturating_sub(LISTED_MAX)..faults.len()).map(chip).collect()
+}
+
+/// The chips as one line of text; `None` without faults.
+pub fn faults(story: &Story, sim: &dyn Sim) -> Option<String> {
+    Some(fault_lines(story, sim).join(" · ")).filter(|line| !line.is_empty())
+}
+
+/// The chips as a line each.
+pub fn fault_lines(story: &Story, sim: &dyn Sim) -> Vec<String> {
+    let chips = chips(story, sim);
+    let earlier = chips.first().map(|chip| chip.fault).filter(|count| *count > 0);
+    let earlier = earlier.map(|count| prose::count(count, "earlier fault"));
+    let marked = chips.into_iter().map(|Chip { text, mark, .. }| match mark {
+        Some(mark) => format!("{text} ({})", mark.word()),
+        None => text,
     });
-    let with_fault = format!("{}; {cause}", describe(sim, &needed, &|_| false));
-    if needed.len() == 1 && is_short(&with_fault) {
-        with_fault
+    earlier.into_iter().chain(marked).collect()
+}
+
+/// The sentence, with the labels of nodes and without its full stop. A run without faults gets that of its figure.
+pub fn reason(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Option<String> {
+    let cause = figure.and_then(|figure| figure.cause.clone());
+    let said = if story.attribution.faults.is_empty() {
+        let shown = || cause.or_else(|| Some(figure?.sentence.clone()));
+        story.mechanism(sim).or_else(shown)
     } else {
-        format!("This is because {cause}")
-    }
+        let is_lasting = story.faults().iter().all(|fault| fault.until.is_none());
+        let obstacle = story.obstacle.filter(|_| story.is_unserved() && is_lasting);
+        let is_violated = story.violated().is_some_and(|broken| !broken.is_past());
+        let deposed = story.result.as_ref().and_then(|result| result.deposed);
+        story
+            .mechanism(sim)
+            .or(cause.filter(|_| is_violated))
+            .or(obstacle.map(String::from))
+            .or(deposed
+                .map(|node| format!("{} still believes it is the leader", sim.names().of(node))))
+    };
+    let said = said.or(story.example().map(String::from)).filter(|said| !said.is_empty())?;
+    Some(sentence(&said, sim))
 }
 
-fn is_short(line: &str) -> bool {
-    line.split(' ').count() <= WORDS_MAX
+/// The sentence for a cause that a review's experiments have confirmed.
+pub fn tested_reason(cause: &str) -> String {
+    format!("This is because {cause}")
 }
 
-/// Our own first words have their capitals here: later, “it” could be taken for a block of that name.
-fn of_faults(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Vec<String> {
-    let Attribution { faults, cause, harmless, is_exact, masked } = &story.attribution;
-    // “n0 was down” cannot be both the cause and harmless, so faults that look alike get their times.
-    let clause = |some: &[Fault]| {
-        let others = || faults.iter().filter(|other| !some.contains(other));
-        describe(sim, some, &|fault| others().any(|other| other.resembles(fault)))
-    };
-
-    let blamed = story.faults();
-    let obstacle = story
-        .obstacle
-        .filter(|_| story.is_unserved() && blamed.iter().all(|fault| fault.until.is_none()));
-    let mut sentences = vec![match (cause, blamed.len()) {
-        (Cause::Unknown, _) => clause(faults),
-        (Cause::NoFault, _) => {
-            format!("This happens without the {} too", prose::noun(faults.len(), "fault"))
-        }
-        (Cause::AnyOf(_), 2) => format!("{}; either alone is enough", clause(blamed)),
-        (Cause::AnyOf(_), count @ 3..) => {
-            format!("{}; any of the {count} is enough", clause(blamed))
-        }
-        _ => format!(
-            "Because {}{}",
-            clause(blamed),
-            obstacle.map(|obstacle| format!(", {obstacle}")).unwrap_or_default()
-        ),
-    }];
-    if !masked.is_empty() {
-        sentences
-            .push(format!("Without that, there would still be harm because {}", clause(masked)));
-    }
-
-    let fits = |sentences: &[String], next: &str| {
-        is_short(&sim.labels().sentence(&format!("{} {next}", sentences.join(" "))))
-    };
-    if !harmless.is_empty() && *cause != Cause::NoFault {
-        let lasts = harmless.iter().any(|fault| fault.until.is_none());
-        let makes = if lasts { "makes" } else { "made" };
-        let amount = if *is_exact { "no" } else { "little" };
-        let named = format!("It {makes} {amount} difference to this that {}", clause(harmless));
-        let are_all_others = blamed.len() + masked.len() + harmless.len() == faults.len();
-        sentences.push(match fits(&sentences, &named) || !are_all_others {
-            true => named,
-            false => format!(
-                "The other {} made {amount} difference to this",
-                prose::noun(harmless.len(), "fault")
-            ),
-        });
-    }
-
-    // A fault that is neither needed nor harmless has changed something else.
-    let mut rest = faults.clone();
-    rest.retain(|fault| ![blamed, masked, harmless].iter().any(|told| told.contains(fault)));
-    if !rest.is_empty() && *cause != Cause::NoFault {
-        sentences.push(format!("Meanwhile {}, but that is not the cause", clause(&rest)));
-    }
-
-    // What the state of the run adds: how its violation came about, or that a leader does not know that it was replaced.
-    let mechanism = figure
-        .and_then(|figure| figure.cause.as_deref())
-        .filter(|_| story.violated().is_some_and(|broken| !broken.is_past()));
-    let deposed = story.result.as_ref().and_then(|result| result.deposed);
-    let deposed =
-        deposed.map(|node| format!("{} still believes it is the leader", sim.names().of(node)));
-    sentences.extend(mechanism.map(String::from).or(deposed).filter(|next| fits(&sentences, next)));
-    sentences
+fn sentence(clause: &str, sim: &dyn Sim) -> String {
+    sim.labels().sentence(&prose::sentence_case(clause, sim.names()))
 }

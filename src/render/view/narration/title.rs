@@ -19,7 +19,8 @@ pub fn title(scenario: &Scenario, is_edited: bool) -> String {
         let faults: Vec<Timed> =
             sim.actions().iter().filter(|timed| is_fault(timed, &model)).cloned().collect();
         faults.first()?;
-        let clauses = Narrator::of(scenario, sim.names()).clauses(&faults);
+        let mut clauses = Narrator::of(scenario, sim.names()).clauses(&faults);
+        clauses.dedup();
         // A clause can have a list of its own, so a comma separates two.
         let listed = match &clauses[..] {
             [first, second] => format!("{first}, and {second}"),

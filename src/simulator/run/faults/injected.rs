@@ -18,9 +18,6 @@ use super::words::{Tense, Words};
 use super::{Episode, Kind, Target};
 use crate::Sim;
 
-/// How many kinds of fault a description names.
-const KINDS_MAX: usize = 3;
-
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
     /// At least one, and all from the same time.
@@ -54,20 +51,6 @@ impl Fault {
         }
         if kept == self.cut_off.len() && self.until == Some(next.from()) {
             self.until = next.until;
-        }
-    }
-
-    /// Whether both strike some node or link in the same way, so that only their times tell them apart.
-    pub fn resembles(&self, other: &Fault) -> bool {
-        let is_shared = |own: &Episode| {
-            other
-                .episodes
-                .iter()
-                .any(|theirs| (own.kind, own.target) == (theirs.kind, theirs.target))
-        };
-        match self.episodes[0].target {
-            Target::Network => self.cut_off.iter().any(|node| other.cut_off.contains(node)),
-            _ => self.episodes.iter().any(is_shared),
         }
     }
 }
@@ -120,14 +103,33 @@ fn is_one_line(a: &Timed, b: &Timed) -> bool {
         }
 }
 
-/// The actions of a run without some of its faults. Their repairs stay, because one may end other faults too.
+/// The actions of a run without some of its faults. The repairs of links stay, because one may end other faults too.
 pub fn actions_without(sim: &dyn Sim, removed: &[&Fault]) -> Vec<Timed> {
     let is_own =
         |fault: &Fault, index| fault.episodes.iter().any(|episode| episode.action == index);
+    // A second crash of a node that is down is a part of the first, and so is its restart.
+    let is_absorbed = |timed: &Timed| {
+        let (kind, nodes, is_repair) = match &timed.action {
+            Action::Crash(nodes) => (Kind::Down, nodes, false),
+            Action::Restart(nodes) => (Kind::Down, nodes, true),
+            Action::Pause(nodes) => (Kind::Paused, nodes, false),
+            Action::Resume(nodes) => (Kind::Paused, nodes, true),
+            _ => return false,
+        };
+        let covers = |episode: &Episode| match is_repair {
+            true => episode.until == Some(timed.at),
+            false => episode.lasts_at(timed.at),
+        };
+        nodes.iter().all(|node| {
+            removed.iter().flat_map(|fault| &fault.episodes).any(|episode| {
+                (episode.kind, episode.target) == (kind, Target::Node(*node)) && covers(episode)
+            })
+        })
+    };
     let mut kept = Vec::new();
     for (index, timed) in sim.actions().iter().enumerate() {
         let Action::Partition(sides) = &timed.action else {
-            if !removed.iter().any(|fault| is_own(fault, index)) {
+            if !removed.iter().any(|fault| is_own(fault, index)) && !is_absorbed(timed) {
                 kept.push(timed.clone());
             }
             continue;
@@ -148,70 +150,26 @@ pub fn actions_without(sim: &dyn Sim, removed: &[&Fault]) -> Vec<Timed> {
     kept
 }
 
-/// Faults as a clause, each in its own tense: `n0 was down and n1 is paused`. Those for which `is_dated` holds get their time.
-pub fn describe(sim: &dyn Sim, faults: &[Fault], is_dated: &dyn Fn(&Fault) -> bool) -> String {
-    let share_words = |a: &Fault, b: &Fault| {
-        let kind = a.episodes[0].kind;
-        kind == b.episodes[0].kind
-            && kind != Kind::Momentary
-            && a.until.is_some() == b.until.is_some()
-            && !is_dated(a)
-            && !is_dated(b)
-    };
-    let mut groups: Vec<Vec<&Fault>> = Vec::new();
-    for fault in faults {
-        match groups.iter_mut().find(|group| share_words(group[0], fault)) {
-            Some(group) => group.push(fault),
-            None => groups.push(vec![fault]),
+/// A fault with its times: `n0 was down, 2 s to 5 s`, or `n0 is down, since 2 s`.
+pub fn describe(sim: &dyn Sim, fault: &Fault) -> String {
+    let tense = if fault.until.is_some() { Tense::Past } else { Tense::Present };
+    let sides = &sim.labels().sides;
+    let words = Words { names: sim.names(), sides, actions: sim.actions(), tense };
+    let clause = match fault.episodes[0].kind {
+        Kind::Partition { is_partial } if !fault.cut_off.is_empty() => {
+            words.cut_off(&fault.cut_off, is_partial)
         }
+        _ => {
+            let kinds = super::words::grouped(fault.episodes.iter().copied(), |_, _| true);
+            prose::list(&Vec::from_iter(kinds.iter().map(|alike| words.clause(alike))))
+        }
+    };
+
+    let times = [fault.from(), fault.until.unwrap_or_default()];
+    let [from, to] = prose::durations(times.map(|at| at.since(Time::ZERO)));
+    match fault.until {
+        None => format!("{clause}, since {from}"),
+        Some(until) if until == fault.from() => format!("{clause}, at {from}"),
+        Some(_) => format!("{clause}, {from} to {to}"),
     }
-
-    let clause = |group: &Vec<&Fault>| {
-        let first = group[0];
-        let is_past = first.until.is_some() || is_dated(first);
-        let tense = if is_past { Tense::Past } else { Tense::Present };
-        let sides = &sim.labels().sides;
-        let words = Words { names: sim.names(), sides, actions: sim.actions(), tense };
-
-        // A second fault of the same node does not name it again.
-        let node = first.struck(sim);
-        let is_again = groups.len() == 2
-            && std::ptr::eq(group, &groups[1])
-            && groups.iter().all(|group| group.len() == 1 && group[0].struck(sim) == node)
-            && node.len() == 1
-            && groups[0][0].episodes[0].kind.adjective().is_some();
-        let text = match first.episodes[0].kind {
-            kind if is_again && let Some(adjective) = kind.adjective() => {
-                format!("{} also {adjective}", if is_past { "was" } else { "is" })
-            }
-            Kind::Partition { is_partial } if !first.cut_off.is_empty() => {
-                let is_cut_off =
-                    |node: &NodeId| group.iter().any(|fault| fault.cut_off.contains(node));
-                words.cut_off(&Vec::from_iter(sim.names().ids().filter(is_cut_off)), is_partial)
-            }
-            _ => {
-                let episodes = group.iter().flat_map(|fault| &fault.episodes).copied();
-                let kinds = super::words::grouped(episodes, |_, _| true);
-                prose::list(&Vec::from_iter(kinds.iter().map(|alike| words.clause(alike))))
-            }
-        };
-        match (first.until, &group[..]) {
-            _ if is_dated(first) => format!("{text} at {}", prose::time(first.from())),
-            (Some(until), [_]) if until > first.from() => {
-                format!("{text} for {}", prose::duration(until.since(first.from())))
-            }
-            _ => text,
-        }
-    };
-    let clauses: Vec<String> = groups.iter().take(KINDS_MAX).map(clause).collect();
-
-    // A clause about several nodes has an “and” of its own.
-    let has_list = |group: &Vec<&Fault>| {
-        group.iter().map(|fault| fault.episodes.len().max(fault.cut_off.len())).sum::<usize>() > 1
-    };
-    let text = match &clauses[..] {
-        [first, second] if groups.iter().any(has_list) => format!("{first}, and {second}"),
-        _ => prose::list(&clauses),
-    };
-    text + if groups.len() > KINDS_MAX { ", among other faults" } else { "" }
 }

@@ -22,7 +22,6 @@ use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 use pattern::InputKind;
 use pattern::fault_model::FaultModel;
-use pattern::ledger::Ledger;
 
 use crate::Sim;
 pub use fold::episodes;
@@ -156,25 +155,8 @@ pub fn have_ended(sim: &dyn Sim) -> bool {
 /// The faults that last at the cursor, gravest first, as a clause that can follow "while":
 /// `n0 is down and n1 is paused`.
 pub fn in_force(sim: &dyn Sim) -> Option<String> {
-    clause(sim, of(sim).into_iter().filter(|episode| episode.until.is_none()), Tense::Present)
-}
-
-/// The same for those that lasted at an earlier time: `n0 was down`.
-pub fn in_force_at(sim: &dyn Sim, at: Time) -> Option<String> {
-    clause(sim, of(sim).into_iter().filter(|episode| episode.lasts_at(at)), Tense::Past)
-}
-
-/// The time of the first failure, if there are faults in force, and no request has failed or hung since they began.
-pub fn failed_before_lasting(sim: &dyn Sim, ledger: &Ledger) -> Option<Time> {
-    let failures = ledger.failures()?;
-    let began = of(sim).iter().find(|episode| episode.until.is_none())?.from;
-    let hangs =
-        ledger.waiting().any(|request| sim.now().since(request.since) > ledger.overdue_after());
-    (failures.last < began && !hangs).then_some(failures.first_event.at)
-}
-
-fn clause(sim: &dyn Sim, episodes: impl Iterator<Item = Episode>, tense: Tense) -> Option<String> {
-    let mut groups = words::grouped(episodes, |_, _| true);
+    let lasting = of(sim).into_iter().filter(|episode| episode.until.is_none());
+    let mut groups = words::grouped(lasting, |_, _| true);
     by_key(&mut groups, |group| match group[0].kind {
         Kind::Down | Kind::Partition { .. } => 0,
         Kind::Paused | Kind::Cut | Kind::Clogged => 1,
@@ -183,7 +165,7 @@ fn clause(sim: &dyn Sim, episodes: impl Iterator<Item = Episode>, tense: Tense) 
     });
 
     let sides = &sim.labels().sides;
-    let words = Words { names: sim.names(), sides, actions: sim.actions(), tense };
+    let words = Words { names: sim.names(), sides, actions: sim.actions(), tense: Tense::Present };
     let clauses: Vec<String> =
         groups.iter().take(CLAUSES_MAX).map(|group| words.clause(group)).collect();
     let rest = if groups.len() > CLAUSES_MAX { ", among other faults" } else { "" };

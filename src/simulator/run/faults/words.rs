@@ -59,32 +59,6 @@ pub fn latency_in_words(latency: Latency) -> String {
     }
 }
 
-impl Kind {
-    /// What a node with such a fault is, if one word or two say that.
-    pub(super) fn adjective(self) -> Option<&'static str> {
-        Some(match self {
-            Kind::Partition { is_partial: false } => "cut off",
-            Kind::Down => "down",
-            Kind::Paused => "paused",
-            Kind::Slow => "slow",
-            _ => return None,
-        })
-    }
-
-    /// What one such fault is called, if it has a common name.
-    pub fn noun(self) -> Option<&'static str> {
-        Some(match self {
-            Kind::Partition { .. } => "partition",
-            Kind::Down => "crash",
-            Kind::Paused => "pause",
-            Kind::Slow => "slowdown",
-            Kind::Cut => "cut link",
-            Kind::Loss => "lossy network",
-            _ => return None,
-        })
-    }
-}
-
 impl Words<'_> {
     /// One group of [`grouped`] as a clause: `n0 and n1 are down`.
     pub(crate) fn clause(&self, group: &[Episode]) -> String {

@@ -280,7 +280,7 @@ impl Chain<'_> {
             Some(Fact::Waiting { .. }) => {
                 hanging(*self.ledger.waiting().min_by_key(|request| request.since)?, now)
             }
-            Some(Fact::Slow { .. }) => has_hung,
+            Some(Fact::Slow) => has_hung,
             // While such an outage lasted, it was told by its waiting requests.
             Some(Fact::Outage(gap))
                 if !gap.is_ongoing

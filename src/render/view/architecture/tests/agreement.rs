@@ -131,7 +131,7 @@ impl Moment<'_> {
         }
     }
 
-    /// A card counts damage exactly if a promise about data is broken.
+    /// A card counts damage exactly if a promise about data is broken, or the headline is about damage.
     fn compare_damage(&mut self, model: &Model) {
         let results = self.diagram.sim.assess();
         let is_broken = results[1..].iter().zip(&model.promises).any(|(assessment, promise)| {
@@ -141,6 +141,8 @@ impl Moment<'_> {
                     Claim::Objective(_) | Claim::LevelBelow(..) | Claim::AgeBelow(..)
                 )
         });
+        let headline = observer::Headline::of(&*self.diagram.sim, &results, None);
+        let is_broken = is_broken || headline.kind == observer::Kind::Data;
         let is_counted = (self.items.iter().flat_map(|item| &item.elements)).any(
             |element| matches!(element, Element::Text(text) if text.colour == Colour::Violation),
         );

@@ -154,7 +154,14 @@ impl Review {
                 .chain(&report.findings.rides_out)
                 .chain(&report.findings.unchecked)
                 .cloned()
-                .chain(report.findings.settings.iter().map(|found| format!("{}.", found.title)))
+                .chain(
+                    report
+                        .findings
+                        .settings
+                        .iter()
+                        .chain(&report.findings.losses)
+                        .map(|found| format!("{}.", found.title)),
+                )
                 .chain(report.findings.unmatched())
                 .chain(report.table.plan.remarks())
                 .collect(),

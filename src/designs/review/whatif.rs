@@ -1,5 +1,7 @@
-//! The changes of a design for a table “What if”: the cures for its broken promise, and the removal of each protection.
+//! The changes of a design for a table “What if”: the cures for its broken promise, shorter timeouts, and the removal of each protection.
 
+use kernel::prose;
+use kernel::time::Duration;
 use language::Toolkit;
 use language::edit::{Edit, Effect, Setting, Target};
 use language::keys::key_name::*;
@@ -37,6 +39,11 @@ const REMOVABLE: [(&str, &str); 19] = [
 /// Later cures are worse answers.
 const CURES_MAX: usize = 2;
 
+/// A caller that waits this long for a silent node can make an outage outlast its fault.
+const LONG_TIMEOUT: Duration = Duration::secs(5);
+/// Each costs a run, or ten if it matters.
+const TIMEOUTS_MAX: usize = 4;
+
 /// Begins the study of a pattern or a design.
 pub fn study(scenario: &Scenario, patterns: &'static [&'static Entry]) -> Result<Study, String> {
     let subject = subject(scenario);
@@ -44,6 +51,7 @@ pub fn study(scenario: &Scenario, patterns: &'static [&'static Entry]) -> Result
     if let Some(toolkit) = Toolkit::of(subject.pattern) {
         // Without a diagnosis there are still the protections.
         study.add(cures(&subject).unwrap_or_default());
+        study.add(shorter_timeouts(&subject).unwrap_or_default());
         study.add(removals(&subject, toolkit));
     }
     Ok(study)
@@ -61,6 +69,34 @@ fn cures(subject: &Scenario) -> Result<Vec<Change>, String> {
         Some(Change { kind, label: cure.words, opening, scenario })
     });
     Ok(changes.take(CURES_MAX).collect())
+}
+
+/// A timeout of 1 s for the calls that wait long for a block that a fault strikes.
+fn shorter_timeouts(subject: &Scenario) -> Option<Vec<Change>> {
+    let model = language::model_of(subject.pattern, &subject.setup)?;
+    let mut sim = subject.start().ok()?;
+    sim.seek(subject.setup.actions.last()?.at).ok()?;
+    let faults = run::faults::injected::injected(&*sim);
+    let struck = faults.iter().flat_map(|fault| fault.struck(&*sim));
+    let struck = Vec::from_iter(struck.map(|node| model.node_blocks[node.index()]));
+
+    let long = model.declared_edges().filter(|edge| {
+        edge.call.is_some()
+            && edge.policy.timeout >= LONG_TIMEOUT
+            && struck.contains(&edge.to)
+            && !model.loads.contains(&edge.from)
+    });
+    let changes = long.filter_map(|edge| {
+        let [from, to] = [edge.from, edge.to].map(|block| model.block(block).name.clone());
+        let before = prose::duration(edge.policy.timeout);
+        let opening = format!("If {from} waits 1 s for {to} instead of {before}");
+        let label = format!("Timeout of 1 s on {from} → {to}");
+        let setting = Setting { key: TIMEOUT.into(), value: "1s".into() };
+        let edit = Edit::new(Effect::Set(Target::Edge { from, to }, setting), String::new());
+        let scenario = restate(subject, &[edit]).ok()?;
+        Some(Change { kind: ChangeKind::Mode, label, opening, scenario })
+    });
+    Some(changes.take(TIMEOUTS_MAX).collect())
 }
 
 fn removals(subject: &Scenario, toolkit: &Toolkit) -> Vec<Change> {
@@ -109,6 +145,19 @@ promise charged at most once\nat 1s input bank latency 400ms\nat 3s input bank r
         let table = study.table();
         let offer = table.offer.expect("an offer");
         (offer.advice, table.rows[offer.row].scenario.clone())
+    }
+
+    #[test]
+    fn the_timeout_that_makes_an_outage_outlast_a_failover_is_offered() {
+        let text = "faultline 6\npattern design\nload users open 50/s\n  do api.go
+service api workers=8\n  on go: read db\nstore db replicas=3 mode=majority failover=1s
+edge users -> api timeout=2s\nat 2s isolate db0\nuntil 5s\n";
+        let mut study =
+            study(&Scenario::parse(text, catalogue::ALL).unwrap(), catalogue::ALL).unwrap();
+        while study.try_next() {}
+        let table = study.table();
+        let offer = table.offer.as_ref().map(|offer| &table.rows[offer.row].scenario);
+        assert!(offer.is_some_and(|text| text.contains("api -> db timeout=")), "{table:#?}");
     }
 
     #[test]

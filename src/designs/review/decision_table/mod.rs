@@ -24,10 +24,10 @@ use std::sync::Arc;
 
 use kernel::prose;
 use kernel::time::{Duration, Time};
+use observer::story::final_results;
 use observer::{Story, Tone};
 use pattern::editor::Change;
 use pattern::statistics::Histogram;
-use run::assessment::ongoing_results;
 use scenario::pins::{same_design, same_setup};
 use scenario::{BranchId, Scenario, places};
 use serde::{Deserialize, Serialize};
@@ -225,14 +225,13 @@ fn outcome(scenario: &Scenario) -> Result<Outcome, String> {
     sim.refusal(scenario.until).map_or(Ok(()), Err)?;
     sim.seek(scenario.until)?;
 
-    let story = Story::of(&*sim, &ongoing_results(&*sim), None);
-    let title = story.headline(&*sim, sim.labels()).title;
+    let story = Story::of(&*sim, &final_results(scenario, &*sim), None);
     let mut latency = Histogram::default();
     for load in sim.statistics().iter().filter(|part| part.kind == "load") {
         latency.merge(&load.latency);
     }
     Ok(Outcome {
-        sentence: title.sentence + &title.aside.map_or(String::new(), |harm| format!("; {harm}")),
+        sentence: story.headline(&*sim, sim.labels()).to_string(),
         tone: story.tone,
         p99: latency.quantile(990).map(|p99| p99.0),
         digest: Some(sim.digest()),

@@ -33,6 +33,7 @@ mod variant;
 mod warm;
 
 pub use self::run::Run;
+pub(crate) use self::run::{Damaged, Flaw};
 pub use align::Damage;
 pub(crate) use correspondence::Correspondence;
 pub use fault::{Fault, Length, Mode, Scope, Target, Timer};

@@ -1,6 +1,7 @@
 //! The result of one run of a review: which promises broke, and what was measured.
 
 use kernel::time::Time;
+use pattern::statistics::{DamageClass, Statistics, damaged};
 use run::Sim;
 use run::assessment::Assessment;
 use scenario::{Scenario, drain};
@@ -38,6 +39,32 @@ pub struct Run {
     pub(crate) strains: Vec<Strain>,
     /// The requests that broke promises about data. Only the first run that breaks one counts them.
     pub(crate) tolls: Vec<Toll>,
+    /// What it has done to data, whether or not that breaks a promise.
+    pub(crate) damage: Vec<Damaged>,
+}
+
+/// The writes or events that a block has lost, or the requests whose effect it has repeated or lacks.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Damaged {
+    pub block: usize,
+    pub flaw: Flaw,
+    pub count: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Flaw {
+    Lost,
+    Repeated,
+    HalfDone,
+}
+
+fn damage_of((block, part): (usize, &Statistics)) -> impl Iterator<Item = Damaged> {
+    let all = [
+        (Flaw::Lost, damaged(part, |class| matches!(class, DamageClass::Lost(_)))),
+        (Flaw::Repeated, part.repeats.as_ref().map_or(0, |repeats| repeats.requests)),
+        (Flaw::HalfDone, damaged(part, |class| class == DamageClass::HalfDone)),
+    ];
+    all.into_iter().filter(|it| it.1 > 0).map(move |(flaw, count)| Damaged { block, flaw, count })
 }
 
 impl Run {
@@ -75,6 +102,7 @@ impl Run {
         let results = drain::obligations(&Scenario { until: sim.now(), ..scenario.clone() }, sim);
         self.undecided.retain(|property| !counts(*property));
         self.take(&results, counts);
+        self.damage = sim.statistics().iter().enumerate().flat_map(damage_of).collect();
         results
     }
 

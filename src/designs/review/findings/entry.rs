@@ -35,11 +35,11 @@ impl Findings {
             let own = self.list.iter().filter(move |found| found.basis.is_certain() == is_certain);
             own.map(Entry::of_finding)
         };
-        let [settings, capacity] =
-            [&self.settings, &self.capacity].map(|found| found.iter().map(Entry::of_weakness));
+        let [settings, losses, capacity] = [&self.settings, &self.losses, &self.capacity]
+            .map(|found| found.iter().map(Entry::of_weakness));
 
         let mut before = Basis::Stated;
-        let all = runs(true).chain(settings).chain(runs(false)).chain(capacity);
+        let all = runs(true).chain(settings).chain(runs(false)).chain(losses).chain(capacity);
         let numbered = all.zip(1..).map(|(entry, number)| {
             let is_first = std::mem::replace(&mut before, entry.basis) != entry.basis;
             let ruling = self.ruling(&entry.ids);
@@ -51,7 +51,7 @@ impl Findings {
     /// The same with the remarks behind them. Those have ids too, so decisions and changes can be about them.
     pub fn entries_and_remarks(&self) -> Vec<Entry<'_>> {
         let mut entries = self.entries();
-        for remark in &self.remarks {
+        for remark in self.remarks.iter().chain(&self.repeats) {
             let (number, ruling) = (entries.len() + 1, self.ruling(&remark.ids));
             entries.push(Entry { number, ruling, ..Entry::of_weakness(remark) });
         }

@@ -15,11 +15,12 @@
 //!
 //! Only [`explain`] simulates anything; the rest takes a table at any stage. `grouping` makes the findings, and `ranking`
 //! orders them.
-//! A [`Weakness`] is a finding without a run, and `entry` numbers both kinds. `identity` gives them ids, by which
+//! A [`Weakness`] is a finding without a broken promise, such as the `damage` that none is about, and `entry` numbers both kinds. `identity` gives them ids, by which
 //! `ruling` finds their decisions, and `since` compares two reviews.
 
 pub(crate) mod cause;
 pub(crate) mod coverage;
+mod damage;
 mod entry;
 mod grouping;
 pub(crate) mod identity;
@@ -45,7 +46,7 @@ use language::decisions::{Decision, FindingId};
 use serde::{Deserialize, Serialize};
 
 use crate::capacity;
-use crate::faults::{Cell, Size, Table};
+use crate::faults::{Cell, Flaw, Size, Table};
 use crate::guesses::{self, Case, Question};
 use cause::{Cause, Diagnosis};
 pub use entry::Entry;
@@ -73,7 +74,11 @@ pub struct Findings {
     pub settings: Vec<Weakness>,
     /// The same for a design with real figures. Harm would show in its runs, so these are no findings.
     pub remarks: Vec<Weakness>,
-    /// The findings that only show one of those in a run. They share its number.
+    /// The data that runs have lost without breaking a promise.
+    pub losses: Vec<Weakness>,
+    /// The effects that they have repeated without breaking one. These are remarks too.
+    pub repeats: Vec<Weakness>,
+    /// The findings that only show one of the settings in a run. They share its number.
     pub(crate) restated: Vec<Finding>,
     /// What the search for its capacity has found, once that is [added](Findings::add_capacity).
     pub capacity: Vec<Weakness>,
@@ -277,6 +282,8 @@ impl Findings {
         }
 
         let survival = survival::of(table);
+        let mut losses = damage::unpromised(table, Flaw::Lost);
+        losses.retain(|loss| !settings.iter().any(|it| settings::predicts(it, loss)));
         let findings = Findings {
             headline: String::new(),
             nothing_ran: table.plan.nothing_ran().is_some(),
@@ -294,6 +301,11 @@ impl Findings {
             unlisted,
             settings,
             remarks,
+            losses,
+            repeats: [Flaw::Repeated, Flaw::HalfDone]
+                .into_iter()
+                .flat_map(|flaw| damage::unpromised(table, flaw))
+                .collect(),
             capacity: Vec::new(),
             decisions: table.plan.model.decisions.clone(),
             has_all_faults: (0..table.singles()).all(|index| table.runs(Some(index)).is_some()),
@@ -331,10 +343,18 @@ impl Findings {
         self.open_remarks().into_iter().chain(lines).collect()
     }
 
-    /// Each remark on the settings that is not accepted, in one line.
+    /// Each remark that is not accepted, in one line.
     pub fn open_remarks(&self) -> Vec<String> {
-        let open = self.remarks.iter().filter(|remark| !self.ruling(&remark.ids).is_accepted);
-        open.map(words::remark).collect()
+        let settings = self.remarks.iter().map(|it| ("Remark, from the settings alone", it));
+        let all = self.repeats.iter().map(|it| ("Remark", it)).chain(settings);
+        let open = all.filter(|(_, remark)| !self.ruling(&remark.ids).is_accepted);
+        open.map(|(opening, remark)| words::remark(opening, remark)).collect()
+    }
+
+    /// The findings and remarks that have no cell.
+    pub fn weaknesses(&self) -> impl Iterator<Item = &Weakness> {
+        let Findings { settings, losses, remarks, repeats, capacity, .. } = self;
+        [settings, losses, remarks, repeats, capacity].into_iter().flatten()
     }
 
     /// The names of the single nodes and zones whose failure breaks a promise, is no expected outage, and rests on no guess.

@@ -1,6 +1,6 @@
 //! What a design survives, and the faults that break no promise but are not survived either.
 //!
-//! A fault is harmless if every promise has held in every run, and no load without a promise of its own has lost requests.
+//! A fault is harmless if every promise has held in every run, no data is lost, and no load without a promise of its own has lost requests.
 //! That says something only about blocks that have traffic and that a promise covers; the others are *not checked*. A design
 //! *rides out* the brief faults that are harmless and fail no request, and *survives* a loss only if that is also harmless
 //! when it is for good.
@@ -167,7 +167,10 @@ impl Survival {
                 && meant.peek().is_some()
                 && meant.all(|index| {
                     let cell = table.cell(Some(index), None);
+                    let mut damage =
+                        table.runs(Some(index)).into_iter().flatten().flat_map(|run| &run.damage);
                     cell.is_some_and(|cell| cell.holds() && unpromised_loss(table, &cell).is_none())
+                        && !damage.any(|found| found.flaw == crate::faults::Flaw::Lost)
                 })
         };
         let survives = |target: &usize| {

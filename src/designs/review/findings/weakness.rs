@@ -1,4 +1,4 @@
-//! A finding that comes from no run with a fault: from the design's settings, or from the search for its capacity.
+//! A finding that comes from no broken promise: from the design's settings, from damage to its data, or from the search for its capacity.
 
 use language::decisions::FindingId;
 

@@ -64,6 +64,7 @@ fn verdict(table: &Table, findings: &Findings) -> String {
     let plan = &table.plan;
     let anyway = (0..plan.properties.len()).filter(|property| !plan.counts(*property)).count();
     let others = findings.list.iter().filter(|finding| finding.harm != Harm::WithoutFault).count();
+    let others = others + findings.losses.len();
     let origins = [
         (others, format!("from {faults}")),
         (findings.settings.len(), "from the settings".into()),
@@ -237,8 +238,8 @@ pub fn folded(finding: &Finding) -> String {
     )
 }
 
-pub fn remark(Weakness { title, sentences, ids, .. }: &Weakness) -> String {
-    format!("Remark, from the settings alone: {title} ({}). {}", spell(ids), sentences.join(" "))
+pub fn remark(opening: &str, Weakness { title, sentences, ids, .. }: &Weakness) -> String {
+    format!("{opening}: {title} ({}). {}", spell(ids), sentences.join(" "))
 }
 
 /// What follows the size of a finding that does not count requests itself.

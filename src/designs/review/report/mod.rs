@@ -148,7 +148,10 @@ pub fn date(unix_time: u64) -> String {
     let second = i64::try_from(unix_time).unwrap_or(i64::MAX);
     let time = Timestamp::from_second(second).unwrap_or(Timestamp::MAX);
     let day = Offset::UTC.to_datetime(time).date();
-    day.strftime("%-d %b %Y").to_string()
+    // `strftime` would add 25 kB to the page.
+    const MONTHS: [&str; 12] =
+        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+    format!("{} {} {}", day.day(), MONTHS[day.month() as usize - 1], day.year())
 }
 
 fn verdict(results: &Results) -> String {

@@ -168,6 +168,11 @@ pub fn explains(weakness: &Weakness, diagnosis: &Diagnosis) -> bool {
         )
 }
 
+/// Whether a weakness states the reason for a loss of data, which then needs no finding of its own.
+pub fn predicts(weakness: &Weakness, loss: &Weakness) -> bool {
+    weakness.rule == "volatile-data" && loss.blocks.iter().all(|it| weakness.blocks.contains(it))
+}
+
 /// Whether a run shows what a weakness would only predict.
 pub fn is_shown(weakness: &Weakness, diagnosis: &Diagnosis) -> bool {
     let is_at_its_block = diagnosis.block.is_some_and(|block| weakness.blocks.contains(&block));

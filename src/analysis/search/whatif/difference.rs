@@ -63,9 +63,13 @@ fn exceeds_chance(metric: Metric, one: u64, other: u64) -> bool {
     // The least difference, and the part of the greater value that it has to be.
     let (least, parts) = match metric {
         Metric::Property(_) | Metric::FalsePositives => (1, 3),
-        Metric::Harmed(_) if one.min(other) == 0 => (1, 1),
+        Metric::Harmed(_) | Metric::HalfDone if one.min(other) == 0 => (1, 1),
         // The phase of the traffic alone decides about one request.
-        Metric::Harmed(_) | Metric::Unserved | Metric::Fallbacks | Metric::Backlog => (2, 3),
+        Metric::Harmed(_)
+        | Metric::HalfDone
+        | Metric::Unserved
+        | Metric::Fallbacks
+        | Metric::Backlog => (2, 3),
         // It also moves the end of an outage by up to the time between two requests.
         Metric::Outage | Metric::Leaderless | Metric::SlowestRequest => (400_000, 3),
         Metric::Latency => (2_000, 6),

@@ -129,7 +129,7 @@ impl Study {
 
         let mut own = Trial::new(study.own.change.clone());
         let fork = study.before_fault(&own.change)?;
-        let first = (Harms::of(&*study.run), study.run.fork());
+        let first = (Harms::of(&own.change.scenario, &*study.run), study.run.fork());
         study.under_all_seeds(&mut own, &*fork, first)?;
         study.own = own;
         Ok(study)
@@ -260,7 +260,7 @@ impl Study {
                     let healthy = self.without_faults(&*ended, seeded())?;
                     harms.add_price(&*healthy, change.kind.client_round_trip());
                     if index == 0 {
-                        trial.healthy = Harms::of(&*healthy);
+                        trial.healthy = Harms::of(&change.scenario, &*healthy);
                     }
                 }
             }
@@ -276,7 +276,7 @@ impl Study {
         mut sim: Box<dyn Sim>,
     ) -> Result<(Harms, Box<dyn Sim>), String> {
         self.advance(&mut *sim, change.scenario.until)?;
-        let mut harms = Harms::of(&*sim);
+        let mut harms = Harms::of(&change.scenario, &*sim);
         if let ChangeKind::Rival { has_same_requests, .. } = change.kind {
             rivals::translate(&mut harms, &self.own.seeds[0]);
             harms.readings.retain(|reading| has_same_requests || !reading.metric.is_of_requests());

@@ -119,7 +119,10 @@ fn point(trial: &Trial, gravest: Option<Gravity>) -> Option<(Point, Difference)>
 
     let is_protection = trial.change.kind == ChangeKind::Protection;
     let remains = |reading: &Reading| reading.value > 0 && reading.gravity <= first.gravity;
-    let is_cured = Some(first.gravity) == gravest && !trial.seeds[0].readings.iter().any(remains);
+    let mut readings = trial.seeds.iter().flat_map(|harms| &harms.readings);
+    let is_cured = Some(first.gravity) == gravest
+        && !trial.seeds[0].readings.iter().any(remains)
+        && !readings.any(|reading| reading.value > 0 && reading.gravity < first.gravity);
     let point = match first.is_gone && is_cured && !is_removal {
         true if first.gravity <= Gravity::Limitation || is_protection => Point::Safety,
         true => Point::Harm(first.gravity),
@@ -134,7 +137,7 @@ fn point(trial: &Trial, gravest: Option<Gravity>) -> Option<(Point, Difference)>
 
 fn sentence(own: &Trial, trial: &Trial, subject: Difference) -> String {
     // Of one direction, a count says more than a property's name or message does, unless the pattern has a sentence for it.
-    let clause = |is_worse: bool| {
+    let telling = |is_worse: bool| {
         let alike = trial.differences.iter().filter(|found| found.is_worse == is_worse);
         let mut readings = alike.filter_map(|found| trial.seeds[0].get(found.metric));
         let first = readings.clone().next()?;
@@ -145,31 +148,52 @@ fn sentence(own: &Trial, trial: &Trial, subject: Difference) -> String {
             }
             _ => first.gravity > Gravity::Violation || reading.gravity <= Gravity::Availability,
         };
-        Some(compared(readings.find(is_plain).unwrap_or(first), own))
+        Some(readings.find(is_plain).unwrap_or(first))
     };
+    let clause = |is_worse: bool| Some(compared(telling(is_worse)?, own, trial));
     let opening = &trial.change.opening;
     let main = clause(subject.is_worse).unwrap_or_default();
     let plain = format!("{opening}, {main}.");
-
-    match (subject.is_worse, clause(!subject.is_worse), trial.change.kind) {
-        (false, Some(price), _) => format!("{opening}, {main}, but {price}."),
-        // The run has got away without a safeguard, which proves nothing about others.
-        (false, None, ChangeKind::Removal) => {
-            format!("{opening}, {main}, but a guarantee is given up.")
-        }
-        (true, Some(gain), ChangeKind::Mode | ChangeKind::Rival { .. }) => {
-            let whole = format!("{opening}, {gain}, but {main}.");
-            if whole.chars().count() <= SENTENCE_MAX { whole } else { plain }
-        }
-        _ => plain,
+    let fitting = |whole: String| (whole.chars().count() <= SENTENCE_MAX).then_some(whole);
+    if subject.is_worse {
+        let is_trade = matches!(trial.change.kind, ChangeKind::Mode | ChangeKind::Rival { .. });
+        let gain = clause(false).filter(|_| is_trade);
+        return gain
+            .and_then(|it| fitting(format!("{opening}, {it}, but {main}.")))
+            .unwrap_or(plain);
     }
+
+    let priced = match (clause(true), trial.change.kind) {
+        (Some(price), _) => format!("{opening}, {main}, but {price}."),
+        // The run has got away without a safeguard, which proves nothing about others.
+        (None, ChangeKind::Removal) => format!("{opening}, {main}, but a guarantee is given up."),
+        (None, _) => plain.clone(),
+    };
+    let said = [false, true].map(|is_worse| telling(is_worse).map(|reading| reading.metric));
+    let staying = trial.seeds[0].readings.iter().filter(|reading| {
+        reading.value > 0
+            && reading.gravity <= Gravity::Availability
+            && !said.contains(&Some(reading.metric))
+    });
+    let Some(staying) = staying.min_by_key(|reading| reading.gravity) else { return priced };
+    let rest = format!(" Even so, {}.", staying.clause);
+    // If both do not fit, the graver one is said.
+    fitting(priced.clone() + &rest).unwrap_or_else(|| match telling(true) {
+        Some(price) if price.gravity <= staying.gravity => priced,
+        _ => plain + &rest,
+    })
 }
 
 /// A reading as a clause, with the value of the run as it is.
-fn compared(reading: &Reading, own: &Trial) -> String {
+fn compared(reading: &Reading, own: &Trial, trial: &Trial) -> String {
     let unchanged = own.seeds[0].get(reading.metric);
     let before = unchanged.map_or(0, |unchanged| unchanged.value);
+    let seeds = trial.seeds.iter().filter_map(|harms| harms.get(reading.metric));
+    let spared = seeds.filter(|found| found.value == 0).count();
     match reading.metric {
+        _ if reading.value == 0 && spared < trial.seeds.len() => {
+            format!("{} in {spared} of {} seeds", reading.clause, trial.seeds.len())
+        }
         Metric::Property(_) if let Some(harm) = unchanged.filter(|harm| harm.is_declared) => {
             format!("it no longer happens that {}", harm.clause)
         }

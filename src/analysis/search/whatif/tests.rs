@@ -49,7 +49,9 @@ fn the_fix_for_lost_writes_is_to_wait_for_a_replica_and_has_its_price() {
     let (advice, fixed) = offered(&table);
     assert_eq!(advice, Advice::Fix);
     assert_eq!(table_of(&fixed).rows[0].cells[0].text, "0");
-    assert!(table.offer.unwrap().sentence.contains("no acknowledged write is lost, but"));
+    let sentence = table.offer.unwrap().sentence;
+    assert!(sentence.contains("no acknowledged write is lost"), "{sentence}");
+    assert!(sentence.contains(", but ") || sentence.contains(". Even so, "), "{sentence}");
 }
 
 #[test]

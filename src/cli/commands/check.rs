@@ -53,7 +53,8 @@ property whose subject never occurred is not exercised, and does not count as ho
 promise's deadline is still open at the end, the run goes on without new requests to decide it.
 
 The first line is the headline: what the users got, led by the worst harm. After faults, `story:`
-says what the system did, and which faults that needs; it is left out beyond 200,000 records.
+says what the system did, and lists the faults, each marked as a cause or as having no effect if
+a run without it shows that; it is left out beyond 200,000 records.
 Lines that begin with `clients:` count the requests that failed or still wait, and the operations
 that were lost, duplicated, reordered or stale, whether or not the pattern promises otherwise.
 

@@ -100,13 +100,7 @@ pub fn print_json(report: &Report, out: &mut dyn Write) -> io::Result<()> {
         .into_iter()
         .filter_map(|finding| FindingRow::of(&report.table, &report.findings, finding));
     rows.try_for_each(|row| json::sorted_line(out, &row))?;
-    for weakness in report
-        .findings
-        .settings
-        .iter()
-        .chain(&report.findings.remarks)
-        .chain(&report.findings.capacity)
-    {
+    for weakness in report.findings.weaknesses() {
         json::sorted_line(out, &WeaknessRow::of(&report.table, &report.findings, weakness))?;
     }
     json::sorted_line(out, &Summary::of(&report.table, &report.findings))

@@ -6,7 +6,6 @@ use std::rc::Rc;
 use console::Style;
 use export::list::{Replay, of_story, replay};
 use kernel::time::Time;
-use observer::Headline;
 use operations::verdicts::{self, Wording};
 use run::Sim;
 use run::assessment::PropertyResult;
@@ -31,7 +30,7 @@ pub fn print(
     layout: Layout,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
-    let Replay { list, until, result, cause } = replay(scenario, sim, RECORDS_MAX, of_story)?;
+    let Replay { list, until, result, below } = replay(scenario, sim, RECORDS_MAX, of_story)?;
     let events = list.events;
 
     print_heading(scenario, layout, out)?;
@@ -54,16 +53,7 @@ pub fn print(
     notes.try_for_each(|(at, words)| print_line("", at, &words, Style::new().italic()))?;
     print_line("", sim.now(), &text::capital(&format!("{last_step}.")), Style::new())?;
     writeln!(out)?;
-    // The line with all outcomes has no result of the pattern's own, and no cause.
-    if let Some(Headline { title, tone, .. }) = result {
-        layout.hanging(
-            "  ",
-            &layout.styled(&shown(&title.sentence), verdict::style(tone).bold()),
-            out,
-        )?;
-    }
-    let cause = cause.map(|cause| shown(&cause).to_string());
-    print_outcome(scenario, sim, cause, layout, out)?;
+    print_outcome(scenario, sim, result, &below, layout, out)?;
 
     let mut hints = Vec::new();
     if until < sim.now() {
@@ -124,7 +114,8 @@ fn notes(scenario: &Scenario, sim: &dyn Sim) -> Vec<(Time, String)> {
 fn print_outcome(
     scenario: &Scenario,
     sim: &dyn Sim,
-    cause: Option<String>,
+    result: Option<String>,
+    below: &[String],
     layout: Layout,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -134,7 +125,9 @@ fn print_outcome(
     let mut headline = verdicts::headline(scenario, sim, &results, observer::observe(sim).as_ref());
     [&mut headline.lead, &mut headline.detail].into_iter().for_each(relabel);
     verdict::print_headline(&headline, layout, out)?;
-    cause.iter().try_for_each(|cause| layout.hanging("  ", cause, out))?;
+    // Only the replay has the records for a result of the pattern's own.
+    let result = result.filter(|result| !result.eq_ignore_ascii_case(&headline.lead));
+    result.iter().chain(below).try_for_each(|line| layout.hanging("  ", &shown(line), out))?;
 
     for property in &results {
         if property.result.is_broken() || property.result == PropertyResult::Pending {

@@ -296,8 +296,7 @@ impl FinishedRun<'_> {
             |scenario, sim, story| export::list::with_chain(scenario, sim, story, None),
         )
         .ok()?;
-        let result = replay.result.map(|headline| headline.title.sentence);
-        Some(Vec::from_iter(result.into_iter().chain(replay.cause)).join(". "))
+        Some(Vec::from_iter(replay.result.into_iter().chain(replay.below)).join(". "))
     }
 
     fn fails(&self) -> bool {

@@ -266,7 +266,7 @@ impl<'a> Summary<'a> {
             kind: "summary",
             headline: &findings.headline,
             findings: findings.unfolded().len(),
-            weaknesses: findings.settings.len() + findings.remarks.len() + findings.capacity.len(),
+            weaknesses: findings.weaknesses().count(),
             open: findings.open(),
             unmatched: findings.unmatched(),
             nothing_ran: findings.nothing_ran,

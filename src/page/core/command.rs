@@ -96,6 +96,8 @@ pub enum Command {
     FindMember(String),
     /// Heals all partitions and cut links.
     Heal,
+    /// Changes a fault of the story, by its index.
+    ChangeFault(usize, crate::account::FaultChange),
     /// Reports why an input is invalid.
     ReportError(String),
     /// Shows another branch of the scenario.
@@ -245,6 +247,8 @@ pub enum Edit {
     Remove(usize),
     /// Moves an action to another time.
     Retime(usize, Time),
+    /// Replaces all actions.
+    Actions(Vec<kernel::action::Timed>),
     /// Writes or changes a note.
     Note(NoteEdit),
     /// Sets the scenario's title.
@@ -313,6 +317,7 @@ impl Edit {
             self,
             Edit::Remove(_)
                 | Edit::Retime(..)
+                | Edit::Actions(_)
                 | Edit::Network(_)
                 | Edit::Param(..)
                 | Edit::Typed(_)

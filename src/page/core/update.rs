@@ -123,6 +123,7 @@ impl Model {
                 }
             }
             Command::Heal => self.heal(),
+            Command::ChangeFault(index, change) => self.change_fault(index, change),
             Command::ReportError(sentence) => {
                 // The dialog would hide the notice.
                 self.execute_import(ImportCommand::Show(false));

@@ -3,6 +3,7 @@
 //! It is renewed with the panels. The observer reads the whole history and reruns it, so while the cursor moves it gets only a
 //! share of the time, and the story keeps its last report and cause. At rest the account is exact.
 
+mod chips;
 #[cfg(test)]
 mod tests;
 mod update;
@@ -13,7 +14,10 @@ use observer::{Report, Reruns, Story};
 use pattern::ledger::Series;
 use run::frame::Frame;
 
-pub use observer::{Headline, Title, Tone};
+pub use chips::{FaultChange, LENGTHS};
+pub use observer::story::Mark;
+pub use observer::{Headline, Number, Tone};
+pub use view::narration::Chip;
 
 /// What the users of a run have got.
 #[derive(Default)]
@@ -21,6 +25,7 @@ pub struct Told {
     /// `None` while the cursor is on its way to a distant time.
     pub story: Option<Story>,
     pub headline: Option<Headline>,
+    pub chips: Vec<Chip>,
     pub report: Option<Report>,
     /// What has become of the requests, over time. It is as old as the report.
     pub requests: Series,

@@ -47,7 +47,7 @@ fn a_loss_leads_the_headline_and_the_summary_until_the_cursor_goes_back() {
     let mut model = doomed_record();
     seek(&mut model, 1_300);
     assert_eq!(headline(&model).tone, Tone::Harm);
-    assert!(model.snapshot.situation[1].starts_with("1 acknowledged record lost"));
+    assert!(model.snapshot.situation[1].starts_with("1 acknowledged record was lost"));
 
     seek(&mut model, 100);
     assert_ne!(headline(&model).kind, Kind::Data);

@@ -109,6 +109,7 @@ impl Pane {
             story.attribution = known.attribution;
         }
         account.shown.headline = Some(story.headline(sim, sim.labels()));
+        account.shown.chips = view::narration::chips(&story, sim);
         self.session.follow_subject_of(&story);
         (account.shown.story, account.told, account.frame) = (Some(story), Some(cursor), frame);
     }

@@ -76,7 +76,7 @@ impl Model {
             && announced.story.as_ref().is_none_or(|known| !known.is_like(story));
         if has_news {
             announced.story = Some(story.clone());
-            announced.words = format!("{}: {}", text::clock(story.now), headline.title.sentence);
+            announced.words = format!("{}: {}", text::clock(story.now), headline.lead);
             announced.at_ms = stamp_ms;
         }
         has_news

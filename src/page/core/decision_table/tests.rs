@@ -45,7 +45,7 @@ impl Page {
         while self.model.panes.active().session.goal().is_some() {
             self.press(Command::Frame(0.0));
         }
-        self.model.panes.active().account.headline.clone().expect("a headline").title.sentence
+        self.model.panes.active().account.headline.clone().expect("a headline").lead
     }
 }
 

@@ -179,7 +179,7 @@ fn the_users_own_run_is_narrated() {
 
     let slides = slides(&mut model);
     assert!(slides.iter().any(|slide| slide.ends_with(". Participant 1 is cut off")), "{slides:?}");
-    assert!(slides.last().unwrap().starts_with("Because participant 1 is cut off"), "{slides:?}");
+    assert!(slides.last().unwrap().starts_with("Participant 1 is blocked on T1"), "{slides:?}");
 }
 
 #[test]

@@ -39,10 +39,11 @@ impl Live {
             let figure = session.figure();
             let reason =
                 story.and_then(|story| narration::reason(story, session.run(), figure.as_deref()));
-            let text = reason.unwrap_or_else(|| session.info().summary.into());
+            let has_faults = story.is_some_and(|story| !story.attribution.faults.is_empty());
+            let summary = if has_faults { "" } else { session.info().summary };
+            let text = reason.unwrap_or_else(|| summary.into());
 
             // A cause must not lag behind its headline.
-            let has_faults = story.is_some_and(|story| !story.attribution.faults.is_empty());
             let stays_ms = if text == self.text || has_faults { POLL_MS } else { STEADY_MS };
             self.steady_until_ms = playing_ms.map_or(0.0, |now_ms| now_ms + stays_ms);
             (self.text, self.moment) = (text, Some(moment));

@@ -118,7 +118,7 @@ fn the_users_action_ends_the_story_and_undo_brings_it_back() {
     at(&mut model, 1_100);
     update(&mut model, Command::Edit(Edit::ActFromText("crash n0".into())));
     assert_eq!((caption(&model).source, caption(&model).progress), (Source::Live, None));
-    assert!(!caption(&model).text.is_empty());
+    assert_eq!(model.panes.active().account.chips.len(), 1);
     assert_eq!(at(&mut model, 2_000).source, Source::Live);
     assert!(notes(&model).is_empty());
     update(&mut model, Command::Undo);
@@ -223,6 +223,6 @@ fn a_partition_is_named_even_if_it_has_no_effect_yet() {
         "faultline 1\npattern two-phase-commit\nat 0s partition p0 | k0 p1 p2 c0\nuntil 1s\n";
     update(&mut model, Command::OpenStory(read(idle)));
     at(&mut model, 0);
-    let text = &model.panes.active().narration.caption.text;
+    let text = &model.panes.active().account.chips[0].text;
     assert!(text.starts_with("Participant 0 is cut off"), "{text}");
 }

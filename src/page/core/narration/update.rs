@@ -121,7 +121,7 @@ impl Pane {
         if caption.source == Source::Live && !self.sandbox.response().is_empty() {
             let response = self.session.frame().labels.sentence(self.sandbox.response());
             // A design has no figure, and its sentence would only name the request again.
-            caption.text = if self.stage().is_design() {
+            caption.text = if self.stage().is_design() || caption.text.is_empty() {
                 response
             } else {
                 format!("{response}. {}", caption.text)
@@ -135,9 +135,7 @@ impl Pane {
     fn tested_reason(&mut self) -> Option<String> {
         let chain = self.review.chain().filter(|chain| !chain.cause.is_empty())?;
         let result = self.session.assessments().get(chain.property)?.result;
-        let steps: Vec<Time> = chain.steps.iter().map(|step| step.at).collect();
-        let story = self.account.story.as_ref()?;
-        result.is_broken().then(|| tested_reason(story, self.session.run(), &chain.cause, &steps))
+        result.is_broken().then(|| tested_reason(&chain.cause))
     }
 
     /// The caption without a live sentence; `None` if no story is told at the cursor.

@@ -88,9 +88,10 @@ fn only_what_was_tried_again_is_resolved() {
     assert_eq!(changes_after(&mut page, Command::Undo).new, [1]);
 
     let unpromise = Command::Design(Change::Promise("charged at most once".into(), String::new()));
+    // Without its promise, the duplicate is a new remark.
     assert_eq!(
         changes_after(&mut page, unpromise),
-        Changes { unconfirmed: title, ..Changes::default() }
+        Changes { unconfirmed: title, new: vec![1], ..Changes::default() }
     );
 }
 

@@ -1,13 +1,12 @@
 //! Opens each gallery card as a visitor does, and does what it invites: a drag with the pointer, or a press of a button.
 //!
 //! `drags.txt` has a paragraph for each card: its id, what its sources say must happen, the act (`drag` with the names of
-//! nodes, or `press` with the label of a button), and words that appear only after the act: in the observer's
-//! `headline`, or in the two lines of the `page`.
+//! nodes, or `press` with the label of a button), and words that the page `says` only after the act.
 
 use super::controls::Controls;
 use super::faults;
 use super::lesson::Lesson;
-use crate::account::{Title, Tone};
+use crate::account::Tone;
 use crate::architecture::tests::{drag, grip};
 use crate::command::{Command, Edit};
 use crate::gallery::find::SearchHit;
@@ -25,7 +24,6 @@ pub(crate) struct Expectation {
     dragged: Vec<&'static str>,
     pressed: Option<&'static str>,
     words: &'static str,
-    is_on_page: bool,
 }
 
 pub(crate) fn expectations() -> impl Iterator<Item = Expectation> {
@@ -35,8 +33,7 @@ pub(crate) fn expectations() -> impl Iterator<Item = Expectation> {
             id: paragraph.lines().next().unwrap(),
             dragged: line("drag ").unwrap_or_default().split_whitespace().collect(),
             pressed: line("press "),
-            words: line("headline ").or(line("page ")).unwrap(),
-            is_on_page: line("page ").is_some(),
+            words: line("says ").unwrap(),
         }
     })
 }
@@ -155,13 +152,8 @@ fn try_act(expected: &Expectation, seconds: f64) -> Result<(), String> {
     let is_split = |model: &Model| !model.panes.active().session.frame().partition.is_empty();
     let invitation = expected.pressed.map_or("Drag ".into(), |label| format!("Press “{label}”"));
     let has_words = |model: &Model| {
-        let said = if expected.is_on_page {
-            let title = &model.panes.active().account.headline.as_ref().unwrap().title;
-            format!("{} {}", title.sentence, caption(model))
-        } else {
-            headline(model).1
-        };
-        said.contains(expected.words)
+        let chips = model.panes.active().account.chips.iter().map(|chip| chip.text.clone());
+        chips.chain([headline(model).1, caption(model)]).any(|said| said.contains(expected.words))
     };
 
     let mut model = press(card(expected.id));
@@ -249,13 +241,14 @@ fn the_acts_say_what_the_golden_file_has() {
         let mut model = press(card(expected.id));
         let mut tell = |model: &Model| {
             let pane = model.panes.active();
-            let Title { sentence, verdict, .. } = &pane.account.headline.as_ref().unwrap().title;
-            let verdict = if verdict.is_empty() { String::new() } else { format!(" ({verdict})") };
-            said += &format!(
-                "{}: {sentence}.{verdict}\n    {}.\n",
-                expected.id,
-                pane.narration.caption().text
-            );
+            said += &format!("{}: {}\n", expected.id, pane.account.headline.as_ref().unwrap());
+            for chip in pane.account.chips.iter() {
+                said +=
+                    &format!("    [{}] {}\n", chip.mark.map_or("", |mark| mark.word()), chip.text);
+            }
+            if !pane.narration.caption().text.is_empty() {
+                said += &format!("    {}.\n", pane.narration.caption().text);
+            }
             for (number, event) in (1..).zip(&pane.arrows.explanation().events) {
                 said += &format!("    {number} {}\n", event.sentence);
             }
@@ -272,9 +265,13 @@ fn the_acts_say_what_the_golden_file_has() {
         said.push('\n');
     }
 
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/sandbox/said.txt");
+    compare_with_golden("sandbox/said.txt", &said);
+}
+
+pub(crate) fn compare_with_golden(file: &str, said: &str) {
+    let path = format!("{}/{file}", env!("CARGO_MANIFEST_DIR"));
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        std::fs::write(path, &said).unwrap();
+        std::fs::write(&path, said).unwrap();
     }
     let golden = std::fs::read_to_string(path).unwrap();
     let difference = said.lines().zip(golden.lines()).find(|(now, before)| now != before);

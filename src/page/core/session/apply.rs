@@ -89,6 +89,11 @@ impl Version {
                 Ok(())
             })?,
             Edit::Retime(index, at) => next.set(now.min(at), |it| it.retime(index, at))?,
+            Edit::Actions(actions) => next.set(now, |it| {
+                it.until = actions.iter().map(|timed| timed.at).fold(it.until, Ord::max);
+                it.setup.actions = actions;
+                Ok(())
+            })?,
             Edit::Seed(seed) => next.set(now, |it| {
                 it.setup.seed = seed.trim().parse()?;
                 Ok(())

@@ -37,7 +37,7 @@ impl Version {
             [&self.written, &before.document, &self.document].map(|scenario| &scenario.setup);
         let is_rewritten = match edit {
             _ if edit.acts() => false,
-            Edit::Remove(_) | Edit::Retime(..) => !written.actions.is_empty(),
+            Edit::Remove(_) | Edit::Retime(..) | Edit::Actions(_) => !written.actions.is_empty(),
             _ => old.actions == written.actions,
         };
         if is_rewritten && old != new {

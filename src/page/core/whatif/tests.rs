@@ -7,7 +7,9 @@ use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::sandbox::lesson::Lesson;
-use crate::sandbox::live_tests::{card, expectations, headline, perform, press, watch};
+use crate::sandbox::live_tests::{
+    card, compare_with_golden, expectations, headline, perform, press, watch,
+};
 use crate::update::update;
 use crate::workers::messages::Response;
 use crate::workers::pool::{Job, WorkerEvent};
@@ -55,17 +57,22 @@ fn arrive(model: &mut Model) {
 /// Follows the offer, and checks that the run has the harms of its row; `None` if there is no offer.
 fn follow(model: &mut Model) -> Option<String> {
     let table = finish(model);
+    follow_in(model, &table)
+}
+
+fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
     let NextStep::Offer(sentence, _, command) = model.next_step()? else { return None };
     let mut run = model.panes.active().session.run().fork();
     run.seek(Time(table.rows[0].until)).unwrap();
-    let (unchanged, pattern) = (Harms::of(&*run), run.info().id);
+    let (unchanged, pattern) =
+        (Harms::of(model.panes.active().session.scenario(), &*run), run.info().id);
     update(model, command);
     arrive(model);
 
     let row = &table.rows[table.offer.as_ref()?.row];
     let session = &model.panes.active().session;
     assert_eq!(session.now(), Time(row.until), "{sentence} {:?}", &*model.notices);
-    let readings = Harms::of(session.run()).readings;
+    let readings = Harms::of(session.scenario(), session.run()).readings;
     let is_said = |reading: &Reading| match reading.metric {
         Metric::Property(_) if reading.value == 0 => {
             let was_broken = unchanged.get(reading.metric).filter(|before| before.value > 0);
@@ -92,22 +99,31 @@ fn follow(model: &mut Model) -> Option<String> {
     Some(sentence)
 }
 
-fn check_cards(seconds: f64) {
-    let mut undecided = Vec::new();
+/// Returns the two runs of each card: the headline after the act, the offer, and the headline after following that.
+fn check_cards(seconds: f64) -> String {
+    let (mut undecided, mut said) = (Vec::new(), String::new());
     for expected in expectations() {
         let mut model = press(card(expected.id));
         watch(&mut model, seconds);
         assert_eq!(model.whatif.answer(), None, "{}", expected.id);
         perform(&mut model, &expected);
-        let offer = follow(&mut model);
+        let table = finish(&mut model);
+        update(&mut model, Command::Seek(Time(table.rows[0].until)));
+        arrive(&mut model);
+        let own = headline(&model).1;
+
+        let offer = follow_in(&mut model, &table);
         undecided.extend(offer.is_none().then_some(expected.id));
+        let (offer, other) = (offer.unwrap_or_default(), headline(&model).1);
+        said += &format!("{}\n{own}\n> {offer}\n{other}\n\n", expected.id);
     }
     assert!(undecided.is_empty(), "no offer: {undecided:?}");
+    said
 }
 
 #[test]
 fn an_early_act_gets_an_offer_that_comes_true() {
-    check_cards(3.0);
+    compare_with_golden("whatif/offered.txt", &check_cards(3.0));
 }
 
 #[test]
@@ -160,7 +176,8 @@ fn a_worse_moment_leads_on_to_a_rival_pattern_and_back() {
     }
     act(&mut model, "crash k0");
     assert!(follow(&mut model).unwrap().starts_with("With the crash "));
-    assert!(headline(&model).1.contains("locked"), "{}", headline(&model).1);
+    let caption = &model.panes.active().narration.caption().text;
+    assert!(caption.contains("blocked"), "{caption}");
     let blocked = shown(&model);
 
     follow(&mut model).unwrap();

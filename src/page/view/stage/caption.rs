@@ -1,11 +1,13 @@
-//! The line below the headline: a sentence, the place in the story, and what follows the story.
+//! The line below the headline: the faults, a sentence, the place in the story, and what follows the story.
 
 use crate::dom::standalone;
 use crate::view::controls::icon;
 use crate::view::memo::{MemoView, memo};
 use crate::view::props::Page;
+use crate::view::stage::chips::chips;
 use compare::Side;
 use kernel::time::Time;
+use page_core::account::Chip;
 use page_core::command::Command;
 use page_core::comparison::command::ComparisonCommand;
 use page_core::gallery::address::{self, PROBLEMS_PAGE};
@@ -22,7 +24,15 @@ impl Page<'_> {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let (caption, labels) = (pane.narration.caption().clone(), &pane.session.frame().labels);
         let has_path = side == Side::A && !self.model.browser.embedded && !standalone::is_on();
+        let is_compared = self.model.comparison.pair().is_some();
         memo(Line {
+            // A story's captions tell its faults themselves.
+            chips: if caption.source == Source::Live {
+                pane.account.chips.clone()
+            } else {
+                Vec::new()
+            },
+            edit: self.send.on(side, is_compared).0.clone(),
             finished_step: caption.finished_step.filter(|_| has_path),
             subject: caption.node.map(|it| labels.of(it).into()),
             caption,
@@ -37,6 +47,9 @@ impl Page<'_> {
 #[derive(PartialEq)]
 struct Line {
     caption: Caption,
+    chips: Vec<Chip>,
+    /// Sends a command to its own pane.
+    edit: Callback<Command>,
     /// The label of the node that the caption is about.
     subject: Option<String>,
     /// The next step after a fault of the user's.
@@ -65,7 +78,10 @@ impl MemoView for Line {
         html! {
             <div class="narration">
                 <div class="line" role="group" aria-label="Caption">
-                    <p {class} role="log" aria-live={(!is_spoken).then_some("off")} aria-atomic="true">{ self.words() }</p>
+                    <div class="said">
+                        { chips(&self.chips, &self.edit) }
+                        <p {class} role="log" aria-live={(!is_spoken).then_some("off")} aria-atomic="true">{ self.words() }</p>
+                    </div>
                     <div class="onward">
                         if self.leads_on && *has_remedy {
                             <button type="button" class="button primary" title="Run this story beside the same trouble with its remedy"

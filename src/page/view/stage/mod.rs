@@ -5,6 +5,7 @@
 pub mod architecture;
 pub mod arrows;
 pub mod caption;
+mod chips;
 pub mod cluster;
 pub mod figure;
 pub mod keys;

@@ -1,14 +1,14 @@
 //! The headline above the stage, and the signs of verdicts.
 
 use crate::view::controls::icon;
-use page_core::account::{Headline, Title, Tone};
+use page_core::account::{Headline, Number, Tone};
 use page_core::command::Command;
 use page_core::panels::tab::Tab;
 use view::icons;
 use view::stage::verdict::Severity;
 use yew::prelude::*;
 
-/// A title with more characters gets smaller letters, and two lines.
+/// A sentence with more characters gets smaller letters, and two lines.
 const LARGE_MAX: usize = 72;
 
 /// The headline of a run. It leads to the moment of its violation, or else to the properties.
@@ -24,18 +24,26 @@ pub fn headline(headline: Option<&Headline>, run: &Callback<Command>) -> Html {
     };
     let command = headline.record.map_or(Command::Tab(Tab::Watch), Command::Show);
 
-    let Title { sentence, verdict, .. } = &headline.title;
-    let is_long = sentence.chars().count() + verdict.len() / 2 > LARGE_MAX;
+    let is_long = headline.lead.chars().count() + headline.detail.len() / 2 > LARGE_MAX;
 
     // The button covers the sentence. If it contained it, its name would change several times a second.
     html! {
         <div class={classes!("verdict", class, headline.property.map(|_| "broken"), is_long.then_some("long"))}>
             { sign }
-            <p><strong>{ sentence }{ "." }</strong>{ " " }<span>{ verdict }</span></p>
+            <p><strong>{ &headline.lead }{ "." }</strong>{ " " }<span>{ for headline.numbers.iter().map(number) }</span></p>
             <button type="button" aria-label="Explain the result" title={headline.to_string()}
                 onclick={run.reform(move |_| command.clone())} />
         </div>
     }
+}
+
+fn number(Number { value, label, tone }: &Number) -> Html {
+    let class = match tone {
+        Tone::Harm => "harm",
+        Tone::Warning => "warning",
+        Tone::Neutral | Tone::Good => "",
+    };
+    html! { <small {class}><b>{ value }</b>{ " " }{ label }{ " " }</small> }
 }
 
 /// The sign of a severity, as an icon.

@@ -1,6 +1,5 @@
-//! The line below the headline blames a fault only if a rerun shows that the harm needs it.
+//! A fault is marked only as reruns have shown.
 
-use observer::story::Cause;
 use observer::{Reruns, Story};
 use run::Sim;
 use scenario::Scenario;
@@ -16,7 +15,7 @@ fn at_end(scenario: &Scenario) -> Box<dyn Sim> {
 fn line(scenario: &Scenario) -> String {
     let sim = at_end(scenario);
     let story = Story::tested(&*sim, &sim.assess());
-    view::narration::reason(&story, &*sim, None).unwrap_or_default()
+    view::narration::faults(&story, &*sim).unwrap_or_default()
 }
 
 const SHARDS: &str = "pattern sharding shards=2 spares=0 routers=1 request_every=0ms
@@ -37,32 +36,29 @@ fn check(header: &str, cases: &[(&str, &str)]) {
 
 #[test]
 fn the_needed_fault_is_named_whichever_came_first() {
-    let expected =
-        "Because the router is down. It makes no difference to this that the controller is down";
     check(
         SHARDS,
         &[
-            ("2s crash r0; 2.2s crash k0", expected),
-            ("2s crash k0; 2.2s crash r0", expected),
             (
-                "2s crash r0; 3s link k0-s0 latency=150ms; 4s link k0-s0 latency=10ms; 5s restart r0",
-                "Because the router was down for 3 s. The other fault made no difference to this",
+                "2s crash r0; 2.2s crash k0",
+                "The router is down, since 2 s (cause) · The controller is down, since 2.2 s (no effect)",
             ),
+            (
+                "2s crash k0; 2.2s crash r0",
+                "The controller is down, since 2 s (no effect) · The router is down, since 2.2 s (cause)",
+            ),
+            // Either is enough.
             (
                 "2s partition c0 c1 k0 s0 s1 | r0; 2.1s crash r0",
-                "The router is cut off and is also down; either alone is enough",
-            ),
-            (
-                "2s crash r0; 5s crash s0",
-                "Because the router is down. Without that, there would still be harm because shard 0 is down",
+                "The router is cut off, since 2 s · The router is down, since 2.1 s",
             ),
             (
                 "1s pause k0; 2s resume k0; 3s crash r0; 6s restart r0",
-                "Because the router was down for 3 s. It made no difference to this that the controller was paused for 1 s",
+                "The controller was paused, 1 s to 2 s (no effect) · The router was down, 3 s to 6 s (cause)",
             ),
             (
                 "1.001s pause r0; 1.002s resume r0; 3s pause r0; 6s resume r0",
-                "Because the router was paused at 3.00 s. It made no difference to this that the router was paused at 1.00 s",
+                "The router was paused, 1.001 s to 1.002 s (no effect) · The router was paused, 3 s to 6 s (cause)",
             ),
         ],
     );
@@ -75,12 +71,14 @@ fn a_second_drag_is_a_fault_of_its_own() {
         &[
             (
                 "2s isolate idle; 3s partition users api ads stock | idle | orders",
-                "Because orders is cut off. It makes no difference to this that idle is cut off",
+                "idle is cut off, since 2 s (no effect) · orders is cut off, since 3 s (cause)",
             ),
             (
                 "2s crash stock; 2s crash orders",
-                "stock and orders are down; either alone is enough",
+                "stock is down, since 2 s · orders is down, since 2 s",
             ),
+            // The second crash changes nothing, and must not stand in for the first.
+            ("2s crash orders; 2.1s crash orders", "orders is down, since 2 s (cause)"),
         ],
     );
 }
@@ -100,12 +98,16 @@ fn no_fault_is_blamed_before_the_reruns_are_in_or_beyond_their_budget() {
         let mut story = Story::of(&*sim, &sim.assess(), observer::observe(&*sim).as_ref());
         (reruns.test(&mut story, &*sim, 20), story.attribution)
     });
-    assert!(
-        answers.next().is_some_and(|(is_done, answer)| !is_done && answer.cause == Cause::Unknown)
-    );
+    assert!(answers.next().is_some_and(|(is_done, answer)| !is_done && answer.marks == [None; 2]));
     let (_, settled) = answers.take(100).find(|(is_done, _)| *is_done).unwrap();
     assert_eq!(settled, Story::tested(&*sim, &sim.assess()).attribution);
 
     let busy = SHOP.replace("20/s", "2000/s");
-    check(&busy, &[("1s crash idle; 7s crash orders", "idle and orders are down")]);
+    check(
+        &busy,
+        &[(
+            "1s crash idle; 7s crash orders",
+            "idle is down, since 1 s · orders is down, since 7 s",
+        )],
+    );
 }

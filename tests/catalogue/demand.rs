@@ -149,7 +149,10 @@ fn a_closed_loop_hides_no_outage() {
             "pattern three-phase-commit\nat 2s crash k0\nat 30s restart k0\nuntil 35s",
             "othing was served for 28 s",
         ),
-        ("pattern sharding\nat 2s crash s1\nuntil 60s", "no request has succeeded for 5"),
+        (
+            "pattern sharding\nat 2s crash s1\nuntil 60s",
+            "No request for any key has succeeded for 5",
+        ),
     ] {
         assert!(headline(lines).contains(expected), "{}", headline(lines));
     }
@@ -175,10 +178,10 @@ at 3.84s partition s0 w1 | l0 w0\nuntil {end}"
 #[test]
 fn a_pattern_without_clients_counts_what_it_exists_for() {
     for (lines, expected) in [
-        ("pattern bully\nuntil 10s", "exactly one leader for 10 s"),
+        ("pattern bully\nuntil 10s", "Exactly one leader for 10 s"),
         (
             "pattern etcd-election servers=1\nat 3s pause s0\nat 65s resume s0\nuntil 70s",
-            "No leader for 6",
+            "no leader for 6",
         ),
         ("pattern heartbeat\nuntil 10s", "of the 8 running workers is declared dead"),
         (
@@ -202,7 +205,8 @@ edge customers -> shop timeout=1s
 promise 99% of customers succeed
 at 2s crash orders
 until 8s");
-    let title = Headline::of(&*sim, &sim.assess(), None).title;
-    assert_eq!(title.sentence, "237 of 386 requests failed, and no request has succeeded for 6 s");
-    assert!(title.verdict.starts_with("“Of the requests from customers, 99% succeed” violated"));
+    let Headline { lead, detail, .. } = Headline::of(&*sim, &sim.assess(), None);
+    assert_eq!(lead, "237 of 386 requests failed");
+    assert!(detail.starts_with(" · “Of the requests from customers, 99% succeed” violated"));
+    assert!(detail.contains(" · 6 s outage so far"), "{detail}");
 }

@@ -31,6 +31,7 @@ mod live;
 mod lost_disks;
 mod machines;
 mod states;
+mod tally;
 mod template;
 mod truth;
 mod undecided;

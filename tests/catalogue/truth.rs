@@ -8,7 +8,7 @@ use kernel::record::{EventKind, Record};
 use kernel::rng::{Purpose, Rng};
 use kernel::time::Time;
 use observer::story::sentences::Sentences;
-use observer::story::{Cause, Step, StepKind, declared_results, declared_safeguards};
+use observer::story::{Mark, Step, StepKind, declared_results, declared_safeguards};
 use observer::{Headline, Kind, Story, Tone};
 use pattern::ledger;
 use run::Sim;
@@ -278,7 +278,7 @@ impl Told {
     /// Whether the title's `4 of 16 requests …` and `12 requests succeeded` are the ledger's numbers.
     fn has_true_counts(&self) -> bool {
         let outcomes = ledger::of(&self.sim.testimony()).outcomes();
-        let title = self.headline.title.sentence.replace(',', "");
+        let title = self.headline.to_string().replace(',', "");
         let words: Vec<&str> = title.split([' ', ';']).collect();
         let number = |word: &str| word.parse::<u64>().ok();
         let shares = words.windows(6).all(|window| match window {
@@ -315,30 +315,34 @@ fn untruths(case: &Case) -> (Vec<String>, [bool; 2]) {
     let found = &told.story.attribution;
     let mut wrong = Vec::new();
 
-    let is_blamed = matches!(found.cause, Cause::Needs(_) | Cause::AnyOf(_));
-    if is_blamed {
-        let calmer = case.without(told.story.faults());
-        let is_the_same = calmer.headline.title == told.headline.title;
+    let marked = |mark: Mark| {
+        let all = found.faults.iter().zip(&found.marks);
+        Vec::from_iter(all.filter(|(_, own)| **own == Some(mark)).map(|(fault, _)| fault.clone()))
+    };
+    let (causes, removed) = (marked(Mark::Cause), marked(Mark::NoEffect));
+    let is_blamed = !causes.is_empty();
+    for cause in causes {
+        let calmer = case.without(&[cause]);
         let are_only_failures = told.story.result.is_none()
             && told.unserved() > 0
             && told.headline.detail.is_empty()
             && told.headline.kind == Kind::Failures;
-        if is_the_same || are_only_failures && calmer.unserved() >= told.unserved() {
-            wrong.push(format!("without the cause: {}", calmer.headline.title.sentence));
+        if calmer.headline == told.headline
+            || are_only_failures && calmer.unserved() >= told.unserved()
+        {
+            wrong.push(format!("without the cause: {}", calmer.headline));
         }
     }
-    let removed = if found.cause == Cause::NoFault { &found.faults } else { &found.harmless };
     if !removed.is_empty() {
-        let rerun = case.without(removed);
-        let trigger =
-            |told: &Told| told.story.result.as_ref().map(|result| result.declared.trigger.clone());
-        let has_result =
-            trigger(&rerun) == trigger(&told) && rerun.headline.kind == told.headline.kind;
-        let has_size = !found.is_exact || rerun.unserved() == told.unserved();
-        if found.cause != Cause::NoFault && !(has_result && has_size)
+        let rerun = case.without(&removed);
+        let tally = |told: &Told| {
+            let trigger = told.story.result.as_ref().map(|result| result.declared.trigger.clone());
+            (trigger, told.headline.kind, told.unserved())
+        };
+        if tally(&rerun) != tally(&told)
             || rerun.headline.tone == Tone::Good && told.headline.tone <= Tone::Warning
         {
-            wrong.push(format!("without what is harmless: {}", rerun.headline.title.sentence));
+            wrong.push(format!("without what has no effect: {}", rerun.headline));
         }
     }
 
@@ -347,7 +351,7 @@ fn untruths(case: &Case) -> (Vec<String>, [bool; 2]) {
     wrong.extend((!told.has_true_counts()).then(|| "a wrong count".into()));
 
     let list = Vec::from_iter(told.events().into_iter().map(|event| event.sentence)).join(" ");
-    let context = format!("{}{}\n{list}", told.scenario.to_text(), told.headline.title.sentence);
+    let context = format!("{}{}\n{list}", told.scenario.to_text(), told.headline.lead);
     (
         wrong.into_iter().map(|what| format!("{context}\n=> {what}\n")).collect(),
         [is_blamed, !removed.is_empty()],

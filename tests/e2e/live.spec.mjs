@@ -11,7 +11,7 @@ test.use({
 /** The card, the node to drag, a node that stays, and what the headline has to say. */
 const VISIT = [
 	["saga-orchestration", "s2", "s0", /requests failed/],
-	["replication", "n0", "n1", /over as the primary/],
+	["replication", "n0", "n1", /acknowledged writes? (was|were) lost/],
 	["circuit-breaker", "d0", "a0", /circuit breaker has opened/],
 ];
 

@@ -193,10 +193,14 @@ fn a_partition_that_widens_is_told_once() {
     let told = |second: &str| {
         let first = "bully nodes=5; at 1s partition n0 | n1 n2 n3 n4";
         let sim = after_five_seconds(&format!("{first}; at 2s partition {second}"));
-        faults::injected::describe(&*sim, &faults::injected::injected(&*sim), &|_| false)
+        let all = faults::injected::injected(&*sim);
+        Vec::from_iter(all.iter().map(|fault| faults::injected::describe(&*sim, fault))).join("; ")
     };
-    assert_eq!(told("n0 n1 | n2 n3 n4"), "n0 and n1 are cut off");
-    assert_eq!(told("n1 n2 | n0 n3 n4"), "n0 was cut off for 1 s, and n1 and n2 are cut off");
+    assert_eq!(told("n0 n1 | n2 n3 n4"), "n0 is cut off, since 1 s; n1 is cut off, since 2 s");
+    assert_eq!(
+        told("n1 n2 | n0 n3 n4"),
+        "n0 was cut off, 1 s to 2 s; n1 and n2 are cut off, since 2 s"
+    );
 }
 
 #[test]

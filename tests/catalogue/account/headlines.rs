@@ -1,36 +1,39 @@
 //! The worst harm leads the headline, and a lesser one is not hidden behind it.
 
 use crate::common::run;
-use observer::{Headline, Kind, Tone};
+use observer::{Headline, Kind, Story, Tone};
 
 fn headline(lines: &str) -> Headline {
     let sim = run(&format!("pattern {lines}"));
     Headline::of(sim.as_ref(), &sim.assess(), observer::observe(sim.as_ref()).as_ref())
 }
 
+/// The sentence below the headline.
+fn below(lines: &str) -> String {
+    let sim = run(&format!("pattern {lines}"));
+    view::narration::reason(&Story::tested(&*sim, &sim.assess()), &*sim, None).unwrap_or_default()
+}
+
 #[test]
 fn a_limitation_that_is_over_has_its_duration() {
     // The registry has w2 as dead from 6 s to 9 s.
-    let title = headline("heartbeat misses=4\nat 4s cut w2-r0\nat 8s heal\nuntil 14s").title;
-    assert!(title.sentence == "Worker 2 was wrongly declared dead for about 3 s", "{title:?}");
+    let title = headline("heartbeat misses=4\nat 4s cut w2-r0\nat 8s heal\nuntil 14s").lead;
+    assert!(title == "Worker 2 was wrongly declared dead for about 3 s", "{title:?}");
 }
 
 #[test]
 fn a_fenced_broker_has_the_time_for_which_it_served() {
-    let title = headline("kraft\nat 3.5s partition b1 | c0 c1 c2\nat 7.5s heal\nuntil 15s").title;
-    assert_eq!(
-        title.sentence,
-        "Broker 1 kept serving the consumer for about 3 s after it was fenced"
-    );
+    let title = headline("kraft\nat 3.5s partition b1 | c0 c1 c2\nat 7.5s heal\nuntil 15s").lead;
+    assert_eq!(title, "Broker 1 kept serving the consumer for about 3 s after it was fenced");
 }
 
 #[test]
 fn replication_lag_names_the_replica() {
-    let title = headline("session\nat 5s cut p0-r0\nuntil 14s").title;
-    assert!(title.sentence.ends_with("replica 0 lags by 16 writes"), "{title:?}");
+    let title = headline("session\nat 5s cut p0-r0\nuntil 14s").to_string();
+    assert!(title.contains("Replica 0 lags by 16 writes"), "{title:?}");
 
-    let title = headline("replication\nat 5s crash n0\nuntil 15s").title;
-    assert!(!title.sentence.contains("lags"), "{title:?}");
+    let title = headline("replication\nat 5s crash n0\nuntil 15s").lead;
+    assert!(!title.contains("lags"), "{title:?}");
 }
 
 #[test]
@@ -45,7 +48,7 @@ fn failing_writes_come_before_stale_reads() {
 
 #[test]
 fn a_detector_has_its_detection_time() {
-    let title = |lines: &str| headline(lines).title.sentence;
+    let title = |lines: &str| headline(lines).lead;
     // Rounds end every 500 ms, and the third without a heartbeat gives the verdict.
     let detected = title("heartbeat\nat 4s crash w2\nuntil 10s");
     assert!(detected.starts_with("The crash of worker 2 was detected within 1.5 s"), "{detected}");
@@ -67,10 +70,10 @@ fn a_detector_has_its_detection_time() {
 
 #[test]
 fn a_failover_has_its_time_if_the_fault_has_struck_the_leader() {
-    let title = |lines: &str| headline(lines).title.sentence;
+    let title = |lines: &str| format!("{}. {}", headline(lines).lead, below(lines));
     assert_eq!(
         title("split-brain\nat 4s partition n0 n1 | n2 n3 n4\nat 10s heal\nuntil 16s"),
-        "n2 took over as the primary after 348 ms, and 1 of 40 requests failed"
+        "1 of 40 requests failed. n2 took over as the primary after 348 ms"
     );
     let without_leader = "split-brain\nat 4s partition n3 n4 | n0 n1 n2\nuntil 16s";
     assert!(!title(without_leader).contains("took over"), "{}", title(without_leader));
@@ -78,31 +81,28 @@ fn a_failover_has_its_time_if_the_fault_has_struck_the_leader() {
 
 #[test]
 fn a_failover_that_fails_no_request_says_so() {
-    let title = headline("replication\nat 5s crash n0\nuntil 15s").title;
-    assert_eq!(title.sentence, "n1 took over as the primary after 644 ms; 30 requests succeeded");
+    let title = headline("replication\nat 5s crash n0\nuntil 15s").to_string();
+    assert_eq!(title, "n1 took over as the primary after 644 ms · 30 requests succeeded");
 }
 
 #[test]
 fn one_client_that_is_locked_out_is_named() {
-    let title = headline("lease\nat 5s cut c0-s0\nuntil 11s").title;
-    assert_eq!(
-        title.sentence,
-        "Client 0's request has waited for 5.67 s, while other requests were served"
-    );
+    let title = headline("lease\nat 5s cut c0-s0\nuntil 11s").lead;
+    assert_eq!(title, "Client 0's request has waited for 5.67 s");
 
-    let title = headline("lease clients=1\nat 5s cut c0-s0\nuntil 11s").title;
-    assert!(!title.sentence.contains("other"), "{title:?}");
+    let title = headline("lease clients=1\nat 5s cut c0-s0\nuntil 11s").lead;
+    assert!(!title.contains("Client 0"), "{title:?}");
 }
 
 #[test]
 fn the_only_time_without_a_leader_is_said_once() {
-    let title = headline("zookeeper-election\nat 4s crash s0\nat 10s crash s1\nuntil 20s").title;
-    assert_eq!(title.sentence, "There has been no leader for 9.08 s");
+    let title = headline("zookeeper-election\nat 4s crash s0\nat 10s crash s1\nuntil 20s").lead;
+    assert_eq!(title, "There has been no leader for 9.08 s");
 }
 
 #[test]
 fn queries_that_stop_behind_a_command_say_so() {
-    let detail = |node: &str| headline(&format!("cqrs\nat 6s crash {node}\nuntil 18s")).detail;
+    let detail = |node: &str| below(&format!("cqrs\nat 6s crash {node}\nuntil 18s"));
     assert!(detail("w0").contains("sends no queries"), "{}", detail("w0"));
     assert!(!detail("r0").contains("sends no queries"), "{}", detail("r0"));
 }
@@ -113,7 +113,7 @@ fn a_design_names_the_only_operation_that_fails() {
         let shop = "design\nload users open 40/s\n  do:\n    75%: shop.browse\n    25%: shop.order\nservice shop\n  \
                     on browse: work 5ms\n  on order: pay.charge\nexternal pay\nedge shop -> pay timeout=400ms\n\
                     edge users -> shop timeout=1s";
-        headline(&format!("{shop}\nat 2s crash {fault}\nuntil 6s")).title.sentence
+        headline(&format!("{shop}\nat 2s crash {fault}\nuntil 6s")).lead
     };
     assert!(title("pay").contains("failed, all of them at shop.order"), "{}", title("pay"));
     assert!(!title("shop").contains(" at shop."), "{}", title("shop"));
@@ -125,11 +125,8 @@ fn a_backlog_of_a_design_has_its_slowest_event() {
         "design\nload users open 30/s\n  do publish jobs.added\nbroker jobs\nservice worker\n  \
          on jobs.added: work 5ms\nat 2s pause worker\nat 6s resume worker\nuntil 12s",
     )
-    .title;
-    let seconds = title
-        .sentence
-        .split_once("events took up to ")
-        .and_then(|(_, rest)| rest.split(' ').next());
+    .to_string();
+    let seconds = title.split_once(" s wait for").and_then(|(before, _)| before.rsplit(' ').next());
     assert!(
         seconds.is_some_and(|seconds| (3.9..4.1).contains(&seconds.parse::<f64>().unwrap())),
         "{title:?}"
@@ -142,9 +139,13 @@ fn each_kind_leads_where_nothing_is_worse() {
         (
             "kafka acks=1\nat 2s partition p0 b0 | c0 b1 b2 k0 k1 g0\nuntil 20s",
             Kind::Data,
-            "36 acknowledged records lost, as acks=1 allows",
+            "36 acknowledged records were lost, as acks=1 allows",
         ),
-        ("bully\nat 1s partition n4 | n0 n1 n2 n3\nuntil 8s", Kind::Guarantee, "both lead"),
+        (
+            "bully\nat 1s partition n4 | n0 n1 n2 n3\nuntil 8s",
+            Kind::Guarantee,
+            "lead at the same time",
+        ),
         (
             "load-balancer clients=40 servers=1\nuntil 20s",
             Kind::Failures,
@@ -155,14 +156,14 @@ fn each_kind_leads_where_nothing_is_worse() {
             "raft nodes=3 request_every=0ms\nat 1s input c0 put x=1\nat 2s partition n0 c0 | n1 | n2\n\
              at 3s input c0 put x=2\nuntil 11s",
             Kind::Waiting,
-            "No data lost; 1 write has waited for 8 s, since no majority is connected",
+            "1 write has waited for 8 s · no data lost",
         ),
-        ("delivery processing=400ms every=50ms\nuntil 20s", Kind::Backlog, "keeps growing"),
         (
-            "raft nodes=3 clients=0\nat 0s crash n0 n1\nuntil 9s",
-            Kind::Blocked,
-            "n0 and n1 are down",
+            "delivery processing=400ms every=50ms\nuntil 20s",
+            Kind::Backlog,
+            "messages wait for a consumer",
         ),
+        ("raft nodes=3 clients=0\nat 0s crash n0 n1\nuntil 9s", Kind::Blocked, " s blocked"),
         (
             "bully\nat 1s partition n4 | n0 n1 n2 n3\nat 5s heal\nuntil 12s",
             Kind::Recovered,
@@ -173,7 +174,7 @@ fn each_kind_leads_where_nothing_is_worse() {
             Kind::Undecided,
             "1 request in flight",
         ),
-        ("raft\nuntil 12s", Kind::Well, "30 requests succeeded; no data lost"),
+        ("raft\nuntil 12s", Kind::Well, "30 requests succeeded"),
     ] {
         let headline = headline(lines);
         assert_eq!(headline.kind, kind, "{headline}");
@@ -186,7 +187,7 @@ fn each_kind_leads_where_nothing_is_worse() {
 fn a_broken_promise_is_followed_by_the_size_of_the_harm() {
     let headline = headline("gocardless-migration\nuntil 12s");
     assert_eq!(headline.kind, Kind::Guarantee);
-    assert!(headline.detail.contains("in all, 156 of 457 requests failed"), "{headline}");
+    assert!(headline.lead.contains("156 of 457 requests failed"), "{headline}");
 }
 
 #[test]
@@ -195,12 +196,12 @@ fn harm_behind_successful_requests_gets_no_tick() {
     assert_eq!(headline(&format!("{design}\nuntil 4s")).tone, Tone::Good);
 
     for (lines, words) in [
-        ("store deeds\nat 1s wipe deeds\nat 2s restart deeds", "whether data was lost is unknown"),
-        ("cron payroll every 1s\n  do bank.pay\nexternal bank errors=100%", "from payroll)"),
+        ("store deeds\nat 1s wipe deeds\nat 2s restart deeds", "unknown whether data was lost"),
+        ("cron payroll every 1s\n  do bank.pay\nexternal bank errors=100%", "from payroll failed"),
         (
             "load signups every 200ms\n  do publish q.welcome\nbroker q\nservice mailer\n  \
              on q.welcome commit=before: smtp.mail\nexternal smtp errors=100%",
-            "calls to mailer failed",
+            "accepted events were lost",
         ),
     ] {
         let headline = headline(&format!("{design}\n{lines}\nuntil 4s"));

@@ -2,7 +2,7 @@
 
 use crate::assessment;
 use crate::common::run;
-use observer::{Harm, Headline, Report};
+use observer::{Harm, Report};
 use run::assessment::PropertyResult::{Holds, Limitation, Pending, Stuck};
 use scenario::Scenario;
 
@@ -11,11 +11,6 @@ const BRIDGE: &str = "at 10ms input n0 timeout\nat 1s cut n0-n2 n0-n3 n0-n4 n4-n
 
 fn report(lines: &str) -> Report {
     observer::observe(run(&format!("pattern {lines}")).as_ref()).expect("there are requests")
-}
-
-fn headline(lines: &str) -> String {
-    let sim = run(&format!("pattern {lines}"));
-    Headline::of(sim.as_ref(), &sim.assess(), observer::observe(sim.as_ref()).as_ref()).to_string()
 }
 
 /// How many writes are lost after five seconds, unless that is unknown.
@@ -75,9 +70,11 @@ fn a_missing_majority_is_named_only_if_it_is_missing() {
             ("crash n0 n1", Some("no majority is running")),
             ("partition n0 c0 | n1 n2", None),
         ] {
-            let said = headline(&format!("{pattern} clients=1\nat 2s {fault}\nuntil 10s"));
-            assert!(said.starts_with("No data lost; "), "{said}");
-            assert_eq!(said.split_once(", since ").map(|(_, clause)| clause), obstacle, "{said}");
+            let sim = run(&format!("pattern {pattern} clients=1\nat 2s {fault}\nuntil 10s"));
+            let story = observer::Story::tested(&*sim, &sim.assess());
+            let said = view::narration::reason(&story, &*sim, None).unwrap_or_default();
+            let named = said.strip_prefix("No majority is ");
+            assert_eq!(named, obstacle.map(|it| &it["no majority is ".len()..]), "{said}");
         }
     }
 }

@@ -20,7 +20,10 @@ fn a_dead_letter_leads_the_headline_and_counts_once() {
     for groups in [1, 2] {
         let publish = format!("delivery groups={groups} every=0ms\nat 1s input p0 publish");
         let said = headline(&format!("{publish} poison"));
-        assert!(said.starts_with("1 message left unprocessed in the dead-letter queue"), "{said}");
+        assert!(
+            said.starts_with("1 message was left unprocessed in the dead-letter queue"),
+            "{said}"
+        );
         assert!(!headline(&publish).contains("dead-letter"));
     }
 }
@@ -98,7 +101,7 @@ fn a_replica_has_a_backlog_while_it_is_cut_off() {
         ("at 2s cut n0-n1 n0-n2\nat 5s crash n0\nat 8s heal\nat 9s restart n0", false),
     ] {
         let said = headline(&format!("replication mode=async replicas=2\n{faults}"));
-        assert_eq!(said.contains("pending replica update"), lags, "{said}");
+        assert_eq!(said.contains("n1 lags by"), lags, "{said}");
     }
 }
 

@@ -29,13 +29,17 @@ pub struct Outage {
 }
 
 impl Claims {
-    pub fn of(sentence: &str, end: Time) -> Claims {
+    /// A headline does not say when its outage began, so that is given.
+    pub fn of(sentence: &str, outage_from: Option<Time>, end: Time) -> Claims {
         let mut claims = Claims::default();
-        for clause in sentence.to_lowercase().split("; ") {
+        for clause in sentence.to_lowercase().split(" · ") {
             // Causes name nodes and settings, whose digits are not sizes.
-            let causes = [" (", ", since ", " while ", ", as ", ": "];
+            let causes = [", as ", ", all of them", ", at ", ": "];
             let cause = causes.iter().filter_map(|link| clause.find(link)).min();
             claims.read(&clause[..cause.unwrap_or(clause.len())], end);
+        }
+        if let Some((outage, from)) = claims.outage.as_mut().zip(outage_from) {
+            outage.from = from;
         }
         claims
     }
@@ -45,27 +49,36 @@ impl Claims {
         let Some(&size) = sizes.first() else { return };
         let has = |words: &[&str]| words.iter().any(|word| clause.contains(word));
 
-        if has(&["succeeded for"]) {
+        if has(&["succeeded for", "was served for", " outage"]) && !has(&["nothing", "“"]) {
             let length = duration(clause);
-            let from = clause
-                .split_once(" from ")
-                .map_or(end.0.saturating_sub(length.0), |(_, time)| duration(time).0);
-            let is_read = has(&["no read", "no write"]).then(|| has(&["no read"]));
-            self.outage = Some(Outage { from: Time(from), length, is_read });
-        } else if has(&["waited for"]) {
-            self.waiting = size;
+            let reads = has(&["no read", "read outage"]);
+            let is_read = (reads || has(&["no write", "write outage"])).then_some(reads);
+            self.outage =
+                Some(Outage { from: Time(end.0.saturating_sub(length.0)), length, is_read });
+        } else if has(&["waited for", " waiting for "]) {
+            self.waiting = if has(&["'s request"]) { 1 } else { size };
             self.longest_wait = duration(clause);
-        } else if has(&["slowest success"]) {
+        } else if has(&["slowest request"]) {
             self.slowest_success = Some(duration(clause));
-        } else if has(&["backlog of"]) {
+        } else if has(&[
+            "backlog of",
+            " of lag ",
+            "consumer lag",
+            "for a consumer",
+            "to be delivered",
+        ]) || has(&[" un"]) && clause.starts_with(char::is_numeric)
+        {
             self.backlog = size;
-        } else if has(&["acknowledged"]) && has(&["lost"]) {
+        } else if has(&["acknowledged", "accepted"]) && has(&["lost"]) {
             self.lost += size;
-        } else if has(&[" request"]) && has(&["failed", "rejected", "fallback"]) {
+        } else if has(&[" request"])
+            && has(&["failed", "rejected", "fallback"])
+            && !has(&[" from ", "“"])
+        {
             self.requests = sizes.get(1).copied();
-            self.unserved = size + sizes.iter().skip(2).sum::<u64>();
+            self.unserved += size;
         } else if has(&["succeeded", "declined"]) {
-            self.served = Some(sizes.iter().sum());
+            *self.served.get_or_insert(0) += size;
         }
     }
 }

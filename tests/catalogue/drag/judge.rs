@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use kernel::time::Duration;
+use kernel::time::{Duration, Time};
 use observer::{Headline, Kind, Tone};
 
 use super::claims::Claims;
@@ -62,9 +62,10 @@ pub fn objections(
     headline: &Headline,
     experience: &Experience,
     harm: &Harm,
+    outage_from: Option<Time>,
     (has_fault, is_limited): (bool, bool),
 ) -> Vec<String> {
-    let claims = Claims::of(&headline.to_string(), experience.end);
+    let claims = Claims::of(&headline.to_string(), outage_from, experience.end);
     let mut judge = Judge { claims: &claims, experience, harm, objections: Vec::new() };
 
     let is_alarm = headline.tone <= Tone::Warning;
@@ -154,7 +155,8 @@ impl Judge<'_> {
                 "slowest success",
                 stated,
                 longest(SERVED),
-                longest(SERVED).max(longest(DEBATABLE)),
+                // A fallback is a response too.
+                longest(SERVED).max(longest(DEBATABLE)).max(longest(UNSERVED)),
             );
         }
     }

@@ -52,6 +52,7 @@ struct DragTrial {
     lines: String,
     experience: Experience,
     headline: Headline,
+    outage_from: Option<kernel::time::Time>,
     has_fault: bool,
 }
 
@@ -63,15 +64,18 @@ impl DragTrial {
         let headline =
             Headline::of(sim.as_ref(), &results, observer::observe(sim.as_ref()).as_ref());
         let experience = Experience::of(sim.as_mut());
-        DragTrial { lines, experience, headline, has_fault: !sim.actions().is_empty() }
+        let outage_from = observer::observe(sim.as_ref()).and_then(|report| report.outage());
+        let outage_from = outage_from.map(|gap| kernel::time::Time(gap.from));
+        DragTrial { lines, experience, headline, outage_from, has_fault: !sim.actions().is_empty() }
     }
 
     fn judge(&self, patience: Duration) -> Result<(), String> {
-        let DragTrial { lines, experience, headline, has_fault } = self;
+        let DragTrial { lines, experience, headline, outage_from, has_fault } = self;
         let harm = Harm::of(experience, patience);
         // A limiter is there to reject requests.
         let is_limited = lines.contains("pattern rate-limiter") && !has_fault;
-        let objections = objections(headline, experience, &harm, (*has_fault, is_limited));
+        let objections =
+            objections(headline, experience, &harm, *outage_from, (*has_fault, is_limited));
 
         let report = format!(
             "{lines:?}\n  {harm:?}\n  {:?}, {:?}: {headline}",
@@ -157,6 +161,7 @@ fn wrong_headlines_are_caught() {
 
     for (lines, tone, sentence, objection) in cases {
         let mut trial = DragTrial::run(format!("{lines}\nuntil {END}"));
+        trial.outage_from = None;
         trial.headline =
             Headline { tone, lead: sentence.into(), detail: String::new(), ..trial.headline };
         let report = trial.judge(Duration::secs(2)).expect_err(sentence);

@@ -16,7 +16,8 @@ at 1.5s heal
 at 4.995s input p0 send
 until 5s
 ";
-const LOSS: &str = "2 acknowledged records lost, as acks=0 allows";
+const LOSS: &str = "2 acknowledged records were lost, as acks=0 allows";
+const COUNT: &str = "2 acknowledged records lost, as acks=0 allows";
 
 #[track_caller]
 fn assert_reports(scenario: &str, words: &str) {
@@ -30,9 +31,9 @@ fn assert_reports(scenario: &str, words: &str) {
 #[test]
 fn an_allowed_loss_comes_before_the_verdicts() {
     let checked = out(&["check", "-"], FIRE_AND_FORGET);
-    assert!(checked.starts_with(&format!("-: {LOSS}\n-: clients: {LOSS}\n")), "{checked}");
+    assert!(checked.starts_with(&format!("-: {LOSS}\n-: clients: {COUNT}\n")), "{checked}");
     assert!(
-        out(&["run", "-"], FIRE_AND_FORGET).contains(&format!("\n\n{LOSS}\nclients: {LOSS}\n"))
+        out(&["run", "-"], FIRE_AND_FORGET).contains(&format!("\n\n{LOSS}\nclients: {COUNT}\n"))
     );
     assert!(out(&["export", "-", "--as", "svg"], FIRE_AND_FORGET).contains(LOSS));
 }

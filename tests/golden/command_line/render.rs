@@ -101,7 +101,10 @@ fn a_block_gets_two_pictures_its_verdict_and_a_link_to_itself() {
     let text = document.render();
     let html = to_html(&text);
     assert!(html.contains(r#"srcset="doc-pictures/a-forgotten-vote-dark.svg""#), "{html}");
-    assert!(html.contains(r#"alt="Picture of “A forgotten vote”. Violated at 0.636 s"#), "{html}");
+    assert!(
+        html.contains(r#"alt="Picture of “A forgotten vote”. n2 was elected leader of term 1"#),
+        "{html}"
+    );
     assert!(html.contains("<li>Violated at ") && html.ends_with("-->\n<p>Text.</p>\n"), "{html}");
     let [light, dark] = ["light", "dark"].map(|it| {
         fs::read_to_string(document.picture(&format!("a-forgotten-vote-{it}.svg")))

@@ -72,7 +72,7 @@ fn words_typed_into_a_sentence_stop_the_command() {
     let item = line_with(&old, "- Violated");
     for edited in [
         text.replace("- Violated", "- Violated (as we know)"),
-        text.replace("\n**Violated", "\nSadly: **Violated"),
+        text.replace("\n**", "\nSadly: **"),
         text.replace("** [", "** Fine. ["),
         old.replace("** [", "** Fine. ["),
         old.replace(item, &format!("{item}, which is fine")),

@@ -89,7 +89,7 @@ fn a_still_of_a_pattern_shows_its_violation_and_keeps_later_notes() {
     let scenario = "faultline 1\npattern split-brain\nseed 1\nat 1.2s partition n0 n1 | n2 n3 n4\n\
                     at 3.5s heal\nat 3.8s note - Ask the network team\nuntil 4s\n";
     let shown = words(scenario, &["--telling"]);
-    assert!(shown.contains("Known limitation, at 1.557 s"), "{shown}");
+    assert!(shown.contains("had no quorum to accept writes · known limitation"), "{shown}");
     assert!(shown.contains("Ask the network team"), "{shown}");
 }
 

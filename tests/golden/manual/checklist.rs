@@ -36,7 +36,7 @@ const ITEMS: &[Item] = &[
     },
     Item {
         story: "design/retry-storm",
-        harm: "Stuck since",
+        harm: "stuck since",
         cure: &[("fixed(1ms)", "full(100ms..2s) budget=10%")],
         review: Review::Finds("no-recovery/server"),
     },
@@ -102,7 +102,7 @@ const ITEMS: &[Item] = &[
     },
     Item {
         story: "github-2018/lost-writes",
-        harm: "writes lost",
+        harm: "writes were lost",
         cure: &[("replicas=3", "replicas=3 mode=majority")],
         review: Review::Finds("lost-write/mysql"),
     },

@@ -136,7 +136,7 @@ async fn five_calls_lead_from_a_compose_file_to_a_broken_promise_and_its_checked
     has(&repaired, " crash kiosk");
 
     let check = session.report("check", json!({"scenario": repaired})).await;
-    starts(&check, "Passed.\n125 requests succeeded\n");
+    starts(&check, "Passed.\n125 requests succeeded");
     has(&check, "\nno violation of 2 properties");
     assert_eq!(std::fs::read_dir(&session.folder).expect("a folder").count(), 0);
 }

@@ -66,7 +66,7 @@ async fn the_reference_has_a_runnable_example_and_every_page_that_it_lists() {
 #[tokio::test]
 async fn links_between_pages_are_found() {
     let session = Session::start(&[]).await;
-    for topic in ["import.md#compose", "../reference/scenarios.md#links"] {
+    for topic in ["import.md#guesses", "../reference/scenarios.md#links"] {
         starts(&session.report("reference", json!({"topic": topic})).await, "#");
     }
 }
@@ -141,7 +141,7 @@ async fn a_scenario_is_a_text_a_link_or_a_story() {
     let link = out(&["link", "-", "--base", "https://example.org/"], BROKEN);
     let windows = format!("\u{feff}{}", BROKEN.trim_end().replace('\n', "\r\n"));
     let expected = session.report("check", json!({"scenario": BROKEN})).await;
-    starts(&expected, "Failed.\nViolated at ");
+    starts(&expected, "Failed.\nn2 was elected leader of term 1");
     for scenario in [link, windows] {
         assert_eq!(session.report("check", json!({"scenario": scenario})).await, expected);
     }

@@ -67,7 +67,7 @@ const INFO: Info = Info {
     name: "ZooKeeper election",
     family: "Leader election and coordination",
     summary: "The candidate with the lowest znode is the leader, and each of the others watches its predecessor.",
-    question: "Who is notified when the leader fails?",
+    question: "Can a candidate jump the queue?",
     terms: "ephemeral sequential node, watch, herd effect, session expired, Curator, LeaderLatch, Zab, znode, thundering herd, leader election, failover",
     doc: pattern::doc!("doc.md"),
     trial: "pattern zookeeper-election session_timeout=800ms tick=40ms",

@@ -63,7 +63,7 @@ gallery! {
         "CQRS, event sourcing, projection, read model, materialized view, Kafka, replay, consumer lag, backpressure, stale dashboard, rebuild";
     Payment: "payment" in "payment/doc.md", COMBINATIONS, "Payment", "customers",
         "Two-phase commit between two ledgers, inside a saga that compensates the rest.",
-        "What if a store is cut off mid-payment?",
+        "What if the ledger goes silent mid-payment?",
         "two-phase commit, 2PC, saga, ledger, double entry, transfer, XA, distributed transaction, in-doubt transaction, coordinator crash, compensation";
     ApiResilience: "api-resilience" in "api_resilience/doc.md", COMBINATIONS, "API resilience", "buyers",
         "A rate limit, a timeout, retries, a circuit breaker and a bulkhead, under one outage.",

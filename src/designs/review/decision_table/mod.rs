@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! …                                                  the trunk is the option “As drawn”
-//! branch Question: The bank is slow from 0s          its actions, its seed and its end count
+//! branch Question: The bank is slow from 0s          its actions, network, seed and end count
 //! at 2s input bank latency 3s
 //! until 12s
 //! branch Option: With an idempotency key from 0s     its design and its network count
@@ -22,6 +22,7 @@ mod tests;
 use std::convert::Infallible;
 use std::sync::Arc;
 
+use kernel::action::LinkSettings;
 use kernel::prose;
 use kernel::time::{Duration, Time};
 use observer::story::final_results;
@@ -100,7 +101,8 @@ impl DecisionTable {
         let branch_of = |head: &Head| scenario.branch(head.branch);
         for option in options.iter().filter_map(branch_of) {
             let asked = questions.iter().filter_map(branch_of);
-            let runs = asked.map(|question| (under(question, option), false));
+            let runs =
+                asked.map(|question| (under(question, option, scenario.setup.network), false));
             cells.extend(runs.chain([(Some(faultless(option)), true)]).map(
                 |(run, is_faultless)| Cell { run: run.map(Arc::new), is_faultless, outcome: None },
             ));
@@ -180,7 +182,7 @@ impl Cell {
 }
 
 /// The run of an option under the faults of a question, unless it lacks one of their targets.
-fn under(question: &Scenario, option: &Scenario) -> Option<Scenario> {
+fn under(question: &Scenario, option: &Scenario, trunk: LinkSettings) -> Option<Scenario> {
     let mut run = Scenario { notes: Vec::new(), goal: None, ..question.clone() };
     let design = places::without(option);
     if same_design(places::without(question), design) {
@@ -205,9 +207,28 @@ fn under(question: &Scenario, option: &Scenario) -> Option<Scenario> {
         run = moved;
     }
     run.title.clear();
-    run.setup.network = option.setup.network;
+    run.setup.network = network(question, option.setup.network, trunk);
     run.given_names.clone_from(&option.given_names);
     Some(run)
+}
+
+/// The network of an option, with the settings that a question states for itself.
+fn network(question: &Scenario, option: LinkSettings, trunk: LinkSettings) -> LinkSettings {
+    // A question that is older than a setting of the trunk has the default in its place.
+    fn chosen<T: PartialEq>(asked: T, inherited: [T; 2], option: T) -> T {
+        if inherited.contains(&asked) { option } else { asked }
+    }
+    let (asked, usual) = (question.setup.network, Scenario::new(question.pattern).setup.network);
+    LinkSettings {
+        latency: chosen(asked.latency, [trunk.latency, usual.latency], option.latency),
+        loss: chosen(asked.loss, [trunk.loss, usual.loss], option.loss),
+        duplication: chosen(
+            asked.duplication,
+            [trunk.duplication, usual.duplication],
+            option.duplication,
+        ),
+        order: chosen(asked.order, [trunk.order, usual.order], option.order),
+    }
 }
 
 fn faultless(option: &Scenario) -> Scenario {

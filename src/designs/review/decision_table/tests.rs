@@ -58,3 +58,14 @@ fn an_edit_of_one_option_keeps_the_outcomes_of_the_others() {
     assert!(!later.succeed(&earlier));
     assert_eq!(later.progress(), (2, 4));
 }
+
+#[test]
+fn the_network_of_a_question_counts_for_every_option() {
+    let table = table(DESIGN, "network loss=40%", &format!("{DESIGN}network latency=20ms\n"));
+    for cell in [0, 2] {
+        let (said, tone) = table.cells[cell].words().unwrap();
+        assert!(said.contains("failed") && tone <= Tone::Warning, "{said}");
+    }
+    let [asked, calm] = [2, 3].map(|cell| table.cells[cell].run.as_ref().unwrap().setup.network);
+    assert!(asked.latency == calm.latency && asked.loss > calm.loss);
+}

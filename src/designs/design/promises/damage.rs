@@ -25,8 +25,7 @@ pub const STALE_READ: &Damage = &Damage { one: "stale read", many: "stale reads"
 pub const DIVERGED_KEY: &Damage =
     &Damage { one: "key diverged", many: "keys diverged", class: Other };
 pub const DUPLICATE: &Damage = &Damage { one: "duplicate", many: "duplicates", class: Duplicated };
-pub const HALF_DONE: &Damage =
-    &Damage { one: "effect missing", many: "effects missing", class: HalfDone };
+pub const HALF_DONE: &Damage = &Damage { one: "missing", many: "missing", class: HalfDone };
 pub const FORBIDDEN: &Damage =
     &Damage { one: "forbidden effect", many: "forbidden effects", class: Other };
 pub const MISMATCH: &Damage = &Damage { one: "mismatch", many: "mismatches", class: Other };

@@ -43,8 +43,10 @@ fn weakness(table: &Table, experiment: Option<usize>, found: &Damaged) -> Option
     let (rule, title, size) = match model.blocks[found.block].kind {
         _ if found.flaw == Flaw::HalfDone => {
             let take = agree(found.count, "takes", "take");
-            let size =
-                format!("{} {take} effect before failing there", count(found.count, "request"));
+            let size = format!(
+                "{} {take} effect elsewhere, but never there",
+                count(found.count, "request")
+            );
             ("half-done", format!("Requests are left half done at {name}"), size)
         }
         _ if found.flaw == Flaw::Repeated => {

@@ -284,6 +284,12 @@ impl Findings {
         let survival = survival::of(table);
         let mut losses = damage::unpromised(table, Flaw::Lost);
         losses.retain(|loss| !settings.iter().any(|it| settings::predicts(it, loss)));
+        // A remark that has come true is the finding, because it names the cause.
+        let predicted = remarks.extract_if(.., |it| {
+            losses.extract_if(.., |loss| settings::predicts(it, loss)).count() > 0
+        });
+        let predicted = Vec::from_iter(predicted);
+        losses.extend(predicted);
         let findings = Findings {
             headline: String::new(),
             nothing_ran: table.plan.nothing_ran().is_some(),

@@ -119,7 +119,9 @@ impl Walk<'_> {
         while let Some(step) = program.get(address) {
             address += 1;
             match step {
-                Instruction::Fact(..) if operation.has_own_effects() => self.require(block),
+                Instruction::Fact(..) if operation.changes().next().is_none() => {
+                    self.require(block)
+                }
                 Instruction::Call(call) => {
                     call.requests.iter().try_for_each(|request| self.request(request))?;
                 }

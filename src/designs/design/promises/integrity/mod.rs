@@ -2,7 +2,7 @@
 //!
 //! It reads the nodes' [`Deed`]s, and changes no record and no verdict. Where it is in doubt, it counts nothing.
 //!
-//! An effect is a fact of an operation whose calls only read, or a write that adds to a row. It is repeated if the same step has it again for the same request,
+//! An effect is a fact, unless it names calls that are idempotent, or a write that adds to a row. It is repeated if the same step has it again for the same request,
 //! unless it was taken back in between. So three mails from a loop are three effects, and a plain write can be repeated freely.
 
 mod events;

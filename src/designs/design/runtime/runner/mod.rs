@@ -339,8 +339,7 @@ impl Runner {
                         *sum = sum.saturating_add(amount);
                         cx.trace_fact(request, Some(handle), *fact, amount);
                         let by = task.origin_of(0).idempotency_key();
-                        let is_effect = amount != 0
-                            && cx.block.operations[usize::from(task.operation)].has_own_effects();
+                        let is_effect = amount != 0 && !is_repeatable(task, cx);
                         cx.deeds.extend(is_effect.then_some(Deed::Fact {
                             fact: *fact,
                             amount,
@@ -559,4 +558,14 @@ pub fn core_usage<'a>(block: &Block, meters: &'a mut Meters) -> &'a mut Usage {
         Kind::Service(service) if service.threads.workers == 0 => &mut meters.own.usage,
         _ => &mut meters.cores,
     }
+}
+
+/// Whether the facts of a task only name calls that it can repeat without harm. A store judges its writes itself.
+fn is_repeatable(task: &Task, cx: &Context) -> bool {
+    let mut changes = cx.block.operations[usize::from(task.operation)].changes().peekable();
+    changes.peek().is_some()
+        && changes.all(|call| {
+            matches!(call.query, crate::model::Query::Write(_))
+                || cx.policy(call.edge).key_ttl.is_some()
+        })
 }

@@ -1,5 +1,6 @@
 //! The settings of an operation, with their defaults filled in.
 
+use crate::model::{Query, Request};
 use kernel::time::Duration;
 
 use super::Reliability;
@@ -48,15 +49,15 @@ pub struct Consumer {
 }
 
 impl Operation {
-    /// Whether its facts are effects of their own. Beside a call that changes something, a fact only names what that has done.
-    pub fn has_own_effects(&self) -> bool {
-        let may_change = |request: &crate::model::Request| {
-            use crate::model::Query::{Operation, Publish, Write};
-            matches!(request.query, Operation(..) | Write(_) | Publish(..))
-        };
-        !self.program.iter().any(
-            |step| matches!(step, Instruction::Call(call) if call.requests.iter().any(may_change)),
-        )
+    /// Its calls that may change something. A fact beside those only names what they have done.
+    pub fn changes(&self) -> impl Iterator<Item = &Request> {
+        let requests = self.program.iter().flat_map(|step| match step {
+            Instruction::Call(call) => &call.requests[..],
+            _ => &[],
+        });
+        requests.filter(|request| {
+            matches!(request.query, Query::Operation(..) | Query::Write(_) | Query::Publish(..))
+        })
     }
 
     /// An operation without steps.

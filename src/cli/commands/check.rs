@@ -173,7 +173,7 @@ pub fn lines(report: &Report) -> Vec<String> {
             lines.push(format!("{mark}{}", property.sentence));
         }
     }
-    lines.extend(report.story.iter().map(|story| format!("story: {story}")));
+    lines.extend((!report.story.is_empty()).then(|| format!("story: {}", report.story.join(". "))));
     lines.extend(after_verdicts(report).cloned());
     lines
 }

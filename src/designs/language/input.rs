@@ -88,9 +88,9 @@ pub const INPUTS: &[InputSpec] = &[
 pub const COMMANDS: &[&str] = &["deploy", "scale", "flush", "promote", "rebuild", "kill", "start"];
 
 // The conditions in which lasting faults leave a node.
-const DEAD: &str = "dead";
-const DELAYED: &str = "running with injected latency";
-const FAILING: &str = "failing requests";
+const DEAD: &str = "stopped";
+const DELAYED: &str = "slow";
+const FAILING: &str = "returning errors";
 const LIMITED: &str = "rate-limited";
 const READ_ONLY: &str = "read-only";
 const RESCALED: &str = "rescaled";

@@ -78,9 +78,7 @@ impl Story {
         match (&self.result, &self.outcomes[0].fact) {
             (_, Fact::HalfDone(blocks)) => {
                 let names = Vec::from_iter(blocks.iter().map(|block| &*self.parts[*block].name));
-                let (size, names) = (self.lead().size.unwrap_or(0), prose::list(&names));
-                let lack = prose::agree(size, "It took effect", "They took effect");
-                Some(format!("{lack} before failing at {names}"))
+                Some(format!("The step at {} never happened", prose::list(&names)))
             }
             // The numbers have the outage.
             (Some(result), _) if result.declared.trigger == Trigger::Outage => None,

@@ -174,7 +174,7 @@ impl Writer<'_> {
         let slowest = (time(service.longest_wait), "for the slowest request".into());
         let many = (service.late >= MANY_MIN).then(|| {
             let late = format!("about {}", number(service.late));
-            (late, format!("took longer than {}", prose::duration(service.allowance)))
+            (late, format!("requests took longer than {}", prose::duration(service.allowance)))
         });
         [slowest].into_iter().chain(many).collect()
     }
@@ -236,7 +236,6 @@ impl Writer<'_> {
                 let tense = if broken.is_past() { "did" } else { "does" };
                 return Some(format!("“{name}” {tense} not hold ({result})"));
             }
-            _ if broken.is_past() => format!("{result}, now over"),
             _ => result.to_string(),
         };
         Some(if is_told { verdict } else { format!("“{name}” {verdict}") })

@@ -9,7 +9,9 @@ use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use pattern::clients::Detection;
 use pattern::ledger::{HANDOVER, LeaderTimes, OVERDUE_MIN, REPLICA_UPDATE};
-use pattern::statistics::{Counted, DamageClass, Repeats, Statistics, counters, damaged, outcomes};
+use pattern::statistics::{
+    Counted, DamageClass, Phase, Repeats, Statistics, counters, damaged, outcomes,
+};
 use pattern::telemetry::Reason;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::faults::{self, Episode, Target};
@@ -402,6 +404,8 @@ impl Evidence<'_> {
     fn lag(&self) -> Option<Outcome> {
         let mut stores = self.parts.iter().enumerate().filter(|(_, part)| part.kind == "store");
         stores.find_map(|(index, store)| {
+            // It is that of the furthest replica, so with one that is down it only repeats the fault.
+            store.nodes.iter().all(|node| node.phase != Phase::Stopped).then_some(())?;
             let lag = u64::from(store.nodes.iter().map(|node| node.gauges.lag).max()?);
             let is_growing = self.has_lasting_fault() && lag >= MANY_MIN.max(store.lag?.max);
             is_growing.then(|| Fact::Lag(index).is(Kind::Backlog, Tone::Warning).about(lag))
@@ -510,7 +514,8 @@ impl Evidence<'_> {
             let (from, to) = if is_point { stall_of(backlog) } else { backlog.longest_stall };
             let length = to.since(from);
             let middle = from + Duration(length.0 / 2);
-            let is_under_fault = self.episodes.iter().any(|episode| episode.lasts_at(middle));
+            let is_under_fault =
+                self.episodes.iter().any(|it| it.lasts_at(from) || it.lasts_at(middle));
             (length >= STALL_MIN && is_under_fault).then_some((length, backlog.noun, from))
         });
         let (length, noun, from) = stalls.max()?;

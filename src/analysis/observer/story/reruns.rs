@@ -183,6 +183,14 @@ impl Story {
                 };
                 sim.assess().iter().any(is_blocked).into()
             }
+            // A request that is still open can leave a loss uncounted, although it has happened there too.
+            Fact::Harmed { .. }
+                if alike.clone().next().is_none()
+                    && self.violated().is_some()
+                    && self.violations_in(other, sim) > 0 =>
+            {
+                outcome.size.unwrap_or(1)
+            }
             Fact::Served => service.served(),
             Fact::InFlight | Fact::Kept { .. } => 0,
             _ => {

@@ -16,7 +16,7 @@ use pattern::declare::Info;
 use pattern::statistics::Statistics;
 use pattern::telemetry::Reason;
 use run::Sim;
-use run::faults::Episode;
+use run::faults::{self, Episode};
 use scenario::sandbox::Declaration;
 use scenario::wording::captures;
 
@@ -48,6 +48,8 @@ pub enum Trigger {
     State(u8, Vec<u8>),
     /// It has entered one after a fault. It may leave it at once, so this is always past.
     Entered(u8, Vec<u8>),
+    /// A node that no fault has struck has left one after a fault.
+    Left(u8, Vec<u8>),
     /// A fault has struck the node of a role that was in this state, and another one has entered it.
     Takeover(u8, u8),
     /// A node has made this note after a fault.
@@ -122,6 +124,7 @@ impl Trigger {
             "expected" => Trigger::Expected(rest.into()),
             "state" => states().map(|(role, states)| Trigger::State(role, states))?,
             "entered" => states().map(|(role, states)| Trigger::Entered(role, states))?,
+            "left" => states().map(|(role, states)| Trigger::Left(role, states))?,
             "takeover" => states().map(|(role, states)| Trigger::Takeover(role, states[0]))?,
             "noted" => Trigger::Noted(rest.into()),
             "sent" => Trigger::Sent(info.messages.iter().position(|kind| kind.name == rest)? as u8),
@@ -157,6 +160,9 @@ impl Trigger {
                 Trigger::State(role, states) | Trigger::Entered(role, states),
                 EventKind::Moved { to, .. },
             ) => has_role(record, role) && states.contains(&to),
+            (Trigger::Left(role, states), EventKind::Moved { from, .. }) => {
+                has_role(record, role) && states.contains(&from)
+            }
             (Trigger::Takeover(role, state), EventKind::Moved { to, .. }) => {
                 has_role(record, role) && to == *state
             }
@@ -280,6 +286,7 @@ impl Evidence<'_> {
             Trigger::Takeover(role, state) => self.takeover(*role, *state, plain),
             Trigger::State(..)
             | Trigger::Entered(..)
+            | Trigger::Left(..)
             | Trigger::Noted(_)
             | Trigger::Sent(_)
             | Trigger::Fell(_) => self.event(plain),
@@ -326,8 +333,8 @@ impl Evidence<'_> {
         // A node that is cut off sees all others fail, so the view of the others says more.
         let struck: Vec<NodeId> =
             self.episodes.iter().flat_map(|episode| episode.struck(sim)).collect();
-        let (id, record) =
-            *found.iter().find(|(_, record)| !struck.contains(&record.node)).or(found.first())?;
+        let own = found.first().filter(|_| !matches!(trigger, Trigger::Left(..)));
+        let (id, record) = *found.iter().find(|(_, it)| !struck.contains(&it.node)).or(own)?;
         let since = onsets.into_iter().rfind(|onset| *onset <= record.at)?;
 
         let mut nodes = vec![record.node];
@@ -363,7 +370,11 @@ impl Evidence<'_> {
         };
 
         let onsets = self.onsets();
-        let mut recent = self.episodes.iter().rev().filter(|fault| onsets.contains(&fault.from));
+        // A wrong clock takes nobody out, so a later handover may be routine.
+        let is_of_clock =
+            |kind| matches!(kind, faults::Kind::ClockOffset | faults::Kind::ClockDrift);
+        let is_recent = |fault: &&Episode| onsets.contains(&fault.from) && !is_of_clock(fault.kind);
+        let mut recent = self.episodes.iter().rev().filter(is_recent);
         recent.find_map(|fault| {
             let struck = fault.struck(sim);
             let promotions = plain.declared.trigger.records(sim, &[fault.from]);

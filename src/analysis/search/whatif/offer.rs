@@ -158,8 +158,14 @@ fn sentence(own: &Trial, trial: &Trial, subject: Difference) -> String {
     if subject.is_worse {
         let is_trade = matches!(trial.change.kind, ChangeKind::Mode | ChangeKind::Rival { .. });
         let gain = clause(false).filter(|_| is_trade);
+        // A broken rule does not say what users get.
+        let is_rule = telling(true).is_some_and(|it| matches!(it.metric, Metric::Property(_)));
+        let mut worse = trial.differences.iter().filter(|it| it.is_worse && is_rule);
+        let felt = worse.find(|it| it.metric == Metric::Unserved);
+        let felt = felt.and_then(|it| trial.seeds[0].get(it.metric));
         return gain
             .and_then(|it| fitting(format!("{opening}, {it}, but {main}.")))
+            .or_else(|| fitting(format!("{plain} {}.", compared(felt?, own, trial))))
             .unwrap_or(plain);
     }
 

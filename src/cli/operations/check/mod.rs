@@ -82,8 +82,9 @@ pub struct Report {
     remarks: Vec<String>,
     idle: Vec<IdleRow>,
     pub headline: observer::Headline,
-    /// The pattern's own result and the faults that it needs, if [`Options::with_story`] asks for them.
-    pub story: Option<String>,
+    /// What the system has done, and a line for each fault, if [`Options::with_story`] asks for them.
+    #[serde(serialize_with = "as_one_text")]
+    pub story: Vec<String>,
     /// What its clients have seen, if it has any.
     pub clients: Option<observer::Report>,
     /// All its properties.
@@ -94,6 +95,10 @@ pub struct Report {
     /// The same results for readers.
     #[serde(skip)]
     pub sentences: Sentences,
+}
+
+fn as_one_text<S: serde::Serializer>(lines: &[String], to: S) -> Result<S::Ok, S::Error> {
+    (!lines.is_empty()).then(|| lines.join(". ")).serialize(to)
 }
 
 /// The violations that a block expects.
@@ -251,6 +256,8 @@ impl FinishedRun<'_> {
         });
 
         let clients = observer::observe(sim);
+        let headline = verdicts::headline(scenario, sim, &self.assessments, clients.as_ref());
+        let story = request.options.with_story.then(|| self.story(&headline.lead));
         Report {
             origin: request.source.origin(request.branch),
             passed: !fails && ending.is_some(),
@@ -264,8 +271,8 @@ impl FinishedRun<'_> {
             },
             remarks: [sim.remarks(), &verdicts::caveats(sim, scenario)].concat(),
             idle: IdleRow::all(sim, scenario),
-            headline: verdicts::headline(scenario, sim, &self.assessments, clients.as_ref()),
-            story: request.options.with_story.then(|| self.story()).flatten(),
+            story: story.flatten().unwrap_or_default(),
+            headline,
             clients,
             properties: self
                 .assessments
@@ -283,7 +290,7 @@ impl FinishedRun<'_> {
     }
 
     /// The run has discarded the records that a story needs, so a short one with faults is replayed.
-    fn story(&self) -> Option<String> {
+    fn story(&self, lead: &str) -> Option<Vec<String>> {
         const RECORDS_MAX: u32 = 200_000;
         if self.sim.position() > RECORDS_MAX || run::faults::of(self.sim.as_ref()).is_empty() {
             return None;
@@ -296,7 +303,8 @@ impl FinishedRun<'_> {
             |scenario, sim, story| export::list::with_chain(scenario, sim, story, None),
         )
         .ok()?;
-        Some(Vec::from_iter(replay.result.into_iter().chain(replay.below)).join(". "))
+        let result = replay.result.filter(|result| !result.eq_ignore_ascii_case(lead));
+        Some(result.into_iter().chain(replay.below).collect())
     }
 
     fn fails(&self) -> bool {

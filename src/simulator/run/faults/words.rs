@@ -106,7 +106,7 @@ impl Words<'_> {
                     format!("the {} of {who} {is} lost", agree(number, "disk", "disks"))
                 }
                 Action::Fire(_, timer) => format!("the timer “{timer}” of {who} expired early"),
-                Action::Input(_, text) => format!("{who} got the input “{text}”"),
+                Action::Input(_, text) => format!("{who} was told to {text}"),
                 Action::Drop(_) => format!("{who} was dropped"),
                 Action::Delay(..) => format!("{who} was delayed"),
                 Action::Duplicate(_) => format!("{who} was duplicated"),

@@ -437,7 +437,14 @@ fn a_heal_adds_a_step_and_removes_none() {
             let healed = cut_off(entry, node, "at 7s heal\nuntil 12s");
             // A heal can have a result of its own, such as the loss of a write when replicas merge. It is then a part of the chain.
             let is_recovery = matches!(healed.last_step(), Some(StepKind::Recovery(parts)) if matches!(parts[0].kind, StepKind::Repairs(_)));
-            if !is_recovery {
+            // Of two limitations, the one that is not over has the list.
+            if !is_recovery
+                || broken
+                    .headline
+                    .property
+                    .zip(healed.headline.property)
+                    .is_some_and(|(one, other)| one != other)
+            {
                 continue;
             }
             compared += 1;

@@ -1,7 +1,7 @@
 // One visit to several gallery cards, with a real mouse. The tests of the page's core drag in every card.
 
 import { expect, open, test } from "./fixtures.mjs";
-import { drag, middle, openPattern } from "./page.mjs";
+import { drag, middle, openPattern, written } from "./page.mjs";
 
 test.use({
 	viewport: { width: 1366, height: 650 },
@@ -10,9 +10,9 @@ test.use({
 
 /** The card, the node to drag, a node that stays, and what the headline has to say. */
 const VISIT = [
-	["saga-orchestration", "s2", "s0", /requests failed/],
+	["load-balancer", "s1", "s0", /requests failed/],
 	["replication", "n0", "n1", /acknowledged writes? (was|were) lost/],
-	["circuit-breaker", "d0", "a0", /circuit breaker has opened/],
+	["circuit-breaker", "d0", "a0", /got a fallback/],
 ];
 
 test("each card plays, and the invited drag shows its consequence", async ({
@@ -55,7 +55,7 @@ test("on a phone, the question and the invited button are in view", async ({ pag
 	await expect(invited).toBeInViewport({ ratio: 1 });
 
 	await invited.click();
-	await expect(page.locator(".verdict")).toContainText("stale write", { timeout: 20_000 });
+	await expect(page.locator(".narration")).toContainText("stale write", { timeout: 20_000 });
 	await question.click();
 	await expect(page.locator("#title")).toBeFocused();
 });
@@ -66,4 +66,18 @@ test("on a phone, a block that is dragged away comes into view", async ({ page }
 	await page.getByRole("button", { name: /^merchants/ }).focus();
 	await page.keyboard.press("Shift+ArrowRight");
 	await expect(page.locator("[data-node=merchants] .body")).toBeInViewport({ ratio: 1 });
+});
+
+test("a chip shows its fault, changes its length, and removes it", async ({ page }) => {
+	const design = "load users open 20/s\n  do api.get\nservice api\n  on get: read db\nstore db\nedge api -> db timeout=100ms";
+	await open(page, `${written(`faultline 5\npattern design\n${design}\nat 1s crash db\nuntil 6s\n`)}&t=5s`);
+	const chips = page.getByRole("list", { name: "Faults of this run" }).getByRole("listitem");
+	await expect(chips).toContainText(["db is down, since 1 s cause"]);
+
+	await chips.getByRole("combobox").selectOption("2 s");
+	await expect(chips).toContainText(["db was down, 1 s to 3 s"]);
+
+	await chips.getByRole("button", { name: /^Remove/ }).click();
+	await expect(chips).toHaveCount(0);
+	await expect(page.locator(".verdict.good")).toContainText("requests succeeded");
 });

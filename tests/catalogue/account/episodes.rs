@@ -208,14 +208,14 @@ fn inputs_begin_and_end_faults_as_they_are_declared() {
     check_in_force("raft fsync=5ms", "input n0 stall 5s => n0 is stalled\n input n0 stall 1s =>");
     check_in_force(
         DESIGN,
-        "input api errors 50% => api is failing requests
+        "input api errors 50% => api is returning errors
          input api errors 50%; input api errors 0% =>
-         input api errors 50% on get; input api errors 0% => api is failing requests
+         input api errors 50% on get; input api errors 0% => api is returning errors
          input api errors 50% on get; input api reset =>
          input api errors 50%; crash api; restart api =>
          crash api; input api errors 50%; restart api =>
          pause api; input api errors 50% => api is paused
-         pause api; input api errors 50%; resume api => api is failing requests
+         pause api; input api errors 50%; resume api => api is returning errors
          input users rate 2/s; input users rate 1/s =>
          input users request; input users stop =>",
     );

@@ -167,12 +167,12 @@ fn each_kind_leads_where_nothing_is_worse() {
         (
             "bully\nat 1s partition n4 | n0 n1 n2 n3\nat 5s heal\nuntil 12s",
             Kind::Recovered,
-            "now over",
+            "led at the same time",
         ),
         (
             "raft request_every=0ms\nat 1s input c0 put x=1\nuntil 1.001s",
             Kind::Undecided,
-            "1 request in flight",
+            "1 request is in flight",
         ),
         ("raft\nuntil 12s", Kind::Well, "30 requests succeeded"),
     ] {
@@ -228,4 +228,25 @@ fn a_store_that_only_serves_reads_is_down_for_its_writers() {
     );
     let outage = observer::observe(sim.as_ref()).unwrap().outage().unwrap().to_string();
     assert!(outage.contains("no write succeeded") && outage.ends_with("none since"), "{outage}");
+}
+
+#[test]
+fn a_result_is_told_only_if_the_fault_has_brought_it_about() {
+    let rejoin =
+        "nodes=3\nat 0.05s input n0 timeout\nat 1s partition n2 | n0 n1 c0\nat 4s heal\nuntil 7s";
+    assert_eq!(headline(&format!("raft {rejoin}")).lead, "n0 had to step down as the leader");
+    assert!(headline(&format!("raft pre_vote=on {rejoin}")).lead.contains("kept committing"));
+
+    let drift = headline("lease\nat 1s clock c0 drift=-50000ppm\nuntil 12s");
+    assert!(!drift.lead.contains("took over"), "{drift}");
+}
+
+#[test]
+fn events_that_have_waited_through_two_faults_are_not_hidden() {
+    let said = headline(
+        "design\nload users open 15/s\n  do api.sell\nservice api\n  on sell: publish sales.sold\nbroker sales
+service worker\n  on sales.sold: write db\nstore db\nedge worker -> db timeout=300ms
+at 2s kill worker\nat 4s start worker\nat 6s crash db\nat 8s restart db\nuntil 15s",
+    );
+    assert!(said.to_string().contains("unprocessed events"), "{said}");
 }

@@ -12,6 +12,7 @@ pub struct Claims {
     pub served: Option<u64>,
     /// Those that failed, were rejected or got a fallback.
     pub unserved: u64,
+    pub has_fallbacks: bool,
     pub waiting: u64,
     pub longest_wait: Duration,
     pub slowest_success: Option<Duration>,
@@ -77,6 +78,7 @@ impl Claims {
         {
             self.requests = sizes.get(1).copied();
             self.unserved += size;
+            self.has_fallbacks |= has(&["fallback"]);
         } else if has(&["succeeded", "declined"]) {
             *self.served.get_or_insert(0) += size;
         }

@@ -151,13 +151,12 @@ impl Judge<'_> {
             );
         }
         if let Some(stated) = claims.slowest_success {
-            self.compare_wait(
-                "slowest success",
-                stated,
-                longest(SERVED),
-                // A fallback is a response too.
-                longest(SERVED).max(longest(DEBATABLE)).max(longest(UNSERVED)),
-            );
+            // The oracle pairs requests and responses in order, and fallbacks overtake the slow ones.
+            let most = match claims.has_fallbacks {
+                true => experience.end.since(Time::ZERO),
+                false => longest(SERVED).max(longest(DEBATABLE)),
+            };
+            self.compare_wait("slowest success", stated, longest(SERVED), most);
         }
     }
 

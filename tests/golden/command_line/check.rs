@@ -144,7 +144,7 @@ fn json_and_pictures_tell_a_weak_configuration_from_a_fault() {
         }
 
         let picture = out(&["export", "-", "--as", "svg"], &text).to_lowercase();
-        assert_eq!(picture.contains("weak configuration, "), is_weak);
-        assert_eq!(picture.contains("outside the fault model, "), !is_weak);
+        assert_eq!(picture.contains("· weak configuration"), is_weak);
+        assert_eq!(picture.contains("· outside the fault model"), !is_weak);
     }
 }

@@ -118,7 +118,7 @@ fn the_users_action_ends_the_story_and_undo_brings_it_back() {
     at(&mut model, 1_100);
     update(&mut model, Command::Edit(Edit::ActFromText("crash n0".into())));
     assert_eq!((caption(&model).source, caption(&model).progress), (Source::Live, None));
-    assert_eq!(model.panes.active().account.chips.len(), 1);
+    assert!(model.panes.active().account.chips.last().unwrap().text.starts_with("n0 is down"));
     assert_eq!(at(&mut model, 2_000).source, Source::Live);
     assert!(notes(&model).is_empty());
     update(&mut model, Command::Undo);

@@ -36,7 +36,7 @@ jobs:
       - if: runner.os == 'Linux'
         uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/cache@v6
         with:
           path: |

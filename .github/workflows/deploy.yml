@@ -33,7 +33,7 @@ jobs:
       - uses: ./.github/actions/rust
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - name: Build the page of the release
         env:
           REF: ${{ inputs.ref || github.sha }}

@@ -27,7 +27,7 @@ jobs:
       - uses: ./.github/actions/rust
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: .ci/run
       - uses: actions/upload-artifact@v7
         with:

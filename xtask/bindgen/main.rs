@@ -9,7 +9,7 @@ use std::process::ExitCode;
 use wasm_bindgen_cli_support::Bindgen;
 
 /// The version of the library, which Trunk compares with that of the page's.
-const VERSION: &str = "0.2.130";
+const VERSION: &str = "0.2.132";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();

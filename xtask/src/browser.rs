@@ -9,8 +9,8 @@ use std::process::Command;
 use crate::packages;
 use crate::sh::{self, Result};
 
-/// The oldest version of Node that Playwright supports.
-pub const NODE: u32 = 20;
+/// The oldest version of Node that the tests support.
+pub const NODE: u32 = 26;
 
 /// The name of its program and of Debian's package.
 const PLANTUML: &str = "plantuml";

@@ -76,7 +76,7 @@ pub(crate) fn still(
         true => whole.headline.clone(),
         false => story.headline(sim, sim.labels()),
     };
-    let head = sheet::head(excerpt, title, Some(whole).filter(|_| whole.headline != headline));
+    let head = sheet::head(excerpt, title, (whole.headline != headline).then_some(whole));
     let banner = sheet::headline(&headline, head.bottom);
     let stage = stage(
         excerpt,

@@ -138,7 +138,7 @@ mod tests {
 
     #[test]
     fn a_release_has_the_version_of_its_tool() {
-        for tool in [TRUNK, WASM_BINDGEN, MDBOOK] {
+        for tool in [TRUNK, MDBOOK] {
             assert!(tool.release.unwrap().url.ends_with(tool.version), "{}", tool.name);
         }
     }

@@ -42,39 +42,9 @@ pub const TRUNK: Tool = Tool {
 
 /// Generates the page's JavaScript. It must have the version of the library in Cargo.toml.
 pub const WASM_BINDGEN: Tool = Tool {
-    release: Some(Release {
-        url: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/0.2.130",
-        archives: &[
-            Archive {
-                host: "linux-x86_64",
-                file: "wasm-bindgen-0.2.130-x86_64-unknown-linux-musl.tar.gz",
-                sha256: "9687f3bb551b9f66f37ed32a40d7913a00f7962db653054e56857bc306c3227f",
-            },
-            Archive {
-                host: "linux-aarch64",
-                file: "wasm-bindgen-0.2.130-aarch64-unknown-linux-musl.tar.gz",
-                sha256: "99ffc93ce80081b91632e2b539b782821a8f3439ab0fddc645287462b2f55d3d",
-            },
-            Archive {
-                host: "macos-x86_64",
-                file: "wasm-bindgen-0.2.130-x86_64-apple-darwin.tar.gz",
-                sha256: "eb209c115b7cb95832423c1aa3f4d06d6c53f63ef74fc4b6fb79ef0b2eea5f10",
-            },
-            Archive {
-                host: "macos-aarch64",
-                file: "wasm-bindgen-0.2.130-aarch64-apple-darwin.tar.gz",
-                sha256: "b90ddb9357f584b1af897d58ad77e4cce2b48fc17e2a967bc249a87f72809444",
-            },
-            Archive {
-                host: "windows-x86_64",
-                file: "wasm-bindgen-0.2.130-x86_64-pc-windows-msvc.tar.gz",
-                sha256: "844d23f1b56097549b936dd2e0d561fadebc1e8c9e985d5068b6b919654104ad",
-            },
-        ],
-    }),
     compile: compile::wasm_bindgen,
     compile_time: "about 1 minute",
-    ..Tool::new("wasm-bindgen", "0.2.130")
+    ..Tool::new("wasm-bindgen", "0.2.132")
 };
 
 pub const CARGO_DENY: Tool = Tool::new("cargo-deny", "0.20.2");

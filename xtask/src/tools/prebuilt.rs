@@ -39,7 +39,8 @@ impl Release<'_> {
         curl.arg(format!("{}/{file}", self.url)).current_dir(&scratch);
         sh::run(&mut curl).map_err(|_| format!("{file} could not be downloaded with curl."))?;
 
-        let found = format!("{:x}", Sha256::digest(sh::bytes(&scratch.path().join(file))?));
+        let found =
+            base16ct::lower::encode_string(&Sha256::digest(sh::bytes(&scratch.path().join(file))?));
         if found != *sha256 {
             return Err(format!("{file} is not used: its SHA-256 is {found}, not {sha256}."));
         }
@@ -79,7 +80,9 @@ mod tests {
         sh::write(&site.path().join(member), "the program")?;
         sh::run(sh::tar().args(["-czf", "tool.tar.gz", member]).current_dir(&site))?;
 
-        let right = format!("{:x}", Sha256::digest(sh::bytes(&site.path().join("tool.tar.gz"))?));
+        let right = base16ct::lower::encode_string(&Sha256::digest(sh::bytes(
+            &site.path().join("tool.tar.gz"),
+        )?));
         let archive = Archive {
             host: &format!("{OS}-{ARCH}"),
             file: "tool.tar.gz",

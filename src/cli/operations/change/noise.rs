@@ -123,7 +123,7 @@ impl Shift {
     /// From the values before and after under each seed. A difference of up to `resolution` times the earlier value
     /// is always noise.
     pub(super) fn of(pairs: &[(f64, f64)], resolution: f64) -> Option<Shift> {
-        let count = Some(pairs.len() as f64).filter(|_| !pairs.is_empty())?;
+        let count = (!pairs.is_empty()).then_some(pairs.len() as f64)?;
         let before = pairs.iter().map(|it| it.0).sum::<f64>() / count;
         let after = pairs.iter().map(|it| it.1).sum::<f64>() / count;
         let squares: f64 = pairs.iter().map(|it| (it.1 - it.0 - (after - before)).powi(2)).sum();

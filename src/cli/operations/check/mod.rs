@@ -1,7 +1,7 @@
 //! Runs a scenario as it is written, and decides whether it passes.
 //!
 //! A run passes only on evidence. Two rules therefore look beyond it, and take further runs where they may apply: some
-//! run of the file has to exercise a promise, and the pass must not depend on [`old_defaults`].
+//! run of the file has to exercise a promise, and the pass must not depend on `old_defaults`.
 
 mod old_defaults;
 

@@ -196,8 +196,7 @@ fn calls(graph: &mut Graph, block: usize, arrows: &[Arrow]) -> Vec<Step> {
     for arrow in active {
         let callee = graph.kind(arrow.to);
         if callee == Kind::Cache {
-            caches
-                .extend(Some(arrow).filter(|_| caches.iter().all(|it: &&Arrow| it.to != arrow.to)));
+            caches.extend(caches.iter().all(|it: &&Arrow| it.to != arrow.to).then_some(arrow));
             continue;
         }
         let why = reason(graph, arrow);

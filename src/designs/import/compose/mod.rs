@@ -119,8 +119,8 @@ pub fn read(documents: &[Document], cx: Context) -> Result<Graph, String> {
     for service in
         services.iter().zip(&graph.components).filter(|it| it.1.is_block()).map(|it| it.0)
     {
-        let image = Some(service.value.get("image").text())
-            .filter(|_| service.image.is_empty() && !service.is_built);
+        let image = (service.image.is_empty() && !service.is_built)
+            .then(|| service.value.get("image").text());
         unset.extend(
             image.into_iter().chain([service.replicas()]).flat_map(missing).map(String::from),
         );

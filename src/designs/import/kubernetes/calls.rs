@@ -326,7 +326,7 @@ impl<'a> Cluster<'a> {
                                 users
                                     .entry((source.namespace, source.title()))
                                     .or_default()
-                                    .extend(Some(from).filter(|_| is_active));
+                                    .extend(is_active.then_some(from));
                                 format!("{} has its address", source.title())
                             }
                             None if setting.key.is_empty() => {

@@ -73,7 +73,7 @@ fn statement(sketch: &mut Sketch, open: &mut Vec<usize>, text: &str) -> Option<(
         || name.starts_with("Deployment_Node")
     {
         let group = sketch.group(&id, argument(1, "label").unwrap_or_default());
-        open.extend(Some(group).filter(|_| !rest[inside.len()..].contains('}')));
+        open.extend((!rest[inside.len()..].contains('}')).then_some(group));
         group
     } else {
         let form = form(name)?;

@@ -362,7 +362,7 @@ impl Builder<'_> {
         let act = if is_sent { Act::Send(target.into()) } else { Act::Call(vec![target.into()]) };
         self.add_step(self.frames[caller], act, reasons);
         self.called.insert((from, to));
-        self.start(target, Some(caller).filter(|_| !is_sent));
+        self.start(target, (!is_sent).then_some(caller));
     }
 
     /// Adds a step to an operation, as the fragments that have begun since its start say.

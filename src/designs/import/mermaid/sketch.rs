@@ -107,7 +107,7 @@ impl Sketch {
     /// Adds a link; false if there are too many.
     pub fn link(&mut self, link: Link) -> bool {
         self.is_too_large |= self.links.len() >= MAX_ARROWS;
-        self.links.extend(Some(link).filter(|_| !self.is_too_large));
+        self.links.extend((!self.is_too_large).then_some(link));
         !self.is_too_large
     }
 

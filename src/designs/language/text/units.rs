@@ -37,7 +37,7 @@ pub fn whole<T>(text: &str, read: fn(&mut Cursor) -> Read<T>) -> Result<T, Strin
 fn number(cursor: &mut Cursor) -> Option<u128> {
     let digits = |text: &str| {
         let length = text.bytes().take_while(|b| b.is_ascii_digit() || *b == b'_').count();
-        Some(length).filter(|_| text.starts_with(|c: char| c.is_ascii_digit()))
+        text.starts_with(|c: char| c.is_ascii_digit()).then_some(length)
     };
     let rest = cursor.rest();
     let whole = digits(rest)?;

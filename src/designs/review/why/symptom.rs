@@ -84,7 +84,7 @@ impl Symptom {
             Subject::Objective { within, counts_errors, .. } => {
                 (within, error.is_some_and(Reason::is_timeout) || counts_errors && !is_served)
             }
-            _ => (Some(OVERDUE).filter(|_| end > self.at), !is_served),
+            _ => ((end > self.at).then_some(OVERDUE), !is_served),
         };
         let late = within.map(|it| start + it).filter(|it| *it < end);
         let late = if self.is_recovery() { late.map(|it| it.max(self.at)) } else { late };

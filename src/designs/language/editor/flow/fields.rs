@@ -175,6 +175,6 @@ fn condition(text: &str) -> Done<Option<Condition>> {
 
 /// Reads exactly one step.
 fn parse_step(text: &str) -> Option<Step> {
-    let line = Some(format!("  on any: {text}")).filter(|_| !text.contains([';', '#', '\n']))?;
+    let line = (!text.contains([';', '#', '\n'])).then(|| format!("  on any: {text}"))?;
     read(&["service any", &line]).ok()?.blocks.pop()?.operations.pop()?.steps.pop()
 }

@@ -46,8 +46,8 @@ impl Order {
             let framed =
                 if graph.vertices[link.first].region.is_some() { link.first } else { link.second };
             let mut chain = vec![link.first];
-            for layer in first + 1..last {
-                let is_inside = layers.sections[layer] == Section::Inside;
+            for (layer, section) in layers.sections.iter().enumerate().take(last).skip(first + 1) {
+                let is_inside = *section == Section::Inside;
                 chain.push(order.add(layer, if is_inside { graph.band(framed) } else { 0 }));
                 keys.push(keys[link.first].max(keys[link.second]));
             }

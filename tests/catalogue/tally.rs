@@ -52,6 +52,11 @@ fn damage_leads_the_headline_without_a_promise() {
             " requests took effect more than once in bank",
             Tone::Warning,
         ),
+        (
+            "service api\n  on go: n = read db[1]; work 200ms; write db[1] n + 1\nstore db\nuntil 4s".into(),
+            " updates were lost",
+            Tone::Harm,
+        ),
         (format!("{ORDER}; write db[request] 1\n{DOWN}"), " requests were left half done", Tone::Warning),
     ] {
         let found = headline(&design);
@@ -67,6 +72,7 @@ fn what_is_kept_taken_back_or_harmless_to_repeat_is_no_damage() {
         format!("{queue}: work 20ms\nbroker jobs\nat 2s crash worker jobs\nat 3s restart jobs\nuntil 9s"),
         format!("{queue}: work 20ms\nbroker jobs replicas=3\nat 1s crash worker\nat 2s crash jobs0\nuntil 20s"),
         format!("{queue} commit=before: work 3s\nbroker jobs\nat 2s pause worker\nuntil 9s"),
+        "service api\n  on go: read db[1]; work 200ms; write db[1] 7\nstore db\nuntil 4s".into(),
         format!("service api\n  on go: write bank 1\nstore bank\n{slow}"),
         format!("service api\n  on go: bank.ask\nexternal bank\n  on ask: work 9ms\n{slow}"),
         "service api\n  on go:\n    repeat 3: bank.pay\nexternal bank\n  on pay: fact paid\nuntil 3s".into(),
@@ -138,7 +144,7 @@ fn metrics(scenario: &Scenario) -> Option<Vec<Statistics>> {
 }
 
 fn lost_writes(part: &Statistics) -> u64 {
-    damaged(part, |class| class == DamageClass::Lost("acknowledged write"))
+    damaged(part, |class| matches!(class, DamageClass::Lost("acknowledged write" | "update")))
 }
 
 #[test]

@@ -64,6 +64,8 @@ pub struct Write {
     pub change: Change,
     /// The version of the row that the operation has read.
     pub seen: Option<Version>,
+    /// Whether its value is computed from a variable.
+    pub is_computed: Unhashed<bool>,
     pub if_unchanged: bool,
     pub fact: Option<(FactId, i64)>,
     /// Each with the store's edge to its broker.
@@ -140,4 +142,6 @@ pub struct RowWrite {
     pub is_atomic: Unhashed<bool>,
     /// The request whose write came between that read and this write.
     pub overwrites: Option<u32>,
+    /// See [`Write::is_computed`]. Any other write may well mean to replace what it finds.
+    pub is_computed: Unhashed<bool>,
 }

@@ -181,6 +181,7 @@ impl Handler<'_, '_, '_> {
                     is_update: seen.is_some(),
                     is_atomic: Unhashed(matches!(write.change, Change::Add(_))),
                     overwrites,
+                    is_computed: write.is_computed,
                 });
             }
         }

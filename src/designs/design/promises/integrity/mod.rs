@@ -1,4 +1,4 @@
-//! Counts lost writes, lost events, and effects that are repeated or half done, whether or not a promise is about them.
+//! Counts lost writes, updates and events, and effects that are repeated or half done, whether or not a promise is about them.
 //!
 //! It reads the nodes' [`Deed`]s, and changes no record and no verdict. Where it is in doubt, it counts nothing.
 //!
@@ -116,6 +116,10 @@ impl Integrity {
         if !commit.writes.is_empty() {
             self.halves.affect(commit.request, block, model);
         }
+        let loses_update =
+            commit.writes.iter().any(|it| it.overwrites.is_some() && it.is_computed.0);
+        self.tally.add(damage::LOST_UPDATE, id, loses_update.into(), model);
+
         let facts = commit.facts.iter().filter(|(_, amount)| *amount != 0);
         let facts = facts.map(|(fact, amount)| (Some(*fact), *amount < 0));
         let adds = commit.writes.iter().any(|it| it.is_atomic.0 && it.after != it.before);

@@ -1,11 +1,14 @@
 //! The steps that call other blocks: their requests, the cache in front of them, and their results.
 
+use common::unhashed::Unhashed;
 use kernel::time::{Duration, Time};
 
 use super::task::{Frame, Phase, Step, Task, Undo};
 use super::{Journal, Runner, transaction};
 use crate::blocks::cache::{self, Source as CacheSource};
-use crate::model::{Call, EdgeId, Expression, Instruction, Key, Kind, Query, Request, Source};
+use crate::model::{
+    Call, EdgeId, Expression, Instruction, Key, Kind, Operand, Query, Request, Source,
+};
 use crate::runtime::calls::{Aim, Calls, Connection, Ended, Outgoing, Owner, Persistence};
 use crate::runtime::context::Context;
 use crate::runtime::failure::Reason;
@@ -390,6 +393,10 @@ fn outgoing(task: &Task, owner: Owner, request: &Request, nth: u8, cx: &Context)
                     tree::Verb::Delete => Change::Delete,
                 },
                 seen: task.seen.iter().find(|it| (it.store, it.key) == row).map(|it| it.version),
+                is_computed: Unhashed(
+                    (write.value.iter().flat_map(|it| &it.operands))
+                        .any(|(_, operand)| matches!(operand, Operand::Variable(_))),
+                ),
                 if_unchanged: write.if_unchanged,
                 fact: write
                     .fact

@@ -46,8 +46,6 @@ pub struct Service {
     /// About how many served requests took longer than the allowance, after which a request is overdue.
     #[serde(skip)]
     pub(crate) late: u64,
-    #[serde(skip)]
-    pub(crate) allowance: Duration,
 }
 
 /// A backlog that keeps growing, is far behind, or that a fault has stalled.
@@ -132,7 +130,6 @@ impl Service {
                 .since(&Histogram::default())
                 .filter_map(|(latency, count)| (latency > late_after).then_some(count))
                 .sum(),
-            allowance: late_after,
         }
     }
 

@@ -171,12 +171,14 @@ impl Writer<'_> {
 
     fn slow(&self) -> Vec<Labelled> {
         let service = &self.story.service;
-        let slowest = (time(service.longest_wait), "for the slowest request".into());
-        let many = (service.late >= MANY_MIN).then(|| {
-            let late = format!("about {}", number(service.late));
-            (late, format!("requests took longer than {}", prose::duration(service.allowance)))
-        });
-        [slowest].into_iter().chain(many).collect()
+        let (longest, late) =
+            (time(service.longest_wait), format!("about {}", number(service.late)));
+        let slowest = (longest.clone(), "for the slowest request".into());
+        match self.story.lead().fact {
+            _ if service.late < MANY_MIN => vec![slowest],
+            Fact::Slow => vec![slowest, (late, "requests were slow".into())],
+            _ => vec![(late, format!("requests took up to {longest}"))],
+        }
     }
 
     fn unserved(&self) -> Vec<Labelled> {

@@ -10,7 +10,7 @@
 
 use super::comments::is_same_code;
 use super::pins::unpinned;
-use super::{Note, Scenario, same_run_until, stories, upgrade};
+use super::{Note, Scenario, opening, same_run_until, stories, upgrade};
 use kernel::time::Time;
 use std::rc::Rc;
 
@@ -79,15 +79,39 @@ pub fn own_run_from(scenario: &Scenario) -> Time {
 
 /// What a scenario has to say about its run: all notes of users, and the captions that hold.
 pub fn current_notes(scenario: &Scenario) -> Vec<Note> {
-    without(&scenario.notes, &overtaken(scenario))
+    without(&scenario.notes, &overtaken(scenario, &quoted_stories(scenario)))
 }
 
 /// Removes the overtaken captions from the trunk and all branches, and returns them.
 pub fn remove_overtaken(document: &mut Scenario) -> Vec<Caption> {
-    let mut removed = overtaken(document);
+    remove_overtaken_of(document, quoted_stories)
+}
+
+/// The same for a document whose notes [`are_of_opening`]. It reads no documentation.
+pub fn remove_overtaken_of_opening(document: &mut Scenario) -> Vec<Caption> {
+    remove_overtaken_of(document, |scenario| {
+        let opening = stories::opening_of(scenario.pattern);
+        Vec::from_iter(opening.filter(|_| !upgrade::has_old_defaults(scenario)).map(Rc::new))
+    })
+}
+
+/// Whether a document has no other notes than captions of the opening.
+pub fn are_of_opening(document: &Scenario) -> bool {
+    let is_known = |note: &Note| {
+        opening::CAPTIONS.iter().any(|(at, _, text)| *at == note.at && *text == note.text)
+    };
+    document.notes.iter().all(is_known)
+        && document.branches.iter().all(|branch| are_of_opening(&branch.scenario))
+}
+
+fn remove_overtaken_of(
+    document: &mut Scenario,
+    quoted: fn(&Scenario) -> Vec<Rc<Scenario>>,
+) -> Vec<Caption> {
+    let mut removed = overtaken(document, &quoted(document));
     document.notes = without(&document.notes, &removed);
     for branch in &mut document.branches {
-        removed.extend(remove_overtaken(&mut branch.scenario));
+        removed.extend(remove_overtaken_of(&mut branch.scenario, quoted));
     }
 
     if !removed.is_empty() {
@@ -102,8 +126,7 @@ fn without(notes: &[Note], captions: &[Caption]) -> Vec<Note> {
     notes.iter().filter(stays).cloned().collect()
 }
 
-fn overtaken(scenario: &Scenario) -> Vec<Caption> {
-    let stories = quoted_stories(scenario);
+fn overtaken(scenario: &Scenario, stories: &[Rc<Scenario>]) -> Vec<Caption> {
     let mut overtaken = Vec::new();
     for note in &scenario.notes {
         // Several stories can have the same sentence, and it is enough that one of them has this run.

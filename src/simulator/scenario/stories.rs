@@ -31,7 +31,7 @@ pub fn selected(entry: &'static Entry, is_wanted: &dyn Fn(&str) -> bool) -> Vec<
     opening_of(entry).into_iter().chain(documented).collect()
 }
 
-fn opening_of(entry: &'static Entry) -> Option<Scenario> {
+pub(crate) fn opening_of(entry: &'static Entry) -> Option<Scenario> {
     (entry.info.id == opening::PATTERN).then(|| opening::scenario(entry))
 }
 

@@ -25,13 +25,19 @@ use scenario::traffic::{self, Change};
 use scenario::{BranchId, Scenario, captions, sides};
 use std::rc::Rc;
 
+/// These are parameters so that the chunk `drag` need not contain the parsers that a full edit reaches.
+type Act<'a> = &'a dyn Fn(&mut Version, Action) -> Result<(), String>;
+type Prepare<'a> = &'a dyn Fn(&Version, &mut Scenario, &Timed) -> Result<(), String>;
+
 impl Version {
     /// The version after an edit at a time; the error says why the edit is impossible.
     pub fn after(&self, edit: Edit, now: Time, faults: &FaultModel) -> Result<Version, String> {
         let mut next = self.clone();
         match edit.clone() {
             Edit::Act(action) => next.act(action, now, faults)?,
-            Edit::Drop(moved) => next.gesture(moved, now, faults)?,
+            Edit::Drop(moved) => {
+                next.gesture(moved, now, &|it, action| it.act(action, now, faults))?
+            }
             Edit::ActFromText(text) => {
                 for action in self.shown().read_actions(&text).map_err(|it| it.message)? {
                     next.act(action, now, faults)?;
@@ -123,19 +129,20 @@ impl Version {
         Ok(self.with_true_captions(next))
     }
 
-    /// The version after a gesture on the stage at a time.
-    pub(super) fn after_gesture(
-        &self,
-        moved: Move,
-        now: Time,
-        faults: &FaultModel,
-    ) -> Result<Version, String> {
+    /// The version after a gesture on the stage, unless that would need to read the pattern's stories.
+    ///
+    /// The opening has no faults and has traffic, so unlike those it needs no [`Version::take_over`].
+    pub(super) fn after_gesture(&self, moved: Move, now: Time) -> Result<Version, String> {
+        if ![&self.opened, &self.document].iter().all(|it| captions::are_of_opening(it)) {
+            return Err("The stories are not loaded yet.".into());
+        }
         let mut next = self.clone();
-        next.gesture(moved, now, faults)?;
-        Ok(self.with_true_captions(next))
+        next.gesture(moved, now, &|it, action| it.add(action, now, &|_, _, _| Ok(())))?;
+        next.set_aside(captions::remove_overtaken_of_opening);
+        Ok(next)
     }
 
-    fn gesture(&mut self, moved: Move, now: Time, faults: &FaultModel) -> Result<(), String> {
+    fn gesture(&mut self, moved: Move, now: Time, act: Act) -> Result<(), String> {
         let main = match &moved.action {
             Some(Action::Partition(all)) if !moved.nodes.is_empty() => {
                 sides::after_moving(self.shown(), now, &moved.nodes, all)
@@ -143,7 +150,7 @@ impl Version {
             _ => None,
         };
         if let Some(action) = moved.action {
-            self.act(action, now, faults)?;
+            act(self, action)?;
         }
         if main.is_some() {
             self.change_shown(|shown| sides::set_main(shown, now, main))?;
@@ -181,8 +188,12 @@ impl Version {
         self.watched[index] = self.watched[index].max(now);
     }
 
-    /// Adds an action at a time: to the shown branch, or to a new branch that starts then.
     fn act(&mut self, action: Action, now: Time, faults: &FaultModel) -> Result<(), String> {
+        self.add(action, now, &|it, branch, timed| it.take_over(branch, timed, faults))
+    }
+
+    /// Adds an action at a time: to the shown branch, or to a new branch that starts then.
+    fn add(&mut self, action: Action, now: Time, prepare: Prepare) -> Result<(), String> {
         let mut document = Scenario::clone(&self.document);
         if self.is_what_if(now) {
             // In milliseconds, like the page's clock.
@@ -193,7 +204,7 @@ impl Version {
         }
         let timed = Timed { at: now, action };
         document.edit(self.branch, |branch| {
-            self.take_over(branch, &timed, faults)?;
+            prepare(self, branch, &timed)?;
             act(branch, now, timed.action)
         })?;
         self.document = Rc::new(document);

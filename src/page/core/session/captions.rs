@@ -10,8 +10,12 @@ use std::rc::Rc;
 impl Version {
     /// Sets aside the captions that do not hold in their branch; true if there were any.
     pub(super) fn set_aside_captions(&mut self) -> bool {
+        self.set_aside(captions::remove_overtaken)
+    }
+
+    pub(super) fn set_aside(&mut self, remove: fn(&mut Scenario) -> Vec<Caption>) -> bool {
         let mut document = Scenario::clone(&self.document);
-        let removed = captions::remove_overtaken(&mut document);
+        let removed = remove(&mut document);
         if removed.is_empty() {
             return false;
         }

@@ -21,7 +21,7 @@ impl Session {
     /// [`Session::edit`] for drags before the page has fully loaded. It keeps all other edits out of the chunk `drag`.
     pub(crate) fn gesture(&mut self, moved: Move) -> Result<Option<Version>, String> {
         self.cancel_seek();
-        self.change_to(self.version.after_gesture(moved, self.now(), &self.sim.fault_model())?)
+        self.change_to(self.version.after_gesture(moved, self.now())?)
     }
 
     /// Switches to an edited version and returns the one before, unless they are equal.

@@ -42,7 +42,7 @@ pub fn update(model: &mut Model, command: Command) -> Handled {
     };
     let action = moved.action.clone();
     let Ok(before) = pane.session.gesture(moved) else {
-        // The interactive chunk says why it is impossible.
+        // The interactive chunk can read stories, or says why it is impossible.
         return Handled::Waits(command);
     };
 

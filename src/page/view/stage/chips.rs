@@ -28,11 +28,11 @@ fn chip(Chip { fault, text, mark, has_length }: &Chip, run: &Callback<Command>) 
     let onclick = run.reform(move |_| Command::ChangeFault(fault, FaultChange::Remove));
     html! {
         <li class={classes!((*mark == Some(Mark::Cause)).then_some("cause"))}>
-            <span class="what">
+            <span class="what" title={text.clone()}>
                 { text }
                 if let Some(mark) = mark { { " " }<b>{ mark.word() }</b> }
                 if *has_length {
-                    <select aria-label={format!("Length: {text}")} title="Change its length" {onchange}>
+                    <select aria-label={format!("Length: {text}")} {onchange}>
                         <option selected=true disabled=true>{ "Repair it after" }</option>
                         { for LENGTHS.map(|it| html! { <option>{ prose::duration(it) }</option> }) }
                         <option>{ "never" }</option>

@@ -43,7 +43,7 @@ fn number(Number { value, label, tone }: &Number) -> Html {
         Tone::Warning => "warning",
         Tone::Neutral | Tone::Good => "",
     };
-    html! { <small {class}><b>{ value }</b>{ " " }{ label }{ " " }</small> }
+    html! { <small {class}>if !value.is_empty() { <b>{ value }</b>{ " " } }{ label }{ " " }</small> }
 }
 
 /// The sign of a severity, as an icon.

@@ -215,7 +215,7 @@ impl<'a> Narrator<'a> {
         }
         let typed = self.pattern.and_then(|pattern| input_of(pattern, text));
         (typed.and_then(|input| self.input_of_design(nodes, &input)))
-            .unwrap_or_else(|| format!("{} the input “{text}”", self.clause(nodes, "gets", "get")))
+            .unwrap_or_else(|| format!("{} told to {text}", self.clause(nodes, "is", "are")))
     }
 
     fn input_of_design(&self, nodes: &[NodeId], input: &Input) -> Option<String> {

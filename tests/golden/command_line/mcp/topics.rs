@@ -26,7 +26,8 @@ async fn every_listed_topic_opens() {
     }
     for entry in ALL {
         for story in address::ids(entry.info.doc) {
-            let text = open(&format!("{}/{story}", entry.info.id)).await;
+            let topic = format!("{}/{story}", entry.info.id);
+            let (_, text) = session.answer("reference", json!({"topic": topic})).await;
             assert!(text.contains(entry.info.id), "{story}: {text}");
         }
     }

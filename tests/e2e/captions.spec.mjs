@@ -81,7 +81,7 @@ test("one button runs the remedy beside a story that broke", {
 	await expect(words(page).last()).toHaveClass("live");
 });
 
-test("the first drag takes the opening's caption away, and gets a sentence", async ({
+test("the first drag takes the opening's caption away, and gets a chip", async ({
 	page,
 }) => {
 	await open(page);
@@ -101,7 +101,7 @@ test("the first drag takes the opening's caption away, and gets a sentence", asy
 		y,
 	});
 	await expect(words(page)).toHaveClass("live");
-	await expect(words(page)).toContainText("n3");
+	await expect(page.locator(".fault-chips")).toContainText("n3 is cut off");
 });
 
 test("an embedded story has captions that can be stepped through", async ({

@@ -72,7 +72,7 @@ test("three questions and two options of eight blocks become Markdown @chromium"
   const reader = await context.newPage();
   await reader.goto(address);
   await running(reader);
-  await expect(reader.locator(".strip .verdict")).toContainText(words.split("; ")[0]);
+  for (const part of words.split(" · ")) await expect(reader.locator(".strip .verdict")).toContainText(part);
   await filled(reader, 12);
   await expect(table(reader).locator("[aria-current]")).toHaveText(words);
 });

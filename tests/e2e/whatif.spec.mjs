@@ -26,7 +26,7 @@ test("a drag leads to an offer, its lesson and the next card @main", async ({
 	await expect(page.locator(".verdict")).toContainText("two values");
 
 	await next(page).getByRole("button", { name: "Back" }).click();
-	await expect(page.locator(".verdict")).toContainText("took over");
+	await expect(page.locator(".narration")).toContainText("took over");
 	await follow.press("Enter");
 	await next(page).getByRole("button", { name: "Next card" }).click();
 	await expect(page).toHaveURL(/#(?!split-brain)[\w-]+\/live$/);

@@ -32,7 +32,7 @@ fn chip(Chip { fault, text, mark, has_length }: &Chip, run: &Callback<Command>) 
                 { text }
                 if let Some(mark) = mark { { " " }<b>{ mark.word() }</b> }
                 if *has_length {
-                    <select aria-label={format!("Length: {text}")} {onchange}>
+                    <select aria-label={format!("Length: {text}")} title={format!("{text}: change its length")} {onchange}>
                         <option selected=true disabled=true>{ "Repair it after" }</option>
                         { for LENGTHS.map(|it| html! { <option>{ prose::duration(it) }</option> }) }
                         <option>{ "never" }</option>

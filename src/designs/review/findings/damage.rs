@@ -1,8 +1,9 @@
 //! The damage to data that breaks no promise. A loss is a finding all the same, and a repeated or half-done effect a remark.
 
 use kernel::prose::{agree, count};
-use language::model::{Claim, Kind};
+use language::model::Kind;
 
+use super::cause::is_about_data;
 use super::{Basis, Harm, Weakness, identity, words};
 use crate::faults::{Damaged, Flaw, Run, Table};
 
@@ -17,12 +18,8 @@ pub(super) fn unpromised(table: &Table, flaw: Flaw) -> Vec<Weakness> {
         let alike = run.damage.iter().filter(|found| found.flaw == flaw);
         alike.map(move |found| (experiment, run, found))
     }));
-    let breaks_promise = |run: &Run| {
-        let mut claims = run.broken.iter().filter_map(|(property, _)| plan.claim(*property));
-        claims.any(|it| {
-            !matches!(it, Claim::Objective(_) | Claim::LevelBelow(..) | Claim::AgeBelow(..))
-        })
-    };
+    let breaks_promise =
+        |run: &Run| run.broken.iter().any(|(property, _)| is_about_data(plan.claim(*property)));
 
     let of_block = |block: usize| {
         let own = || damage.iter().filter(|(.., found)| found.block == block);
@@ -40,24 +37,23 @@ fn weakness(table: &Table, experiment: Option<usize>, found: &Damaged) -> Option
     let (model, name) = (&table.plan.model, table.plan.block_name(found.block));
     let lost =
         |noun| format!("{} {} lost", count(found.count, noun), agree(found.count, "is", "are"));
-    let (rule, title, size) = match model.blocks[found.block].kind {
-        _ if found.flaw == Flaw::HalfDone => {
-            let take = agree(found.count, "takes", "take");
-            let size = format!(
-                "{} {take} effect elsewhere, but never there",
-                count(found.count, "request")
-            );
+    let take_effect =
+        format!("{} {} effect", count(found.count, "request"), agree(found.count, "takes", "take"));
+    let (rule, title, size) = match (found.flaw, &model.blocks[found.block].kind) {
+        (Flaw::HalfDone, _) => {
+            let size = format!("{take_effect} elsewhere, but never there");
             ("half-done", format!("Requests are left half done at {name}"), size)
         }
-        _ if found.flaw == Flaw::Repeated => {
-            let take = agree(found.count, "takes", "take");
-            let size = format!("{} {take} effect more than once", count(found.count, "request"));
+        (Flaw::Repeated, _) => {
+            let size = format!("{take_effect} more than once");
             ("duplicate", format!("Effects are repeated in {name}"), size)
         }
-        Kind::Broker(_) => {
+        (Flaw::Lost, Kind::Broker(_)) => {
             ("lost-event", format!("Accepted events of {name} are lost"), lost("event"))
         }
-        _ => ("lost-write", format!("Acknowledged writes to {name} are lost"), lost("write")),
+        (Flaw::Lost, _) => {
+            ("lost-write", format!("Acknowledged writes to {name} are lost"), lost("write"))
+        }
     };
     let when = match experiment {
         Some(_) => format!("With {}", words::faults(table, &[table.cell(experiment, None)?])),

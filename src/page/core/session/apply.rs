@@ -126,7 +126,7 @@ impl Version {
         }
         next.follow_example(self, &edit)?;
         next.follow_written(self, &edit);
-        Ok(self.with_true_captions(next))
+        Ok(self.with_true_captions(next, captions::remove_overtaken))
     }
 
     /// The version after a gesture on the stage, unless that would need to read the pattern's stories.
@@ -138,8 +138,7 @@ impl Version {
         }
         let mut next = self.clone();
         next.gesture(moved, now, &|it, action| it.add(action, now, &|_, _, _| Ok(())))?;
-        next.set_aside(captions::remove_overtaken_of_opening);
-        Ok(next)
+        Ok(self.with_true_captions(next, captions::remove_overtaken_of_opening))
     }
 
     fn gesture(&mut self, moved: Move, now: Time, act: Act) -> Result<(), String> {
@@ -171,8 +170,12 @@ impl Version {
         })
     }
 
-    fn with_true_captions(&self, mut next: Version) -> Version {
-        next.set_aside_captions();
+    fn with_true_captions(
+        &self,
+        mut next: Version,
+        remove: fn(&mut Scenario) -> Vec<captions::Caption>,
+    ) -> Version {
+        next.set_aside(remove);
         if next.branch == self.branch {
             next.restore_captions(self.shown());
         }

@@ -27,15 +27,16 @@ pub fn reference(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let (file, heading) = topic.split_once('#').unwrap_or((&topic, ""));
     let name = file.trim_end_matches(".md");
     let (id, story) = name.split_once('/').unwrap_or((name, ""));
-    let sections: Vec<_> = PAGES.iter().flat_map(|(_, page)| sections(page)).collect();
-    let is_taken = cx.catalogue.get(id).is_some() || sections.iter().any(|it| it.0 == topic);
+    let all_sections = || PAGES.iter().flat_map(|(_, page)| sections(page));
+    let is_taken =
+        || cx.catalogue.get(id).is_some() || all_sections().any(|(anchor, _)| anchor == topic);
     if name == "patterns" {
         let advice = "reference with a pattern's id, for its parameters and stories.";
         let mut list = Vec::new();
         show::text::list(cx.catalogue.entries(), Layout::Plain, &mut list)?;
         return Ok(Answer::new(String::from_utf8_lossy(&list)).next(advice));
     } else if let Some(profile) =
-        profiles::find(name.trim_start_matches("like=")).filter(|_| !is_taken)
+        profiles::find(name.trim_start_matches("like=")).filter(|_| !is_taken())
     {
         let mut text = Vec::new();
         show::product::show(profile, Layout::Plain, &mut text)?;
@@ -52,7 +53,8 @@ pub fn reference(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     } else if let Some((_, page)) = PAGES.iter().find(|it| it.0 == name) {
         return part(page, heading);
     }
-    if let Some((_, text)) = sections.iter().find(|it| it.0 == topic) {
+    let sections = Vec::from_iter(all_sections());
+    if let Some((_, text)) = sections.iter().find(|(anchor, _)| *anchor == topic) {
         return Ok(with_settings(text));
     }
     let patterns = cx.catalogue.entries().iter().map(|it| it.info.id);

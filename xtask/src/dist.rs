@@ -6,10 +6,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
-use sha2::{Digest, Sha256};
 
-use crate::page;
 use crate::sh::{self, Result};
+use crate::{hashed, page};
 
 /// The project's files that go into the archive.
 const DOCUMENTS: [&str; 4] = ["README.md", "CHANGELOG.md", "LICENSE-APACHE", "LICENSE-MIT"];
@@ -151,11 +150,8 @@ fn pack(out: &Path, name: &str) -> Result<PathBuf> {
     let archive = out.join(&file);
     let bytes = fs::read(&archive).map_err(|error| format!("{}: {error}.", archive.display()))?;
     let checksum = out.join(format!("{file}.sha256"));
-    fs::write(
-        &checksum,
-        format!("{}  {file}\n", base16ct::lower::encode_string(&Sha256::digest(bytes))),
-    )
-    .map_err(|error| format!("{}: {error}.", checksum.display()))?;
+    fs::write(&checksum, format!("{}  {file}\n", hashed::sha256(&bytes)))
+        .map_err(|error| format!("{}: {error}.", checksum.display()))?;
     Ok(archive)
 }
 
@@ -181,10 +177,7 @@ mod tests {
         sh::run(sh::tar().current_dir(unpacked.path()).arg("-xf").arg(&archive)).unwrap();
         assert_eq!(sh::read(&unpacked.path().join("a-1.0/file")), Ok("text".into()));
         let name = archive.file_name().unwrap().to_string_lossy();
-        let expected = format!(
-            "{}  {name}\n",
-            base16ct::lower::encode_string(&Sha256::digest(fs::read(&archive).unwrap()))
-        );
+        let expected = format!("{}  {name}\n", hashed::sha256(&fs::read(&archive).unwrap()));
         assert_eq!(sh::read(&out.path().join(format!("{name}.sha256"))), Ok(expected));
     }
 }

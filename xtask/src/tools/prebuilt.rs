@@ -4,9 +4,8 @@ use std::env::consts::{ARCH, OS};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use sha2::{Digest, Sha256};
-
 use super::Tool;
+use crate::hashed;
 use crate::sh::{self, Result};
 
 /// The archives that a tool's makers have published for one version.
@@ -39,8 +38,7 @@ impl Release<'_> {
         curl.arg(format!("{}/{file}", self.url)).current_dir(&scratch);
         sh::run(&mut curl).map_err(|_| format!("{file} could not be downloaded with curl."))?;
 
-        let found =
-            base16ct::lower::encode_string(&Sha256::digest(sh::bytes(&scratch.path().join(file))?));
+        let found = hashed::sha256(&sh::bytes(&scratch.path().join(file))?);
         if found != *sha256 {
             return Err(format!("{file} is not used: its SHA-256 is {found}, not {sha256}."));
         }
@@ -80,9 +78,7 @@ mod tests {
         sh::write(&site.path().join(member), "the program")?;
         sh::run(sh::tar().args(["-czf", "tool.tar.gz", member]).current_dir(&site))?;
 
-        let right = base16ct::lower::encode_string(&Sha256::digest(sh::bytes(
-            &site.path().join("tool.tar.gz"),
-        )?));
+        let right = hashed::sha256(&sh::bytes(&site.path().join("tool.tar.gz"))?);
         let archive = Archive {
             host: &format!("{OS}-{ARCH}"),
             file: "tool.tar.gz",

@@ -88,7 +88,7 @@ pub const INPUTS: &[InputSpec] = &[
 pub const COMMANDS: &[&str] = &["deploy", "scale", "flush", "promote", "rebuild", "kill", "start"];
 
 // The conditions in which lasting faults leave a node.
-const DEAD: &str = "stopped";
+const STOPPED: &str = "stopped";
 const DELAYED: &str = "slow";
 const FAILING: &str = "returning errors";
 const LIMITED: &str = "rate-limited";
@@ -137,8 +137,8 @@ pub fn kind(input: &Input, block: &Block) -> InputKind {
         Input::Kill if block.supervision.restarts_killed => {
             InputKind::MOMENTARY_FAULT.replacing(&[READ_ONLY])
         }
-        Input::Kill => InputKind::lasting_fault(DEAD).replacing(&[READ_ONLY]),
-        Input::Start => InputKind::repair(&[DEAD]),
+        Input::Kill => InputKind::lasting_fault(STOPPED).replacing(&[READ_ONLY]),
+        Input::Start => InputKind::repair(&[STOPPED]),
         Input::Reset => {
             InputKind::repair(&[DELAYED, FAILING, LIMITED, READ_ONLY, RESCALED, OTHER_RATE])
         }

@@ -94,7 +94,7 @@ pub enum Deed {
     Compensating(u32),
     /// A user's request has ended with an error that is no proper response.
     Failed(u32),
-    /// A store has committed, has a new primary, or was emptied.
+    /// A store has committed a write, has a new primary, or was emptied.
     Logged(Observation),
     Event(EventKey, Stage),
     /// The node of a broker has begun to lead in this term.
@@ -114,7 +114,7 @@ impl EventKey {
         EventKey::of_task(broker, event.origin.then(subscription.into()))
     }
 
-    /// That of the event which a task with this origin processes.
+    /// The key of the event that a task with this origin processes.
     pub fn of_task(broker: BlockId, Origin { request, path, .. }: Origin) -> EventKey {
         EventKey { broker, request, path }
     }

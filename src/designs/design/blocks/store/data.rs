@@ -34,17 +34,25 @@ pub struct Data {
     pub outbox: VecDeque<(u64, EdgeId, Event)>,
 }
 
-/// The commits that the checks have yet to hear of, each with whether a promise is about it.
+/// The commits that the checks have yet to hear of.
 #[derive(Clone, Debug, Default)]
-pub struct Unobserved(pub VecDeque<(Version, Arc<Commit>, bool)>);
+pub struct Unobserved(pub VecDeque<Applied>);
+
+#[derive(Clone, Debug)]
+pub struct Applied {
+    pub version: Version,
+    pub commit: Arc<Commit>,
+    /// Whether a promise is about it.
+    pub is_promised: bool,
+}
 
 impl Unobserved {
     fn promised(&self) -> impl Iterator<Item = (Version, &Arc<Commit>)> {
-        self.0.iter().filter(|it| it.2).map(|it| (it.0, &it.1))
+        self.0.iter().filter(|it| it.is_promised).map(|it| (it.version, &it.commit))
     }
 }
 
-/// The others are only counted, and must leave the digests of snapshots as they are.
+/// Commits without a promise are only counted, and must leave the digests of snapshots as they are.
 impl Hash for Unobserved {
     fn hash<H: Hasher>(&self, state: &mut H) {
         Vec::from_iter(self.promised()).hash(state);
@@ -146,25 +154,25 @@ impl Data {
         self.outbox
             .extend(commit.events.iter().map(|(edge, event)| (self.last.index(), *edge, *event)));
         let is_promised = is_watched || !commit.facts.is_empty() || commit.part_of.is_some();
-        self.unobserved.0.push_back((self.last, commit, is_promised));
+        self.unobserved.0.push_back(Applied { version: self.last, commit, is_promised });
     }
 
     /// The index up to which the promises have heard of their commits, and all events are published.
     pub fn relayed(&self) -> u64 {
-        let promised = self.unobserved.promised().next().map(|it| it.0.index());
+        let promised = self.unobserved.promised().next().map(|(version, _)| version.index());
         let firsts = [promised, self.outbox.front().map(|it| it.0)];
         firsts.into_iter().flatten().min().map_or(self.last.index(), |first| first - 1)
     }
 
     /// The index up to which all commits were observed.
     pub fn observed(&self) -> u64 {
-        self.unobserved.0.front().map_or(self.last.index(), |first| first.0.index() - 1)
+        self.unobserved.0.front().map_or(self.last.index(), |first| first.version.index() - 1)
     }
 
     /// Forgets what the primary has observed and published.
     pub fn forget_relayed(&mut self, relayed: u64, observed: u64) {
-        while self.unobserved.0.pop_front_if(|it| it.0.index() <= relayed.min(observed)).is_some() {
-        }
+        let told = relayed.min(observed);
+        while self.unobserved.0.pop_front_if(|it| it.version.index() <= told).is_some() {}
         while self.outbox.pop_front_if(|it| it.0 <= relayed).is_some() {}
     }
 

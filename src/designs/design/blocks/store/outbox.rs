@@ -7,7 +7,7 @@ use std::sync::Arc;
 use pattern::ledger;
 
 use super::Handler;
-use super::data::Entry;
+use super::data::{Applied, Entry};
 use crate::model::EdgeId;
 use crate::runtime::calls::{Aim, Outgoing, Owner, Persistence};
 use crate::runtime::message::{Body, Event, Origin};
@@ -28,8 +28,8 @@ impl Handler<'_, '_, '_> {
             return false;
         }
         let (durable, log) = (self.durable(), self.log());
-        while let Some((version, commit, is_promised)) =
-            self.data.unobserved.0.pop_front_if(|it| it.0.index() <= durable)
+        while let Some(Applied { version, commit, is_promised }) =
+            self.data.unobserved.0.pop_front_if(|it| it.version.index() <= durable)
         {
             let has_writes = !commit.writes.is_empty();
             let news = Observation::Committed { log, version, commit };

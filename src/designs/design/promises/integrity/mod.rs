@@ -2,8 +2,9 @@
 //!
 //! It reads the nodes' [`Deed`]s, and changes no record and no verdict. Where it is in doubt, it counts nothing.
 //!
-//! An effect is a fact, unless it names calls that are idempotent, or a write that adds to a row. It is repeated if the same step has it again for the same request,
-//! unless it was taken back in between. So three mails from a loop are three effects, and a plain write can be repeated freely.
+//! An effect is a write that adds to a row, or a fact that does not just name idempotent calls. It is repeated if the same step
+//! has it again for the same request, unless it was taken back in between. So three mails from a loop are three effects, and a
+//! plain write can be repeated freely.
 
 mod events;
 mod halves;
@@ -113,9 +114,7 @@ impl Integrity {
 
     fn read_commit(&mut self, commit: &Commit, model: &Model, id: NodeId) {
         let (block, path) = (model.node_blocks[id.index()], commit.path.0);
-        if !commit.writes.is_empty() {
-            self.halves.affect(commit.request, block, model);
-        }
+        self.halves.affect(commit.request, block, model);
         let loses_update =
             commit.writes.iter().any(|it| it.overwrites.is_some() && it.is_computed.0);
         self.tally.add(damage::LOST_UPDATE, id, loses_update.into(), model);

@@ -225,10 +225,8 @@ impl Writer<'_> {
         let (name, result) = (term(found), label(found));
 
         let broken_at = found.broken_at().unwrap_or_default();
-        // In milliseconds, as the page's clock shows it.
-        let millis = broken_at.0 / 1_000;
         let ahead = if broken_at > story.now { " if the run goes on" } else { "" };
-        let at = format!("{}.{:03} s{ahead}", millis / 1_000, millis % 1_000);
+        let at = format!("{}{ahead}", prose::clock(broken_at));
         let verdict = match found.result {
             PropertyResult::Violated => format!("{result} at {at}"),
             PropertyResult::Stuck => format!("{result} since {at}"),

@@ -77,7 +77,11 @@ impl Writer<'_> {
                 values.dedup();
                 (!values.is_empty()).then(|| prose::list(&values))
             }
-            _ => noted.iter().flatten().find(|(name, _)| name == field).map(|it| it.1.clone()),
+            _ => noted
+                .iter()
+                .flatten()
+                .find(|(name, _)| name == field)
+                .map(|(_, value)| value.clone()),
         })
     }
 

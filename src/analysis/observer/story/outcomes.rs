@@ -405,7 +405,9 @@ impl Evidence<'_> {
         let mut stores = self.parts.iter().enumerate().filter(|(_, part)| part.kind == "store");
         stores.find_map(|(index, store)| {
             // It is that of the furthest replica, so with one that is down it only repeats the fault.
-            store.nodes.iter().all(|node| node.phase != Phase::Stopped).then_some(())?;
+            if store.nodes.iter().any(|node| node.phase == Phase::Stopped) {
+                return None;
+            }
             let lag = u64::from(store.nodes.iter().map(|node| node.gauges.lag).max()?);
             let is_growing = self.has_lasting_fault() && lag >= MANY_MIN.max(store.lag?.max);
             is_growing.then(|| Fact::Lag(index).is(Kind::Backlog, Tone::Warning).about(lag))

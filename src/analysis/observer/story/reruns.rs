@@ -64,8 +64,10 @@ impl Attribution {
 /// How much of a story a run has.
 #[derive(Clone)]
 struct Sizes {
-    /// Of what its headline states, and of its result; 0 if that is no harm.
-    stated: [u64; 2],
+    /// Of what its headline states; 0 if that is no harm.
+    headline: u64,
+    /// The same for its result.
+    result: u64,
     /// Of each of its harms, with by how much that may differ.
     all: Vec<(u64, u64)>,
     /// The run's own result, and the kinds of its own outcomes.
@@ -100,7 +102,8 @@ impl Story {
         let stall = longest_stall(ledger);
         let all = self.outcomes.iter().map(with_tolerance).chain([(stall, stall / TIME_DIVISOR)]);
         Sizes {
-            stated: [headline, result],
+            headline,
+            result,
             all: all.collect(),
             kinds: (
                 other.result.as_ref().map(|result| result.declared.trigger.clone()),
@@ -240,7 +243,7 @@ impl Reruns {
         let since_fault =
             u64::from(sim.position()) * sim.now().since(first.from()).0 / sim.now().0.max(1);
         let is_affordable = since_fault <= longest.into() && sim.position() <= POSITION_MAX;
-        if !is_affordable || own.stated == [0; 2] {
+        if !is_affordable || own.headline == 0 && own.result == 0 {
             self.0.clear();
             return true;
         }
@@ -283,14 +286,19 @@ impl Trials<'_> {
         let each = Vec::from_iter(faults.iter().map(|fault| self.without(&[fault])));
         let each: Vec<Sizes> = each.into_iter().collect::<Option<_>>()?;
         let those = |is_meant: &dyn Fn(&Sizes) -> bool| -> Vec<&Fault> {
-            faults.iter().zip(&each).filter(|(_, sizes)| is_meant(sizes)).map(|it| it.0).collect()
+            faults
+                .iter()
+                .zip(&each)
+                .filter_map(|(fault, sizes)| is_meant(sizes).then_some(fault))
+                .collect()
         };
 
         // If the harm is back without all of them, each has only shifted the run.
         let mut needed = those(&|rerun| rerun.is_milder(&own));
         let calm = self.without(&needed)?;
         needed.retain(|_| calm.is_milder(&own));
-        let causes = those(&|rerun| [rerun, &calm].iter().all(|it| it.lacks(&own, 0)));
+        let causes =
+            those(&|rerun| [rerun, &calm].iter().all(|it| is_smaller(it.headline, own.headline)));
 
         // Faults that can stand in for each other have no effect one by one, but they do together.
         let mut idle = those(&|rerun| rerun.is_same(&own));
@@ -298,9 +306,9 @@ impl Trials<'_> {
             idle.clear();
         }
 
-        let mark = |fault: &Fault| match () {
-            _ if causes.contains(&fault) => Some(Mark::Cause),
-            _ => idle.contains(&fault).then_some(Mark::NoEffect),
+        let mark = |fault: &Fault| match causes.contains(&fault) {
+            true => Some(Mark::Cause),
+            false => idle.contains(&fault).then_some(Mark::NoEffect),
         };
         let is_needless = needed.is_empty() && {
             let calm = self.without(&Vec::from_iter(faults))?;
@@ -357,14 +365,14 @@ impl Trials<'_> {
     }
 }
 
-impl Sizes {
-    /// Whether one of the stated things is gone, or smaller by more than chance.
-    fn lacks(&self, own: &Sizes, stated: usize) -> bool {
-        own.stated[stated].saturating_sub(self.stated[stated]) > own.stated[stated] / CHANCE_DIVISOR
-    }
+/// Whether a harm is gone, or smaller than the run's own by more than chance.
+fn is_smaller(size: u64, own: u64) -> bool {
+    own.saturating_sub(size) > own / CHANCE_DIVISOR
+}
 
+impl Sizes {
     fn is_milder(&self, own: &Sizes) -> bool {
-        self.lacks(own, 0) || self.lacks(own, 1)
+        is_smaller(self.headline, own.headline) || is_smaller(self.result, own.result)
     }
 
     fn is_same(&self, own: &Sizes) -> bool {

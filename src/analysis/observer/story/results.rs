@@ -16,7 +16,7 @@ use pattern::declare::Info;
 use pattern::statistics::Statistics;
 use pattern::telemetry::Reason;
 use run::Sim;
-use run::faults::{self, Episode};
+use run::faults::Episode;
 use scenario::sandbox::Declaration;
 use scenario::wording::captures;
 
@@ -371,9 +371,8 @@ impl Evidence<'_> {
 
         let onsets = self.onsets();
         // A wrong clock takes nobody out, so a later handover may be routine.
-        let is_of_clock =
-            |kind| matches!(kind, faults::Kind::ClockOffset | faults::Kind::ClockDrift);
-        let is_recent = |fault: &&Episode| onsets.contains(&fault.from) && !is_of_clock(fault.kind);
+        let is_recent =
+            |fault: &&Episode| onsets.contains(&fault.from) && !fault.kind.is_of_clock();
         let mut recent = self.episodes.iter().rev().filter(is_recent);
         recent.find_map(|fault| {
             let struck = fault.struck(sim);

@@ -9,15 +9,10 @@ use decimal::decimal;
 use kernel::flights::Flight;
 use kernel::ids::{Names, NodeId};
 use kernel::prose;
-pub use kernel::prose::capital;
+pub use kernel::prose::{capital, clock};
 use kernel::record::Loss;
 use kernel::time::{Duration, Time};
 use pattern::declare::Info;
-
-/// A time in seconds with three decimals: `1.320 s`.
-pub fn clock(at: Time) -> String {
-    format!("{}.{:03} s", at.0 / 1_000_000, at.0 % 1_000_000 / 1_000)
-}
 
 /// A span with about three digits: `850 µs`, `8.2 ms`, `150 ms`, `1.32 s`.
 pub fn span(span: Duration) -> String {

@@ -159,6 +159,11 @@ fn fraction(millionths: u64, decimals: usize) -> String {
     if text.len() == 1 { String::new() } else { text }
 }
 
+/// A time in seconds with three decimals: `1.320 s`.
+pub fn clock(at: Time) -> String {
+    format!("{}.{:03} s", at.0 / 1_000_000, at.0 % 1_000_000 / 1_000)
+}
+
 /// A duration with two digits, or three from 100 ms on: `80 ms`, `1.25 s`.
 pub fn duration(Duration(micros): Duration) -> String {
     exact_duration(Duration(rounded(micros, if micros < 100_000 { 2 } else { 3 })))

@@ -101,6 +101,12 @@ pub enum Kind {
     Momentary,
 }
 
+impl Kind {
+    pub fn is_of_clock(self) -> bool {
+        matches!(self, Kind::ClockOffset | Kind::ClockDrift)
+    }
+}
+
 /// What an episode affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Target {

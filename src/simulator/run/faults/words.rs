@@ -31,10 +31,9 @@ pub(crate) fn grouped(
     episodes: impl Iterator<Item = Episode>,
     belong_together: fn(&Episode, &Episode) -> bool,
 ) -> Vec<Vec<Episode>> {
-    let is_of_clock = |kind| matches!(kind, Kind::ClockOffset | Kind::ClockDrift);
     let are_alike = |a: &Episode, b: &Episode| match a.kind {
         Kind::Momentary | Kind::Partition { .. } => a.kind == b.kind && a.action == b.action,
-        kind => kind == b.kind || is_of_clock(kind) && is_of_clock(b.kind),
+        kind => kind == b.kind || kind.is_of_clock() && b.kind.is_of_clock(),
     };
 
     let mut groups: Vec<Vec<Episode>> = Vec::new();

@@ -68,7 +68,7 @@ test("tutorial: break Raft and share it", async ({ page, browser }) => {
   await expect(page.getByRole("row", { name: /Majority quorums/ })).toBeVisible();
   await page.keyboard.press("Escape");
   await tutorial.press("Try without it");
-  const violation = /committed write x=2 is lost/i;
+  const violation = /a committed log entry was lost/i;
   await expect(page.locator(".verdict.violated")).toContainText(violation);
   await picture(page, "raft-broken");
 

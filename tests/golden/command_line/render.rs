@@ -102,7 +102,7 @@ fn a_block_gets_two_pictures_its_verdict_and_a_link_to_itself() {
     let html = to_html(&text);
     assert!(html.contains(r#"srcset="doc-pictures/a-forgotten-vote-dark.svg""#), "{html}");
     assert!(
-        html.contains(r#"alt="Picture of “A forgotten vote”. n2 was elected leader of term 1"#),
+        html.contains(r#"alt="Picture of “A forgotten vote”. Two leaders were elected"#),
         "{html}"
     );
     assert!(html.contains("<li>Violated at ") && html.ends_with("-->\n<p>Text.</p>\n"), "{html}");

@@ -141,7 +141,7 @@ async fn a_scenario_is_a_text_a_link_or_a_story() {
     let link = out(&["link", "-", "--base", "https://example.org/"], BROKEN);
     let windows = format!("\u{feff}{}", BROKEN.trim_end().replace('\n', "\r\n"));
     let expected = session.report("check", json!({"scenario": BROKEN})).await;
-    starts(&expected, "Failed.\nn2 was elected leader of term 1");
+    starts(&expected, "Failed.\nTwo leaders were elected in the same term");
     for scenario in [link, windows] {
         assert_eq!(session.report("check", json!({"scenario": scenario})).await, expected);
     }

@@ -23,7 +23,7 @@ test("a drag leads to an offer, its lesson and the next card @main", async ({
 	await cutPrimary(page);
 	const follow = next(page).getByRole("button", { name: "Try without it" });
 	await follow.click();
-	await expect(page.locator(".verdict")).toContainText("conflicting writes");
+	await expect(page.locator(".verdict")).toContainText("writes were lost");
 
 	await next(page).getByRole("button", { name: "Back" }).click();
 	await expect(page.locator(".narration")).toContainText("took over");
@@ -45,7 +45,7 @@ test("a row opens its run, and the copied table links to the same", async ({
 		.getByRole("button", { name: "Quorum: off", exact: true })
 		.click();
 	await expect(table(page).locator("[aria-current]")).toContainText("Quorum");
-	await expect(page.locator(".verdict")).toContainText("conflicting writes");
+	await expect(page.locator(".verdict")).toContainText("writes were lost");
 	const headline = await page.locator(".verdict").innerText();
 	const { violations } = await new AxeBuilder({ page }).analyze();
 	expect(violations).toEqual([]);

@@ -41,6 +41,23 @@ fn a_client_on_standby_waits_only_if_the_server_does_not_hear_it() {
 }
 
 #[test]
+fn zombies_and_split_brains_lose_acknowledged_writes() {
+    let zombie = "at 1.1s pause w0\nat 2s input w1 update\nat 4s resume w0";
+    let split = "at 1s partition n0 | n1 n2\nat 4s heal";
+    for (pattern, safeguard, actions) in [
+        ("fencing every=0ms", "token-check", &*format!("at 1s input w0 update\n{zombie}")),
+        ("split-brain nodes=3", "quorum", split),
+    ] {
+        let lost = |without: &str| {
+            let counts = report(&format!("{pattern}\n{without}{actions}")).counts;
+            counts.iter().find(|count| count.harm == Harm::Lost).map(|count| count.count)
+        };
+        assert_eq!(lost(""), Some(0), "{pattern}");
+        assert!(lost(&format!("without {safeguard}\n")) > Some(0), "{pattern}");
+    }
+}
+
+#[test]
 fn a_wipe_of_all_copies_is_a_loss() {
     for (request, copies) in
         [(UPDATE, "s0"), ("split-brain nodes=3 every=0ms\nat 1s input n0 write", "n0 n1 n2")]

@@ -1,8 +1,10 @@
 //! What fencing guarantees: the tokens of accepted writes never decrease, and workers get the lock and finish their
 //! updates. It does not guarantee that only one worker believes it holds the lock.
 
+use super::testimony::Overwrites;
 use super::{Cluster, Fencing, Kind, Node, Stage, THE_SERVICE, THE_STORAGE};
 use crate::shared::lock::{Attempt, Fence as Token, Holders};
+use common::unhashed::Unhashed;
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
@@ -13,11 +15,15 @@ pub struct Audit {
     newest: Option<(Token, RecordId)>,
     /// The token of the last update whose writes were all accepted.
     finished: Token,
+    /// Only the observer reads this.
+    pub(super) overwrites: Unhashed<Overwrites>,
 }
 
 impl Audit {
     pub(super) fn observe(&mut self, params: &Fencing, cluster: &Cluster, id: NodeId) {
-        self.holders.update(cluster, id, held_token(cluster, id).is_some());
+        let held = held_token(cluster, id);
+        self.holders.update(cluster, id, held.is_some());
+        self.overwrites.0.observe(cluster, id, held);
 
         // Only the storage's disk has writes. Each has its token, and its number within the update.
         let Some(&(token, number)) = cluster.disk(id).storage.latest.last() else { return };

@@ -1,5 +1,6 @@
 //! Parts of the lock and election patterns, in this order: the id of an attempt to get a lock, a storage that checks
-//! fencing tokens, checks of mutual exclusion, and tests of whether the clients can reach their lock server.
+//! fencing tokens, a count of lost writes, checks of mutual exclusion, and tests of whether the clients can reach their
+//! lock server.
 
 use common::queue::Queue;
 use common::steps::stopped;
@@ -8,7 +9,9 @@ use kernel::ids::{NodeId, RecordId};
 use kernel::vec_map::VecMap;
 use kernel::verdicts::Verdict;
 use pattern::Pattern;
+use pattern::clients::{Journal, Rule, Sighting, Testimony};
 use pattern::declare::Cluster;
+use pattern::ledger;
 use pattern::widget::{LedgerEntry, LedgerView};
 
 /// An attempt of a client to get a lock. No two are equal, so that late answers are recognised, and a
@@ -78,6 +81,22 @@ impl<W> Fenced<W> {
     ) -> LedgerView {
         let entries = self.latest.iter().map(entry).collect();
         LedgerView { name: "writes".into(), entries, length: self.count, balance, wrong }
+    }
+}
+
+/// Counts the successful requests beyond `kept`, the most that the store can have, as lost. That can prove a loss, but
+/// not rule one out. So a count of 0 is only reported if the safeguards protect the data, and no disk was wiped.
+pub(crate) fn testify_losses(
+    noun: &'static str,
+    kept: u32,
+    is_protected: bool,
+    journal: &Journal,
+    testimony: &mut Testimony,
+) {
+    let is_proven = ledger::of(testimony).outcomes().succeeded > kept.into();
+    let is_wiped = || journal.entries().iter().any(|it| matches!(it.sighting, Sighting::Wiped));
+    if is_proven || is_protected && !is_wiped() {
+        testimony.count(noun, Rule::LostIncrements(kept), &[]);
     }
 }
 

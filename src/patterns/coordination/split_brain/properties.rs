@@ -2,11 +2,10 @@
 //! a majority. Neither availability everywhere nor a single primary is guaranteed.
 
 use super::{Cluster, SplitBrain, State, Write};
-use crate::shared::lock::{Holders, is_silent};
+use crate::shared::lock::{Holders, is_silent, testify_losses};
 use common::quorum::{NodeSet, first, hubs, majority, testify_majority};
 use kernel::vec_map::VecMap;
-use pattern::clients::{Evidence, Rule, Testimony};
-use pattern::ledger;
+use pattern::clients::{Evidence, Testimony};
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
@@ -219,14 +218,12 @@ pub(super) fn testify(
     testimony: &mut Testimony,
 ) {
     let cluster = evidence.cluster;
-    if !params.quorum || !params.own_votes {
-        return;
+    let needs_majority = params.quorum && params.own_votes;
+    if needs_majority {
+        testify_majority(cluster, first(params.nodes), testimony);
     }
-    testify_majority(cluster, first(params.nodes), testimony);
 
-    // Each committed write has its own version. That can prove a loss, but cannot rule one out.
+    // The register keeps one write of each version, so any further acknowledged ones are lost.
     let latest = cluster.ids().map(|id| cluster.disk(id).stored.version).max().unwrap_or(0);
-    if ledger::of(testimony).outcomes().succeeded > latest.into() {
-        testimony.count("write", Rule::LostIncrements(latest), &[]);
-    }
+    testify_losses("write", latest, needs_majority, evidence.journal, testimony);
 }

@@ -52,6 +52,34 @@ fn a_later_write_does_not_hide_that_all_copies_were_wiped() {
     }
 }
 
+fn skipped(lines: &str) -> u32 {
+    let report = report(lines);
+    report.harms().filter(|count| count.harm == Harm::Skipped).map(|count| count.count).sum()
+}
+
+#[test]
+fn a_reply_that_overtakes_its_parent_counts_once() {
+    let race = "at 0s link n0>n2 latency=300ms\nat 0s link n0>n3 latency=300ms\n\
+                at 0.1s input n0 comment\nat 0.2s input n1 reply";
+    let pattern = "causal replicas=4 comment_every=0ms gossip_every=60s";
+    assert_eq!(skipped(&format!("{pattern}\n{race}")), 0);
+    assert_eq!(skipped(&format!("{pattern}\nwithout dependency-check\n{race}")), 1);
+}
+
+#[test]
+fn a_write_is_missing_for_good_only_if_nothing_will_deliver_it() {
+    for (lines, expected) in [
+        ("at 0s cut n0-n1 n0-n2\nat 1s input n0 like", 0),
+        ("without anti-entropy\nat 0s cut n0-n1 n0-n2\nat 1s input n0 like", 1),
+        ("without anti-entropy\nat 0s link n0>n2 latency=10s\nat 1s input n0 like", 0),
+        ("without anti-entropy\nat 7.9s input n0 like", 0),
+        ("without anti-entropy\nat 1s input n0 like\nat 1.1s crash n0", 1),
+    ] {
+        let lines = format!("eventual write_every=0ms publish_delay=200ms\n{lines}");
+        assert_eq!(skipped(&lines), expected, "{lines}");
+    }
+}
+
 #[test]
 fn a_loss_that_cannot_be_counted_is_unknown() {
     for (pattern, request, all) in [

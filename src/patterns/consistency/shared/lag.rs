@@ -5,9 +5,10 @@
 
 use std::hash::{Hash, Hasher};
 
-use super::gossip::Operation;
+use super::gossip::{Operation, OperationId};
 use super::versions::VersionVector;
 use kernel::digest::Digest;
+use kernel::history::Key;
 use kernel::order::by_key;
 use pattern::clients::{Rule, Testimony};
 use pattern::ledger::{self, Class, Outcome, REPLICA_UPDATE, replica_lane};
@@ -41,6 +42,13 @@ pub(crate) fn distinct<'a, T: Hash + 'a>(copies: impl Iterator<Item = &'a Operat
     by_key(&mut digests, |digest| *digest);
     digests.dedup();
     digests.len() as u32
+}
+
+/// The rule that counts each of these operations once, however many replicas it was found at. Without any, it makes no
+/// claim.
+pub(crate) fn skipped(harmed: impl Iterator<Item = OperationId>) -> Rule {
+    let due = collect(harmed.map(|id| (Key(b'a' + id.node.0 as u8), id.number)));
+    Rule::Skipped { due, done: Vec::new() }
 }
 
 /// Counts the writes of which no copy is left. If all are `kept`, it makes no claim, because a merge can still have

@@ -302,6 +302,9 @@ fn circuit_chip(params: &Params, caller: &Caller) -> Chip {
         State::Closed => Chip::new("closed", Hue::Good, Fill::Light),
         State::Open if params.breaker => solid("open", Hue::Bad),
         State::Open => Chip::new("would be open|would open", Hue::Violation, Fill::Dashed),
+        State::HalfOpen if !params.breaker => {
+            Chip::new("would be half-open|would probe", Hue::Trying, Fill::Dashed)
+        }
         State::HalfOpen if caller.breaker.counts().failures > 0 => {
             solid("half-open after a failed probe|still half-open|half-open", Hue::Violation)
         }

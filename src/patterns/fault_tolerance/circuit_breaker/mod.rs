@@ -226,6 +226,17 @@ at 1s input u1 order",
     ..Info::EMPTY
 };
 
+/// A breaker that is switched off still counts failures and changes its state, but stops no call. Those states are in
+/// the records, so they are shown under names that say what the caller does.
+const WITHOUT_BREAKER: Info = Info {
+    roles: &[
+        Role { diagram: view::Unprotected::DIAGRAM, ..ROLES[CALLER as usize] },
+        Role { diagram: Health::DIAGRAM, ..ROLES[DEPENDENCY as usize] },
+        Role { diagram: user::State::DIAGRAM, ..ROLES[USER as usize] },
+    ],
+    ..INFO
+};
+
 common::entry!(CircuitBreaker);
 
 impl Pattern for CircuitBreaker {
@@ -258,6 +269,10 @@ impl Pattern for CircuitBreaker {
         Unused::with_zero("declined").safeguards(&["classification"]),
         Unused::with_zero("every").params(&["orders"]),
     ];
+
+    fn info(&self) -> &'static Info {
+        if self.breaker { &INFO } else { &WITHOUT_BREAKER }
+    }
 
     fn adjust(&mut self) -> Vec<String> {
         let CircuitBreaker { min_calls, window, .. } = *self;

@@ -6,6 +6,25 @@ use super::user::{State, User};
 use super::{CircuitBreaker, Disk, Node, Policy};
 use pattern::prelude::*;
 
+states! {
+    /// The states of [`common::breaker::State`], in the same order, for a caller whose breaker is switched off.
+    pub(super) enum Unprotected {
+        /// Too few calls have failed to trip a breaker.
+        Calling: Good at (15, 30);
+        /// A breaker would fail these calls fast.
+        CallingAnyway = "Calling anyway": Bad at (85, 30);
+        /// A breaker would let only its probes through.
+        StillCalling = "Still calling": Trying at (50, 80);
+    }
+    moves {
+        Calling -> CallingAnyway: "failure threshold";
+        CallingAnyway -> StillCalling: "time passes";
+        StillCalling -> Calling: "calls succeed";
+        StillCalling -> CallingAnyway: "a call fails";
+        CallingAnyway -> Calling: "late success";
+    }
+}
+
 pub(super) fn state(node: &Node) -> u8 {
     match node {
         Node::Caller(caller) => caller.breaker.last_state() as u8,

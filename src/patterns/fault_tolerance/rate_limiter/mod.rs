@@ -5,6 +5,7 @@ mod bugs;
 mod figure;
 pub mod properties;
 mod protocol;
+mod testimony;
 mod view;
 
 pub use protocol::{Disk, Node, Timer, client, gateway, limiter, message, store};
@@ -191,6 +192,7 @@ impl Pattern for RateLimiter {
         view: view::node,
         view_disk: view::disk,
         observe: Audit::observe,
+        testify: testimony::give,
     }
 
     const UNUSED: &'static [Unused] = &[

@@ -120,17 +120,21 @@ pub struct Audit {
     rejected: [u32; GATEWAY as usize],
     /// How many requests the gateways have admitted for each of the latest windows.
     shared: VecMap<u64, u32>,
+    /// How many of all their admissions were above the limit of their window.
+    pub(super) excess: Unhashed<u32>,
     event: Unhashed<Event>,
 }
 
 /// How many windows of the store are remembered: more than fit into the longest store timeout.
 const WINDOWS: usize = 1_024;
 
-/// What a limiter did in the current event.
+/// What a limiter or a gateway did in the current event.
 #[derive(Clone, Copy, Debug, Default)]
 struct Event {
     has_admitted: bool,
     has_rejected: bool,
+    /// If a gateway has admitted a request above the limit: how many its window now has.
+    above_limit: Option<u32>,
 }
 
 impl Audit {
@@ -138,7 +142,7 @@ impl Audit {
         self.event = Unhashed::default();
         let index = id.index();
         if id >= params.first_gateway() {
-            return;
+            return self.observe_gateway(params, cluster, id);
         }
         let Some(limiter) = limiter(cluster, id) else {
             self.since_start[index] = Admissions::default();
@@ -151,6 +155,27 @@ impl Audit {
         for _ in self.since_start[index].count..limiter.admitted {
             self.since_start[index].add(params, cluster.now);
             self.ever[index].add(params, cluster.now);
+        }
+    }
+
+    fn observe_gateway(&mut self, params: &Params, cluster: &Cluster, id: NodeId) {
+        let Some(Node::Gateway(gateway)) = cluster.node(id) else { return };
+        let window = match gateway.admission {
+            None => return,
+            Some(Admission::CountedIn(window)) => window,
+            // The gateway has failed open, without the store. The request counts in the store's current window.
+            Some(Admission::Uncounted) => params.window_at(cluster.clock(params.store())),
+        };
+        if self.shared.len() > WINDOWS
+            && let Some((oldest, _)) = self.shared.iter().next().copied()
+        {
+            self.shared.remove(&oldest);
+        }
+        let count = self.shared.get_or_insert_with(window, || 0);
+        *count += 1;
+        if *count > params.limit.into() {
+            self.event.0.above_limit = Some(*count);
+            self.excess.0 += 1;
         }
     }
 }
@@ -295,22 +320,8 @@ fn is_at_limit(params: &Params, audit: &Audit, cluster: &Cluster, id: NodeId) ->
 }
 
 fn shared_limit(params: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some(Node::Gateway(gateway)) = cluster.node(id) else { return Ok(()) };
-    let window = match gateway.admission {
-        None => return Ok(()),
-        Some(Admission::CountedIn(window)) => window,
-        // The gateway has failed open, without the store. The request counts in the store's current window.
-        Some(Admission::Uncounted) => params.window_at(cluster.clock(params.store())),
-    };
-    if audit.shared.len() > WINDOWS
-        && let Some((oldest, _)) = audit.shared.iter().next().copied()
-    {
-        audit.shared.remove(&oldest);
-    }
-    let count = audit.shared.get_or_insert_with(window, || 0);
-    *count += 1;
     let limit = params.limit;
-    cluster.violation_if((*count > limit.into()).then_some(count), |count| {
+    cluster.violation_if(audit.event.0.above_limit, |count| {
         let name = cluster.name(id);
         format!("{name} exceeds the shared limit of {limit}: {count} requests pass in one window")
     })

@@ -1,10 +1,12 @@
-//! Counts the harm to clients: successful commands that the event store lacks, and commands that it has twice.
+//! Counts the harm to clients: successful commands that the event store lacks, commands that it has twice, and
+//! withdrawals that have overdrawn their account.
 //! The simulator's observer compares the clients' history with the data given here. Each `count` names what is counted,
 //! the rule with its data, and the properties that forbid the harm.
 
 use super::EventSourcing;
 use super::protocol::account::Event;
-use pattern::clients::{Evidence, Rule, Testimony};
+use kernel::vec_map::VecMap;
+use pattern::clients::{Evidence, Item, Rule, Testimony};
 use pattern::view::collect;
 
 pub(super) fn give(
@@ -26,4 +28,29 @@ pub(super) fn give(
 
     testimony.count("command", Rule::LostItems(Some(log.clone())), &["durable"]);
     testimony.count("command", Rule::Duplicated(vec![log]), &["durable"]);
+
+    let unfunded = Rule::Skipped { due: overdrafts(params, evidence), done: Vec::new() };
+    testimony
+        .count("withdrawal", unfunded, &["no-lost-update", "fold", "valid-decisions", "durable"])
+        .verb("paid out without funds")
+        .assumes_disks();
+}
+
+/// The account and the version of each withdrawal that exceeded the balance. Fees are left out, since old releases are
+/// known to ignore them.
+fn overdrafts(params: &EventSourcing, evidence: &Evidence<EventSourcing>) -> Vec<Item> {
+    let mut balances = VecMap::default();
+    let mut overdrafts = Vec::new();
+    for recorded in evidence.cluster.disk(params.store()).events.after(0) {
+        let event = recorded.event.change.event;
+        if matches!(event, Event::FeeCharged(_)) {
+            continue;
+        }
+        let balance = balances.get_or_insert_with(recorded.stream, || 0);
+        *balance += event.change();
+        if event.change() < 0 && *balance < 0 {
+            overdrafts.push((recorded.stream, recorded.version));
+        }
+    }
+    overdrafts
 }

@@ -83,7 +83,7 @@ const INFO: Info = Info {
     name: "Try, Confirm, Cancel",
     family: "Distributed transactions",
     summary: "Each service first makes a reservation; then a coordinator confirms all reservations or cancels them all.",
-    question: "Who frees a seat that nobody pays for?",
+    question: "What if a crash interrupts a booking?",
     terms: "TCC, reservation, tentative operation, Seata, booking, hotel, flight, seat, hold, pending, try-confirm-cancel, reservation expired, suspension, empty rollback, anti-hanging, escrow, inventory",
     doc: pattern::doc!("doc.md"),
     trial: "pattern tcc hold=500ms timeout=100ms every=200ms",

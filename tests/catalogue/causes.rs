@@ -41,24 +41,24 @@ fn the_needed_fault_is_named_whichever_came_first() {
         &[
             (
                 "2s crash r0; 2.2s crash k0",
-                "The router is down, since 2 s (cause) · The controller is down, since 2.2 s (no effect)",
+                "Router down since 2 s (cause) · Controller down since 2.2 s (no effect)",
             ),
             (
                 "2s crash k0; 2.2s crash r0",
-                "The controller is down, since 2 s (no effect) · The router is down, since 2.2 s (cause)",
+                "Controller down since 2 s (no effect) · Router down since 2.2 s (cause)",
             ),
             // Either is enough.
             (
                 "2s partition c0 c1 k0 s0 s1 | r0; 2.1s crash r0",
-                "The router is cut off, since 2 s · The router is down, since 2.1 s",
+                "Router cut off since 2 s · Router down since 2.1 s",
             ),
             (
                 "1s pause k0; 2s resume k0; 3s crash r0; 6s restart r0",
-                "The controller was paused, 1 s to 2 s (no effect) · The router was down, 3 s to 6 s (cause)",
+                "Controller paused, 1 s to 2 s (no effect) · Router down, 3 s to 6 s (cause)",
             ),
             (
                 "1.001s pause r0; 1.002s resume r0; 3s pause r0; 6s resume r0",
-                "The router was paused, 1.001 s to 1.002 s (no effect) · The router was paused, 3 s to 6 s (cause)",
+                "Router paused, 1.001 s to 1.002 s (no effect) · Router paused, 3 s to 6 s (cause)",
             ),
         ],
     );
@@ -71,14 +71,11 @@ fn a_second_drag_is_a_fault_of_its_own() {
         &[
             (
                 "2s isolate idle; 3s partition users api ads stock | idle | orders",
-                "idle is cut off, since 2 s (no effect) · orders is cut off, since 3 s (cause)",
+                "idle cut off since 2 s (no effect) · orders cut off since 3 s (cause)",
             ),
-            (
-                "2s crash stock; 2s crash orders",
-                "stock is down, since 2 s · orders is down, since 2 s",
-            ),
+            ("2s crash stock; 2s crash orders", "stock down since 2 s · orders down since 2 s"),
             // The second crash changes nothing, and must not stand in for the first.
-            ("2s crash orders; 2.1s crash orders", "orders is down, since 2 s (cause)"),
+            ("2s crash orders; 2.1s crash orders", "orders down since 2 s (cause)"),
         ],
     );
 }
@@ -105,9 +102,6 @@ fn no_fault_is_blamed_before_the_reruns_are_in_or_beyond_their_budget() {
     let busy = SHOP.replace("20/s", "2000/s");
     check(
         &busy,
-        &[(
-            "1s crash idle; 7s crash orders",
-            "idle is down, since 1 s · orders is down, since 7 s",
-        )],
+        &[("1s crash idle; 7s crash orders", "idle down since 1 s · orders down since 7 s")],
     );
 }

@@ -178,7 +178,7 @@ at 3.84s partition s0 w1 | l0 w0\nuntil {end}"
 #[test]
 fn a_pattern_without_clients_counts_what_it_exists_for() {
     for (lines, expected) in [
-        ("pattern bully\nuntil 10s", "Exactly one leader for 10 s"),
+        ("pattern bully\nuntil 10s", "exactly one leader for 10 s"),
         (
             "pattern etcd-election servers=1\nat 3s pause s0\nat 65s resume s0\nuntil 70s",
             "no leader for 6",
@@ -207,6 +207,6 @@ at 2s crash orders
 until 8s");
     let Headline { lead, detail, .. } = Headline::of(&*sim, &sim.assess(), None);
     assert_eq!(lead, "237 of 386 requests failed");
-    assert!(detail.starts_with(" · “Of the requests from customers, 99% succeed” violated"));
+    assert!(detail.starts_with(" · promise broken at "));
     assert!(detail.contains(" · 6 s outage so far"), "{detail}");
 }

@@ -143,8 +143,8 @@ fn metrics(scenario: &Scenario) -> Option<Vec<Statistics>> {
     (sim.seek_bounded(scenario.until, 60_000) == Ok(true)).then(|| sim.statistics())
 }
 
-fn lost_writes(part: &Statistics) -> u64 {
-    damaged(part, |class| matches!(class, DamageClass::Lost("acknowledged write" | "update")))
+fn lost(part: &Statistics) -> u64 {
+    damaged(part, |class| matches!(class, DamageClass::Lost(_)))
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn what_a_promise_finds_is_found_without_it() {
             let Some(with) = metrics(&promised) else { break };
             let is_forbidden =
                 |part: &Statistics| part.repeats.as_ref().is_some_and(|it| it.is_forbidden);
-            if !with.iter().any(|part| is_forbidden(part) || lost_writes(part) > 0) {
+            if !with.iter().any(|part| is_forbidden(part) || lost(part) > 0) {
                 continue;
             }
 
@@ -168,11 +168,9 @@ fn what_a_promise_finds_is_found_without_it() {
             statements.retain(|line| !line.starts_with("promise "));
             bare.set_statements(&statements.join("\n")).unwrap();
             for (with, without) in with.iter().zip(metrics(&bare).unwrap()) {
-                found[0] += usize::from(lost_writes(with) > 0);
+                found[0] += usize::from(lost(with) > 0);
                 found[1] += usize::from(is_forbidden(with));
-                if lost_writes(with) != lost_writes(&without)
-                    || is_forbidden(with) && without.repeats.is_none()
-                {
+                if lost(with) != lost(&without) || is_forbidden(with) && without.repeats.is_none() {
                     missed.push(format!("{name}, seed {seed}: {} {:?}", with.name, with.repeats));
                 }
             }
@@ -202,6 +200,42 @@ fn sound_designs_show_no_damage() {
         }
     }
     assert!(runs >= 3);
+}
+
+#[test]
+fn a_broken_promise_is_told_by_its_harm_with_the_labels_of_the_cards() {
+    let mail = "service api\n  on go: fact placed; publish jobs.added\nbroker jobs\nservice worker\n  on jobs.added: fact mailed";
+    let stock = "service api\n  on go: add db[1] -1\nstore db initial=5\nname db Stock";
+    let slow = "service api\n  on go: work 300ms";
+    for (design, sentence) in [
+        (
+            format!("{mail}\npromise placed => mailed within 1s\nat 1s crash worker\nuntil 5s"),
+            " requests did not reach “mailed” within 1 s",
+        ),
+        (format!("{stock}\npromise db >= 0\nuntil 3s"), " writes took Stock below 0"),
+        (
+            format!("{slow}\npromise users answered within 100ms for 99%\nuntil 5s"),
+            "% of the requests from users took longer than 100 ms",
+        ),
+    ] {
+        let found = headline(&design);
+        assert!(found.lead.ends_with(sentence), "{found}");
+        assert!(found.detail.starts_with(" · promise broken at "), "{found}");
+    }
+}
+
+#[test]
+fn a_chip_names_blocks_and_marks_no_fault_that_slows_requests_as_without_effect() {
+    let sim = run("faultline 6\npattern design\nload users open 20/s\n  do api.go
+service api replicas=2\n  on go:\n    try ads.get else skip\n    read db
+service ads replicas=2\n  on get: work 5ms\nstore db
+edge api -> ads timeout=100ms\nedge api -> db timeout=200ms
+at 1s link api -> ads latency=500ms\nat 4s pause db\nat 6s resume db\nuntil 9s");
+    let story = observer::Story::tested(&*sim, &sim.assess());
+    assert_eq!(
+        view::narration::fault_lines(&story, &*sim),
+        ["500 ms latency on links from api to ads since 1 s", "db paused, 4 s to 6 s (cause)"]
+    );
 }
 
 #[test]

@@ -114,7 +114,7 @@ impl Told {
         sim.monitor().unwrap();
         sim.seek(scenario.until).unwrap();
         let story = Story::tested(&*sim, &sim.assess());
-        let headline = story.headline(&*sim, sim.labels());
+        let headline = story.headline(&*sim);
         Told { scenario, sim, story, headline }
     }
 
@@ -394,6 +394,11 @@ fn every_pattern_declares_results_that_name_its_own_states_and_properties() {
         assert_eq!(declared_safeguards(entry.info).len(), safeguards, "{}", entry.info.id);
 
         let properties = Scenario::new(entry).start().unwrap().properties();
+        for property in &properties {
+            let is_told = |line: &str| line.split(' ').nth(1) == Some(property.id);
+            let has_sentence = Declaration::of(entry).lines("result").any(is_told);
+            assert!(has_sentence, "{}: no `result` line for {}", entry.info.id, property.id);
+        }
         for line in Declaration::of(entry).lines("result") {
             let words: Vec<&str> = line.split(' ').collect();
             let is_about_property = ["broken", "violated", "expected"].contains(&words[0]);

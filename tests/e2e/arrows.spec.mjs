@@ -87,7 +87,7 @@ test("the recipient of a design sees its cause and its list, on a laptop and on 
     await page.setViewportSize(viewport);
     await page.goto("about:blank");
     await open(page, `${written(`faultline 5\npattern design\n${design}\nat 1s crash db\nuntil 4s\n`)}&t=3s`);
-    await expect(page.locator(".fault-chips")).toContainText("db is down");
+    await expect(page.locator(".fault-chips")).toContainText("db down");
     await expect(page.locator(".narration")).toBeInViewport();
     await expect(sentences(page).first()).toHaveText(/db crashes/);
     await expect(sentences(page).first()).toBeInViewport();

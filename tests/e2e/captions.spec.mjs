@@ -101,7 +101,7 @@ test("the first drag takes the opening's caption away, and gets a chip", async (
 		y,
 	});
 	await expect(words(page)).toHaveClass("live");
-	await expect(page.locator(".fault-chips")).toContainText("n3 is cut off");
+	await expect(page.locator(".fault-chips")).toContainText("n3 cut off");
 });
 
 test("an embedded story has captions that can be stepped through", async ({

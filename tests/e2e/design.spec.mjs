@@ -39,7 +39,7 @@ test("promises are chosen, and a broken one is told", async ({ page }) => {
   await expect(text(page)).toHaveValue(/promise users answered within 1s for 99%/);
   await page.locator("#stage").focus();
   await page.keyboard.press("End");
-  await expect(page.locator(".stage .strip").getByText(/violated at/i)).toBeVisible();
+  await expect(page.locator(".stage .strip").getByText(/promise broken at/)).toBeVisible();
   await page.getByRole("button", { name: "Remove this promise" }).click();
   await expect(text(page)).not.toHaveValue(/promise/);
 });

@@ -72,10 +72,10 @@ test("a chip shows its fault, changes its length, and removes it", async ({ page
 	const design = "load users open 20/s\n  do api.get\nservice api\n  on get: read db\nstore db\nedge api -> db timeout=100ms";
 	await open(page, `${written(`faultline 5\npattern design\n${design}\nat 1s crash db\nuntil 6s\n`)}&t=5s`);
 	const chips = page.getByRole("list", { name: "Faults of this run" }).getByRole("listitem");
-	await expect(chips).toContainText(["db is down, since 1 s cause"]);
+	await expect(chips).toContainText(["db down since 1 s cause"]);
 
 	await chips.getByRole("combobox").selectOption("2 s");
-	await expect(chips).toContainText(["db was down, 1 s to 3 s"]);
+	await expect(chips).toContainText(["db down, 1 s to 3 s"]);
 
 	await chips.getByRole("button", { name: /^Remove/ }).click();
 	await expect(chips).toHaveCount(0);

@@ -189,7 +189,7 @@ test("the animation shows a drag, its harm and the cause", async ({ page }) => {
     shotAt = now;
     await film.shoot(200);
   }
-  await expect(headline).toContainText("mode=async");
+  await expect(headline).toContainText("acknowledged write was lost");
   await expect(caption(page)).toContainText(/a2 was acknowledged/i);
   await film.shoot(4000);
   // A viewer without animation shows only the first frame, so the loop begins with the result.

@@ -26,7 +26,7 @@ test("a violated property leads to its time, and to the events that caused it", 
   await expect(broken).toContainText("Election Safety: at most one leader per term");
   // The stage tells it too: with a sentence, and with a sign on each of the two leaders.
   const sentence = page.locator(".verdict.violated");
-  await expect(sentence).toContainText(/Two leaders were elected in the same term\. violated at /);
+  await expect(sentence).toContainText(/Two leaders were elected in the same term\. “Election Safety” violated at /);
   await expect(page.locator("#stage .sign.violated")).toHaveCount(2);
   const { now } = await moment(page);
   // To the time at which the first of the two was elected.

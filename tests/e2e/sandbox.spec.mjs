@@ -63,7 +63,7 @@ test("a lost record leads the headline, also on a phone", async ({ page }) => {
 
   const headline = page.locator(".verdict.violated");
   await expect(headline.locator("strong")).toContainText("1 acknowledged record was lost");
-  await expect(headline).toContainText("as acks=1 allows");
+  await expect(headline).toContainText(/acknowledged records? (was|were) lost/);
   await expect(page.getByRole("region", { name: "In words" })).toContainText("1 acknowledged record was lost");
 
   await page.setViewportSize({ width: 390, height: 664 });

@@ -14,9 +14,6 @@ use scenario::Scenario;
 use crate::story::{Fact, final_results, report_of};
 use crate::{Count, Harm, Story};
 
-/// A property whose name is a longer sentence goes by its id.
-const NAME_MAX: usize = 60;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Metric {
     /// Operations that have suffered a harm.
@@ -29,7 +26,8 @@ pub enum Metric {
     FalsePositives,
     /// Requests that have failed, were rejected, or are overdue.
     Unserved,
-    /// This and the other times are in microseconds.
+    /// The time with more than one leader. This and the other times are in microseconds.
+    RivalLeaders,
     Outage,
     Leaderless,
     Fallbacks,
@@ -62,8 +60,8 @@ pub struct Reading {
     pub heading: String,
     /// The value in the present tense: `no acknowledged write is lost`.
     pub clause: String,
-    /// Whether it is a property whose violation is among the results that the pattern exists to show.
-    pub is_declared: bool,
+    /// Whether it is a violation with a sentence that says more than a number of failed requests would.
+    pub is_telling: bool,
 }
 
 /// The readings of one run.
@@ -75,7 +73,14 @@ pub struct Harms {
 
 impl Metric {
     pub fn is_time(self) -> bool {
-        matches!(self, Self::Outage | Self::Leaderless | Self::SlowestRequest | Self::Latency)
+        matches!(
+            self,
+            Self::RivalLeaders
+                | Self::Outage
+                | Self::Leaderless
+                | Self::SlowestRequest
+                | Self::Latency
+        )
     }
 
     pub fn is_of_requests(self) -> bool {
@@ -95,8 +100,8 @@ impl Harms {
             harms.add_count(found);
         }
         harms.add_outcomes(sim, &story);
-        for (index, assessment) in assessments.iter().enumerate() {
-            harms.add_property(sim, &story, index, assessment);
+        for assessment in &assessments {
+            harms.add_property(sim, &story, assessment);
         }
         harms.add_service(sim, &story);
         harms
@@ -138,8 +143,15 @@ impl Harms {
     fn add(&mut self, metric: Metric, gravity: Gravity, value: u64, heading: &str, clause: String) {
         if self.get(metric).is_none_or(|known| known.value < value) {
             self.readings.retain(|known| known.metric != metric);
-            let (heading, is_declared) = (heading.into(), false);
-            self.readings.push(Reading { metric, gravity, value, heading, clause, is_declared });
+            let heading = heading.into();
+            self.readings.push(Reading {
+                metric,
+                gravity,
+                value,
+                heading,
+                clause,
+                is_telling: false,
+            });
         }
     }
 
@@ -150,7 +162,7 @@ impl Harms {
         }
         let gravity = match harm {
             Harm::Lost | Harm::Duplicated => Gravity::Data,
-            Harm::Reordered | Harm::Stale | Harm::Skipped => Gravity::Anomaly,
+            Harm::Reordered | Harm::Stale | Harm::Skipped | Harm::Invalid => Gravity::Anomaly,
         };
         let (heading, subject) = match harm {
             Harm::Stale => (format!("{verb} {}", prose::plural(noun)), noun.clone()),
@@ -179,6 +191,12 @@ impl Harms {
                 Fact::Repeated(..) => duplicated += size,
                 Fact::HalfDone(_) => halves += size,
                 Fact::Backlog(_, false) | Fact::Lag(_) => backlog += size,
+                Fact::RivalLeaders(length) => {
+                    let clause =
+                        format!("there is more than one leader for {}", prose::duration(*length));
+                    let heading = "time with several leaders";
+                    self.add(Metric::RivalLeaders, Gravity::Anomaly, length.0, heading, clause);
+                }
                 _ => {}
             }
         }
@@ -208,30 +226,26 @@ impl Harms {
         }
     }
 
-    fn add_property(&mut self, sim: &dyn Sim, story: &Story, index: usize, found: &Assessment) {
+    fn add_property(&mut self, sim: &dyn Sim, story: &Story, found: &Assessment) {
         let is_limitation = found.property.limit.is_some();
         // A guarantee that no longer applies has not been kept, but a limitation of another mode is gone.
         if found.result == PropertyResult::NotApplicable && !is_limitation {
             return;
         }
 
-        let name = Some(term(found)).filter(|term| term.len() <= NAME_MAX);
-        let name = name.unwrap_or(found.property.id);
-        let is_told = story.broken.as_ref().is_some_and(|broken| broken.index == index);
-        let declared = if is_told { story.property_clause(sim) } else { None };
-        let is_declared = declared.is_some();
-        let clause = match (&found.violation, declared) {
+        let name = found.term().unwrap_or(found.property.name);
+        let declared = story.property_clause(sim, found);
+        let is_telling = declared.is_some() && !found.is_stuck();
+        let clause = match declared {
+            Some(declared) => declared,
             _ if found.result == PropertyResult::Holds => format!("“{name}” holds"),
             _ if !found.result.is_broken() => format!("“{name}” is not broken"),
-            (_, Some(declared)) => declared,
-            (Some(violation), None) => violation.message.trim_end_matches('.').into(),
-            (None, None) => format!("“{name}” is broken"),
+            _ => format!("“{name}” is broken"),
         };
         let gravity = if is_limitation { Gravity::Limitation } else { Gravity::Violation };
         let value = found.result.is_broken().into();
-        let clause = sim.labels().substitute(&clause);
         let (metric, heading) = (Metric::Property(found.property.id), "broken properties".into());
-        self.readings.push(Reading { metric, gravity, value, heading, clause, is_declared });
+        self.readings.push(Reading { metric, gravity, value, heading, clause, is_telling });
     }
 
     fn add_service(&mut self, sim: &dyn Sim, story: &Story) {
@@ -271,13 +285,6 @@ impl Harms {
         let clause = format!("the slowest success takes {}", time(slowest));
         self.add(Metric::SlowestRequest, Gravity::Delay, slowest, "slowest success", clause);
     }
-}
-
-/// The name of a property without its explanation: `Durability`.
-pub(crate) fn term(found: &Assessment) -> &str {
-    // In a name such as `With acks=all: …` that part is a condition.
-    let split = found.property.name.split_once(": ").filter(|(term, _)| !term.starts_with("With"));
-    split.map_or(found.property.name, |(term, _)| term)
 }
 
 /// `no request fails`, `1 request fails` or `4 requests fail`.

@@ -117,6 +117,9 @@ fn count(measure: &Measure, history: &History) -> Option<Count> {
             let harm = if measure.is_loss { Harm::Lost } else { Harm::Skipped };
             (harm, items::skipped(due, done))
         }
+        Rule::Invalid(count) => {
+            (Harm::Invalid, Tally { judged: *count, harmed: *count, is_partial: false })
+        }
     };
 
     (tally.judged > 0).then(|| Count {

@@ -43,9 +43,17 @@ pub struct Gap {
     /// Whether nothing has been served since.
     #[serde(rename = "ongoing")]
     pub is_ongoing: bool,
+    /// Whether another gap would count as an outage too.
+    #[serde(skip)]
+    pub(crate) has_rivals: bool,
 }
 
 impl Gap {
+    /// What is left of it after it was serialized.
+    pub(crate) fn as_sent(self) -> Gap {
+        Gap { has_rivals: false, ..self }
+    }
+
     pub(crate) fn is_of_all_requests(&self) -> bool {
         self.of == Class::Request
     }
@@ -117,5 +125,6 @@ fn longest_of(
         },
         is_outage: has_cause && !is_explained && is_unusual,
         is_ongoing,
+        has_rivals: gaps.others.max() > (usual * OUTAGE_FACTOR).max(ledger::OVERDUE_MIN * 2),
     })
 }

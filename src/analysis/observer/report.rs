@@ -22,6 +22,8 @@ pub enum Harm {
     Stale,
     /// Work was passed over.
     Skipped,
+    /// An operation that had to be rejected has taken effect.
+    Invalid,
 }
 
 impl Harm {
@@ -33,6 +35,7 @@ impl Harm {
             Harm::Reordered => "reordered",
             Harm::Stale => "stale",
             Harm::Skipped => "skipped",
+            Harm::Invalid => "invalid",
         }
     }
 }
@@ -69,7 +72,9 @@ impl Count {
         match self.harm {
             Harm::Lost => format!("acknowledged {noun} {verb}"),
             Harm::Stale => format!("{verb} {noun}"),
-            Harm::Duplicated | Harm::Reordered | Harm::Skipped => format!("{noun} {verb}"),
+            Harm::Duplicated | Harm::Reordered | Harm::Skipped | Harm::Invalid => {
+                format!("{noun} {verb}")
+            }
         }
     }
 

@@ -33,13 +33,13 @@ struct Outage {
 impl Totals {
     /// Adds the report on the schedule with this seed.
     pub fn add(&mut self, seed: u64, report: &Report) {
-        // The properties are not serialized, and totals from a worker must equal those made here.
+        // Some fields are not serialized, and totals from a worker must equal those made here.
         let total = |count: &Count| Total {
             sum: Count { properties: &[], ..count.clone() },
             schedules: 1,
             first_seed: seed,
         };
-        let longest_outage = report.outage().map(|gap| Outage { gap, seed });
+        let longest_outage = report.outage().map(|gap| Outage { gap: gap.as_sent(), seed });
         self.merge(&Totals {
             schedules: 1,
             harms: report.harms().map(total).collect(),

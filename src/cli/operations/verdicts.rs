@@ -8,7 +8,7 @@ use run::assessment::{Assessment, PropertyResult, count};
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
 
-pub use export::verdict::{ending, headline, named_result, result};
+pub use export::verdict::{ending, named_result, result};
 
 /// The parts of what [`named_result`] says, for a layout of several lines.
 pub struct Wording {

@@ -196,6 +196,7 @@ fn leak(shape: &Shape, base: &'static Info) -> Declaration {
     let role = |(part, tier): (&Part, u8)| {
         let is_load = matches!(part.keyword, "load" | "cron");
         Role {
+            is_proper_noun: true,
             name: text(&part.name),
             prefix: text(&part.prefix),
             outline: match part.keyword {

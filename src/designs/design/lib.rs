@@ -52,6 +52,7 @@ use kernel::config::PropertyInfo;
 use kernel::digest::Digest;
 use kernel::geography::Geography;
 use language::{editor, input, model, text};
+use pattern::clients::{Evidence, Testimony};
 use pattern::declare::{Param, StatementError, StatementSpec};
 use pattern::editor::Editor;
 use pattern::language::Language;
@@ -367,6 +368,10 @@ impl Pattern for Design {
 
     fn statistics(&self, cluster: &Cluster<Design>) -> Vec<Statistics> {
         statistics::collect(self, cluster)
+    }
+
+    fn testify(&self, _: &Evidence<Design>, testimony: &mut Testimony) {
+        testimony.glossary = Some(self.model.clone());
     }
 
     fn count_damage(&self, audit: &Audit, cluster: &Cluster<Design>, parts: &mut [Statistics]) {

@@ -89,8 +89,9 @@ fn shorter_timeouts(subject: &Scenario) -> Option<Vec<Change>> {
     let changes = long.filter_map(|edge| {
         let [from, to] = [edge.from, edge.to].map(|block| model.block(block).name.clone());
         let before = prose::duration(edge.policy.timeout);
-        let opening = format!("If {from} waits 1 s for {to} instead of {before}");
-        let label = format!("Timeout of 1 s on {from} → {to}");
+        let [caller, callee] = [edge.from, edge.to].map(|block| model.label(block));
+        let opening = format!("If {caller} waits 1 s for {callee} instead of {before}");
+        let label = format!("Timeout of 1 s on {caller} → {callee}");
         let setting = Setting { key: TIMEOUT.into(), value: "1s".into() };
         let edit = Edit::new(Effect::Set(Target::Edge { from, to }, setting), String::new());
         let scenario = restate(subject, &[edit]).ok()?;
@@ -101,25 +102,25 @@ fn shorter_timeouts(subject: &Scenario) -> Option<Vec<Change>> {
 
 fn removals(subject: &Scenario, toolkit: &Toolkit) -> Vec<Change> {
     let written = (toolkit.written)(&lines(subject));
+    let blocks = subject.architecture().map_or(Vec::new(), |design| design.blocks);
+    let label = |name: &String| {
+        blocks.iter().find(|block| block.name == *name).map_or(name, |block| &block.label).clone()
+    };
     let mut changes = Vec::new();
     for (key, term) in REMOVABLE {
         for (target, _) in written.iter().filter(|(_, other)| *other == key) {
             let place = match target {
-                Target::Edge { from, to } => format!("{from} → {to}"),
-                Target::Block(_, name) => name.clone(),
+                Target::Edge { from, to } => format!("{} → {}", label(from), label(to)),
+                Target::Block(_, name) => label(name),
                 Target::Operation(path) => format!("{}.{}", path.block, path.name),
             };
             let setting = Setting { key: key.into(), value: String::new() };
             let edit = Edit::new(Effect::Set(target.clone(), setting), String::new());
             // Some settings cannot go alone.
             let Ok(scenario) = restate(subject, &[edit]) else { continue };
-            let label = format!("Without {term} on {place}");
-            changes.push(Change {
-                kind: ChangeKind::Removal,
-                opening: label.clone(),
-                label,
-                scenario,
-            });
+            let opening = format!("Without {term} on {place}");
+            let kind = ChangeKind::Removal;
+            changes.push(Change { kind, label: opening.clone(), opening, scenario });
         }
     }
     changes

@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use super::column::Column;
 use super::sheet::{self, Beat, LEADING, MARGIN, Still, WIDTH, write_still};
 use super::verdict::WholeRun;
-use super::{Excerpt, moment, totals};
+use super::{Excerpt, moment, objectives};
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use pattern::ledger::OVERDUE_MIN;
@@ -141,7 +141,7 @@ impl<'a> Document<'a> {
     ) -> Result<Document<'a>, String> {
         sheet::omit_early_notes(excerpt);
         let sim = &*excerpt.sim;
-        let mut verdicts = verdicts_of(&totals::assess(excerpt.scenario, sim), sim.labels());
+        let mut verdicts = verdicts_of(&objectives::assess(excerpt.scenario, sim), sim.labels());
         let so_far = Scenario { until: excerpt.to(), ..excerpt.scenario.clone() };
         let chain = if verdicts.is_empty() { None } else { why::explain(&so_far, None)? };
         let listed =
@@ -251,7 +251,7 @@ impl<'a> Document<'a> {
     /// chain once an action that is none of its steps may have repaired it.
     fn verdicts(&self, excerpt: &Excerpt, frame: &Frame) -> Vec<Verdict> {
         let sim = &*excerpt.sim;
-        let mut verdicts = verdicts_of(&totals::assess(excerpt.scenario, sim), &frame.labels);
+        let mut verdicts = verdicts_of(&objectives::assess(excerpt.scenario, sim), &frame.labels);
         let Some(chain) = &self.chain else { return verdicts };
 
         let began = chain.steps.first().map_or(Time::ZERO, |step| step.at);

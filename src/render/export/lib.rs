@@ -32,6 +32,7 @@ pub mod markdown;
 pub mod mermaid;
 pub mod metrics;
 mod moment;
+mod objectives;
 pub mod otlp;
 pub mod perfetto;
 pub mod plantuml;
@@ -44,7 +45,6 @@ mod slide;
 pub mod spacetime;
 pub mod svg;
 pub mod table;
-mod totals;
 pub mod verdict;
 pub mod whatif;
 

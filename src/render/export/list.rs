@@ -1,9 +1,11 @@
 //! The numbered list of a run. For a design with a broken promise it is the chain of causes, which `view` cannot compute.
 
 use kernel::time::Time;
-use observer::Story;
+use observer::story::report_of;
+use observer::{Headline, Story};
 use review::why::{self, Chain};
 use run::Sim;
+use run::assessment::Assessment;
 use scenario::Scenario;
 use view::explanation::{Cache, Event, Explanation, Kind, Place, explain};
 use view::narration::{fault_lines, reason, tested_reason};
@@ -18,18 +20,19 @@ pub struct Account {
 /// What the command line prints of a run whose records were discarded.
 pub struct Replay {
     pub list: Explanation,
-    /// How far the replay has come. If that is not the cursor, it has none of the following.
+    /// How far the replay has come. If that is not the cursor, there is nothing `below`.
     pub until: Time,
-    /// The headline's sentence, if the run has a result of the pattern's own, for which a run needs its records.
-    pub result: Option<String>,
+    /// The headline at the cursor. Without the records, it has no result of the pattern's own.
+    pub headline: Headline,
     /// If the run has faults or such a result: the sentence below the headline, and the faults as a list.
     pub below: Vec<String>,
 }
 
-/// Replays a run up to its cursor, with at most some records. A design's account needs none, so it is not replayed.
+/// Replays a run up to its cursor, with at most some records. `results` are its final ones. A design's account needs none, so it is not replayed.
 pub fn replay(
     scenario: &Scenario,
     sim: &dyn Sim,
+    results: &[Assessment],
     records_max: u32,
     account: fn(&Scenario, &dyn Sim, &Story) -> Account,
 ) -> Result<Replay, String> {
@@ -39,17 +42,19 @@ pub fn replay(
         let _ = copy.seek_bounded(sim.now(), records_max);
     }
     let told = copy.as_deref().unwrap_or(sim);
-    let story = Story::tested(told, &told.assess());
+    let is_whole = told.now() == sim.now();
+    let story =
+        if is_whole { Story::tested(told, results) } else { Story::tested(told, &told.assess()) };
     let Account { list, reason } = account(scenario, told, &story);
-
-    let mut replay = Replay { list, until: told.now(), result: None, below: Vec::new() };
-    if told.now() == sim.now() {
-        let faults = fault_lines(&story, told);
-        let reason = reason.filter(|_| !faults.is_empty() || story.result.is_some());
-        replay.below.extend(reason.map(|it| sim.labels().sentence(&it)).into_iter().chain(faults));
-        replay.result = story.result.is_some().then(|| story.headline(told, sim.labels()).lead);
+    if !is_whole {
+        let headline = Headline::of(sim, results, report_of(sim).as_ref());
+        return Ok(Replay { list, until: told.now(), headline, below: Vec::new() });
     }
-    Ok(replay)
+
+    let faults = fault_lines(&story, told);
+    let is_explained = !faults.is_empty() || story.result.is_some();
+    let below = reason.into_iter().filter(|_| is_explained).chain(faults).collect();
+    Ok(Replay { list, until: told.now(), headline: story.headline(told), below })
 }
 
 /// The account of a story, which is that of the run at its cursor.
@@ -80,8 +85,9 @@ pub fn with_chain(
         list = of_chain(chain, story.is_over());
         list.events.extend(recovery);
 
-        if !chain.cause.is_empty() {
-            line = Some(tested_reason(&chain.cause));
+        let broken_at = story.broken.as_ref().and_then(|broken| broken.assessment.broken_at());
+        if let Some(at) = broken_at.or(ended).filter(|_| !chain.cause.is_empty()) {
+            line = Some(tested_reason(&chain.cause, at));
         }
     }
     Account { list, reason: line }

@@ -12,7 +12,7 @@
 
 use std::ops::Range;
 
-use super::totals::missed_objectives;
+use super::objectives::missed_objectives;
 use kernel::action::Action;
 use kernel::time::{Duration, Time};
 use language::input::Input;

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use super::column::Column;
 use super::list::Account;
 use super::machine::MachineCard;
-use super::{Excerpt, sheet, svg, totals};
+use super::{Excerpt, objectives, sheet, svg};
 use observer::{Headline, Story};
 use pattern::architecture::Architecture;
 use scenario::captions;
@@ -39,7 +39,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         None => excerpt.illustrate()?,
     }
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let story = Story::tested(sim, &totals::assess(excerpt.scenario, sim));
+    let story = Story::tested(sim, &objectives::assess(excerpt.scenario, sim));
     let Account { list: explanation, reason } =
         super::list::of_story(excerpt.scenario, sim, &story);
 
@@ -81,7 +81,7 @@ fn head(excerpt: &Excerpt, story: &Story, reason: Option<String>) -> Column {
     let now = small.write(&clock(sim.now()), point(head.right, head.bottom), Colour::Quiet);
     head.drawn.push(now.anchored(Anchor::End).into());
 
-    let Headline { lead, numbers, tone, .. } = story.headline(sim, sim.labels());
+    let Headline { lead, numbers, tone, .. } = story.headline(sim);
     head.bottom += 4.0;
     head.write(&format!("{lead}."), Font::bold(20.0), sheet::colour_of(tone));
     let numbers = Vec::from_iter(numbers.iter().map(ToString::to_string)).join(" · ");
@@ -95,13 +95,16 @@ fn head(excerpt: &Excerpt, story: &Story, reason: Option<String>) -> Column {
     let is_told = sim.now() < captions::own_run_from(excerpt.scenario);
     let note = excerpt.notes().into_iter().rfind(|note| note.at <= sim.now());
     let lines = match note {
-        Some(caption) if is_told => vec![caption.text],
-        note => reason.into_iter().chain(note.map(|note| format!("Note: {}", note.text))).collect(),
+        Some(caption) if is_told => vec![sim.labels().sentence(&caption.text)],
+        note => {
+            let note = note.map(|note| format!("Note: {}", sim.labels().sentence(&note.text)));
+            reason.into_iter().chain(note).collect()
+        }
     };
     let font = Font::plain(14.0);
     for line in lines {
         head.bottom += 2.0;
-        head.write(&font.shorten(&sim.labels().sentence(&line), NOTE_WIDTH_MAX), font, Colour::Ink);
+        head.write(&font.shorten(&line, NOTE_WIDTH_MAX), font, Colour::Ink);
     }
     head
 }

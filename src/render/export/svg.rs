@@ -74,7 +74,7 @@ pub(crate) fn still(
     let history = history(excerpt, &explanation, &notes);
     let headline = match sim.now() == whole.until {
         true => whole.headline.clone(),
-        false => story.headline(sim, sim.labels()),
+        false => story.headline(sim),
     };
     let head = sheet::head(excerpt, title, (whole.headline != headline).then_some(whole));
     let banner = sheet::headline(&headline, head.bottom);

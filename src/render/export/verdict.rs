@@ -3,10 +3,10 @@
 use std::io;
 use std::rc::Rc;
 
-use super::{Excerpt, moment, totals};
+use super::{Excerpt, moment, objectives};
 use kernel::prose;
 use kernel::time::{Duration, Time};
-use observer::{Headline, Report, Story};
+use observer::Headline;
 use pattern::labels::Labels;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
@@ -23,8 +23,6 @@ pub struct Verdict {
     pub sentence: String,
     /// A line for each broken property, the gravest first, and for an expected ending that the run has missed.
     pub broken: Vec<String>,
-    /// For a design, how many requests failed over the whole run, as a sentence.
-    pub totals: Option<String>,
     /// The result of each property.
     pub assessments: Vec<Assessment>,
     /// The time that shows the result best; `None` for the end.
@@ -36,8 +34,8 @@ pub fn of(scenario: &Scenario) -> Result<Verdict, String> {
     let (sim, reached) = run_to(scenario, &scenario.end())?;
     let sim = sim.as_ref();
     let results = drain::results(scenario, sim);
-    let headline = headline(scenario, sim, &results, observer::observe(sim).as_ref());
-    let assessments = totals::qualified(scenario, results);
+    let headline = Headline::of(sim, &results, observer::observe(sim).as_ref());
+    let assessments = objectives::qualified(scenario, results);
 
     let mut broken: Vec<_> = assessments.iter().filter(|found| found.result.is_broken()).collect();
     broken.sort_by_key(|found| (std::cmp::Reverse(found.result), found.broken_at()));
@@ -47,17 +45,16 @@ pub fn of(scenario: &Scenario) -> Result<Verdict, String> {
     Ok(Verdict {
         sentence: format!("{headline}."),
         broken: lines.chain(missed).map(|line| capital(&line)).collect(),
-        totals: totals::sentence(scenario, sim),
         moment: moment::telling(scenario, sim),
         assessments,
     })
 }
 
-/// The totals of a whole run, if it breaks this property and that is a promise about a share of requests.
+/// The headline of a whole run, if it breaks this property and that is a promise about a share of requests.
 pub fn harm(scenario: &Scenario, property: usize) -> Option<String> {
     let verdict = of(scenario).ok()?;
-    let missed = totals::missed_objectives(scenario, &verdict.assessments);
-    verdict.totals.filter(|_| missed.iter().any(|(index, _)| *index == property))
+    let missed = objectives::missed_objectives(scenario, &verdict.assessments);
+    missed.iter().any(|(index, _)| *index == property).then_some(verdict.sentence)
 }
 
 /// Runs a scenario up to an end, with what its picture and its verdict need.
@@ -102,7 +99,7 @@ impl WholeRun {
 
         let results =
             if is_complete { drain::results(scenario, sim.as_ref()) } else { sim.assess() };
-        let results = totals::qualified(scenario, results);
+        let results = objectives::qualified(scenario, results);
         let report = observer::observe(sim.as_ref());
         let headline = Headline::of(sim.as_ref(), &results, report.as_ref());
         let samples = sim.samples().iter().take_while(|sample| sample.to <= sim.now());
@@ -119,17 +116,6 @@ impl WholeRun {
     pub fn sentence(&self) -> String {
         format!("After {}: {}.", prose::duration(Duration(self.until.0)), self.headline)
     }
-}
-
-/// The headline for texts, in which nodes have the names that the scenario uses or gives.
-pub fn headline(
-    scenario: &Scenario,
-    sim: &dyn Sim,
-    results: &[Assessment],
-    report: Option<&Report>,
-) -> Headline {
-    let labels = Labels::given(sim.names(), &scenario.given_names);
-    Story::of(sim, &totals::qualified(scenario, results.to_vec()), report).headline(sim, &labels)
 }
 
 /// For how long a property has been blocked, and under which faults: `for 8 s, while n0 is down`.

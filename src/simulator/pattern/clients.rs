@@ -4,11 +4,13 @@
 //! request, [`Pattern::testify`] adds what the system holds now, like the final read of a Jepsen test. Both name data by
 //! the clients' keys and values, never by offsets, terms or versions. Neither makes a record or changes a digest.
 
+use std::sync::Arc;
+
 use kernel::blocks::Blocks;
 use kernel::effect::Report;
 use kernel::history::Key;
 use kernel::ids::{NodeId, OpId};
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use kernel::vec_map::VecMap;
 use kernel::world::World;
 
@@ -205,6 +207,8 @@ pub enum Rule {
         /// What is done or under way.
         done: Vec<Item>,
     },
+    /// This many operations have taken effect, although they had to be rejected.
+    Invalid(u32),
 }
 
 /// One harm that the clients of a pattern can suffer.
@@ -268,6 +272,29 @@ pub struct Testimony {
     /// Why no waiting request can succeed now, as a clause after “since”: `no majority is connected`. A pattern sets
     /// this only if it has checked that.
     pub obstacle: Option<&'static str>,
+    /// The words of a design.
+    pub glossary: Option<Arc<dyn Glossary>>,
+}
+
+/// What the author of a design calls its parts, and what its promises mean for users.
+pub trait Glossary {
+    /// The label of each block and edge, in the order of their statistics.
+    fn labels(&self) -> Vec<String>;
+    /// What has happened if the property with this index is broken. `label` has the label of the block with an index.
+    fn breach(&self, property: usize, label: &dyn Fn(usize) -> String) -> Breach;
+}
+
+/// The harm that breaks a promise.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Breach {
+    /// Data was lost, or an effect was repeated, which is counted without a promise too.
+    Damage,
+    /// Too many requests of the load with this index have failed, or were not served `within` some time.
+    Objective { load: usize, within: Option<Duration> },
+    /// Each case is one `request` that `did not reach “mailed” within 5 s`.
+    Cases { noun: &'static str, fate: String },
+    /// A whole sentence in the past tense.
+    Event(String),
 }
 
 /// The accuracy of a failure detector at one time, which is its service: it has no clients.

@@ -121,6 +121,8 @@ pub enum Arrangement {
 pub struct Role {
     /// The name of such a node, such as `server`.
     pub name: &'static str,
+    /// Whether that name takes no article, like `payments`.
+    pub is_proper_noun: bool,
     /// What the nodes' names begin with: `n` for `n0`, `n1`. Pictures call nodes by their role,
     /// but those with `n`, which are all alike, by these names. A role that a scenario declares has a
     /// whole word, which is the name of its node if there is only one.
@@ -141,6 +143,7 @@ impl Role {
     /// A server with default values, from which others can start.
     pub const NODE: Role = Role {
         name: "node",
+        is_proper_noun: false,
         prefix: "n",
         outline: Outline::Circle,
         fails: true,
@@ -155,6 +158,13 @@ impl Role {
 }
 
 impl Role {
+    /// Whether a label is a common noun: the role's name, perhaps after a qualifier, as in `payment user`.
+    pub(crate) fn takes_article(&self, label: &str) -> bool {
+        let is_qualified =
+            label.starts_with(char::is_lowercase) && label.ends_with(&format!(" {}", self.name));
+        !self.is_proper_noun && (label == self.name || is_qualified)
+    }
+
     /// Whether a node with this name can have this role: the name is its prefix, with or without a number.
     /// No number follows a prefix that ends with a digit.
     pub fn has(&self, name: &str) -> bool {

@@ -1,26 +1,28 @@
 //! The labels of nodes: what pictures and sentences call them.
 //!
-//! A label is the name that the user gave to the node, or else its role, with a number if the role has
-//! several nodes. Records and scenarios have names such as `p0`, which labels replace when they are
-//! shown.
-
-use std::ops::Range;
+//! A label is the name that the user gave to the node, or else its role, with a number if the role has several nodes.
+//! Sentences are written with [`Labels::nouns`]. Records, notes and the messages of checks have names such as `p0`, which
+//! are replaced once, when they are shown.
 
 use kernel::ids::{Names, NodeId};
 use kernel::narrate::Line;
-use kernel::prose::plural;
+use kernel::prose::{self, plural};
 
 use crate::declare::Role;
 use crate::dyn_pattern::DynPattern;
 use crate::sides::Sides;
+
+/// Of more nodes than this, two are named.
+const NAMED_MAX: usize = 4;
 
 /// The labels of all nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Labels {
     names: Names,
     labels: Names,
-    /// The roles by which nodes are called, each after the indexes of its nodes.
-    by_role: Vec<(Range<usize>, &'static str)>,
+    nouns: Names,
+    /// For each node whose label is only its role and a number: those two.
+    numbered: Vec<Option<(&'static str, usize)>>,
     /// What the scenario says about the sides of its partitions.
     pub sides: Sides,
 }
@@ -29,16 +31,18 @@ impl Labels {
     /// The labels of these nodes. `given` has the names that the user gave, each after the name of the
     /// node.
     pub fn new(roles: &[Role], names: &Names, given: &[(String, String)]) -> Labels {
-        let (mut labels, mut by_role) = (names.clone(), Vec::new());
+        let (mut labels, mut numbered) = (names.clone(), vec![None; names.0.len()]);
+        let mut role_of: Vec<Option<&Role>> = vec![None; names.0.len()];
         // Nodes that a scenario declares have names that say enough.
-        let numbered = |role: &&Role| role.prefix.len() == 1 && role.prefix != Role::NODE.prefix;
-        for role in roles.iter().filter(numbered) {
+        let is_named = |role: &&Role| role.prefix.len() == 1 && role.prefix != Role::NODE.prefix;
+        for role in roles.iter().filter(is_named) {
             let mine = |name: &str| role.has(name) && roles.iter().all(|it| it.prefix != name);
             let first = names.0.iter().position(|name| mine(name)).unwrap_or(names.0.len());
             let count = names.0[first..].iter().take_while(|name| mine(name)).count();
-            by_role.push((first..first + count, role.name));
-            for (number, label) in labels.0[first..first + count].iter_mut().enumerate() {
-                *label = match count {
+            for (number, index) in (first..first + count).enumerate() {
+                role_of[index] = Some(role);
+                numbered[index] = (count > 1).then_some((role.name, number));
+                labels.0[index] = match count {
                     1 => role.name.into(),
                     _ => format!("{} {number}", role.name).into(),
                 };
@@ -47,9 +51,49 @@ impl Labels {
         for (name, label) in given {
             if let Some(id) = names.find(name) {
                 labels.0[id.index()] = label.as_str().into();
+                numbered[id.index()] = None;
             }
         }
-        Labels { names: names.clone(), labels, by_role, sides: Sides::default() }
+
+        let mut nouns = labels.clone();
+        for (noun, role) in nouns.0.iter_mut().zip(role_of) {
+            if role.is_some_and(|role| role.takes_article(noun)) {
+                *noun = format!("the {noun}").into();
+            }
+        }
+        Labels { names: names.clone(), labels, nouns, numbered, sides: Sides::default() }
+    }
+
+    /// The label of each node.
+    pub fn all(&self) -> &Names {
+        &self.labels
+    }
+
+    /// What a sentence calls each node: `the coordinator`, `participant 0`, `payments`.
+    pub fn nouns(&self) -> &Names {
+        &self.nouns
+    }
+
+    /// Some nodes in a sentence: `participants 0, 1 and 3`, or `n0, n1 and others`.
+    pub fn list(&self, nodes: &[NodeId]) -> String {
+        let numbered: Option<Vec<(&str, usize)>> =
+            nodes.iter().map(|node| self.numbered[node.index()]).collect();
+        match (nodes, numbered.as_deref()) {
+            // They are not counted, because only a part of a large broadcast is followed.
+            ([first, second, ..], _) if nodes.len() > NAMED_MAX => {
+                format!("{}, {} and others", self.nouns.of(*first), self.nouns.of(*second))
+            }
+            (_, Some(all @ [(role, _), _, _, ..])) if all.iter().all(|it| it.0 == *role) => {
+                let numbers = Vec::from_iter(all.iter().map(|(_, number)| number.to_string()));
+                format!("{} {}", plural(role), prose::list(&numbers))
+            }
+            _ => prose::list(&Vec::from_iter(nodes.iter().map(|node| self.nouns.of(*node)))),
+        }
+    }
+
+    /// A clause with a capital, unless it begins with an identifier such as `n0`.
+    pub fn capital(&self, clause: &str) -> String {
+        prose::sentence_case(clause, &self.names)
     }
 
     /// The label of a node.
@@ -75,45 +119,19 @@ impl Labels {
         self.replace(text, &|id, out| out.push_str(self.of(id)))
     }
 
-    /// The same for a sentence. The only node of a role has an article, and a role at the beginning a capital.
-    pub fn sentence(&self, text: &str) -> String {
+    /// The same with [`Labels::nouns`], for a text that goes into a sentence.
+    pub fn phrase(&self, text: &str) -> String {
         self.replace(text, &|id, out| {
-            let (label, is_first) = (self.of(id), out.is_empty());
-            let is_own = |(nodes, role): &&(Range<usize>, &str)| {
-                nodes.contains(&id.index()) && label.starts_with(role)
-            };
-            let role = self.by_role.iter().find(is_own);
-            if let Some((_, role)) = role
-                && let Some(number) = label.strip_prefix(&format!("{role} "))
-                && let Some(merged) = with_one_noun(out, role)
-            {
-                *out = merged + number;
-                return;
-            }
+            // Its author may have written the article.
             let has_article = out.ends_with(" the ") || out == "The ";
-            // A service such as `payments` or `orders` has a proper name: “the payments is slow” is no English.
-            let is_plural = label.strip_suffix('s').is_some_and(|stem| !stem.ends_with(['s', 'u']));
-            // A role with a qualifier, such as `payment user`, is still a common noun.
-            let is_common = self.by_role.iter().any(|(nodes, role)| {
-                let qualifier = label.strip_suffix(role).filter(|_| nodes.contains(&id.index()));
-                qualifier.is_some_and(|words| {
-                    words.is_empty()
-                        || words.ends_with(' ') && label.starts_with(char::is_lowercase)
-                })
-            });
-            if is_common && !has_article && !is_plural {
-                out.push_str("the ");
-            }
-            out.push_str(label);
-            // A name such as `stock` is a word, whereas `n0` and `api-v2` are identifiers.
-            let is_word = label != self.names.of(id)
-                && label.bytes().all(|c| c.is_ascii_lowercase() || c == b' ');
-            if let Some(initial) =
-                out.get_mut(..1).filter(|_| is_first && (role.is_some() || is_common || is_word))
-            {
-                initial.make_ascii_uppercase();
-            }
+            out.push_str(if has_article { self.of(id) } else { self.nouns.of(id) });
         })
+    }
+
+    /// The same for a whole sentence.
+    pub fn sentence(&self, text: &str) -> String {
+        let phrase = self.phrase(text);
+        if self.node_at(text).is_some() { self.capital(&phrase) } else { phrase }
     }
 
     /// A text in which a function writes something for each name of a node.
@@ -166,16 +184,6 @@ impl Labels {
     }
 }
 
-/// Turns a text that ends with the list `server 0, server 1 and ` into one that ends with `servers 0, 1 and `.
-fn with_one_noun(text: &str, role: &str) -> Option<String> {
-    let (start, second) = text.strip_suffix(" and ")?.rsplit_once(&format!(", {role} "))?;
-    let (noun, first) = start.rsplit_once(' ')?;
-    let lower = noun.to_lowercase();
-    let is_whole_list = !lower.strip_suffix(role)?.ends_with(", ");
-    let are_numbers = [first, second].iter().all(|number| number.parse::<u16>().is_ok());
-    (is_whole_list && are_numbers).then(|| format!("{} {first}, {second} and ", plural(noun)))
-}
-
 /// What a pattern calls single nodes, each after the name of the node.
 pub fn called(names: &Names, pattern: &dyn DynPattern) -> Vec<(String, String)> {
     let called = |id| Some((names.of(id).into(), pattern.label(id)?.into()));
@@ -217,7 +225,8 @@ mod tests {
         assert_eq!(labels.sentence("p1 and n0 wait"), "Payments and n0 wait");
 
         let services = [("orders", "o"), ("bus", "b")];
-        let roles = services.map(|(name, prefix)| Role { name, prefix, ..Role::NODE });
+        let mut roles = services.map(|(name, prefix)| Role { name, prefix, ..Role::NODE });
+        roles[0].is_proper_noun = true;
         let labels = Labels::new(&roles, &names(&roles, &[1, 1]), &[]);
         assert_eq!(labels.sentence("o0 cannot reach b0"), "Orders cannot reach the bus");
     }
@@ -225,10 +234,10 @@ mod tests {
     #[test]
     fn three_nodes_of_a_role_share_their_noun() {
         let labels = Labels::new(ROLES, &names(ROLES, &[1, 4, 2, 1]), &[]);
-        assert_eq!(labels.sentence("p0, p1 and p3 vote"), "Participants 0, 1 and 3 vote");
+        assert_eq!(labels.list(&[1, 2, 4].map(NodeId)), "participants 0, 1 and 3");
         assert_eq!(
-            labels.sentence("n0 asks k0, p0, p1 and p2"),
-            "n0 asks the coordinator, participant 0, participant 1 and participant 2"
+            labels.list(&[0, 1, 2].map(NodeId)),
+            "the coordinator, participant 0 and participant 1"
         );
     }
 

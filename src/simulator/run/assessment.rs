@@ -129,6 +129,11 @@ impl From<PropertyFrame> for Assessment {
 }
 
 impl Assessment {
+    /// What the literature calls the property, if its name has the form `Durability: no write is lost`.
+    pub fn term(&self) -> Option<&'static str> {
+        self.property.name.split_once(": ").map(|(term, _)| term)
+    }
+
     /// When it was violated, or since when it is stuck.
     pub fn broken_at(&self) -> Option<Time> {
         match &self.property.status {

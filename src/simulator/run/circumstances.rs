@@ -8,7 +8,7 @@ use kernel::ids::{Names, NodeId};
 use kernel::order::by_key;
 use pattern::sides::Sides;
 
-use crate::faults::words::{Tense, Words, grouped};
+use crate::faults::words::{Form, Words, grouped};
 use crate::faults::{Episode, Kind, Target};
 
 /// How many faults are named.
@@ -34,7 +34,7 @@ impl Past<'_> {
             parts.push(format!("the network loses {} of all messages", self.network.loss));
         }
         let Past { names, sides, actions, .. } = *self;
-        let words = Words { names, sides, actions, tense: Tense::Past };
+        let words = Words { names, sides, actions, form: Form::Past };
         parts.extend(self.faults(nodes).iter().map(|group| {
             let (what, from) = (words.clause(group), group[0].from);
             match group[0].until {

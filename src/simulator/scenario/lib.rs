@@ -249,7 +249,21 @@ impl Scenario {
             [] => (self.pattern.read)(&[]).ok()?,
             stated => stated.to_vec(),
         };
-        language.architecture(&statements.iter().map(String::as_str).collect::<Vec<_>>())
+        let lines = Vec::from_iter(statements.iter().map(String::as_str));
+        let mut architecture = language.architecture(&lines)?;
+
+        // The card of a block with one node stands for that node, so it has the name that sentences use.
+        let names = if self.given_names.is_empty() { None } else { self.names().ok() };
+        for (name, given) in &self.given_names {
+            let node = names.as_ref().and_then(|names| names.find(name));
+            if let Some(index) = node.and_then(|node| architecture.block_of(node))
+                && let block = &mut architecture.blocks[index]
+                && block.ids().eq(node)
+            {
+                block.label.clone_from(given);
+            }
+        }
+        Some(architecture)
     }
 
     /// The names of the nodes; the error says what is wrong with the parameters.

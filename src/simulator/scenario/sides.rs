@@ -25,9 +25,11 @@ pub(crate) fn has_partition(actions: &[Timed]) -> bool {
 /// [`of`] for any actions on the nodes of a scenario.
 pub(crate) fn for_actions(scenario: &Scenario, actions: &[Timed]) -> Sides {
     // Most runs of a review have no partition, and need not read their design again.
-    if !has_partition(actions) {
-        return Sides::default();
-    }
+    if has_partition(actions) { with_groups(scenario) } else { Sides::default() }
+}
+
+/// [`of`], with the groups of a design even if it has no partition.
+pub fn with_groups(scenario: &Scenario) -> Sides {
     let stored = places::stored(scenario);
     let stated = stored.iter().filter_map(|stored| match stored.fact {
         Fact::MainSide(index) => Some((stored.at, index)),
@@ -61,7 +63,7 @@ fn groups(scenario: &Scenario, design: &Architecture, stored: &[Stored]) -> Vec<
         // A block has its name with and without the nodes that it implies, such as its arbiter.
         for implied in [&block.auxiliary[..], &[]] {
             let nodes = block.ids().chain(implied.iter().copied()).collect();
-            groups.push(Group { kind: "", name: block.name.clone(), nodes });
+            groups.push(Group { kind: "", name: block.label.clone(), nodes });
         }
     }
     let regions = design.regions.iter().map(|region| &region.whole);

@@ -179,9 +179,9 @@ fn lasting_faults_are_told_briefly() {
          cut n0-n1 n2>n3 => 2 links are cut
          cut n0-n2 n1-n2 => the links from n2 to n0 and n1 are cut
          cut n0>n2 n1>n2 => 2 links are cut
-         link n0>n1 loss=5% => the link from n0 to n1 loses messages
+         link n0>n1 loss=5% => the link from n0 to n1 is losing messages
          link n0>n1 loss=5%; link n0>n1 loss=0% =>
-         link n0>n1 latency=700ms => the link from n0 to n1 has a latency of 700 ms
+         link n0>n1 latency=700ms => the latency of the link from n0 to n1 is 700 ms
          link n0>n1 latency=700ms; link n0>n1 latency=5ms =>
          swizzle n0 n1 over 9s => the messages of n0 and n1 are held at random
          swizzle n0 n1 over 1s =>",
@@ -196,11 +196,8 @@ fn a_partition_that_widens_is_told_once() {
         let all = faults::injected::injected(&*sim);
         Vec::from_iter(all.iter().map(|fault| faults::injected::describe(&*sim, fault))).join("; ")
     };
-    assert_eq!(told("n0 n1 | n2 n3 n4"), "n0 is cut off, since 1 s; n1 is cut off, since 2 s");
-    assert_eq!(
-        told("n1 n2 | n0 n3 n4"),
-        "n0 was cut off, 1 s to 2 s; n1 and n2 are cut off, since 2 s"
-    );
+    assert_eq!(told("n0 n1 | n2 n3 n4"), "n0 cut off since 1 s; n1 cut off since 2 s");
+    assert_eq!(told("n1 n2 | n0 n3 n4"), "n0 cut off, 1 s to 2 s; n1 and n2 cut off since 2 s");
 }
 
 #[test]

@@ -88,7 +88,7 @@ fn a_failover_that_fails_no_request_says_so() {
 #[test]
 fn one_client_that_is_locked_out_is_named() {
     let title = headline("lease\nat 5s cut c0-s0\nuntil 11s").lead;
-    assert_eq!(title, "Client 0's request has waited for 5.67 s");
+    assert_eq!(title, "A request from client 0 has waited for 5.67 s");
 
     let title = headline("lease clients=1\nat 5s cut c0-s0\nuntil 11s").lead;
     assert!(!title.contains("Client 0"), "{title:?}");
@@ -139,7 +139,7 @@ fn each_kind_leads_where_nothing_is_worse() {
         (
             "kafka acks=1\nat 2s partition p0 b0 | c0 b1 b2 k0 k1 g0\nuntil 20s",
             Kind::Data,
-            "36 acknowledged records were lost, as acks=1 allows",
+            "36 acknowledged records were lost",
         ),
         (
             "bully\nat 1s partition n4 | n0 n1 n2 n3\nuntil 8s",
@@ -163,7 +163,7 @@ fn each_kind_leads_where_nothing_is_worse() {
             Kind::Backlog,
             "messages wait for a consumer",
         ),
-        ("raft nodes=3 clients=0\nat 0s crash n0 n1\nuntil 9s", Kind::Blocked, " s blocked"),
+        ("raft nodes=3 clients=0\nat 0s crash n0 n1\nuntil 9s", Kind::Blocked, "blocked for 9 s"),
         (
             "bully\nat 1s partition n4 | n0 n1 n2 n3\nat 5s heal\nuntil 12s",
             Kind::Recovered,

@@ -56,14 +56,15 @@ impl Claims {
             let is_read = (reads || has(&["no write", "write outage"])).then_some(reads);
             self.outage =
                 Some(Outage { from: Time(end.0.saturating_sub(length.0)), length, is_read });
-        } else if has(&["waited for", " waiting for "]) {
-            self.waiting = if has(&["'s request"]) { 1 } else { size };
+        } else if has(&["waited for", " hanging for "]) {
+            self.waiting = if has(&["a request from"]) { 1 } else { size };
             self.longest_wait = duration(clause);
-        } else if has(&["slowest request"]) {
+        } else if has(&["slowest request", "slowest success"]) {
             self.slowest_success = Some(duration(clause));
         } else if has(&[
             "backlog of",
-            " of lag ",
+            " missing at ",
+            " not replicated in ",
             "consumer lag",
             "for a consumer",
             "to be delivered",

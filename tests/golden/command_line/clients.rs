@@ -16,7 +16,7 @@ at 1.5s heal
 at 4.995s input p0 send
 until 5s
 ";
-const LOSS: &str = "2 acknowledged records were lost, as acks=0 allows";
+const LOSS: &str = "2 acknowledged records were lost";
 const COUNT: &str = "2 acknowledged records lost, as acks=0 allows";
 
 #[track_caller]

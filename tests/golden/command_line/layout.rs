@@ -105,10 +105,7 @@ fn a_run_in_a_terminal_is_its_numbered_list_and_the_headline_of_check() {
         "{told}"
     );
     for text in [&told, &checked] {
-        assert!(
-            text.contains("\n  The link between n0 and n2 is cut, since 100 ms (cause)\n"),
-            "{text}"
-        );
+        assert!(text.contains("\n  Link between n0 and n2 cut since 100 ms (cause)\n"), "{text}");
     }
     assert!(!in_terminal(&["run", link.trim(), "--until=0.35s"]).contains("n1 is down"));
 

@@ -317,7 +317,7 @@ fn the_cause_and_the_fix_do_not_restate_the_injected_fault() {
     let comment = changed(WEB, &single_api()).review(FEW).1;
     let why = comment.lines().find(|it| it.contains("**Why:**")).expect(&comment);
     assert!(why.contains("with api down, ") && !why.contains("because api is down"), "{why}");
-    assert!(why.contains("Over the whole run, "), "{why}");
+    assert!(why.contains("Over the whole run: 48 of 84 requests failed"), "{why}");
     assert!(comment.contains("**Suggested fix:**") && !comment.contains("crash api"), "{comment}");
 }
 

@@ -78,7 +78,11 @@ fn a_given_time_keeps_the_totals_and_calls_no_healthy_block_down() {
 fn the_totals_count_requests_that_are_late_or_hang() {
     let patient = OUTAGE.replace("timeout=500ms", "timeout=60s").replace("crash", "pause");
     let late = patient.replace("restart", "resume").replace("succeed", "answered within 1s");
-    assert!(words(&late, &["--telling"]).contains("about 119 requests "));
+    let shown = words(&late, &["--telling"]);
+    assert!(
+        shown.contains("About 29% of the requests from guests took longer than 1 s"),
+        "{shown}"
+    );
 
     let hanging = patient.replace("at 9s restart desk\n", "");
     assert!(words(&hanging, &["--telling"]).contains(" for up to 17 s"));

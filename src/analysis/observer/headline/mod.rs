@@ -1,7 +1,7 @@
 //! The headline: one sentence about the gravest entry of a [`Story`], and its other entries as numbers.
 //!
 //! ```text
-//! 36 acknowledged records were lost, as acks=1 allows · 7 of 80 requests failed · 1.2 s outage
+//! 36 acknowledged records were lost · 7 of 80 requests failed · 1.2 s outage
 //! n2 took over after 456 ms · 27 requests succeeded
 //! ```
 //!
@@ -14,12 +14,11 @@ use std::fmt;
 
 use kernel::ids::RecordId;
 use kernel::prose;
-use pattern::labels::Labels;
 use run::Sim;
 use run::assessment::Assessment;
 use serde::Serialize;
 
-use crate::story::{Fact, Trigger};
+use crate::story::{Fact, Shown, Trigger, declared_results, is_client};
 use crate::{Kind, Report, Story, Tone};
 pub use numbers::Number;
 
@@ -50,22 +49,21 @@ struct Writer<'a> {
 }
 
 impl Headline {
-    /// The headline at the cursor, with the labels that pictures give to nodes.
+    /// The headline at the cursor.
     pub fn of(sim: &dyn Sim, assessments: &[Assessment], report: Option<&Report>) -> Headline {
-        Story::of(sim, assessments, report).headline(sim, sim.labels())
+        Story::of(sim, assessments, report).headline(sim)
     }
 }
 
 impl Story {
-    pub fn headline(&self, sim: &dyn Sim, labels: &Labels) -> Headline {
+    pub fn headline(&self, sim: &dyn Sim) -> Headline {
         let writer = Writer { story: self, sim };
-        let mut numbers = writer.numbers();
-        numbers.iter_mut().for_each(|number| number.label = labels.substitute(&number.label));
+        let numbers = writer.numbers();
         Headline {
             kind: self.kind(),
             tone: self.tone,
             size: self.lead().size,
-            lead: labels.sentence(&prose::sentence_case(&writer.sentence(), sim.names())),
+            lead: sim.labels().capital(&writer.sentence()),
             detail: numbers.iter().map(|number| format!(" · {number}")).collect(),
             numbers,
             property: self.broken.as_ref().map(|broken| broken.index),
@@ -73,36 +71,47 @@ impl Story {
         }
     }
 
-    /// What the pattern has done about the harm of the headline, or what it still waits for. It has the names of nodes.
+    /// What the pattern has done about the harm of the headline, or what it still waits for, as a clause.
     pub fn mechanism(&self, sim: &dyn Sim) -> Option<String> {
         match (&self.result, &self.outcomes[0].fact) {
             (_, Fact::HalfDone(blocks)) => {
                 let names = Vec::from_iter(blocks.iter().map(|block| &*self.parts[*block].name));
-                Some(format!("The step at {} never happened", prose::list(&names)))
+                Some(format!("the step at {} never happened", prose::list(&names)))
             }
-            // The numbers have the outage.
-            (Some(result), _) if result.declared.trigger == Trigger::Outage => None,
-            (Some(result), _) if self.headline_result().is_none() => {
+            (Some(result), _)
+                if self.headline_result().is_none() && !self.tells_twice(result, sim) =>
+            {
                 Some(Writer { story: self, sim }.result(result))
             }
-            (None, Fact::Kept { awaited: Some(awaited), .. }) => Some(message(awaited).into()),
+            (None, Fact::Kept { awaited: Some(awaited), .. } | Fact::Blocked(awaited)) => {
+                Some(message(awaited, sim))
+            }
             _ => None,
         }
     }
 
-    /// The first violation, if the headline counts such cases.
-    pub fn example(&self) -> Option<&str> {
-        let broken = self.broken.as_ref().filter(|broken| broken.times > 0)?;
-        (!self.quotes_violation()).then(|| message(&broken.assessment))
+    /// Whether a result only repeats what the headline and its numbers have counted.
+    fn tells_twice(&self, result: &Shown, sim: &dyn Sim) -> bool {
+        match (&result.declared.trigger, &self.lead().fact) {
+            (Trigger::Outage | Trigger::Backlog, _) => true,
+            (Trigger::State(..), Fact::Failures) => {
+                result.nodes.iter().all(|node| is_client(sim, *node))
+            }
+            (trigger, Fact::Harmed(count)) => {
+                trigger.is_property() && self.broken.as_ref().is_some_and(|it| it.denies(count))
+            }
+            _ => false,
+        }
     }
 
-    /// The pattern's own sentence for the broken property, in the present tense.
-    pub(crate) fn property_clause(&self, sim: &dyn Sim) -> Option<String> {
-        let result = self.result.as_ref().filter(|result| result.declared.trigger.is_property())?;
-        Some(Writer { story: self, sim }.declared(result, true))
+    /// The pattern's own sentence for a broken property, in the present tense.
+    pub(crate) fn property_clause(&self, sim: &dyn Sim, found: &Assessment) -> Option<String> {
+        let nodes = &found.violation.as_ref()?.nodes;
+        let shown = Shown::of_property(&declared_results(sim.info()), found, nodes, self.now)?;
+        Some(Writer { story: self, sim }.declared(&shown, true))
     }
 
-    /// The declared result in the present tense, or else the violation, with the names of nodes. It is a step of the list.
+    /// The declared result in the present tense, or else the violation. It is a step of the list.
     pub fn result_step(&self, sim: &dyn Sim) -> String {
         // The headline has the declared sentence, so the list gives the example.
         let is_event =
@@ -110,26 +119,17 @@ impl Story {
         let declared = self.result.as_ref().filter(|result| !is_event(&result.declared.trigger));
         match (declared, &self.broken) {
             (Some(result), _) => Writer { story: self, sim }.declared(result, true),
-            (None, Some(broken)) => message(&broken.assessment).into(),
+            (None, Some(broken)) => message(&broken.assessment, sim),
             (None, None) => String::new(),
-        }
-    }
-
-    /// Whether the sentence is the message of the violation, or the pattern's own words for it.
-    fn quotes_violation(&self) -> bool {
-        match self.headline_result() {
-            Some(result) => result.declared.trigger.is_property(),
-            None => {
-                matches!(self.lead().fact, Fact::Broken)
-                    && self.broken.as_ref().is_some_and(|it| it.times <= 1 && !it.is_past())
-            }
         }
     }
 }
 
-fn message(assessment: &Assessment) -> &str {
+/// What the check of a property has reported.
+fn message(assessment: &Assessment, sim: &dyn Sim) -> String {
     let violation = assessment.violation.as_ref();
-    violation.map_or(assessment.property.name, |it| &it.message).trim_end_matches('.')
+    let text = violation.map_or(assessment.property.name, |it| &it.message);
+    sim.labels().phrase(text.trim_end_matches('.'))
 }
 
 impl fmt::Display for Headline {

@@ -8,9 +8,8 @@ use pattern::statistics::{Counted, counters, outcomes};
 use run::assessment::{PropertyResult, label};
 
 use super::Writer;
-use super::sentence::{overdue_noun, time};
-use crate::harms::term;
-use crate::story::{Broken, Durability, Fact, MANY_MIN, Outcome, Price, Purpose, Trigger};
+use super::sentence::{overdue_noun, slowest_noun, time};
+use crate::story::{Broken, Durability, Fact, MANY_MIN, Outcome, Price, Purpose};
 use crate::{Kind, Story, Tone};
 
 /// `7 of 80` `requests failed`. The verdict on a property has only a label.
@@ -46,7 +45,7 @@ impl Writer<'_> {
         for outcome in &story.outcomes {
             let is_lead = std::ptr::eq(outcome, story.lead());
             let is_said = match (result, &outcome.fact) {
-                (_, Fact::Broken | Fact::Blocked(_) | Fact::Kept { .. }) => false,
+                (_, Fact::Broken | Fact::Kept { .. }) => false,
                 (Some(result), _) => result.repeats(outcome),
                 (None, _) => is_lead && !story.hides_backlog(),
             };
@@ -57,7 +56,8 @@ impl Writer<'_> {
         // A result of the pattern's own does not say what the users got.
         let is_of_users =
             |it: &Outcome| matches!(it.kind, Kind::Failures | Kind::Outage | Kind::Well);
-        let is_quiet = result.is_some() || story.kind() == Kind::Backlog && !story.hides_backlog();
+        let is_own = result.is_some_and(|result| !result.declared.trigger.is_property());
+        let is_quiet = is_own || story.kind() == Kind::Backlog && !story.hides_backlog();
         if is_quiet && story.is_withstood && !story.outcomes.iter().any(is_of_users) {
             add(Tone::Neutral, self.served());
         }
@@ -81,49 +81,62 @@ impl Writer<'_> {
         let size = outcome.size.unwrap_or(0);
         let so_far = if outcome.is_ongoing() { " so far" } else { "" };
         vec![match &outcome.fact {
-            Fact::Harmed { count, .. } if count.is_partial => {
+            Fact::Harmed(count) if count.is_partial => {
                 (format!("at least {}", number(size)), count.label())
             }
-            Fact::Harmed { count, .. } => (number(size), count.label()),
+            Fact::Harmed(count) => (number(size), count.label()),
             Fact::Lost(singular) => counted(size, singular, "lost"),
             Fact::Repeated(block, repeats) => {
                 let often = if repeats.is_twice { "twice" } else { "more than once" };
                 let in_block = || format!("applied in {}", parts[*block].name);
-                (number(size), format!("{} {often}", repeats.fact.clone().unwrap_or_else(in_block)))
+                let fact = repeats.fact.clone().unwrap_or_else(in_block);
+                counted(size, "request", &format!("{fact} {often}"))
             }
-            Fact::HalfDone(_) => (number(size), "left half done".into()),
+            Fact::HalfDone(_) => counted(size, "request", "left half done"),
             Fact::Misjudged(detection) => {
                 counted(size, &format!("running {}", detection.noun), detection.verdict)
             }
             Fact::Broken => {
-                let verdict = self.story.broken.as_ref().and_then(|broken| self.verdict(broken));
-                return Vec::from_iter(verdict.map(|verdict| (String::new(), verdict)));
+                return Vec::from_iter(self.story.broken.iter().filter_map(|it| self.verdict(it)));
             }
             Fact::Failures => return self.unserved(),
             Fact::Outage(gap) => {
                 let length =
                     if gap.is_ongoing { now.since(Time(gap.from)).0 } else { gap.duration };
-                match gap.is_of_all_requests() {
-                    true => (time(length), format!("outage{so_far}")),
-                    false => (time(length), format!("{} outage{so_far}", gap.noun())),
+                let class = if gap.is_of_all_requests() {
+                    String::new()
+                } else {
+                    format!("{} ", gap.noun())
+                };
+                match gap.has_rivals && !gap.is_ongoing {
+                    true => (time(length), format!("for the longest {class}outage")),
+                    false => (time(length), format!("{class}outage{so_far}")),
                 }
             }
             Fact::Waiting { .. } => {
                 let up_to = prose::agree(size, "", "up to ");
-                let wait = format!("waiting for {up_to}{}", time(service.longest_open_wait));
+                let wait = format!("hanging for {up_to}{}", time(service.longest_open_wait));
                 counted(size, overdue_noun(service), &wait)
             }
+            Fact::Late(_, limit) => {
+                let limit = prose::exact_duration(*limit);
+                let label = format!("{} took over {limit}", noun(size, "request"));
+                (format!("about {}", number(size)), label)
+            }
+            Fact::RivalLeaders(length) => (time(length.0), "with more than one leader".into()),
             Fact::Slow => return self.slow(),
             // The lag of a replica that is down only repeats the fault.
             Fact::Backlog(_, true) if self.story.is_withstood => return Vec::new(),
             Fact::Backlog(backlog, _) => match backlog.furthest_replica {
-                Some((replica, lag)) => {
-                    counted(lag, "write", &format!("of lag at {}", self.sim.names().of(replica)))
-                }
+                Some((replica, lag)) => counted(
+                    lag,
+                    "write",
+                    &format!("missing at {}", self.sim.labels().nouns().of(replica)),
+                ),
                 None => (number(size), noun(size, backlog.noun)),
             },
             Fact::Lag(store) => {
-                counted(size, "write", &format!("of lag in {}", parts[*store].name))
+                counted(size, "write", &format!("not replicated in {}", parts[*store].name))
             }
             Fact::Silence { length, .. } => {
                 (time(length.0), format!("with nothing served{so_far}"))
@@ -173,7 +186,7 @@ impl Writer<'_> {
         let service = &self.story.service;
         let (longest, late) =
             (time(service.longest_wait), format!("about {}", number(service.late)));
-        let slowest = (longest.clone(), "for the slowest request".into());
+        let slowest = (longest.clone(), format!("for the slowest {}", slowest_noun(service)));
         match self.story.lead().fact {
             _ if service.late < MANY_MIN => vec![slowest],
             Fact::Slow => vec![slowest, (late, "requests were slow".into())],
@@ -196,7 +209,8 @@ impl Writer<'_> {
         let is_hidden = (service.failed + service.rejected) * 2 < service.requests;
         let mut loads = parts.iter().filter(|part| part.kind == "load" && is_hidden);
         all.extend(loads.find(|load| outcomes(load).failed * 2 > load.requests).map(|load| {
-            share(outcomes(load).failed, load.requests, &format!("from {} failed", load.name))
+            let share = prose::share(outcomes(load).failed, load.requests);
+            (share, format!("of the requests from {} failed", load.name))
         }));
         all
     }
@@ -205,39 +219,52 @@ impl Writer<'_> {
     fn price(&self) -> Option<Labelled> {
         Some(match self.story.price? {
             Price::Pause(length) => (time(length.0), "without a success".into()),
-            Price::Slower([before, during]) => {
-                (time(during.0), format!("mean latency, up from {}", time(before.0)))
-            }
+            Price::Slower([before, during]) => (
+                time(during.0),
+                format!("mean latency under the fault, up from {}", time(before.0)),
+            ),
             Price::Tail => {
                 (time(self.story.service.longest_wait), "for the slowest request".into())
             }
         })
     }
 
-    /// The result of the broken property, which is named unless one of the two sentences is about it.
-    fn verdict(&self, broken: &Broken) -> Option<String> {
+    /// The result of the broken property.
+    fn verdict(&self, broken: &Broken) -> Option<Labelled> {
         let (story, found) = (self.story, &broken.assessment);
-        let is_lead =
-            story.headline_result().is_none() && matches!(story.lead().fact, Fact::Broken);
-        let is_headline = is_lead || story.quotes_violation();
-        let trigger = story.result.as_ref().map(|result| &result.declared.trigger);
-        let is_told = is_headline || trigger.is_some_and(Trigger::is_property);
-        let (name, result) = (term(found), label(found));
+        let is_told = story.result.as_ref().is_some_and(|it| it.declared.trigger.is_property());
+        let is_headline = match story.headline_result() {
+            Some(_) => is_told,
+            None => matches!(story.lead().fact, Fact::Broken),
+        };
 
         let broken_at = found.broken_at().unwrap_or_default();
-        let ahead = if broken_at > story.now { " if the run goes on" } else { "" };
-        let at = format!("{}{ahead}", prose::clock(broken_at));
-        let verdict = match found.result {
-            PropertyResult::Violated => format!("{result} at {at}"),
-            PropertyResult::Stuck => format!("{result} since {at}"),
+        let is_ahead = broken_at > story.now;
+        let at = prose::clock(broken_at);
+        let result = match (found.result, &broken.breach) {
+            (PropertyResult::Limitation, _) if is_headline => label(found).into(),
             // Beside a sentence about something else, a bare “known limitation” would be taken for that.
-            PropertyResult::Limitation if is_told && !is_headline => return None,
-            _ if !is_told => {
-                let tense = if broken.is_past() { "did" } else { "does" };
-                return Some(format!("“{name}” {tense} not hold ({result})"));
+            (PropertyResult::Limitation, _) => {
+                let told = format!("{}: {}", label(found), self.broken(broken));
+                return (!is_told).then_some((String::new(), told));
             }
-            _ => result.to_string(),
+            _ if is_ahead && is_headline => return None,
+            _ if is_ahead => "broken if the run goes on".into(),
+            (PropertyResult::Stuck, _) => format!("stuck since {at}"),
+            (PropertyResult::Violated, Some(_)) => format!("broken at {at}"),
+            (PropertyResult::Violated, None) => format!("violated at {at}"),
+            _ if is_headline => label(found).into(),
+            _ => format!("broken ({})", label(found)),
         };
-        Some(if is_told { verdict } else { format!("“{name}” {verdict}") })
+
+        let subject = match &broken.breach {
+            Some(_) if found.is_stuck() => "recovery".into(),
+            Some(_) => "promise".into(),
+            None if is_headline && found.result != PropertyResult::Violated => {
+                return Some((String::new(), result));
+            }
+            None => found.term().map_or("guarantee".into(), |term| format!("“{term}”")),
+        };
+        Some((String::new(), format!("{subject} {result}")))
     }
 }

@@ -4,12 +4,13 @@ use kernel::ids::NodeId;
 use kernel::prose::{self, agree, count, number};
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
+use pattern::clients::Breach;
 use pattern::ledger::{Class, HANDOVER};
 use pattern::statistics::{failing_operation, outcomes};
 use run::faults;
 use scenario::wording::{captures, fill};
 
-use super::{Writer, message};
+use super::Writer;
 use crate::story::{Broken, Fact, Outcome, Purpose, Shown, Trigger};
 use crate::{Harm, Kind, Service, Story};
 
@@ -51,8 +52,8 @@ impl Writer<'_> {
             }
             _ => None,
         };
-        let name =
-            |index: usize| result.nodes.get(index).map(|node| sim.names().of(*node).to_owned());
+        let labels = sim.labels();
+        let name = |index: usize| Some(labels.nouns().of(*result.nodes.get(index)?).to_owned());
 
         let template = if is_present { &result.declared.present } else { &result.declared.past };
         let backlog = self.story.service.largest_backlog();
@@ -64,12 +65,12 @@ impl Writer<'_> {
             ("other", _) => name(1),
             ("nodes", _) => {
                 let named = sim.names().ids().filter(|id| result.nodes.contains(id));
-                Some(prose::list_at_most(&Vec::from_iter(named.map(|id| sim.names().of(id))), 4))
+                Some(labels.list(&Vec::from_iter(named)))
             }
             ("count", _) => Some(number(size)),
             ("time", trigger) if trigger.is_property() => Some(roughly(result.time)),
             ("time", _) => Some(prose::duration(result.time)),
-            ("edge", Trigger::Breaker(edge)) => Some(prose::edge(&self.story.parts[*edge].name)),
+            ("edge", Trigger::Breaker(edge)) => Some(self.story.parts[*edge].name.clone()),
             (_, Trigger::State(..)) => {
                 let fields = result.nodes.iter().flat_map(|node| sim.node(*node).view.fields);
                 let mut values: Vec<String> =
@@ -81,21 +82,21 @@ impl Writer<'_> {
                 .iter()
                 .flatten()
                 .find(|(name, _)| name == field)
-                .map(|(_, value)| value.clone()),
+                .map(|(_, value)| labels.phrase(value)),
         })
     }
 
     fn outcome(&self, outcome: &Outcome) -> String {
         let Story { service, parts, now, .. } = self.story;
-        let (size, name) = (outcome.size.unwrap_or(0), |node| self.sim.names().of(node));
+        let size = outcome.size.unwrap_or(0);
+        let name = |node| self.sim.labels().nouns().of(node);
         let were = agree(size, "was", "were");
         match &outcome.fact {
-            Fact::Harmed { count: harmed, is_allowed } => {
+            Fact::Harmed(harmed) => {
                 let at_least = if harmed.is_partial { "at least " } else { "" };
                 let acknowledged = if harmed.harm == Harm::Lost { "acknowledged " } else { "" };
                 let subjects = count(size, &format!("{acknowledged}{}", harmed.noun));
-                let permission = if *is_allowed { harmed.permission() } else { String::new() };
-                format!("{at_least}{subjects} {were} {}{permission}", harmed.verb)
+                format!("{at_least}{subjects} {were} {}", harmed.verb)
             }
             Fact::Lost(noun) => format!("{} {were} lost", count(size, noun)),
             Fact::Repeated(block, repeats) => {
@@ -111,7 +112,15 @@ impl Writer<'_> {
                 let all = count(detection.running, &format!("running {}", detection.noun));
                 format!("{} of {all} are {}", number(size), detection.verdict)
             }
-            Fact::Broken => self.story.broken.as_ref().map(broken).unwrap_or_default(),
+            Fact::Broken => {
+                self.story.broken.as_ref().map(|it| self.broken(it)).unwrap_or_default()
+            }
+            Fact::RivalLeaders(length) => format!("several nodes led for {}", time(length.0)),
+            Fact::Late(load, limit) => {
+                let (load, limit) = (&parts[*load], prose::exact_duration(*limit));
+                let share = prose::share(size, load.requests);
+                format!("about {share} of the requests from {} took longer than {limit}", load.name)
+            }
             Fact::Failures => {
                 let (part, verb) = self.failures()[0];
                 let (part, all) = (number(part), count(service.requests, "request"));
@@ -128,14 +137,16 @@ impl Writer<'_> {
             }
             Fact::Waiting { lone: Some(client) } => {
                 let wait = time(service.longest_open_wait);
-                format!("{}'s request has waited for {wait}", name(*client))
+                format!("a request from {} has waited for {wait}", name(*client))
             }
             Fact::Waiting { lone: None } => {
                 let waited = agree(size, "has waited for", "have waited for up to");
                 let waiting = count(size, overdue_noun(service));
                 format!("{waiting} {waited} {}", time(service.longest_open_wait))
             }
-            Fact::Slow => format!("the slowest request took {}", time(service.longest_wait)),
+            Fact::Slow => {
+                format!("the slowest {} took {}", slowest_noun(service), time(service.longest_wait))
+            }
             Fact::Backlog(backlog, _) => match backlog.furthest_replica {
                 Some((replica, lag)) => {
                     format!("{} lags by {}", name(replica), count(lag, "write"))
@@ -163,7 +174,10 @@ impl Writer<'_> {
                 let (calls, block) = (count(parts[*block].requests, "call"), &parts[*block].name);
                 format!("{} of {calls} to {block} failed", number(size))
             }
-            Fact::Blocked(found) => message(found).into(),
+            Fact::Blocked(found) => {
+                let length = time(now.since(found.blocked_since.unwrap_or(*now)).0);
+                format!("progress has been blocked for {length}")
+            }
             Fact::Leaderless => "there is no leader".into(),
             Fact::Stall { noun, length, .. } => {
                 format!("{} piled up for {}", prose::plural(noun), time(length.0))
@@ -176,6 +190,22 @@ impl Writer<'_> {
             Fact::Kept { is_checked: false, .. } => "nothing to check yet".into(),
             Fact::Kept { .. } if outcome.kind == Kind::Well => "no guarantee broken".into(),
             Fact::Kept { .. } => "no guarantee broken so far".into(),
+        }
+    }
+
+    /// A check's own message is no headline: it is about its first case, and in the present tense.
+    pub(super) fn broken(&self, broken: &Broken) -> String {
+        let name = broken.assessment.property.name;
+        match (&broken.declared, &broken.breach) {
+            _ if broken.assessment.broken_at() > Some(self.story.now) => {
+                format!("“{name}” will be broken if the run goes on")
+            }
+            (Some(declared), _) => self.result(declared),
+            (_, Some(Breach::Event(sentence))) => sentence.clone(),
+            (_, Some(Breach::Cases { noun, fate })) if broken.times > 0 => {
+                format!("{} {fate}", count(broken.times, noun))
+            }
+            _ => format!("“{name}” was broken"),
         }
     }
 
@@ -216,14 +246,14 @@ impl Writer<'_> {
     fn purpose(&self, purpose: Purpose, kind: Kind) -> String {
         match purpose {
             Purpose::Led(times) if times.one == times.total() => {
-                format!("exactly one leader for {}", time(times.one.0))
+                format!("there was exactly one leader for {}", time(times.one.0))
             }
             Purpose::Led(times) => {
                 let [part, whole] = prose::durations([times.one, times.total()]);
-                format!("exactly one leader for {part} of {whole}")
+                format!("there was exactly one leader for {part} of {whole}")
             }
             Purpose::Watched(_, Some((node, took))) if kind == Kind::Well => {
-                let node = self.sim.names().of(node);
+                let node = self.sim.labels().nouns().of(node);
                 format!("the crash of {node} was detected within {}", time(took.0))
             }
             Purpose::Watched(detection, _) if detection.running == 1 => {
@@ -237,22 +267,17 @@ impl Writer<'_> {
     }
 }
 
-fn broken(broken: &Broken) -> String {
-    let name = broken.assessment.property.name;
-    match broken.assessment.lasted.unwrap_or_default() {
-        _ if broken.times > 1 => format!("“{name}” was broken {}", prose::times(broken.times)),
-        // A message is in the present tense, which would be untrue of what is over.
-        lasted if broken.is_past() => format!("“{name}” did not hold for {}", roughly(lasted)),
-        _ => message(&broken.assessment).into(),
-    }
-}
-
 pub(super) fn overdue_noun(service: &Service) -> &'static str {
     match service.overdue_class {
         Some(Class::Read) => "read",
         Some(Class::Write) => "write",
         Some(Class::Request) | None => "request",
     }
+}
+
+/// Only the latencies of served requests are known, and one that failed may have taken longer.
+pub(super) fn slowest_noun(service: &Service) -> &'static str {
+    if service.failed + service.rejected > 0 { "success" } else { "request" }
 }
 
 pub(super) fn time(micros: u64) -> String {

@@ -26,6 +26,7 @@ use kernel::action::Action;
 use kernel::host::Status;
 use kernel::ids::{NodeId, RecordId};
 use kernel::time::Time;
+use pattern::clients::{Breach, Glossary};
 use pattern::declare::Outline;
 use pattern::figure::Figure;
 use pattern::ledger::{self, Ledger};
@@ -34,7 +35,7 @@ use run::Sim;
 use run::assessment::{Assessment, PropertyResult, ongoing_results};
 use run::faults::injected::{Fault, injected};
 use run::faults::{self, Episode};
-use run::frame::PropertyStatus;
+use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::{Scenario, drain};
 
 use crate::{Count, Harm, Report, Service};
@@ -60,7 +61,7 @@ pub struct Story {
     /// What the pattern has found to keep requests from being served now.
     pub obstacle: Option<&'static str>,
     pub(crate) service: Service,
-    /// The metrics of the blocks of a design.
+    /// The metrics of the blocks and edges of a design, under their labels.
     pub(crate) parts: Vec<Statistics>,
     pub(crate) durability: Durability,
     /// What the faults have cost the requests that succeeded.
@@ -78,6 +79,10 @@ pub struct Broken {
     pub nodes: Vec<NodeId>,
     /// How often it was broken, if it is a promise of a design about data.
     pub times: u64,
+    /// What that means, if it is a promise of a design.
+    pub(crate) breach: Option<Breach>,
+    /// The pattern's sentence for it.
+    pub(crate) declared: Option<Shown>,
 }
 
 /// What is known about acknowledged data, apart from counted losses.
@@ -116,9 +121,15 @@ impl Story {
         let testimony = sim.testimony();
         let ledger = ledger::of(&testimony);
         let service = Service::of(sim, ledger);
-        let parts = sim.statistics();
+        let glossary = testimony.glossary.as_deref();
+        let parts = labelled_parts(sim, glossary);
         let episodes = faults::of(sim);
-        let broken = Broken::of(sim, assessments, &parts, ledger);
+        let declared = declared_results(sim.info());
+        let mut broken = Broken::of(sim, assessments, &parts, ledger, glossary);
+        if let Some(broken) = &mut broken {
+            broken.declared =
+                Shown::of_property(&declared, &broken.assessment, &broken.nodes, sim.now());
+        }
         let evidence = Evidence {
             sim,
             assessments,
@@ -130,7 +141,6 @@ impl Story {
             broken: broken.as_ref(),
         };
 
-        let declared = declared_results(sim.info());
         let outcomes = outcomes::of(&evidence, testimony.detection, &declared);
         let result = results::shown(&evidence, &outcomes, declared);
         let durability = evidence.durability();
@@ -159,17 +169,34 @@ impl Story {
     pub(crate) fn lead(&self) -> &Outcome {
         let find = |is_meant: fn(&Fact) -> bool| self.outcomes.iter().find(|it| is_meant(&it.fact));
         let first = &self.outcomes[0];
-        // A promise about requests counts them only up to its violation, so their total takes its place.
-        let is_objective = matches!(first.fact, Fact::Broken)
-            && !self.parts.is_empty()
-            && self.broken.as_ref().is_some_and(|broken| broken.times == 0);
-        let failures = find(|fact| matches!(fact, Fact::Failures));
-        let lead = failures.filter(|_| is_objective).unwrap_or(first);
+        // “3 reads were stale” says more than the guarantee that they break.
+        let is_its_count = |it: &&Outcome| match (&first.fact, &it.fact, &self.broken) {
+            (Fact::Broken, Fact::Harmed(count), Some(broken)) => broken.denies(count),
+            _ => false,
+        };
+        if let Some(counted) = self.outcomes.iter().find(is_its_count) {
+            return counted;
+        }
+
+        // A promise about requests is a limit on what the tally measures, and that says more.
+        let is_limit = matches!(first.fact, Fact::Broken)
+            && self.broken.as_ref().is_some_and(|broken| match broken.breach {
+                Some(Breach::Objective { .. }) => true,
+                Some(Breach::Event(_)) => broken.times == 0 && broken.assessment.is_stuck(),
+                _ => false,
+            });
+        let felt = find(|fact| {
+            matches!(fact, Fact::Failures | Fact::Outage(_) | Fact::Waiting { .. } | Fact::Late(..))
+        });
+        let lead = felt.filter(|_| is_limit).unwrap_or(first);
+        if !is_limit && !matches!(lead.fact, Fact::Failures) {
+            return lead;
+        }
 
         // Callers that wait forever have few failures to count.
-        let waiting = find(|fact| matches!(fact, Fact::Waiting { .. }));
-        let outnumbers = |it: &&Outcome| matches!(lead.fact, Fact::Failures) && it.size > lead.size;
-        waiting.filter(outnumbers).unwrap_or(lead)
+        let is_rival = |it: &&Outcome| matches!(it.fact, Fact::Waiting { .. } | Fact::Late(..));
+        let largest = self.outcomes.iter().filter(is_rival).max_by_key(|it| it.size);
+        largest.filter(|it| it.size > lead.size).unwrap_or(lead)
     }
 
     /// The result, if the headline states it: there is no harm, or the result is that harm.
@@ -253,6 +280,24 @@ impl Story {
     }
 }
 
+/// The metrics of a design's blocks and edges, each under the label that pictures give it.
+fn labelled_parts(sim: &dyn Sim, glossary: Option<&dyn Glossary>) -> Vec<Statistics> {
+    let mut parts = sim.statistics();
+    for (part, label) in parts.iter_mut().zip(glossary.map_or(Vec::new(), Glossary::labels)) {
+        part.name = label;
+    }
+    // The only node of a block can have been given a name of its own.
+    for (part, role) in parts.iter_mut().zip(0..sim.info().roles.len()) {
+        let nodes = sim.names().ids().filter(|id| usize::from(sim.roles()[id.index()]) == role);
+        if let [only] = Vec::from_iter(nodes)[..]
+            && let Some(label) = sim.labels().other_than_name(only)
+        {
+            part.name = label.into();
+        }
+    }
+    parts
+}
+
 /// What clients have seen. A design counts its damage itself.
 pub fn report_of(sim: &dyn Sim) -> Option<Report> {
     if sim.language().is_some() { None } else { crate::observe(sim) }
@@ -298,6 +343,7 @@ impl Broken {
         assessments: &[Assessment],
         parts: &[Statistics],
         ledger: &Ledger,
+        glossary: Option<&dyn Glossary>,
     ) -> Option<Broken> {
         let breaches = Breaches::of(sim, parts);
         let index = gravest(assessments, &breaches)?;
@@ -316,7 +362,19 @@ impl Broken {
             assessment: assessment.clone(),
             nodes,
             times: breaches.count(assessment),
+            // The caller may have left out other assessments.
+            breach: glossary.and_then(|glossary| {
+                let is_it = |known: &PropertyFrame| known.id == assessment.property.id;
+                let property = sim.properties().iter().position(is_it)?;
+                Some(glossary.breach(property, &|block| parts[block].name.clone()))
+            }),
+            declared: None,
         })
+    }
+
+    /// Whether the property rules out a counted harm.
+    pub(crate) fn denies(&self, count: &Count) -> bool {
+        count.properties.contains(&self.assessment.property.id)
     }
 
     /// Whether it is a limitation that has ended.

@@ -13,7 +13,7 @@ use pattern::ledger::{self, Ledger};
 use run::Sim;
 use run::faults::injected::{self, Fault};
 
-use super::outcomes::{OUTAGE_MIN, stall_of};
+use super::outcomes::{OUTAGE_MIN, slower_than, stall_of};
 use super::results::has_opened_breaker;
 use super::{Breaches, Fact, Kind, Outcome, Story, Tone, Trigger, report_of};
 
@@ -27,6 +27,8 @@ const FAULTS_MAX: usize = 6;
 const CHANCE_DIVISOR: u64 = 5;
 /// Two lengths of time that differ by at most this fraction are the same.
 const TIME_DIVISOR: u64 = 20;
+/// The same for median latencies, which other random delays move by a bucket of their histogram.
+const LATENCY_DIVISOR: u64 = 4;
 
 /// What reruns have shown of the faults of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -90,17 +92,26 @@ impl Story {
         };
 
         let with_tolerance = |outcome: &Outcome| {
-            use Fact::{Outage, Silence, Slow, Stall, Vacancy, Waiting};
+            use Fact::{Outage, RivalLeaders, Silence, Slow, Stall, Vacancy, Waiting};
             let is_time = matches!(
                 outcome.fact,
-                Outage(_) | Waiting { .. } | Slow | Vacancy { .. } | Stall { .. } | Silence { .. }
+                Outage(_)
+                    | RivalLeaders(_)
+                    | Waiting { .. }
+                    | Slow
+                    | Vacancy { .. }
+                    | Stall { .. }
+                    | Silence { .. }
             );
             let size = size(outcome);
             (size, if is_time { size / TIME_DIVISOR } else { 0 })
         };
         // A stall is an outcome only in a run without graver ones.
         let stall = longest_stall(ledger);
-        let all = self.outcomes.iter().map(with_tolerance).chain([(stall, stall / TIME_DIVISOR)]);
+        // So is a rise in latency, as behind a dependency that requests can do without.
+        let median = ledger.latency().quantile(500).unwrap_or_default().0;
+        let unlisted = [(stall, stall / TIME_DIVISOR), (median, median / LATENCY_DIVISOR)];
+        let all = self.outcomes.iter().map(with_tolerance).chain(unlisted);
         Sizes {
             headline,
             result,
@@ -177,7 +188,9 @@ impl Story {
                 let waits = ledger.waiting().map(|request| sim.now().since(request.since));
                 waits.filter(|wait| *wait > ledger::OVERDUE_MIN).map(|wait| wait.0).sum()
             }
+            Fact::Late(load, limit) => slower_than(&other.parts[*load], *limit),
             Fact::Slow => service.longest_wait,
+            Fact::RivalLeaders(_) => ledger.leadership().up_to(sim.now()).several.0,
             Fact::Vacancy { .. } => ledger.leadership().up_to(sim.now()).none.0,
             Fact::Stall { .. } => longest_stall(ledger),
             Fact::Blocked(own) => {
@@ -187,7 +200,7 @@ impl Story {
                 sim.assess().iter().any(is_blocked).into()
             }
             // A request that is still open can leave a loss uncounted, although it has happened there too.
-            Fact::Harmed { .. }
+            Fact::Harmed(_)
                 if alike.clone().next().is_none()
                     && self.violated().is_some()
                     && self.violations_in(other, sim) > 0 =>

@@ -16,6 +16,7 @@ use pattern::declare::Info;
 use pattern::statistics::Statistics;
 use pattern::telemetry::Reason;
 use run::Sim;
+use run::assessment::Assessment;
 use run::faults::Episode;
 use scenario::sandbox::Declaration;
 use scenario::wording::captures;
@@ -197,6 +198,38 @@ impl Trigger {
 }
 
 impl Shown {
+    /// The result that is about a broken property, unless its violation is still to come.
+    pub(crate) fn of_property(
+        all: &[Declared],
+        found: &Assessment,
+        nodes: &[NodeId],
+        now: Time,
+    ) -> Option<Shown> {
+        let declared = all.iter().find(|result| {
+            matches!(&result.trigger, Trigger::Broken(id) | Trigger::Violated(id) | Trigger::Expected(id)
+                if id == found.property.id)
+        })?;
+        Some(Shown {
+            is_current: !found.property.over && !matches!(declared.trigger, Trigger::Violated(_)),
+            nodes: nodes.to_vec(),
+            time: found.lasted.unwrap_or_default(),
+            since: found.broken_at().filter(|since| *since <= now)?,
+            ..Shown::of(declared)
+        })
+    }
+
+    fn of(declared: &Declared) -> Shown {
+        Shown {
+            declared: declared.clone(),
+            is_current: true,
+            nodes: Vec::new(),
+            deposed: None,
+            time: Duration::ZERO,
+            record: None,
+            since: Time::ZERO,
+        }
+    }
+
     /// Whether it states an outcome in the pattern's own words.
     pub(crate) fn repeats(&self, outcome: &Outcome) -> bool {
         match (&self.declared.trigger, &outcome.fact) {
@@ -226,11 +259,9 @@ pub(super) fn shown(
     }
 
     // A property that is declared has its place among the results. Any other one outranks them, if it is the gravest outcome.
-    let is_declared =
-        |result: &Declared| result.trigger.is_property() && run.find(result, outcomes).is_some();
     let is_news =
         matches!((&first.fact, first.kind), (Fact::Broken, Kind::Guarantee) | (_, Kind::Anomaly));
-    if is_news && !declared.iter().any(is_declared) {
+    if is_news && run.broken.is_none_or(|broken| broken.declared.is_none()) {
         return None;
     }
 
@@ -264,24 +295,11 @@ pub(super) fn shown(
 
 impl Evidence<'_> {
     fn find(&self, declared: &Declared, outcomes: &[Outcome]) -> Option<Shown> {
-        let plain = Shown {
-            declared: declared.clone(),
-            is_current: true,
-            nodes: Vec::new(),
-            deposed: None,
-            time: Duration::ZERO,
-            record: None,
-            since: Time::ZERO,
-        };
+        let plain = Shown::of(declared);
         let mut facts = outcomes.iter().map(|outcome| &outcome.fact);
         match &declared.trigger {
-            Trigger::Broken(id) | Trigger::Violated(id) | Trigger::Expected(id) => {
-                let broken = self.broken.filter(|broken| broken.assessment.property.id == id)?;
-                let time = broken.assessment.lasted.unwrap_or_default();
-                let is_current =
-                    !broken.is_past() && !matches!(declared.trigger, Trigger::Violated(_));
-                let since = broken.assessment.broken_at()?;
-                Some(Shown { is_current, nodes: broken.nodes.clone(), time, since, ..plain })
+            Trigger::Broken(_) | Trigger::Violated(_) | Trigger::Expected(_) => {
+                self.broken?.declared.clone().filter(|own| own.declared.trigger == declared.trigger)
             }
             Trigger::Takeover(role, state) => self.takeover(*role, *state, plain),
             Trigger::State(..)

@@ -8,16 +8,11 @@
 //!
 //! The left side is the event as a run prints it, and only supplies values. `src/patterns/README.md` has the rules.
 
-use kernel::ids::NodeId;
-use kernel::prose;
 use kernel::record::{EventKind, Record};
 use pattern::declare::Info;
 use run::Sim;
 use scenario::sandbox::Declaration;
 use scenario::wording::{captures, fill};
-
-/// Of more nodes than this, two are named. They are not counted, because only a part of a large broadcast is followed.
-const NAMED_MAX: usize = 3;
 
 pub struct Sentences(Vec<Rule>);
 
@@ -75,12 +70,19 @@ impl Sentences {
     }
 
     /// A clause in words, given its subjects with their number, and its receivers.
-    pub fn say(&self, clause: &Clause, (subjects, count): (&str, usize), to: &str) -> String {
+    pub fn say(
+        &self,
+        sim: &dyn Sim,
+        clause: &Clause,
+        (subjects, count): (&str, usize),
+        to: &str,
+    ) -> String {
         fill(&self.0[clause.rule].template, count, &|field| match field {
             "from" | "node" => Some(subjects.into()),
             "to" => Some(to.into()),
             _ => {
-                clause.values.iter().find(|(name, _)| name == field).map(|(_, value)| value.clone())
+                let (_, value) = clause.values.iter().find(|(name, _)| name == field)?;
+                Some(sim.labels().phrase(value))
             }
         })
     }
@@ -114,13 +116,4 @@ impl Rule {
 
 fn prefix_of(node: &str) -> &str {
     node.trim_end_matches(|c: char| c.is_ascii_digit())
-}
-
-pub fn listed(sim: &dyn Sim, nodes: &[NodeId]) -> String {
-    let names: Vec<&str> = nodes.iter().map(|node| sim.names().of(*node)).collect();
-    if names.len() > NAMED_MAX {
-        format!("{}, {} and others", names[0], names[1])
-    } else {
-        prose::list(&names)
-    }
 }

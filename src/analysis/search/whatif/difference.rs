@@ -25,7 +25,7 @@ pub(super) fn between(own: &Harms, changed: &Harms) -> Vec<Difference> {
         let before = match (own.get(metric), metric) {
             (Some(before), _) => before.value,
             // What has happened only in the changed run is news, even if the other could not have shown it.
-            (None, Metric::Harmed(_) | Metric::Property(_)) => 0,
+            (None, Metric::Harmed(_) | Metric::Property(_) | Metric::RivalLeaders) => 0,
             (None, _) => continue,
         };
         let is_worse = reading.value > before;
@@ -71,7 +71,9 @@ fn exceeds_chance(metric: Metric, one: u64, other: u64) -> bool {
         | Metric::Fallbacks
         | Metric::Backlog => (2, 3),
         // It also moves the end of an outage by up to the time between two requests.
-        Metric::Outage | Metric::Leaderless | Metric::SlowestRequest => (400_000, 3),
+        Metric::RivalLeaders | Metric::Outage | Metric::Leaderless | Metric::SlowestRequest => {
+            (400_000, 3)
+        }
         Metric::Latency => (2_000, 6),
         Metric::Messages => (2, 4),
     };

@@ -65,7 +65,9 @@ struct Rank {
     is_worse: bool,
     /// Of two fixes, the one with the lighter price wins.
     price: Reverse<u8>,
-    is_undeclared: bool,
+    /// A broken rule teaches less than a harm that users can count.
+    is_uncounted: bool,
+    is_untelling: bool,
     kind: ChangeKind,
 }
 
@@ -84,7 +86,12 @@ pub(super) fn best(own: &Trial, rows: &[&Trial]) -> Option<Offer> {
             point,
             is_worse: subject.is_worse,
             price: Reverse(price.map_or(u8::MAX, |price| price.gravity as u8)),
-            is_undeclared: !trial.seeds[0].get(subject.metric)?.is_declared,
+            is_uncounted: trial.differences.iter().all(|found| {
+                found.is_worse != subject.is_worse
+                    || found.gravity > Gravity::Availability
+                    || matches!(found.metric, Metric::Property(_))
+            }),
+            is_untelling: !trial.seeds[0].get(subject.metric)?.is_telling,
             kind: trial.change.kind,
         };
         Some((rank, row, subject))
@@ -136,19 +143,18 @@ fn point(trial: &Trial, gravest: Option<Gravity>) -> Option<(Point, Difference)>
 }
 
 fn sentence(own: &Trial, trial: &Trial, subject: Difference) -> String {
-    // Of one direction, a count says more than a property's name or message does, unless the pattern has a sentence for it.
+    // Of one direction, a count of harmed operations says more than the property that they break.
     let telling = |is_worse: bool| {
         let alike = trial.differences.iter().filter(|found| found.is_worse == is_worse);
         let mut readings = alike.filter_map(|found| trial.seeds[0].get(found.metric));
         let first = readings.clone().next()?;
-        let is_plain = |reading: &&Reading| match reading.metric {
-            Metric::Property(_) => {
-                let unchanged = own.seeds[0].get(reading.metric);
-                reading.is_declared || unchanged.is_some_and(|unchanged| unchanged.is_declared)
-            }
-            _ => first.gravity > Gravity::Violation || reading.gravity <= Gravity::Availability,
+        let is_cured = !is_worse && matches!(first.metric, Metric::Property(_));
+        let mildest =
+            if first.is_telling || is_cured { Gravity::Anomaly } else { Gravity::Availability };
+        let is_count = |reading: &&Reading| {
+            reading.gravity <= mildest && !matches!(reading.metric, Metric::Property(_))
         };
-        Some(readings.find(is_plain).unwrap_or(first))
+        Some(readings.find(is_count).unwrap_or(first))
     };
     let clause = |is_worse: bool| Some(compared(telling(is_worse)?, own, trial));
     let opening = &trial.change.opening;
@@ -165,7 +171,9 @@ fn sentence(own: &Trial, trial: &Trial, subject: Difference) -> String {
         let felt = felt.and_then(|it| trial.seeds[0].get(it.metric));
         return gain
             .and_then(|it| fitting(format!("{opening}, {it}, but {main}.")))
-            .or_else(|| fitting(format!("{plain} {}.", compared(felt?, own, trial))))
+            .or_else(|| {
+                fitting(format!("{plain} {}.", prose::capital(&compared(felt?, own, trial))))
+            })
             .unwrap_or(plain);
     }
 
@@ -192,16 +200,12 @@ fn sentence(own: &Trial, trial: &Trial, subject: Difference) -> String {
 
 /// A reading as a clause, with the value of the run as it is.
 fn compared(reading: &Reading, own: &Trial, trial: &Trial) -> String {
-    let unchanged = own.seeds[0].get(reading.metric);
-    let before = unchanged.map_or(0, |unchanged| unchanged.value);
+    let before = own.seeds[0].get(reading.metric).map_or(0, |unchanged| unchanged.value);
     let seeds = trial.seeds.iter().filter_map(|harms| harms.get(reading.metric));
     let spared = seeds.filter(|found| found.value == 0).count();
     match reading.metric {
         _ if reading.value == 0 && spared < trial.seeds.len() => {
             format!("{} in {spared} of {} seeds", reading.clause, trial.seeds.len())
-        }
-        Metric::Property(_) if let Some(harm) = unchanged.filter(|harm| harm.is_declared) => {
-            format!("it no longer happens that {}", harm.clause)
         }
         Metric::Latency => {
             let distance = prose::duration(Duration(before.abs_diff(reading.value)));

@@ -176,7 +176,7 @@ fn a_difference_under_one_seed_is_not_claimed() {
     let lost = |value| {
         let (metric, gravity) = (Metric::Harmed(observer::Harm::Lost), Gravity::Data);
         let (heading, clause) = Default::default();
-        let reading = Reading { metric, gravity, value, heading, clause, is_declared: false };
+        let reading = Reading { metric, gravity, value, heading, clause, is_telling: false };
         Harms { readings: vec![reading], served: 1 }
     };
     let claims = |own: [u64; SEEDS], changed: [u64; SEEDS]| {

@@ -23,8 +23,7 @@ pub fn picture(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let verdict = verdict(&scenario)?;
     let shot = Shot { at: given.or(at), animated: false };
     let at = shot.at.or(verdict.moment);
-    let details: Vec<String> = verdict.broken.into_iter().chain(verdict.totals).collect();
-    let mut answer = Answer::new(&verdict.sentence).line(details.join("\n"));
+    let mut answer = Answer::new(&verdict.sentence).line(verdict.broken.join("\n"));
     answer = match operations::link::to(&scenario, call.base, at) {
         Ok(link) if call.base == LOCAL_PAGE => {
             answer.line(format!("\nLink, which works while `faultline open` runs: {link}"))

@@ -8,7 +8,7 @@ use export::list::{Replay, of_story, replay};
 use kernel::time::Time;
 use operations::verdicts::{self, Wording};
 use run::Sim;
-use run::assessment::PropertyResult;
+use run::assessment::{Assessment, PropertyResult};
 use run::syntax::shown;
 use scenario::{Scenario, captions, drain, stories, titles};
 use view::explanation::Kind;
@@ -30,7 +30,9 @@ pub fn print(
     layout: Layout,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
-    let Replay { list, until, result, below } = replay(scenario, sim, RECORDS_MAX, of_story)?;
+    let results = drain::results(scenario, sim);
+    let Replay { list, until, headline, below } =
+        replay(scenario, sim, &results, RECORDS_MAX, of_story)?;
     let events = list.events;
 
     print_heading(scenario, layout, out)?;
@@ -53,7 +55,9 @@ pub fn print(
     notes.try_for_each(|(at, words)| print_line("", at, &words, Style::new().italic()))?;
     print_line("", sim.now(), &text::capital(&format!("{last_step}.")), Style::new())?;
     writeln!(out)?;
-    print_outcome(scenario, sim, result, &below, layout, out)?;
+    verdict::print_headline(&headline, layout, out)?;
+    below.iter().try_for_each(|line| layout.hanging("  ", &shown(line), out))?;
+    print_properties(scenario, sim, &results, layout, out)?;
 
     let mut hints = Vec::new();
     if until < sim.now() {
@@ -111,25 +115,16 @@ fn notes(scenario: &Scenario, sim: &dyn Sim) -> Vec<(Time, String)> {
     notes.into_iter().map(|(at, words)| (at, sim.labels().sentence(&words))).collect()
 }
 
-fn print_outcome(
+fn print_properties(
     scenario: &Scenario,
     sim: &dyn Sim,
-    result: Option<String>,
-    below: &[String],
+    results: &[Assessment],
     layout: Layout,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let results = drain::results(scenario, sim);
     // The steps call nodes by their labels, so the rest does too.
     let relabel = |text: &mut String| *text = sim.labels().substitute(text);
-    let mut headline = verdicts::headline(scenario, sim, &results, observer::observe(sim).as_ref());
-    [&mut headline.lead, &mut headline.detail].into_iter().for_each(relabel);
-    verdict::print_headline(&headline, layout, out)?;
-    // Only the replay has the records for a result of the pattern's own.
-    let result = result.filter(|result| !result.eq_ignore_ascii_case(&headline.lead));
-    result.iter().chain(below).try_for_each(|line| layout.hanging("  ", &shown(line), out))?;
-
-    for property in &results {
+    for property in results {
         if property.result.is_broken() || property.result == PropertyResult::Pending {
             let mut wording = Wording::of(property, sim, scenario);
             wording.reasons.iter_mut().chain([&mut wording.outcome]).for_each(relabel);
@@ -137,6 +132,6 @@ fn print_outcome(
         }
     }
     let remarks = verdicts::remarks(sim, scenario).chain(verdicts::idle(sim, scenario));
-    let mut lines = remarks.chain([verdicts::summary(&results, sim.now())]);
+    let mut lines = remarks.chain([verdicts::summary(results, sim.now())]);
     lines.try_for_each(|line| layout.hanging("  ", &sim.labels().substitute(&line), out))
 }

@@ -91,7 +91,7 @@ fn print_run(
     }
     let clients = observer::observe(sim);
     let results = drain::results(scenario, sim);
-    writeln!(out, "{}", verdicts::headline(scenario, sim, &results, clients.as_ref()))?;
+    writeln!(out, "{}", observer::Headline::of(sim, &results, clients.as_ref()))?;
     for line in clients.iter().flat_map(observer::Report::lines) {
         writeln!(out, "{line}")?;
     }

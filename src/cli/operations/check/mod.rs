@@ -14,6 +14,7 @@ use crate::problems::Problems;
 use crate::progress::Task;
 use crate::source::{Origin, Source};
 use crate::{crash, parallel, runs, verdicts};
+use export::list::{self, Replay};
 use export::rows::{IdleRow, PropertyRow, StateRow};
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult, loss};
@@ -256,8 +257,10 @@ impl FinishedRun<'_> {
         });
 
         let clients = observer::observe(sim);
-        let headline = verdicts::headline(scenario, sim, &self.assessments, clients.as_ref());
-        let story = request.options.with_story.then(|| self.story(&headline.lead));
+        let (headline, story) = match self.replay() {
+            Some(replay) => (replay.headline, replay.below),
+            None => (observer::Headline::of(sim, &self.assessments, clients.as_ref()), Vec::new()),
+        };
         Report {
             origin: request.source.origin(request.branch),
             passed: !fails && ending.is_some(),
@@ -271,7 +274,7 @@ impl FinishedRun<'_> {
             },
             remarks: [sim.remarks(), &verdicts::caveats(sim, scenario)].concat(),
             idle: IdleRow::all(sim, scenario),
-            story: story.flatten().unwrap_or_default(),
+            story,
             headline,
             clients,
             properties: self
@@ -290,21 +293,18 @@ impl FinishedRun<'_> {
     }
 
     /// The run has discarded the records that a story needs, so a short one with faults is replayed.
-    fn story(&self, lead: &str) -> Option<Vec<String>> {
+    fn replay(&self) -> Option<Replay> {
         const RECORDS_MAX: u32 = 200_000;
-        if self.sim.position() > RECORDS_MAX || run::faults::of(self.sim.as_ref()).is_empty() {
+        let sim = self.sim.as_ref();
+        let is_wanted = self.request.options.with_story && !run::faults::of(sim).is_empty();
+        if !is_wanted || sim.position() > RECORDS_MAX {
             return None;
         }
         // A chain of causes would take further runs, so it is left to `why`.
-        let replay = export::list::replay(
-            self.scenario,
-            self.sim.as_ref(),
-            RECORDS_MAX,
-            |scenario, sim, story| export::list::with_chain(scenario, sim, story, None),
-        )
-        .ok()?;
-        let result = replay.result.filter(|result| !result.eq_ignore_ascii_case(lead));
-        Some(result.into_iter().chain(replay.below).collect())
+        list::replay(self.scenario, sim, &self.assessments, RECORDS_MAX, |scenario, sim, story| {
+            list::with_chain(scenario, sim, story, None)
+        })
+        .ok()
     }
 
     fn fails(&self) -> bool {

@@ -211,7 +211,6 @@ impl Exhibit {
         let verdict = picture::verdict(scenario).map_err(located)?;
         let address = crate::link::to(scenario, base, shot.at).map_err(located)?;
         let mut details: Vec<String> = verdict.broken.iter().map(|it| escape(it)).collect();
-        details.extend(verdict.totals.as_deref().map(escape));
         for id in scenario.branch_ids().filter(|it| *it != BranchId::Trunk) {
             let Some(branch) = scenario.branch(id) else { continue };
             let sentence = picture::verdict(branch).map_err(located)?.sentence;

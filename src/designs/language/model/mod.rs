@@ -9,6 +9,7 @@ mod caveats;
 mod claims;
 mod compile;
 mod damage;
+mod glossary;
 mod ineffective;
 mod kinds;
 mod mix;

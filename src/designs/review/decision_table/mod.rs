@@ -252,7 +252,7 @@ fn outcome(scenario: &Scenario) -> Result<Outcome, String> {
         latency.merge(&load.latency);
     }
     Ok(Outcome {
-        sentence: story.headline(&*sim, sim.labels()).to_string(),
+        sentence: story.headline(&*sim).to_string(),
         tone: story.tone,
         p99: latency.quantile(990).map(|p99| p99.0),
         digest: Some(sim.digest()),

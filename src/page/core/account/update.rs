@@ -108,7 +108,7 @@ impl Pane {
         if let Some(known) = known.filter(|_| !is_due || !account.is_tested) {
             story.attribution = known.attribution;
         }
-        account.shown.headline = Some(story.headline(sim, sim.labels()));
+        account.shown.headline = Some(story.headline(sim));
         account.shown.chips = view::narration::chips(&story, sim);
         self.session.follow_subject_of(&story);
         (account.shown.story, account.told, account.frame) = (Some(story), Some(cursor), frame);

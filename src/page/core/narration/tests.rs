@@ -118,7 +118,7 @@ fn the_users_action_ends_the_story_and_undo_brings_it_back() {
     at(&mut model, 1_100);
     update(&mut model, Command::Edit(Edit::ActFromText("crash n0".into())));
     assert_eq!((caption(&model).source, caption(&model).progress), (Source::Live, None));
-    assert!(model.panes.active().account.chips.last().unwrap().text.starts_with("n0 is down"));
+    assert!(model.panes.active().account.chips.last().unwrap().text.starts_with("n0 down"));
     assert_eq!(at(&mut model, 2_000).source, Source::Live);
     assert!(notes(&model).is_empty());
     update(&mut model, Command::Undo);
@@ -224,5 +224,5 @@ fn a_partition_is_named_even_if_it_has_no_effect_yet() {
     update(&mut model, Command::OpenStory(read(idle)));
     at(&mut model, 0);
     let text = &model.panes.active().account.chips[0].text;
-    assert!(text.starts_with("Participant 0 is cut off"), "{text}");
+    assert!(text.starts_with("Participant 0 cut off"), "{text}");
 }

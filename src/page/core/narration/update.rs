@@ -116,8 +116,9 @@ impl Pane {
             });
         } else {
             self.narration.live = Live::default();
+            caption.text = self.session.frame().labels.sentence(&caption.text);
         }
-        caption.text = self.session.frame().labels.sentence(caption.text.trim_end_matches('.'));
+        caption.text.truncate(caption.text.trim_end_matches('.').len());
         if caption.source == Source::Live && !self.sandbox.response().is_empty() {
             let response = self.session.frame().labels.sentence(self.sandbox.response());
             // A design has no figure, and its sentence would only name the request again.
@@ -134,8 +135,8 @@ impl Pane {
     /// metrics of this run alone.
     fn tested_reason(&mut self) -> Option<String> {
         let chain = self.review.chain().filter(|chain| !chain.cause.is_empty())?;
-        let result = self.session.assessments().get(chain.property)?.result;
-        result.is_broken().then(|| tested_reason(&chain.cause))
+        let found = self.session.assessments().get(chain.property)?;
+        Some(tested_reason(&chain.cause, found.broken_at()?))
     }
 
     /// The caption without a live sentence; `None` if no story is told at the cursor.

@@ -157,7 +157,12 @@ fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
     assert!(page.panel().fixes.is_none() && page.panel().faults.is_none());
     page.press(Command::SeekEnd);
     let caption = page.model.panes.active().narration.caption();
-    assert_eq!(caption.text, format!("This is because {}", chain.cause));
+    let (when, cause) = caption.text.split_once(" s: ").expect(&caption.text);
+    assert!(
+        when.starts_with("Why the promise broke at ") && cause == chain.cause,
+        "{}",
+        caption.text
+    );
     page.review(ReviewCommand::ShowStep(0));
     let pane = page.model.panes.active();
     assert_eq!(pane.session.now(), chain.steps[0].at);

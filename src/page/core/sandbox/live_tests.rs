@@ -1,7 +1,8 @@
 //! Opens each gallery card as a visitor does, and does what it invites: a drag with the pointer, or a press of a button.
 //!
 //! `drags.txt` has a paragraph for each card: its id, what its sources say must happen, the act (`drag` with the names of
-//! nodes, or `press` with the label of a button), and words that the page `says` only after the act.
+//! nodes, or `press` with the label of a button), and words that the page `says` only after the act. If no number can tell
+//! what users suffer without the safeguard, `harm` names the property whose violation is that harm.
 
 use super::controls::Controls;
 use super::faults;
@@ -24,6 +25,7 @@ pub(crate) struct Expectation {
     dragged: Vec<&'static str>,
     pressed: Option<&'static str>,
     words: &'static str,
+    pub harm: Option<&'static str>,
 }
 
 pub(crate) fn expectations() -> impl Iterator<Item = Expectation> {
@@ -34,6 +36,7 @@ pub(crate) fn expectations() -> impl Iterator<Item = Expectation> {
             dragged: line("drag ").unwrap_or_default().split_whitespace().collect(),
             pressed: line("press "),
             words: line("says ").unwrap(),
+            harm: line("harm "),
         }
     })
 }

@@ -15,7 +15,7 @@ use crate::workers::messages::Response;
 use crate::workers::pool::{Job, WorkerEvent};
 use crate::workers::task::Task;
 use kernel::time::Time;
-use observer::harms::{Harms, Metric, Reading};
+use observer::harms::{Gravity, Harms, Metric, Reading};
 use scenario::Scenario;
 use std::rc::Rc;
 
@@ -62,10 +62,7 @@ fn follow(model: &mut Model) -> Option<String> {
 
 fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
     let NextStep::Offer(sentence, _, command) = model.next_step()? else { return None };
-    let mut run = model.panes.active().session.run().fork();
-    run.seek(Time(table.rows[0].until)).unwrap();
-    let (unchanged, pattern) =
-        (Harms::of(model.panes.active().session.scenario(), &*run), run.info().id);
+    let pattern = model.panes.active().session.info().id;
     update(model, command);
     arrive(model);
 
@@ -73,15 +70,8 @@ fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
     let session = &model.panes.active().session;
     assert_eq!(session.now(), Time(row.until), "{sentence} {:?}", &*model.notices);
     let readings = Harms::of(session.scenario(), session.run()).readings;
-    let is_said = |reading: &Reading| match reading.metric {
-        Metric::Property(_) if reading.value == 0 => {
-            let was_broken = unchanged.get(reading.metric).filter(|before| before.value > 0);
-            was_broken.is_some_and(|before| {
-                sentence.contains(&before.clause) || sentence.contains(&reading.clause)
-            })
-        }
-        _ => sentence.contains(&reading.clause),
-    };
+    let is_said =
+        |reading: &Reading| sentence.to_lowercase().contains(&reading.clause.to_lowercase());
     // A rival has its own ids for properties.
     let is_unbroken_rival = session.info().id != pattern
         && session.assessments().iter().all(|found| !found.result.is_broken());
@@ -99,9 +89,28 @@ fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
     Some(sentence)
 }
 
-/// Returns the two runs of each card: the headline after the act, the offer, and the headline after following that.
-fn check_cards(seconds: f64) -> String {
-    let (mut undecided, mut said) = (Vec::new(), String::new());
+fn tally(model: &Model) -> Harms {
+    let session = &model.panes.active().session;
+    Harms::of(session.scenario(), session.run())
+}
+
+/// Whether one run has half as much again of a harm that users can count, or alone breaks the property that is the harm.
+fn differs_plainly(runs: [&Harms; 2], property: Option<&'static str>) -> bool {
+    let is_meant = |reading: &&Reading| match (reading.metric, property) {
+        (metric, Some(id)) => metric == Metric::Property(id),
+        (Metric::Property(_), None) => false,
+        (_, None) => reading.gravity <= Gravity::Availability,
+    };
+    runs.iter().flat_map(|run| &run.readings).filter(is_meant).any(|reading| {
+        let [one, other] = runs.map(|run| run.get(reading.metric).map_or(0, |it| it.value));
+        one != other && one.max(other) * 2 >= one.min(other) * 3
+    })
+}
+
+/// Compares the two runs of each card. The golden file has the headline after the act, the offer, and the headline after
+/// following that.
+fn check_cards(seconds: f64, golden: Option<&str>) {
+    let (mut undecided, mut alike, mut said) = (Vec::new(), Vec::new(), String::new());
     for expected in expectations() {
         let mut model = press(card(expected.id));
         watch(&mut model, seconds);
@@ -110,25 +119,34 @@ fn check_cards(seconds: f64) -> String {
         let table = finish(&mut model);
         update(&mut model, Command::Seek(Time(table.rows[0].until)));
         arrive(&mut model);
-        let own = headline(&model).1;
+        let (own, own_tally) = (headline(&model).1, tally(&model));
 
         let offer = follow_in(&mut model, &table);
         undecided.extend(offer.is_none().then_some(expected.id));
+        let other_tally = tally(&model);
+        if !differs_plainly([&own_tally, &other_tally], expected.harm) {
+            let readings = own_tally.readings.iter().chain(&other_tally.readings);
+            let harms = readings.filter(|it| it.value > 0).map(|it| (it.metric, it.value));
+            alike.push(format!("{}: {:?}", expected.id, Vec::from_iter(harms)));
+        }
         let (offer, other) = (offer.unwrap_or_default(), headline(&model).1);
         said += &format!("{}\n{own}\n> {offer}\n{other}\n\n", expected.id);
     }
+    if let Some(golden) = golden {
+        compare_with_golden(golden, &said);
+    }
     assert!(undecided.is_empty(), "no offer: {undecided:?}");
-    said
+    assert!(alike.is_empty(), "users get the same in both runs: {alike:#?}");
 }
 
 #[test]
 fn an_early_act_gets_an_offer_that_comes_true() {
-    compare_with_golden("whatif/offered.txt", &check_cards(3.0));
+    check_cards(3.0, Some("whatif/offered.txt"));
 }
 
 #[test]
 fn a_late_act_gets_an_offer_that_comes_true() {
-    check_cards(23.7);
+    check_cards(23.7, None);
 }
 
 fn split_brain() -> Model {

@@ -31,8 +31,8 @@ pub(super) fn give(params: &Clocks, evidence: &Evidence<Clocks>, testimony: &mut
         .allowed_by(allowance)
         .assumes_disks();
 
-    // Replication is asynchronous, so no clock promises fresh reads.
-    testimony.count("read", Rule::StaleValues { tombstone: None }, &[]);
+    // Each writer reads the register back. Replication is asynchronous, so no clock promises that to be fresh.
+    testimony.count("read-back", Rule::StaleValues { tombstone: None }, &[]);
 }
 
 /// A node is about to store a write in its register. Reports who wins against each write there, or, if there is no

@@ -52,8 +52,8 @@ params! {
 
 roles! {
     SHOP = Role { name: "shop", prefix: "a", tier: 1, ..SERVICE };
-    ORDERS = Role { name: "orders", prefix: "b", tier: 2, ..SERVICE };
-    STOCK = Role { name: "stock", prefix: "c", tier: 3, ..SERVICE };
+    ORDERS = Role { name: "orders", is_proper_noun: true, prefix: "b", tier: 2, ..SERVICE };
+    STOCK = Role { name: "stock", is_proper_noun: true, prefix: "c", tier: 3, ..SERVICE };
     USER = Role { name: "user", prefix: "u", diagram: Outcome::DIAGRAM, ..Role::CLIENT };
 }
 

@@ -133,8 +133,8 @@ roles! {
     };
     CLIENT = Role { room: Room::row(3), diagram: client::State::DIAGRAM, ..Role::CLIENT };
     GATEWAY = Role { name: "gateway", prefix: "g", tier: 1, ..SERVICE };
-    ORDERS = Role { name: "orders", prefix: "o", tier: 2, ..SERVICE };
-    PAYMENTS = Role { name: "payments", prefix: "p", tier: 3, ..SERVICE };
+    ORDERS = Role { name: "orders", is_proper_noun: true, prefix: "o", tier: 2, ..SERVICE };
+    PAYMENTS = Role { name: "payments", is_proper_noun: true, prefix: "p", tier: 3, ..SERVICE };
 }
 
 /// The services between the clients and the server run the code of clients.

@@ -56,8 +56,8 @@ choices! {
 
 roles! {
     GATEWAY = Role { name: "gateway", prefix: "g", tier: 1, ..SERVICE };
-    ORDERS = Role { name: "orders", prefix: "o", tier: 2, ..SERVICE };
-    PAYMENTS = Role { name: "payments", prefix: "p", tier: 3, ..SERVICE };
+    ORDERS = Role { name: "orders", is_proper_noun: true, prefix: "o", tier: 2, ..SERVICE };
+    PAYMENTS = Role { name: "payments", is_proper_noun: true, prefix: "p", tier: 3, ..SERVICE };
     BANK = Role { name: "bank", prefix: "b", tier: 4, ..SERVICE };
     USER = Role { name: "user", prefix: "u", diagram: Outcome::DIAGRAM, ..Role::CLIENT };
 }

@@ -199,7 +199,7 @@ fn stopped_instance(_: &ServiceDiscovery, _: &mut Audit, cluster: &Cluster, id: 
 fn no_call_lost(_: &ServiceDiscovery, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let is_down = |instance: &NodeId| cluster.node(*instance).is_none();
     cluster.violation_if(called(cluster, id).iter().find(is_down), |instance| {
-        format!("{} calls {}, which is down", cluster.name(id), cluster.name(instance))
+        format!("{} calls {} while it is down", cluster.name(id), cluster.name(instance))
     })
 }
 

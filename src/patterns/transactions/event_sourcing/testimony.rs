@@ -6,7 +6,7 @@
 use super::EventSourcing;
 use super::protocol::account::Event;
 use kernel::vec_map::VecMap;
-use pattern::clients::{Evidence, Item, Rule, Testimony};
+use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::view::collect;
 
 pub(super) fn give(
@@ -29,18 +29,18 @@ pub(super) fn give(
     testimony.count("command", Rule::LostItems(Some(log.clone())), &["durable"]);
     testimony.count("command", Rule::Duplicated(vec![log]), &["durable"]);
 
-    let unfunded = Rule::Skipped { due: overdrafts(params, evidence), done: Vec::new() };
+    let unfunded = Rule::Invalid(overdrafts(params, evidence));
     testimony
         .count("withdrawal", unfunded, &["no-lost-update", "fold", "valid-decisions", "durable"])
         .verb("paid out without funds")
         .assumes_disks();
 }
 
-/// The account and the version of each withdrawal that exceeded the balance. Fees are left out, since old releases are
+/// How many withdrawals have exceeded the balance. Fees are left out, since old releases are
 /// known to ignore them.
-fn overdrafts(params: &EventSourcing, evidence: &Evidence<EventSourcing>) -> Vec<Item> {
+fn overdrafts(params: &EventSourcing, evidence: &Evidence<EventSourcing>) -> u32 {
     let mut balances = VecMap::default();
-    let mut overdrafts = Vec::new();
+    let mut overdrafts = 0;
     for recorded in evidence.cluster.disk(params.store()).events.after(0) {
         let event = recorded.event.change.event;
         if matches!(event, Event::FeeCharged(_)) {
@@ -48,9 +48,7 @@ fn overdrafts(params: &EventSourcing, evidence: &Evidence<EventSourcing>) -> Vec
         }
         let balance = balances.get_or_insert_with(recorded.stream, || 0);
         *balance += event.change();
-        if event.change() < 0 && *balance < 0 {
-            overdrafts.push((recorded.stream, recorded.version));
-        }
+        overdrafts += u32::from(event.change() < 0 && *balance < 0);
     }
     overdrafts
 }

@@ -186,13 +186,10 @@ impl fmt::Display for Run {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
         writeln!(f, "<h1>{}</h1>", escape(&self.title()))?;
         match &self.verdict {
-            Ok(Verdict { sentence, broken, totals, .. }) => {
+            Ok(Verdict { sentence, broken, .. }) => {
                 writeln!(f, "<p><strong>{}</strong></p>", escape(sentence))?;
                 for line in broken {
                     writeln!(f, "<p class=\"broken\">{}</p>", escape(line))?;
-                }
-                if let Some(totals) = totals {
-                    writeln!(f, "<p>{}</p>", escape(totals))?;
                 }
             }
             Err(reason) => {

@@ -8,7 +8,7 @@ use kernel::prose::{agree, duration};
 use kernel::record::Loss;
 use kernel::time::{Duration, Time};
 use observer::story::past::{Message, Past};
-use observer::story::sentences::{Clause, Sentences, listed};
+use observer::story::sentences::{Clause, Sentences};
 use observer::story::{Step, StepKind};
 use run::Sim;
 use run::faults::injected::Fault;
@@ -100,12 +100,15 @@ impl<'a> Wording<'a> {
         let receivers = ends(|other| other.course.to);
 
         let kind = self.sim.info().messages[usize::from(message.course.kind)].name;
-        let to = listed(self.sim, &receivers);
+        let to = self.sim.labels().list(&receivers);
         let mut sentence = match &clause {
-            Some(clause) => {
-                self.sentences.say(clause, (&listed(self.sim, &senders), senders.len()), &to)
-            }
-            None => format!("{} sends {kind} to {to}", listed(self.sim, &senders)),
+            Some(clause) => self.sentences.say(
+                self.sim,
+                clause,
+                (&self.sim.labels().list(&senders), senders.len()),
+                &to,
+            ),
+            None => format!("{} sends {kind} to {to}", self.sim.labels().list(&senders)),
         };
         let names_receivers =
             clause.as_ref().is_none_or(|clause| self.sentences.names_receivers(clause));
@@ -124,7 +127,7 @@ impl<'a> Wording<'a> {
                 }
                 Some(delay) => {
                     let [from, to] = [message.course.from, message.course.to]
-                        .map(|node| self.sim.names().of(node));
+                        .map(|node| self.sim.labels().nouns().of(node));
                     format!(", and the message from {from} to {to} takes {}", duration(delay))
                 }
                 None => String::new(),
@@ -174,9 +177,9 @@ impl<'a> Wording<'a> {
         let subject = if named.is_some_and(|named| nodes == [named]) {
             "it".into()
         } else {
-            listed(self.sim, &nodes)
+            self.sim.labels().list(&nodes)
         };
-        let sentence = self.sentences.say(&clause, (&subject, nodes.len()), "");
+        let sentence = self.sentences.say(self.sim, &clause, (&subject, nodes.len()), "");
         Some(Event::new(record.at, Kind::Protocol, sentence, Place::Nodes(nodes)))
     }
 }

@@ -21,7 +21,6 @@ use crate::cluster::state;
 use crate::drawing::Colour;
 use crate::narration::Narrator;
 use kernel::ids::{MessageId, NodeId, RecordId};
-use kernel::prose;
 use kernel::record::Loss;
 use kernel::time::Time;
 use messages::Wording;
@@ -140,13 +139,13 @@ pub fn explain(
     cache: &mut Cache,
 ) -> Explanation {
     let Some(architecture) = scenario.architecture() else { return of_pattern(sim, story, cache) };
-    let events = told(sim, story, Narrator::of(scenario, sim.names()), cache);
+    let events = told(sim, story, Narrator::of(scenario, sim.labels().nouns()), cache);
     let events = design::with_calls(events, &architecture, sim, story);
     Explanation { events: finished(sim, story, events), bystanders: Vec::new() }
 }
 
 pub(crate) fn of_pattern(sim: &dyn Sim, story: &Story, cache: &mut Cache) -> Explanation {
-    let mut events = told(sim, story, Narrator::without_groups(sim), cache);
+    let mut events = told(sim, story, Narrator::of_pattern(sim), cache);
 
     // The message that the user has dropped tells that fault better than the action does.
     if events.iter().flat_map(Event::arrows).any(|arrow| arrow.loss == Some(Loss::Dropped)) {
@@ -179,11 +178,10 @@ fn told(sim: &dyn Sim, story: &Story, narrator: Narrator, cache: &mut Cache) -> 
     events
 }
 
-/// Makes sentences of clauses with the names of nodes.
+/// Makes sentences of clauses.
 fn finished(sim: &dyn Sim, story: &Story, mut events: Vec<Event>) -> Vec<Event> {
     for event in &mut events {
-        event.sentence =
-            sim.labels().sentence(&prose::sentence_case(&event.sentence, sim.names())) + ".";
+        event.sentence = sim.labels().capital(&event.sentence) + ".";
         event.is_past = story.is_over();
     }
     events

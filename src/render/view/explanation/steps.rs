@@ -1,4 +1,4 @@
-//! Each step of a story as an event: a clause with the names of nodes, and the place of its number.
+//! Each step of a story as an event: a clause, and the place of its number.
 
 use super::messages::Wording;
 use super::{Event, Kind, Place};
@@ -10,7 +10,6 @@ use kernel::prose;
 use kernel::record::EventKind;
 use kernel::time::Duration;
 use observer::Story;
-use observer::story::sentences::listed;
 use observer::story::{Step, StepKind, is_client};
 use pattern::ledger::{Failures, Outcome};
 use run::faults::{self, Episode, Target};
@@ -60,8 +59,10 @@ impl Teller<'_> {
                 let EventKind::Expired { kind } = expiry.what else { return None };
                 let timer = sim.info().timers[usize::from(kind)].name;
                 let noun = if timer.ends_with("timeout") { "" } else { " timer" };
-                let sentence =
-                    format!("the {timer}{noun} expires at {}", sim.names().of(expiry.node));
+                let sentence = format!(
+                    "the {timer}{noun} expires at {}",
+                    sim.labels().nouns().of(expiry.node)
+                );
                 event(Kind::Protocol, sentence, at_node(expiry.node))
             }
             StepKind::Result(record) => event(
@@ -76,7 +77,7 @@ impl Teller<'_> {
                 // A check that names no node only gives the one at which it has run.
                 let mut nodes = broken.nodes.clone();
                 nodes.retain(|node| {
-                    sim.language().is_some() || mentions(&sentence, sim.names().of(*node))
+                    sim.language().is_some() || mentions(&sentence, sim.labels().of(*node))
                 });
                 let place = if nodes.is_empty() { Place::Nowhere } else { Place::Nodes(nodes) };
                 event(Kind::Harm, sentence, place)
@@ -119,7 +120,7 @@ impl Teller<'_> {
             }
             StepKind::Lagging(replica) => event(
                 Kind::Failure,
-                format!("{} falls behind", sim.names().of(*replica)),
+                format!("{} falls behind", sim.labels().nouns().of(*replica)),
                 at_node(*replica),
             ),
             StepKind::Served => {
@@ -146,7 +147,11 @@ impl Teller<'_> {
     fn request(&self, client: NodeId) -> String {
         let sim = self.wording.sim;
         let is_server = !is_client(sim, client) && sim.language().is_none();
-        format!("a request {} {}", if is_server { "at" } else { "from" }, sim.names().of(client))
+        format!(
+            "a request {} {}",
+            if is_server { "at" } else { "from" },
+            sim.labels().nouns().of(client)
+        )
     }
 
     /// `n0 restarts, and 2 s later requests succeed again`.
@@ -196,7 +201,7 @@ impl Teller<'_> {
             let when = if do_begin { "now" } else { "no longer" };
             return format!(
                 "{} {} {when} {state}",
-                listed(sim, &nodes),
+                sim.labels().list(&nodes),
                 prose::agree(nodes.len(), "is", "are")
             );
         }

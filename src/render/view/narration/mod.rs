@@ -1,7 +1,6 @@
 //! Tells a run that no story tells: its actions in words, and a sentence about its state.
 //!
-//! The caption line, slides and exports share these sentences. They have the names of nodes, such as `p1 is cut off`,
-//! which callers replace by labels.
+//! The caption line, slides and exports share these sentences. Each caller says what nodes are called.
 
 mod reason;
 mod title;
@@ -14,7 +13,6 @@ use kernel::prose::{self, list_at_most};
 use kernel::time::{Duration, Time};
 use language::input::{Fault, Input};
 use language::input_of;
-use pattern::language::Group;
 use pattern::sides::Sides;
 pub use reason::{Chip, chips, fault_lines, faults, reason, tested_reason};
 use run::Sim;
@@ -79,8 +77,6 @@ fn are_one_action(a: &Timed, b: &Timed) -> bool {
 /// Puts actions into words.
 pub struct Narrator<'a> {
     names: &'a Names,
-    /// The blocks, zones and regions of a design.
-    groups: Vec<Group>,
     sides: Sides,
     /// The pattern of a design, which can read its inputs.
     pattern: Option<&'static Entry>,
@@ -89,20 +85,16 @@ pub struct Narrator<'a> {
 impl<'a> Narrator<'a> {
     /// The narrator of a scenario with these nodes.
     pub fn of(scenario: &Scenario, names: &'a Names) -> Narrator<'a> {
-        let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
-        let groups = scenario.pattern.language().map(|language| language.groups(&lines));
-        let sides = scenario::sides::of(scenario);
         Narrator {
             names,
-            groups: groups.unwrap_or_default(),
-            sides,
+            sides: scenario::sides::with_groups(scenario),
             pattern: Some(scenario.pattern),
         }
     }
 
-    pub(crate) fn without_groups(sim: &'a dyn Sim) -> Narrator<'a> {
-        let sides = sim.labels().sides.clone();
-        Narrator { names: sim.names(), groups: Vec::new(), sides, pattern: None }
+    /// The narrator of a run of a pattern, for sentences.
+    pub(crate) fn of_pattern(sim: &'a dyn Sim) -> Narrator<'a> {
+        Narrator { names: sim.labels().nouns(), sides: sim.labels().sides.clone(), pattern: None }
     }
 
     /// A clause for each action, or for the same action on several nodes or links.
@@ -112,8 +104,7 @@ impl<'a> Narrator<'a> {
 
     /// Some nodes with the verb that agrees with them, such as `n0 is`.
     pub(crate) fn are(&self, nodes: &[NodeId]) -> String {
-        let terms = self.sides.terms(nodes, self.names);
-        format!("{} {}", list_at_most(&terms, LISTED_MAX), prose::agree(terms.len(), "is", "are"))
+        self.clause(nodes, "is", "are")
     }
 
     /// An action as a clause: `n0 and n1 crash`.
@@ -179,19 +170,18 @@ impl<'a> Narrator<'a> {
     }
 
     fn partition(&self, at: Time, sides: &[Vec<NodeId>]) -> String {
-        let terms = |nodes: &[NodeId]| self.sides.terms(nodes, self.names);
         if sides.len() != 2 && !self.sides.is_clear(at, sides) {
-            let lists: Vec<String> = sides.iter().map(|side| joined(terms(side))).collect();
+            let lists: Vec<String> = sides.iter().map(|side| self.list(side)).collect();
             return format!("the network splits into {} groups: {}", sides.len(), lists.join("; "));
         }
 
-        let names = terms(&self.sides.cut_off(at, sides));
+        let names = self.terms(&self.sides.cut_off(at, sides));
         let is_one = names.len() == 1;
         let mut text = format!("{} {} cut off", joined(names), if is_one { "is" } else { "are" });
         // A node on no side reaches all of them.
         let is_complete = sides.concat().len() == self.names.0.len();
         if !is_complete {
-            text += &format!(" from {}", joined(terms(&sides[self.sides.main(at, sides)])));
+            text += &format!(" from {}", self.list(&sides[self.sides.main(at, sides)]));
         } else if !is_one {
             text += " from the others";
         }
@@ -331,20 +321,8 @@ impl<'a> Narrator<'a> {
     }
 
     /// The names of nodes, or of the largest groups that they form.
-    fn terms(&self, mut nodes: &[NodeId]) -> Vec<String> {
-        let mut terms = Vec::new();
-        while let Some(first) = nodes.first() {
-            let leads = |group: &&Group| group.nodes.len() > 1 && nodes.starts_with(&group.nodes);
-            let largest =
-                self.groups.iter().rev().filter(leads).max_by_key(|group| group.nodes.len());
-            terms.push(match largest {
-                Some(Group { kind: "", name, .. }) => name.clone(),
-                Some(Group { kind, name, .. }) => format!("{kind} {name}"),
-                None => self.names.of(*first).into(),
-            });
-            nodes = &nodes[largest.map_or(1, |group| group.nodes.len())..];
-        }
-        terms
+    fn terms(&self, nodes: &[NodeId]) -> Vec<String> {
+        self.sides.terms(nodes, self.names)
     }
 }
 

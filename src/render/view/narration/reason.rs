@@ -1,6 +1,7 @@
 //! What stands below a headline: its faults as a list, and one sentence of how it came about.
 
 use kernel::prose;
+use kernel::time::Time;
 use observer::Story;
 use observer::story::Mark;
 use pattern::figure::Figure;
@@ -16,7 +17,7 @@ const LISTED_MAX: usize = 6;
 pub struct Chip {
     /// Its index among the story's faults.
     pub fault: usize,
-    /// With the labels of nodes: `Bank was slow, 2 s to 5 s`.
+    /// With the labels of nodes: `Bank slow, 2 s to 5 s`.
     pub text: String,
     pub mark: Option<Mark>,
     /// Whether it lasts until it is repaired, unlike the loss of one message.
@@ -27,7 +28,7 @@ pub fn chips(story: &Story, sim: &dyn Sim) -> Vec<Chip> {
     let faults = &story.attribution.faults;
     let chip = |fault: usize| Chip {
         fault,
-        text: sentence(&describe(sim, &faults[fault]), sim),
+        text: sim.labels().capital(&describe(sim, &faults[fault])),
         mark: story.attribution.marks[fault],
         has_length: faults[fault].episodes.iter().all(|it| it.kind != Kind::Momentary),
     };
@@ -53,31 +54,28 @@ pub fn fault_lines(story: &Story, sim: &dyn Sim) -> Vec<String> {
 
 /// The sentence, with the labels of nodes and without its full stop. A run without faults gets that of its figure.
 pub fn reason(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Option<String> {
-    let cause = figure.and_then(|figure| figure.cause.clone());
-    let said = if story.attribution.faults.is_empty() {
-        let shown = || cause.or_else(|| Some(figure?.sentence.clone()));
-        story.mechanism(sim).or_else(shown)
+    let labels = sim.labels();
+    let cause = figure.and_then(|figure| figure.cause.as_deref());
+    let shown = if story.attribution.faults.is_empty() {
+        cause.or(figure.map(|figure| &*figure.sentence))
     } else {
         let is_lasting = story.faults().iter().all(|fault| fault.until.is_none());
-        let obstacle = story.obstacle.filter(|_| story.is_unserved() && is_lasting);
-        let is_violated = story.violated().is_some_and(|broken| !broken.is_past());
-        let deposed = story.result.as_ref().and_then(|result| result.deposed);
-        story
-            .mechanism(sim)
-            .or(cause.filter(|_| is_violated))
-            .or(obstacle.map(String::from))
-            .or(deposed
-                .map(|node| format!("{} still believes it is the leader", sim.names().of(node))))
+        if story.violated().is_some_and(|broken| !broken.is_past()) && cause.is_some() {
+            cause
+        } else if story.is_unserved() && is_lasting {
+            story.obstacle
+        } else {
+            None
+        }
     };
-    let said = said.or(story.example().map(String::from)).filter(|said| !said.is_empty())?;
-    Some(sentence(&said, sim))
+    let deposed = story.result.as_ref().and_then(|result| result.deposed);
+    let belief = |node| format!("{} still believes it is the leader", labels.nouns().of(node));
+
+    let said = story.mechanism(sim).or(shown.map(|it| labels.phrase(it))).or(deposed.map(belief))?;
+    (!said.is_empty()).then(|| labels.capital(&said))
 }
 
-/// The sentence for a cause that a review's experiments have confirmed.
-pub fn tested_reason(cause: &str) -> String {
-    format!("This is because {cause}")
-}
-
-fn sentence(clause: &str, sim: &dyn Sim) -> String {
-    sim.labels().sentence(&prose::sentence_case(clause, sim.names()))
+/// The cause that a review's experiments have confirmed. It is in the present tense, and only about the violation at a time.
+pub fn tested_reason(cause: &str, at: Time) -> String {
+    format!("Why the promise broke at {}: {cause}", prose::clock(at))
 }

@@ -19,15 +19,14 @@ pub fn title(scenario: &Scenario, is_edited: bool) -> String {
         let faults: Vec<Timed> =
             sim.actions().iter().filter(|timed| is_fault(timed, &model)).cloned().collect();
         faults.first()?;
-        let mut clauses = Narrator::of(scenario, sim.names()).clauses(&faults);
+        let mut clauses = Narrator::of(scenario, sim.labels().nouns()).clauses(&faults);
         clauses.dedup();
         // A clause can have a list of its own, so a comma separates two.
         let listed = match &clauses[..] {
             [first, second] => format!("{first}, and {second}"),
             _ => prose::list_at_most(&clauses, FAULTS_MAX),
         };
-        let sentence = prose::sentence_case(&listed, sim.names());
-        Some(sim.labels().sentence(&sentence))
+        Some(sim.labels().capital(&listed))
     };
     let named =
         if Mode::with_title(&scenario.title) == Some(Mode::Live) { of_faults() } else { None };

@@ -64,7 +64,7 @@ pub fn capital(words: &str) -> String {
 /// Capitalises a clause, unless it begins with a node, a block or a value, such as `n0` or `x=1`.
 pub fn sentence_case(clause: &str, names: &Names) -> String {
     let first_word = clause.split([' ', ',', ':', '’', '\'']).next().unwrap_or_default();
-    let is_word = first_word.chars().all(|c| c.is_alphabetic() || c == '-')
+    let is_word = first_word.chars().all(|c| c.is_lowercase() || c == '-')
         && (first_word.len() > 1 || first_word == "a");
     // The name of a block begins those of its nodes, but so does the article with a node `a0`.
     let is_block = first_word != "a" && names.find(&format!("{first_word}0")).is_some();

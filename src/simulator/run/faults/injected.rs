@@ -13,8 +13,10 @@ use kernel::action::{Action, Timed};
 use kernel::ids::NodeId;
 use kernel::prose;
 use kernel::time::Time;
+use pattern::language::Group;
+use pattern::sides::Sides;
 
-use super::words::{Tense, Words};
+use super::words::{Form, Words};
 use super::{Episode, Kind, Target};
 use crate::Sim;
 
@@ -57,18 +59,24 @@ impl Fault {
 
 /// The faults of a run up to its cursor, in order.
 pub fn injected(sim: &dyn Sim) -> Vec<Fault> {
-    let actions = sim.actions();
+    of_episodes(&super::of(sim), sim.actions(), &sim.labels().sides)
+}
+
+/// The faults that the episodes of some actions make.
+pub fn of_episodes(all: &[Episode], actions: &[Timed], sides: &Sides) -> Vec<Fault> {
+    let cut_off = |episode: &Episode| match &actions[episode.action].action {
+        Action::Partition(groups) => sides.cut_off(episode.from, groups),
+        _ => Vec::new(),
+    };
     let mut faults: Vec<Fault> = Vec::new();
     let mut last_partition: Option<Episode> = None;
-    for episodes in
-        super::of(sim).chunk_by(|a, b| is_one_line(&actions[a.action], &actions[b.action]))
-    {
+    for episodes in all.chunk_by(|a, b| is_one_line(&actions[a.action], &actions[b.action])) {
         let first = episodes[0];
         let until =
             episodes.iter().try_fold(first.from, |end, episode| Some(end.max(episode.until?)));
         let mut fault = Fault {
             episodes: episodes.to_vec(),
-            cut_off: first.cut_off(sim),
+            cut_off: cut_off(&first),
             until,
             kept_by: Vec::new(),
         };
@@ -80,7 +88,7 @@ pub fn injected(sim: &dyn Sim) -> Vec<Fault> {
             let is_in_force = |earlier: &&mut Fault| {
                 *earlier.kept_by.last().unwrap_or(&earlier.episodes[0].action) == previous.action
             };
-            let before = previous.cut_off(sim);
+            let before = cut_off(&previous);
             faults.iter_mut().filter(is_in_force).for_each(|earlier| earlier.continue_in(&fault));
             fault.cut_off.retain(|node| !before.contains(node));
             // Dragging a node back is a repair.
@@ -103,8 +111,13 @@ fn is_one_line(a: &Timed, b: &Timed) -> bool {
         }
 }
 
-/// The actions of a run without some of its faults. The repairs of links stay, because one may end other faults too.
+/// The actions of a run without some of its faults.
 pub fn actions_without(sim: &dyn Sim, removed: &[&Fault]) -> Vec<Timed> {
+    without(sim.actions(), &sim.labels().sides, removed)
+}
+
+/// Some actions without some of their faults. The repairs of links stay, because one may end other faults too.
+pub fn without(actions: &[Timed], known: &Sides, removed: &[&Fault]) -> Vec<Timed> {
     let is_own =
         |fault: &Fault, index| fault.episodes.iter().any(|episode| episode.action == index);
     // A second crash of a node that is down is a part of the first, and so is its restart.
@@ -114,7 +127,12 @@ pub fn actions_without(sim: &dyn Sim, removed: &[&Fault]) -> Vec<Timed> {
             Action::Restart(nodes) => (Kind::Down, nodes, true),
             Action::Pause(nodes) => (Kind::Paused, nodes, false),
             Action::Resume(nodes) => (Kind::Paused, nodes, true),
-            _ => return false,
+            other => {
+                let is_repeated = |episode: &Episode| {
+                    actions[episode.action].action == *other && episode.lasts_at(timed.at)
+                };
+                return removed.iter().flat_map(|fault| &fault.episodes).any(is_repeated);
+            }
         };
         let covers = |episode: &Episode| match is_repair {
             true => episode.until == Some(timed.at),
@@ -127,7 +145,7 @@ pub fn actions_without(sim: &dyn Sim, removed: &[&Fault]) -> Vec<Timed> {
         })
     };
     let mut kept = Vec::new();
-    for (index, timed) in sim.actions().iter().enumerate() {
+    for (index, timed) in actions.iter().enumerate() {
         let Action::Partition(sides) = &timed.action else {
             if !removed.iter().any(|fault| is_own(fault, index)) && !is_absorbed(timed) {
                 kept.push(timed.clone());
@@ -137,7 +155,7 @@ pub fn actions_without(sim: &dyn Sim, removed: &[&Fault]) -> Vec<Timed> {
 
         // The action stays even with a single side, because it also ends the partition before it.
         let mut sides = sides.clone();
-        let main = sim.labels().sides.main(timed.at, &sides);
+        let main = known.main(timed.at, &sides);
         for fault in removed {
             if is_own(fault, index) || fault.kept_by.contains(&index) {
                 sides.iter_mut().for_each(|side| side.retain(|node| !fault.cut_off.contains(node)));
@@ -150,11 +168,29 @@ pub fn actions_without(sim: &dyn Sim, removed: &[&Fault]) -> Vec<Timed> {
     kept
 }
 
-/// A fault with its times: `n0 was down, 2 s to 5 s`, or `n0 is down, since 2 s`.
+/// The sides of a run with the blocks of its design, which they have by themselves only if there is a partition.
+fn with_blocks(sim: &dyn Sim) -> Sides {
+    let mut sides = sim.labels().sides.clone();
+    if sim.language().is_none() || !sides.groups.is_empty() {
+        return sides;
+    }
+    // Each block has the role with its own index.
+    let labels = sim.testimony().glossary.map_or(Vec::new(), |glossary| glossary.labels());
+    for (role, name) in labels.into_iter().enumerate() {
+        let is_member = |node: &NodeId| usize::from(sim.roles()[node.index()]) == role;
+        let nodes = Vec::from_iter(sim.names().ids().filter(is_member));
+        if nodes.len() > 1 {
+            sides.groups.push(Group { kind: "", name, nodes });
+        }
+    }
+    sides
+}
+
+/// A fault with its times: `n0 down, 2 s to 5 s`, or `client down since 2 s`.
 pub fn describe(sim: &dyn Sim, fault: &Fault) -> String {
-    let tense = if fault.until.is_some() { Tense::Past } else { Tense::Present };
-    let sides = &sim.labels().sides;
-    let words = Words { names: sim.names(), sides, actions: sim.actions(), tense };
+    let sides = &with_blocks(sim);
+    let words =
+        Words { names: sim.labels().all(), sides, actions: sim.actions(), form: Form::Label };
     let clause = match fault.episodes[0].kind {
         Kind::Partition { is_partial } if !fault.cut_off.is_empty() => {
             words.cut_off(&fault.cut_off, is_partial)
@@ -168,8 +204,8 @@ pub fn describe(sim: &dyn Sim, fault: &Fault) -> String {
     let times = [fault.from(), fault.until.unwrap_or_default()];
     let [from, to] = prose::durations(times.map(|at| at.since(Time::ZERO)));
     match fault.until {
-        None => format!("{clause}, since {from}"),
-        Some(until) if until == fault.from() => format!("{clause}, at {from}"),
+        None => format!("{clause} since {from}"),
+        Some(until) if until == fault.from() => format!("{clause} at {from}"),
         Some(_) => format!("{clause}, {from} to {to}"),
     }
 }

@@ -26,7 +26,7 @@ use pattern::fault_model::FaultModel;
 use crate::Sim;
 pub use fold::episodes;
 pub use words::latency_in_words;
-use words::{Tense, Words};
+use words::{Form, Words};
 
 /// How many kinds of lasting faults a clause names.
 const CLAUSES_MAX: usize = 2;
@@ -171,7 +171,7 @@ pub fn in_force(sim: &dyn Sim) -> Option<String> {
     });
 
     let sides = &sim.labels().sides;
-    let words = Words { names: sim.names(), sides, actions: sim.actions(), tense: Tense::Present };
+    let words = Words { names: sim.names(), sides, actions: sim.actions(), form: Form::Present };
     let clauses: Vec<String> =
         groups.iter().take(CLAUSES_MAX).map(|group| words.clause(group)).collect();
     let rest = if groups.len() > CLAUSES_MAX { ", among other faults" } else { "" };

@@ -1,4 +1,4 @@
-//! Puts episodes into words, in the present or the past tense. A clause stays short however many nodes it is about.
+//! Puts episodes into words, as a clause or as the label of a chip. Either stays short however many nodes it is about.
 
 use kernel::action::{Action, LinkChange, Timed};
 use kernel::dist::Latency;
@@ -13,17 +13,21 @@ use super::{Episode, Kind, Target};
 /// More nodes than this are counted instead of named.
 const NAMED_MAX: usize = 3;
 
-#[derive(Clone, Copy)]
-pub(crate) enum Tense {
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Form {
+    /// `the link from n0 to n1 is cut`.
     Present,
+    /// `the link from n0 to n1 was cut`.
     Past,
+    /// `link from n0 to n1 cut`. It has no verb that would have to agree with a user's name, such as `orders`.
+    Label,
 }
 
 pub(crate) struct Words<'a> {
     pub(crate) names: &'a Names,
     pub(crate) sides: &'a Sides,
     pub(crate) actions: &'a [Timed],
-    pub(crate) tense: Tense,
+    pub(crate) form: Form,
 }
 
 /// Groups episodes that have the same words, if `belong_together` agrees.
@@ -63,52 +67,47 @@ impl Words<'_> {
     pub(crate) fn clause(&self, group: &[Episode]) -> String {
         let action = &self.actions[group[0].action].action;
         let (who, number) = self.subject(group);
-        let is = self.be(number);
-        let verb = |singular, plural, past| match self.tense {
-            Tense::Present => agree(number, singular, plural),
-            Tense::Past => past,
-        };
-
+        let (the, is, are) = (self.the(), self.be(number), self.be(2));
         match group[0].kind {
-            Kind::Down => format!("{who} {is} down"),
-            Kind::Paused => format!("{who} {is} paused"),
-            Kind::Slow => format!("{who} {is} slow"),
-            Kind::Condition(condition) => format!("{who} {is} {condition}"),
+            Kind::Down => format!("{who}{is} down"),
+            Kind::Paused => format!("{who}{is} paused"),
+            Kind::Slow => format!("{who}{is} slow"),
+            Kind::Condition(condition) => format!("{who}{is} {condition}"),
             Kind::ClockOffset | Kind::ClockDrift => {
-                format!("the {} of {who} {is} wrong", agree(number, "clock", "clocks"))
+                let state = if group[0].kind == Kind::ClockDrift { "drifting" } else { "skewed" };
+                format!("{the}{} of {who}{is} {state}", agree(number, "clock", "clocks"))
             }
-            Kind::Clogged => format!("the messages of {who} {} held", self.be(2)),
-            Kind::Swizzled => format!("the messages of {who} {} held at random", self.be(2)),
+            Kind::Clogged => format!("{the}messages of {who}{are} held"),
+            Kind::Swizzled => format!("{the}messages of {who}{are} held at random"),
             Kind::Partition { is_partial } => self.partition(action, group[0].from, is_partial),
-            Kind::Cut => format!("{who} {is} cut"),
-            Kind::Loss => format!("{who} {} messages", verb("loses", "lose", "lost")),
-            Kind::Duplication => {
-                format!("{who} {} messages", verb("duplicates", "duplicate", "duplicated"))
-            }
+            Kind::Cut => format!("{who}{is} cut"),
+            Kind::Loss => format!("{who}{is} losing messages"),
+            Kind::Duplication => format!("{who}{is} duplicating messages"),
+            Kind::Reordering => format!("{who}{is} reordering messages"),
             Kind::Latency => {
-                let latency = match action {
-                    Action::Shape(_, LinkChange { latency: Some(latency), .. })
-                        if group.iter().all(|episode| episode.action == group[0].action) =>
-                    {
-                        format!("a latency of {}", latency_in_words(*latency))
-                    }
-                    _ => "a different latency".into(),
+                let latency_of = |episode: &Episode| match self.actions[episode.action].action {
+                    Action::Shape(_, LinkChange { latency, .. }) => latency,
+                    _ => None,
                 };
-                format!("{who} {} {latency}", verb("has", "have", "had"))
-            }
-            Kind::Reordering => {
-                format!("{who} {} messages", verb("reorders", "reorder", "reordered"))
+                let first = latency_of(&group[0]);
+                let shared = first.filter(|_| group.iter().all(|other| latency_of(other) == first));
+                let latency = shared.map_or("changed".into(), latency_in_words);
+                match self.form {
+                    Form::Label => format!("{latency} latency on {who}"),
+                    Form::Past => format!("the latency of {who} was {latency}"),
+                    Form::Present => format!("the latency of {who} is {latency}"),
+                }
             }
             // These are over as soon as they happen, so they have no present tense.
             Kind::Momentary => match action {
                 Action::Wipe(_) => {
-                    format!("the {} of {who} {is} lost", agree(number, "disk", "disks"))
+                    format!("{the}{} of {who}{is} lost", agree(number, "disk", "disks"))
                 }
-                Action::Fire(_, timer) => format!("the timer “{timer}” of {who} expired early"),
-                Action::Input(_, text) => format!("{who} was told to {text}"),
-                Action::Drop(_) => format!("{who} was dropped"),
-                Action::Delay(..) => format!("{who} was delayed"),
-                Action::Duplicate(_) => format!("{who} was duplicated"),
+                Action::Fire(_, timer) => format!("{the}timer “{timer}” of {who} expired early"),
+                Action::Input(_, text) => format!("{who}{is} told to {text}"),
+                Action::Drop(_) => format!("{who}{is} dropped"),
+                Action::Delay(..) => format!("{who}{is} delayed"),
+                Action::Duplicate(_) => format!("{who}{is} duplicated"),
                 _ => format!("{who} arrived early"),
             },
         }
@@ -129,23 +128,54 @@ impl Words<'_> {
         let first = group[0];
         let text = match first.target {
             Target::Link(..) if distinct.len() > 1 => {
-                self.fan_out(group, &distinct).unwrap_or_else(|| count(distinct.len(), "link"))
+                let named = self.between_blocks(group).or_else(|| self.fan_out(group, &distinct));
+                named.unwrap_or_else(|| count(distinct.len(), "link"))
             }
             Target::Link(from, to) => {
                 let (from, to) = (self.names.of(from), self.names.of(to));
                 if first.kind == Kind::Momentary {
-                    format!("a message from {from} to {to}")
+                    let a = if self.form == Form::Label { "" } else { "a " };
+                    format!("{a}message from {from} to {to}")
                 } else if group.iter().all(|episode| episode.target == first.target) {
-                    format!("the link from {from} to {to}")
+                    format!("{}link from {from} to {to}", self.the())
                 } else {
-                    format!("the link between {from} and {to}")
+                    format!("{}link between {from} and {to}", self.the())
                 }
             }
             Target::Node(_) | Target::Network => {
-                self.nodes(&distinct.iter().map(|(node, _)| *node).collect::<Vec<_>>())
+                return self.side(&Vec::from_iter(distinct.iter().map(|(node, _)| *node)));
             }
         };
         (text, distinct.len())
+    }
+
+    /// `the links from api to db`, if those are all links from one block to another, or both ways.
+    fn between_blocks(&self, group: &[Episode]) -> Option<String> {
+        let Target::Link(first_from, first_to) = group[0].target else { return None };
+        let block = |node: NodeId| {
+            let mut blocks = self.sides.groups.iter().filter(|group| group.kind.is_empty());
+            blocks
+                .rfind(|block| block.nodes.contains(&node))
+                .map_or(vec![node], |it| it.nodes.clone())
+        };
+        let (senders, receivers) = (block(first_from), block(first_to));
+        let are_struck = |senders: &[NodeId], receivers: &[NodeId]| {
+            let is_struck = |link| group.iter().any(|episode| episode.target == link);
+            senders
+                .iter()
+                .all(|from| receivers.iter().all(|to| is_struck(Target::Link(*from, *to))))
+        };
+        if !are_struck(&senders, &receivers) {
+            return None;
+        }
+
+        let (from, to) = (self.side(&senders).0, self.side(&receivers).0);
+        let (the, one_way) = (self.the(), senders.len() * receivers.len());
+        if group.len() == one_way {
+            return Some(format!("{the}links from {from} to {to}"));
+        }
+        let is_two_way = group.len() == 2 * one_way && are_struck(&receivers, &senders);
+        is_two_way.then(|| format!("{the}links between {from} and {to}"))
     }
 
     /// `the links from n0 to n1 and n2`, if a few links are all struck on their way from one node.
@@ -158,7 +188,12 @@ impl Words<'_> {
         let (low, high) = *links.first().filter(|_| links.len() <= NAMED_MAX)?;
         [low, high].into_iter().find_map(|hub| {
             let peers: Option<Vec<NodeId>> = links.iter().map(|link| peer(hub, link)).collect();
-            Some(format!("the links from {} to {}", self.names.of(hub), self.nodes(&peers?)))
+            Some(format!(
+                "{}links from {} to {}",
+                self.the(),
+                self.names.of(hub),
+                self.side(&peers?).0
+            ))
         })
     }
 
@@ -167,7 +202,7 @@ impl Words<'_> {
         let partly = if is_partial { "partly " } else { "" };
         if sides.len() != 2 && !self.sides.is_clear(at, sides) {
             let groups = count(sides.len(), "group");
-            return format!("the network {} {partly}split into {groups}", self.be(1));
+            return format!("{}network{} {partly}split into {groups}", self.the(), self.be(1));
         }
 
         let cut_off = self.cut_off(&self.sides.cut_off(at, sides), is_partial);
@@ -181,7 +216,7 @@ impl Words<'_> {
 
     pub(crate) fn cut_off(&self, nodes: &[NodeId], is_partial: bool) -> String {
         let (who, number) = self.side(nodes);
-        format!("{who} {} {}cut off", self.be(number), if is_partial { "partly " } else { "" })
+        format!("{who}{} {}cut off", self.be(number), if is_partial { "partly " } else { "" })
     }
 
     /// The names of the nodes or groups on a side, and how many they are.
@@ -191,17 +226,16 @@ impl Words<'_> {
         (text, terms.len())
     }
 
-    fn nodes(&self, nodes: &[NodeId]) -> String {
-        if nodes.len() > NAMED_MAX {
-            return count(nodes.len(), "node");
+    /// The verb with a space before it, if there is one.
+    fn be(&self, number: usize) -> &'static str {
+        match self.form {
+            Form::Present => agree(number, " is", " are"),
+            Form::Past => agree(number, " was", " were"),
+            Form::Label => "",
         }
-        list(&nodes.iter().map(|node| self.names.of(*node)).collect::<Vec<_>>())
     }
 
-    fn be(&self, number: usize) -> &'static str {
-        match self.tense {
-            Tense::Present => agree(number, "is", "are"),
-            Tense::Past => agree(number, "was", "were"),
-        }
+    fn the(&self) -> &'static str {
+        if self.form == Form::Label { "" } else { "the " }
     }
 }

@@ -188,7 +188,10 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
         let cause =
             if chain.is_circular { String::new() } else { format!(", because {}", chain.cause) };
         let sentences = match &chain.totals {
-            Some(totals) => format!("{fault}{} up to the violation{cause}. {totals}", chain.why),
+            Some(totals) => format!(
+                "{fault}{} up to the violation{cause}. Over the whole run: {totals}",
+                chain.why
+            ),
             None => format!("{fault}{}{cause}.", chain.why),
         };
         let why =

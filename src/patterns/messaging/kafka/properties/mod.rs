@@ -88,7 +88,7 @@ properties! {
         .also_under_faults_if(consumers_fail_over)
         .undecided(progress::skipped_or_lagging);
 
-    /// With acks=0 or 1: the leader has every record that the producer is done with
+    /// With acks=0 or 1, the leader has every record that the producer is done with
     "weak-acks-lose" from "Apache Kafka: replication":
         each(outstanding: missing, sentence: awaited_record, within: |params| params.timeout + params.session)
         .only_if("only with acks=0 or 1", |params| params.acks != Acks::All)
@@ -98,13 +98,13 @@ properties! {
         .lost_if(lost_for_good),
         limitation "the producer does not wait until a record is replicated";
 
-    /// With acks=0 or 1: the partition has each record once
+    /// With acks=0 or 1, the partition has each record once
     "weak-acks-duplicate" from "KIP-98": always(unique)
         .only_if("only with acks=0 or 1", |params| params.acks != Acks::All)
         .exercised_when(|_, audit, _, _| audit.leader.committed > 1).until_then(NO_PAIR),
         limitation "a producer is idempotent only with acks=all, so a request that arrives twice is appended twice";
 
-    /// With min.insync.replicas=1: an acknowledged record is on at least two brokers
+    /// With min.insync.replicas=1, an acknowledged record is on at least two brokers
     "single-copy" from "Jepsen: Kafka, 2013": always(|params, _, cluster, id| has_copies(params, cluster, id, 2))
         .only_if("only with acks=all and min_isr=1", |params| {
             params.acks_of(Topic::Input) == Acks::All && params.min_isr == 1
@@ -120,7 +120,7 @@ properties! {
         .exercised_when(|_, audit, _, _| audit.results.next > 0).until_then("no record has been processed"),
         limitation "consumers repeat uncommitted work after a rebalance, and do not recognise duplicates in the log";
 
-    /// With acks=0 or 1: the partition has the records in the order in which they were sent
+    /// With acks=0 or 1, the partition has the records in the order in which they were sent
     "weak-acks-reorder" from "KIP-98": always(ordered)
         .only_if("only with acks=0 or 1", |params| params.acks != Acks::All)
         .exercised_when(|_, audit, _, _| audit.leader.committed > 1).until_then(NO_PAIR),

@@ -1,265 +1,31 @@
-//! The tally of a run: what its users got, from its data, its guarantees and its requests.
-//!
-//! The gravest comes first: lost data, repeated or half-done effects, a broken guarantee, abandoned work, failures and outages, slowness,
-//! and last what the design has chosen, such as a known limitation or the stale reads that a setting allows.
+//! Measures each entry of the tally in the ledger, the history, the properties and the metrics of a run.
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::order::by_key;
 use kernel::time::{Duration, Time};
-use pattern::clients::Detection;
+use pattern::clients::{Breach, Detection};
 use pattern::ledger::{HANDOVER, LeaderTimes, OVERDUE_MIN, REPLICA_UPDATE};
-use pattern::statistics::{
-    Counted, DamageClass, Phase, Repeats, Statistics, counters, damaged, outcomes,
-};
+use pattern::statistics::{Counted, DamageClass, Phase, Statistics, counters, damaged, outcomes};
 use pattern::telemetry::Reason;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::faults::{self, Episode, Target};
-use serde::Serialize;
 
-use super::{Declared, Evidence, Trigger, has_ended};
-use crate::service::Backlog;
+use super::{
+    Fact, Kind, MANY_MIN, OUTAGE_MIN, Outcome, Purpose, STALL_MIN, Tone, slower_than, stall_of,
+};
+use crate::story::{Declared, Evidence, Trigger, has_ended};
 use crate::{Count, Gap, Harm, Report};
 
-/// Amid failures or waits, short gaps between successes occur by chance.
-pub(super) const OUTAGE_MIN: Duration = Duration::secs(1);
-/// Work that stood still for less than this may only have waited for a poll or a retry.
-pub(super) const STALL_MIN: Duration = Duration::secs(2);
-/// Fewer late requests or unreplicated writes than this occur in any busy system.
-pub(crate) const MANY_MIN: u64 = 10;
-
-/// What a headline leads with, the gravest first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Kind {
-    /// Data was lost, or effects were repeated or left half done.
-    Data,
-    /// A property is broken, with or without an excuse.
-    Guarantee,
-    /// Reads were stale, or work was reordered or skipped.
-    Anomaly,
-    /// Requests failed, were rejected, or got a fallback.
-    Failures,
-    Outage,
-    /// Requests are or were overdue.
-    Waiting,
-    Backlog,
-    /// A fault keeps a property pending.
-    Blocked,
-    /// A known limitation has shown, and is over.
-    Recovered,
-    /// Nothing is wrong, and nothing has succeeded yet.
-    Undecided,
-    Well,
-}
-
-/// How a headline is coloured, the gravest first. Only [`Tone::Good`] gets a tick.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, serde::Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Tone {
-    Harm,
-    Warning,
-    Neutral,
-    Good,
-}
-
-#[derive(Clone)]
-pub(crate) struct Outcome {
-    pub fact: Fact,
-    pub kind: Kind,
-    pub tone: Tone,
-    /// How many operations or requests it is about, if it counts any.
-    pub size: Option<u64>,
-}
-
-/// A fact without numbers of its own has those of the story's `service`.
-#[derive(Clone)]
-pub(crate) enum Fact {
-    /// What the observer has counted in the history of a pattern, and whether a setting is to blame.
-    Harmed {
-        count: Count,
-        is_allowed: bool,
-    },
-    /// What a design has lost, as a noun.
-    Lost(&'static str),
-    /// The effects that the block with this index has repeated.
-    Repeated(usize, Repeats),
-    /// Requests lack their effect in the blocks with these indices.
-    HalfDone(Vec<usize>),
-    /// A failure detector takes several running nodes for dead.
-    Misjudged(Detection),
-    /// The story's broken property.
-    Broken,
-    Failures,
-    Outage(Gap),
-    /// With the client of the only overdue request, if others are served meanwhile.
-    Waiting {
-        lone: Option<NodeId>,
-    },
-    /// Long waits that have ended.
-    Slow,
-    /// With whether it is only the lag of a replica that is down, which repeats the fault.
-    Backlog(Backlog, bool),
-    /// A replica of the store with this index among the parts falls behind.
-    Lag(usize),
-    /// The servers that make the requests were all down, so the ledger has no request of that time.
-    Silence {
-        from: Time,
-        length: Duration,
-    },
-    /// An election has had no leader for longer than a handover takes, and maybe has none `since` some time.
-    Vacancy {
-        times: LeaderTimes,
-        since: Option<Time>,
-    },
-    DeadLetters,
-    /// Asynchronous calls have failed, which no user sees.
-    LostCalls,
-    /// The block with this index fails most of its calls, although no user gets an error.
-    FailingBlock(usize),
-    Blocked(Box<Assessment>),
-    Leaderless,
-    /// Accepted work stood still under a fault, and has moved again.
-    Stall {
-        noun: &'static str,
-        from: Time,
-        length: Duration,
-    },
-    Served,
-    InFlight,
-    /// Nothing is broken in a run without requests. `awaited` is a property that a fault keeps pending.
-    Kept {
-        is_checked: bool,
-        purpose: Option<Purpose>,
-        awaited: Option<Box<Assessment>>,
-    },
-}
-
-/// What a pattern without requests has done.
-#[derive(Clone, Copy)]
-pub(crate) enum Purpose {
-    Led(LeaderTimes),
-    /// With the latest crash, if that was detected, and how long that took.
-    Watched(Detection, Option<(NodeId, Duration)>),
-}
-
-impl Fact {
-    fn is(self, kind: Kind, tone: Tone) -> Outcome {
-        Outcome { fact: self, kind, tone, size: None }
-    }
-}
-
-impl Outcome {
-    fn about(self, size: u64) -> Outcome {
-        Outcome { size: Some(size), ..self }
-    }
-
-    pub(crate) fn is_unserved(&self) -> bool {
-        matches!(self.fact, Fact::Waiting { .. } | Fact::Outage(_)) && self.is_ongoing()
-    }
-
-    /// Whether it is a harm that has not ended.
-    pub(crate) fn is_ongoing(&self) -> bool {
-        match &self.fact {
-            Fact::Outage(gap) => gap.is_ongoing,
-            Fact::Vacancy { since, .. } => since.is_some(),
-            Fact::Silence { .. } => self.tone == Tone::Harm,
-            Fact::Misjudged(_) | Fact::Waiting { .. } | Fact::Backlog(..) | Fact::Lag(_) => true,
-            Fact::Blocked(_) | Fact::Leaderless => true,
-            _ => false,
-        }
-    }
-}
-
-/// The outcomes, the gravest first.
-pub(super) fn of(
-    run: &Evidence,
-    detection: Option<Detection>,
-    declared: &[Declared],
-) -> Vec<Outcome> {
-    let mut all = run.harms();
-    all.extend(detection.filter(|detection| detection.misjudged > 1).map(|detection| {
-        Fact::Misjudged(detection)
-            .is(Kind::Guarantee, Tone::Warning)
-            .about(detection.misjudged as u64)
-    }));
-    all.extend(run.guarantee(declared));
-    all.extend(run.requests(declared));
-    all.extend(run.backlog().or_else(|| run.lag()));
-    all.extend(run.silence());
-    all.extend(run.vacancy());
-    all.extend(run.abandoned_work());
-    if all.is_empty() {
-        all.extend(run.failing_block());
-    }
-    if all.iter().all(|outcome| outcome.kind > Kind::Blocked) {
-        all.extend(run.blocked().or_else(|| run.leaderless()));
-    }
-    let result = run.broken.map(|broken| broken.assessment.result);
-    rank(&mut all, result == Some(PropertyResult::Limitation));
-
-    // A replica that lags is no alarm while users are served: that is what the others are for.
-    let is_tolerated =
-        |first: &Outcome| first.kind == Kind::Blocked && run.is_served_under_faults();
-    if all.first().is_none_or(is_tolerated) {
-        all.iter_mut().for_each(|outcome| outcome.tone = Tone::Neutral);
-        all.insert(0, run.progress().unwrap_or_else(|| run.kept(detection)));
-    }
-    // A queue that has bridged an outage is a success with a price, so the stall comes second.
-    if all[0].kind > Kind::Backlog {
-        all.extend(run.past_stall(declared));
-    }
-    all
-}
-
-/// The longest time for which work has waited. Replication to the other replicas goes on while one is cut off, so that
-/// backlog does not stand still, but it is never empty.
-pub(super) fn stall_of(backlog: &pattern::ledger::Backlog) -> (Time, Time) {
-    if backlog.noun == REPLICA_UPDATE { backlog.longest_spell } else { backlog.longest_stall }
-}
-
-/// An outage outranks an anomaly, and a broken property that has an excuse.
-fn rank(all: &mut [Outcome], is_limitation: bool) {
-    let has = |kind: Kind| all.iter().any(|outcome| outcome.kind == kind);
-    let is_outage = |outcome: &Outcome| {
-        matches!(outcome.kind, Kind::Failures | Kind::Outage) && outcome.tone == Tone::Harm
-    };
-    let has_outage = all.iter().any(is_outage);
-    let has_had_outage = has(Kind::Failures) && has(Kind::Outage);
-
-    // Each kind has a place before it and one after it.
-    let place = |kind: Kind| 3 * kind as u64 + 1;
-    by_key(all, |outcome| match (&outcome.fact, outcome.kind, outcome.tone) {
-        (Fact::Lost(_) | Fact::Harmed { count: Count { harm: Harm::Lost, .. }, .. }, ..) => 0,
-        (Fact::Repeated(..) | Fact::HalfDone(_), _, Tone::Warning) => place(Kind::Data) + 1,
-        (Fact::DeadLetters | Fact::LostCalls, ..) => place(Kind::Failures) - 1,
-        (_, Kind::Guarantee, Tone::Neutral) => place(Kind::Recovered),
-        (Fact::Broken, Kind::Guarantee, _) if is_limitation => place(Kind::Waiting) + 1,
-        (Fact::Harmed { count, .. }, Kind::Anomaly, _) if count.allowed_by.is_some() => {
-            place(Kind::Waiting) + 1
-        }
-        (_, Kind::Anomaly, _) if has_outage => place(Kind::Outage) + 1,
-        (_, Kind::Guarantee, Tone::Warning) if has_outage || has_had_outage => {
-            place(Kind::Outage) + 1
-        }
-        (_, kind, _) => place(kind),
-    });
-}
-
 impl Evidence<'_> {
-    fn harms(&self) -> Vec<Outcome> {
-        // After a wipe, the setting that allows a harm need not be its cause. Otherwise it is named once.
-        let mut named = None;
+    pub(super) fn harms(&self) -> Vec<Outcome> {
         let counted = self.report.into_iter().flat_map(Report::harms).map(|count| {
             let (kind, tone) = match count.harm {
                 Harm::Lost | Harm::Duplicated => (Kind::Data, Tone::Harm),
-                Harm::Reordered | Harm::Stale | Harm::Skipped => (Kind::Anomaly, Tone::Warning),
+                Harm::Reordered | Harm::Stale | Harm::Skipped | Harm::Invalid => {
+                    (Kind::Anomaly, Tone::Warning)
+                }
             };
-            let is_new = named.replace(&count.allowed_by) != Some(&count.allowed_by);
-            let is_allowed = is_new && !self.has_wipe();
-            Fact::Harmed { count: count.clone(), is_allowed }
-                .is(kind, tone)
-                .about(count.count.into())
+            Fact::Harmed(count.clone()).is(kind, tone).about(count.count.into())
         });
         let mut harms: Vec<Outcome> = counted.collect();
 
@@ -291,7 +57,7 @@ impl Evidence<'_> {
         harms
     }
 
-    fn guarantee(&self, declared: &[Declared]) -> Option<Outcome> {
+    pub(super) fn guarantee(&self, declared: &[Declared]) -> Option<Outcome> {
         let found = &self.broken?.assessment;
         let is_limitation = found.result == PropertyResult::Limitation;
 
@@ -318,7 +84,7 @@ impl Evidence<'_> {
     }
 
     /// All that went wrong with requests.
-    fn requests(&self, declared: &[Declared]) -> Vec<Outcome> {
+    pub(super) fn requests(&self, declared: &[Declared]) -> Vec<Outcome> {
         let service = self.service;
         let unserved = service.failed + service.rejected;
         let size = unserved + service.degraded;
@@ -350,10 +116,31 @@ impl Evidence<'_> {
                     .is(Kind::Waiting, Tone::Warning)
                     .about(service.overdue),
             );
-        } else if service.late > 0 && !is_told {
-            all.push(Fact::Slow.is(Kind::Waiting, Tone::Warning));
+        }
+        match self.late() {
+            Some(late) => all.push(late),
+            None if service.overdue == 0 && service.late > 0 && !is_told => {
+                all.push(Fact::Slow.is(Kind::Waiting, Tone::Warning));
+            }
+            None => {}
         }
         all
+    }
+
+    fn late(&self) -> Option<Outcome> {
+        let Some(Breach::Objective { load, within: Some(limit) }) = self.broken?.breach else {
+            return None;
+        };
+        let size = slower_than(&self.parts[load], limit);
+        (size > 0).then(|| Fact::Late(load, limit).is(Kind::Waiting, Tone::Warning).about(size))
+    }
+
+    /// A short overlap is a known limitation of most elections, which then has its own sentence.
+    pub(super) fn rival_leaders(&self) -> Option<Outcome> {
+        let length = self.leader_times()?.several;
+        let is_violated = self.broken?.assessment.result == PropertyResult::Violated;
+        (is_violated && length >= HANDOVER)
+            .then(|| Fact::RivalLeaders(length).is(Kind::Guarantee, Tone::Harm))
     }
 
     fn lone_client(&self) -> Option<NodeId> {
@@ -371,7 +158,7 @@ impl Evidence<'_> {
     }
 
     /// Whether all that requests have met in a healthy system is a rate limit, which is there to reject them.
-    pub(super) fn is_only_limited(&self, declared: &[Declared]) -> bool {
+    pub(in crate::story) fn is_only_limited(&self, declared: &[Declared]) -> bool {
         let loads = self.parts.iter().filter(|part| part.kind == "load");
         let mut errors = loads.flat_map(|load| &load.errors).peekable();
         let is_limiter = match self.sim.language() {
@@ -388,8 +175,14 @@ impl Evidence<'_> {
             && service.failed + service.degraded + service.overdue == 0
     }
 
-    fn backlog(&self) -> Option<Outcome> {
+    pub(super) fn backlog(&self) -> Option<Outcome> {
         let backlog = self.service.largest_backlog()?;
+        // A replica that will never get some writes only seems to lack all later ones.
+        let has_gaps =
+            self.report.into_iter().flat_map(Report::harms).any(|it| it.harm == Harm::Skipped);
+        if has_gaps && backlog.furthest_replica.is_some() {
+            return None;
+        }
         let is_down = backlog
             .furthest_replica
             .is_some_and(|(replica, _)| self.sim.node(replica).status == Status::Down);
@@ -401,7 +194,7 @@ impl Evidence<'_> {
     }
 
     /// A store of a design whose replication lag is higher under a fault than ever before.
-    fn lag(&self) -> Option<Outcome> {
+    pub(super) fn lag(&self) -> Option<Outcome> {
         let mut stores = self.parts.iter().enumerate().filter(|(_, part)| part.kind == "store");
         stores.find_map(|(index, store)| {
             // It is that of the furthest replica, so with one that is down it only repeats the fault.
@@ -415,7 +208,7 @@ impl Evidence<'_> {
     }
 
     /// The longest time in which all servers that make the requests of a closed loop were down.
-    fn silence(&self) -> Option<Outcome> {
+    pub(super) fn silence(&self) -> Option<Outcome> {
         let (sim, now) = (self.sim, self.sim.now());
         let role = |node: NodeId| sim.roles()[node.index()];
         let askers: Vec<u8> = self.ledger.clients().map(role).collect();
@@ -452,14 +245,14 @@ impl Evidence<'_> {
         (is_election && times.total() > Duration::ZERO).then_some(times)
     }
 
-    fn vacancy(&self) -> Option<Outcome> {
+    pub(super) fn vacancy(&self) -> Option<Outcome> {
         let times = self.leader_times().filter(|times| times.none >= HANDOVER)?;
         let since = self.ledger.leadership().vacant_since();
         Some(Fact::Vacancy { times, since }.is(Kind::Outage, Tone::Warning))
     }
 
     /// The work that a design has given up after the response, which no user waits for.
-    fn abandoned_work(&self) -> impl Iterator<Item = Outcome> {
+    pub(super) fn abandoned_work(&self) -> impl Iterator<Item = Outcome> {
         let nodes = self.parts.iter().flat_map(|part| &part.nodes);
         let dead_letters: u64 = nodes.map(|node| u64::from(node.dead_letters)).sum();
         let all = self.parts.iter().flat_map(counters);
@@ -473,7 +266,7 @@ impl Evidence<'_> {
     }
 
     /// For example, a consumer that commits first.
-    fn failing_block(&self) -> Option<Outcome> {
+    pub(super) fn failing_block(&self) -> Option<Outcome> {
         let is_failing = |part: &Statistics| {
             !matches!(part.kind, "load" | "edge") && outcomes(part).failed * 2 > part.requests
         };
@@ -486,14 +279,14 @@ impl Evidence<'_> {
     }
 
     /// The property that a fault has blocked for the longest time.
-    fn blocked(&self) -> Option<Outcome> {
+    pub(super) fn blocked(&self) -> Option<Outcome> {
         let blocked = self.assessments.iter().filter(|found| found.blocked_since.is_some());
         let longest = blocked.min_by_key(|found| found.blocked_since)?;
         Some(Fact::Blocked(Box::new(longest.clone())).is(Kind::Blocked, Tone::Warning))
     }
 
     /// A lock that nobody wants has no holder either, so a property must wait, unless no candidate is left for it to wait for.
-    fn leaderless(&self) -> Option<Outcome> {
+    pub(super) fn leaderless(&self) -> Option<Outcome> {
         let (sim, leading) = (self.sim, self.sim.info().leading);
         if leading.is_empty() || !self.has_lasting_fault() || self.service.requests > 0 {
             return None;
@@ -509,7 +302,7 @@ impl Evidence<'_> {
         (is_wanted && !has_leader).then(|| Fact::Leaderless.is(Kind::Blocked, Tone::Warning))
     }
 
-    fn past_stall(&self, declared: &[Declared]) -> Option<Outcome> {
+    pub(super) fn past_stall(&self, declared: &[Declared]) -> Option<Outcome> {
         // A replica that has caught up is news only where replication is the point.
         let is_point = declared.iter().any(|result| result.trigger == Trigger::Backlog);
         let stalls = self.ledger.backlogs().iter().filter_map(|backlog| {
@@ -526,7 +319,7 @@ impl Evidence<'_> {
     }
 
     /// The outcome of requests with which nothing is wrong, if there are any.
-    fn progress(&self) -> Option<Outcome> {
+    pub(super) fn progress(&self) -> Option<Outcome> {
         let service = self.service;
         if service.succeeded + service.declined > 0 {
             return Some(Fact::Served.is(Kind::Well, Tone::Good).about(service.served()));
@@ -535,7 +328,7 @@ impl Evidence<'_> {
             .then(|| Fact::InFlight.is(Kind::Undecided, Tone::Neutral).about(service.waiting))
     }
 
-    fn kept(&self, detection: Option<Detection>) -> Outcome {
+    pub(super) fn kept(&self, detection: Option<Detection>) -> Outcome {
         let watched =
             detection.filter(|detection| detection.running > 0 && detection.misjudged == 0);
         let watched =

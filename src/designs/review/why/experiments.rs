@@ -11,6 +11,7 @@ use language::text::tree::Kind;
 use pattern::language::Subject;
 use pattern::telemetry::{self, Event, Source};
 use run::Sim;
+use run::faults::injected;
 use scenario::{Scenario, drain, limits};
 
 use super::case::{self, Case};
@@ -59,9 +60,10 @@ pub enum Outcome {
 
 /// The scenario of a case without some of its faults.
 fn without<'a>(case: &Case, faults: impl Iterator<Item = &'a Fault>) -> Scenario {
-    let removed: Vec<&Timed> = faults.flat_map(|fault| &fault.actions).collect();
+    let removed = Vec::from_iter(faults.flat_map(|fault| &fault.parts));
     let mut scenario = case.scenario.clone();
-    scenario.setup.actions.retain(|timed| !removed.contains(&timed));
+    let sides = scenario::sides::of(&scenario);
+    scenario.setup.actions = injected::without(&scenario.setup.actions, &sides, &removed);
     scenario
 }
 

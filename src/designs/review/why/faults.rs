@@ -14,7 +14,7 @@ use kernel::time::{Duration, Time};
 use language::input::{self, Input};
 use pattern::fault_model::FaultModel;
 use pattern::sides::Sides;
-use run::faults::{Episode, Kind, episodes, is_fault};
+use run::faults::{Episode, Kind, episodes, injected};
 use scenario::Scenario;
 
 use super::evidence::{BlockId, Impairment, Window};
@@ -30,7 +30,8 @@ pub struct Fault {
     pub actions: Vec<Timed>,
     /// What they tell their nodes, if they are inputs.
     pub input: Option<Input>,
-    episodes: Vec<Episode>,
+    /// The same faults as the chips of a run, which are left out in the same way.
+    pub parts: Vec<injected::Fault>,
     /// The nodes that its actions name.
     nodes: Vec<NodeId>,
 }
@@ -61,47 +62,39 @@ impl Fault {
     /// The faults of a scenario. Single requests are its workload.
     pub fn all(scenario: &Scenario, system: &System, model: &FaultModel) -> Vec<Fault> {
         let actions = &scenario.setup.actions;
-        let mut begun = vec![Vec::new(); actions.len()];
-        for episode in episodes(actions, model, Time::NEVER) {
-            begun[episode.action].push(episode);
-        }
-
         let sides = scenario::sides::of(scenario);
+        let all = episodes(actions, model, Time::NEVER);
         let mut faults: Vec<Fault> = Vec::new();
-        for (index, (timed, mut own)) in actions.iter().zip(begun).enumerate() {
-            if !is_fault(timed, model) {
-                continue;
-            }
-            if own.is_empty() {
-                // An earlier fault hides it, but it takes effect in the experiments without that one.
-                own = episodes(&actions[index..], model, Time::NEVER);
-                own.retain(|episode| episode.action == 0);
-            }
+        for part in injected::of_episodes(&all, actions, &sides) {
+            let mut own = Vec::from_iter(part.episodes.iter().map(|it| actions[it.action].clone()));
+            own.dedup();
+            let nodes = match own[0].action {
+                Action::Partition(_) => part.cut_off.clone(),
+                _ => own.iter().flat_map(|timed| nodes_of(timed, &sides)).collect(),
+            };
 
-            match faults.last_mut().filter(|fault| fault.takes(timed, system, &sides)) {
+            match faults.last_mut().filter(|fault| fault.takes(&own[0], system, &sides)) {
                 Some(fault) => {
-                    fault.actions.push(timed.clone());
-                    fault.episodes.extend(own);
-                    fault.nodes.extend(nodes_of(timed, &sides));
+                    fault.actions.extend(own);
+                    fault.parts.push(part);
+                    fault.nodes.extend(nodes);
                 }
                 None => {
-                    let input = input_of(&timed.action, scenario);
-                    faults.push(Fault {
-                        at: timed.at,
-                        actions: vec![timed.clone()],
-                        input,
-                        episodes: own,
-                        nodes: nodes_of(timed, &sides),
-                    });
+                    let (at, input) = (part.from(), input_of(&own[0].action, scenario));
+                    faults.push(Fault { at, actions: own, input, parts: vec![part], nodes });
                 }
             }
         }
         faults
     }
 
+    fn episodes(&self) -> impl Iterator<Item = &Episode> + Clone {
+        self.parts.iter().flat_map(|part| &part.episodes)
+    }
+
     /// When the last of its nodes or links is repaired. `None` if one never is, or if no repair undoes it.
     pub fn until(&self) -> Option<Time> {
-        self.episodes.iter().try_fold(self.at, |latest, episode| {
+        self.episodes().try_fold(self.at, |latest, episode| {
             Some(latest.max(episode.until.filter(|_| episode.kind != Kind::Momentary)?))
         })
     }
@@ -110,7 +103,7 @@ impl Fault {
     pub fn lengths(&self) -> Option<[Duration; 2]> {
         self.until()?;
         let lengths =
-            self.episodes.iter().filter_map(|episode| Some(episode.until?.since(episode.from)));
+            self.episodes().filter_map(|episode| Some(episode.until?.since(episode.from)));
         Some([lengths.clone().min()?, lengths.max()?])
     }
 
@@ -118,9 +111,7 @@ impl Fault {
         let last = &self.actions[self.actions.len() - 1];
         let block = |timed| nodes_of(timed, sides).first().map(|node| system.block_of(*node));
         let is_alike = match (&last.action, &next.action) {
-            (Action::Input(_, a), Action::Input(_, b)) if last.at == next.at => return a == b,
             (Action::Input(_, a), Action::Input(_, b)) => a == b,
-            (Action::Shape(_, a), Action::Shape(_, b)) => return a == b && last.at == next.at,
             (Action::Crash(_) | Action::Pause(_) | Action::Wipe(_), other) => {
                 discriminant(&last.action) == discriminant(other)
             }

@@ -29,7 +29,7 @@ fn chip(Chip { fault, text, mark, has_length }: &Chip, run: &Callback<Command>) 
     html! {
         <li class={classes!((*mark == Some(Mark::Cause)).then_some("cause"))}>
             <span class="what" title={text.clone()}>
-                { text }
+                <span>{ text }</span>
                 if let Some(mark) = mark { { " " }<b>{ mark.word() }</b> }
                 if *has_length {
                     <select aria-label={format!("Length: {text}")} title={format!("{text}: change its length")} {onchange}>

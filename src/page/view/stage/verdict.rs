@@ -8,7 +8,7 @@ use view::icons;
 use view::stage::verdict::Severity;
 use yew::prelude::*;
 
-/// A sentence with more characters gets smaller letters, and two lines.
+/// On a narrow page, a headline with more characters gets smaller letters.
 const LARGE_MAX: usize = 72;
 
 /// The headline of a run. It leads to the moment of its violation, or else to the properties.

@@ -125,11 +125,7 @@ impl Service {
                 })
                 .collect(),
             overdue_class: overdue().next().map(|request| request.class).filter(is_shared),
-            late: ledger
-                .latency()
-                .since(&Histogram::default())
-                .filter_map(|(latency, count)| (latency > late_after).then_some(count))
-                .sum(),
+            late: slower_than(ledger.latency(), late_after),
         }
     }
 
@@ -145,6 +141,12 @@ impl Service {
     pub(crate) fn outage(&self) -> Option<Gap> {
         self.longest_gap.filter(|gap| gap.is_outage)
     }
+}
+
+/// How many requests took longer than a limit, as exactly as their histogram knows.
+pub(crate) fn slower_than(latencies: &Histogram, limit: Duration) -> u64 {
+    let none = Histogram::default();
+    latencies.since(&none).filter(|(latency, _)| *latency > limit).map(|(_, count)| count).sum()
 }
 
 impl Backlog {

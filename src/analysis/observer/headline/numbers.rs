@@ -42,8 +42,9 @@ impl Writer<'_> {
         };
 
         let result = story.headline_result();
+        let lead = story.lead();
         for outcome in &story.outcomes {
-            let is_lead = std::ptr::eq(outcome, story.lead());
+            let is_lead = std::ptr::eq(outcome, lead);
             let is_said = match (result, &outcome.fact) {
                 (_, Fact::Broken | Fact::Kept { .. }) => false,
                 (Some(result), _) => result.repeats(outcome),
@@ -97,7 +98,8 @@ impl Writer<'_> {
                 counted(size, &format!("running {}", detection.noun), detection.verdict)
             }
             Fact::Broken => {
-                return Vec::from_iter(self.story.broken.iter().filter_map(|it| self.verdict(it)));
+                let verdict = self.story.broken.as_ref().and_then(|broken| self.verdict(broken));
+                return Vec::from_iter(verdict.map(|verdict| (String::new(), verdict)));
             }
             Fact::Failures => return self.unserved(),
             Fact::Outage(gap) => {
@@ -230,7 +232,7 @@ impl Writer<'_> {
     }
 
     /// The result of the broken property.
-    fn verdict(&self, broken: &Broken) -> Option<Labelled> {
+    fn verdict(&self, broken: &Broken) -> Option<String> {
         let (story, found) = (self.story, &broken.assessment);
         let is_told = story.result.as_ref().is_some_and(|it| it.declared.trigger.is_property());
         let is_headline = match story.headline_result() {
@@ -246,7 +248,7 @@ impl Writer<'_> {
             // Beside a sentence about something else, a bare “known limitation” would be taken for that.
             (PropertyResult::Limitation, _) => {
                 let told = format!("{}: {}", label(found), self.broken(broken));
-                return (!is_told).then_some((String::new(), told));
+                return (!is_told).then_some(told);
             }
             _ if is_ahead && is_headline => return None,
             _ if is_ahead => "broken if the run goes on".into(),
@@ -261,10 +263,10 @@ impl Writer<'_> {
             Some(_) if found.is_stuck() => "recovery".into(),
             Some(_) => "promise".into(),
             None if is_headline && found.result != PropertyResult::Violated => {
-                return Some((String::new(), result));
+                return Some(result);
             }
             None => found.term().map_or("guarantee".into(), |term| format!("“{term}”")),
         };
-        Some((String::new(), format!("{subject} {result}")))
+        Some(format!("{subject} {result}"))
     }
 }

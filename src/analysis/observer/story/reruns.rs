@@ -13,9 +13,10 @@ use pattern::ledger::{self, Ledger};
 use run::Sim;
 use run::faults::injected::{self, Fault};
 
-use super::outcomes::{OUTAGE_MIN, slower_than, stall_of};
+use super::outcomes::{OUTAGE_MIN, stall_of};
 use super::results::has_opened_breaker;
 use super::{Breaches, Fact, Kind, Outcome, Story, Tone, Trigger, report_of};
+use crate::service::slower_than;
 
 /// The most records in all reruns that an answer may need. It bounds the work that the page does for one sentence.
 const RECORDS_MAX: u32 = 240_000;
@@ -188,7 +189,7 @@ impl Story {
                 let waits = ledger.waiting().map(|request| sim.now().since(request.since));
                 waits.filter(|wait| *wait > ledger::OVERDUE_MIN).map(|wait| wait.0).sum()
             }
-            Fact::Late(load, limit) => slower_than(&other.parts[*load], *limit),
+            Fact::Late(load, limit) => slower_than(&other.parts[*load].latency, *limit),
             Fact::Slow => service.longest_wait,
             Fact::RivalLeaders(_) => ledger.leadership().up_to(sim.now()).several.0,
             Fact::Vacancy { .. } => ledger.leadership().up_to(sim.now()).none.0,

@@ -10,9 +10,8 @@ use pattern::telemetry::Reason;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::faults::{self, Episode, Target};
 
-use super::{
-    Fact, Kind, MANY_MIN, OUTAGE_MIN, Outcome, Purpose, STALL_MIN, Tone, slower_than, stall_of,
-};
+use super::{Fact, Kind, MANY_MIN, OUTAGE_MIN, Outcome, Purpose, STALL_MIN, Tone, stall_of};
+use crate::service::slower_than;
 use crate::story::{Declared, Evidence, Trigger, has_ended};
 use crate::{Count, Gap, Harm, Report};
 
@@ -58,13 +57,12 @@ impl Evidence<'_> {
     }
 
     pub(super) fn guarantee(&self, declared: &[Declared]) -> Option<Outcome> {
-        let found = &self.broken?.assessment;
+        let broken = self.broken?;
+        let found = &broken.assessment;
         let is_limitation = found.result == PropertyResult::Limitation;
 
         // A loss needs no second statement by the property that merely documents it.
-        let documents = |count: &Count| {
-            count.allowed_by.is_some() && count.properties.contains(&found.property.id)
-        };
+        let documents = |count: &Count| count.allowed_by.is_some() && broken.denies(count);
         if is_limitation && self.report.into_iter().flat_map(Report::harms).any(documents) {
             return None;
         }
@@ -131,7 +129,7 @@ impl Evidence<'_> {
         let Some(Breach::Objective { load, within: Some(limit) }) = self.broken?.breach else {
             return None;
         };
-        let size = slower_than(&self.parts[load], limit);
+        let size = slower_than(&self.parts[load].latency, limit);
         (size > 0).then(|| Fact::Late(load, limit).is(Kind::Waiting, Tone::Warning).about(size))
     }
 

@@ -10,7 +10,7 @@ use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use pattern::clients::Detection;
 use pattern::ledger::{LeaderTimes, REPLICA_UPDATE};
-use pattern::statistics::{Histogram, Repeats, Statistics};
+use pattern::statistics::Repeats;
 use run::assessment::{Assessment, PropertyResult};
 use serde::Serialize;
 
@@ -209,12 +209,6 @@ pub(super) fn of(
         all.extend(run.past_stall(declared));
     }
     all
-}
-
-/// How many requests of a load took longer than a limit, as exactly as its histogram knows.
-pub(super) fn slower_than(load: &Statistics, limit: Duration) -> u64 {
-    let none = Histogram::default();
-    load.latency.since(&none).filter(|(latency, _)| *latency > limit).map(|(_, count)| count).sum()
 }
 
 /// The longest time for which work has waited. Replication to the other replicas goes on while one is cut off, so that

@@ -186,12 +186,12 @@ fn with_blocks(sim: &dyn Sim) -> Sides {
     sides
 }
 
-/// A fault with its times: `n0 down, 2 s to 5 s`, or `client down since 2 s`.
-pub fn describe(sim: &dyn Sim, fault: &Fault) -> String {
+/// A fault without its times: `n0 down`.
+pub fn name(sim: &dyn Sim, fault: &Fault) -> String {
     let sides = &with_blocks(sim);
     let words =
         Words { names: sim.labels().all(), sides, actions: sim.actions(), form: Form::Label };
-    let clause = match fault.episodes[0].kind {
+    match fault.episodes[0].kind {
         Kind::Partition { is_partial } if !fault.cut_off.is_empty() => {
             words.cut_off(&fault.cut_off, is_partial)
         }
@@ -199,8 +199,12 @@ pub fn describe(sim: &dyn Sim, fault: &Fault) -> String {
             let kinds = super::words::grouped(fault.episodes.iter().copied(), |_, _| true);
             prose::list(&Vec::from_iter(kinds.iter().map(|alike| words.clause(alike))))
         }
-    };
+    }
+}
 
+/// A fault with its times: `n0 down, 2 s to 5 s`, or `client down since 2 s`.
+pub fn describe(sim: &dyn Sim, fault: &Fault) -> String {
+    let clause = name(sim, fault);
     let times = [fault.from(), fault.until.unwrap_or_default()];
     let [from, to] = prose::durations(times.map(|at| at.since(Time::ZERO)));
     match fault.until {

@@ -57,11 +57,10 @@ impl Scenario {
 
     /// The branch with this name, as a scenario of its own.
     pub fn branch(&self, name: &str) -> Result<Scenario, Error> {
-        let ids: Vec<_> = self.inner.branch_ids().collect();
-        let index = lookup("branch", name, ids.iter().map(|id| self.inner.branch_name(*id)))?;
-        let mut branch = self.inner.branch(ids[index]).unwrap_or(&self.inner).clone();
-        branch.branches.clear();
-        Ok(self.with(branch))
+        let ids: Vec<_> = self.inner.run_ids().collect();
+        let names = Vec::from_iter(ids.iter().map(|id| self.inner.branch_name(*id)));
+        let index = lookup("branch", name, names.iter().map(String::as_str))?;
+        Ok(self.with(self.inner.branch(ids[index]).unwrap_or(&self.inner).alone()))
     }
 
     /// Sets the seed of all random numbers.

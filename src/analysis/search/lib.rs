@@ -14,7 +14,6 @@ pub mod coverage;
 mod lasting;
 pub mod random;
 pub mod recovery;
-pub mod repair;
 pub mod reruns;
 pub mod schedule;
 pub mod shard;

@@ -14,7 +14,6 @@ use std::ops::Range;
 
 use super::Counterexample;
 use super::lasting::lasting_faults;
-use super::repair::ActiveFaults;
 use super::schedule::{Targets, schedule};
 use super::stretch::Stretch;
 use super::violation::{CheckReport, ViolatedProperty, check_properties, run_until_decided};
@@ -29,6 +28,7 @@ use pattern::fault::Fault;
 use pattern::fault_model::FaultModel;
 use run::Sim;
 use run::assessment::Assessment;
+use scenario::repair::ActiveFaults;
 use scenario::{Scenario, drain, limits};
 
 /// A search through a range of seeds: an iterator that runs one trial at a time.
@@ -90,10 +90,7 @@ impl RandomSearch {
     ) -> Result<RandomSearch, String> {
         let pattern = base.pattern;
         // The title, notes, branches and goal describe the run without these faults.
-        base.title.clear();
-        base.notes.clear();
-        base.branches.clear();
-        base.goal = None;
+        base = Scenario { title: String::new(), notes: Vec::new(), goal: None, ..base.alone() };
         if let Some(length) = options.length {
             base.until = length;
         }

@@ -7,7 +7,6 @@
 
 use std::ops::Range;
 
-use super::repair::{ActiveFaults, CLOCK_RESET};
 use kernel::action::{Action, Link, LinkChange, LinkSettings, Ppm, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::dist::Latency;
@@ -16,6 +15,7 @@ use kernel::rng::{Purpose, Rng};
 use kernel::time::{Duration, Time};
 use pattern::adjacency::Adjacency;
 use pattern::fault::Fault;
+use scenario::repair::{ActiveFaults, CLOCK_RESET};
 
 /// The possible faults and the nodes and links they may affect.
 #[derive(Clone, Debug)]

@@ -15,7 +15,7 @@ use super::line::Statement;
 use super::script::Context;
 use super::timed;
 use super::timed::Totals;
-use super::{Scenario, comments, end, limits, naming, places, sides};
+use super::{Scenario, comments, end, limits, naming, places, proposal, sides};
 use kernel::time::Time;
 use pattern::diagnostic::Message;
 use run::syntax::{SyntaxError, Tokens, nearest};
@@ -25,7 +25,7 @@ const KEYWORD: &str = "branch";
 /// Whether a statement begins a block. One with a mistyped keyword does, or its lines would repeat those of the trunk.
 pub fn opens(statement: &Statement, context: Context) -> bool {
     let keyword = statement.word(0);
-    if keyword == KEYWORD {
+    if keyword == KEYWORD || proposal::KEYWORDS.contains(&keyword) {
         return !statement.is_assignment();
     }
 
@@ -53,7 +53,14 @@ pub fn read(
     }
 
     let header = Header::gather(rest, Some(trunk), context, errors)?;
+    let earlier_errors = errors.count();
     let mut scenario = header.read(Some(trunk), context, &mut doubt, errors);
+    if errors.count() > earlier_errors && opening.word(1).starts_with("Option") {
+        let advice = "to state only a difference, begin with “option” and its name instead";
+        errors.push(
+            opening.error(0, Message::with_advice("A branch repeats the whole design", advice)),
+        );
+    }
     let names = header.nodes(&scenario, opening, &mut doubt, errors);
     let opened = opening.read(|words| read_opening(words, trunk, &mut scenario, &doubt));
     let (name, from) = errors.report(opened).unwrap_or_default();

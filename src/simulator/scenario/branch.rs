@@ -8,7 +8,7 @@
 //! This module reads branches; `fork` creates and changes them.
 
 use super::requirements::other_statements;
-use super::{Note, Scenario, limits};
+use super::{Note, Proposal, Scenario, limits};
 use kernel::action::Timed;
 use kernel::time::{Duration, Time};
 use run::syntax;
@@ -25,7 +25,7 @@ pub struct Branch {
     pub scenario: Scenario,
 }
 
-/// Identifies the trunk or a branch of a scenario.
+/// Identifies a run of a document.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum BranchId {
     /// The trunk.
@@ -33,6 +33,12 @@ pub enum BranchId {
     Trunk,
     /// A branch, by its index.
     Branch(usize),
+    /// An option of a design, without faults.
+    Option(usize),
+    /// A question, on the option that it was asked of.
+    Question(usize),
+    /// An option under faults that someone is looking at.
+    Trial(usize),
 }
 
 /// The name of the trunk where a branch can be named.
@@ -44,37 +50,75 @@ impl Scenario {
         std::iter::once(BranchId::Trunk).chain((0..self.branches.len()).map(BranchId::Branch))
     }
 
-    /// The scenario of a branch; the trunk is the scenario itself. `None` if the branch does not
-    /// exist.
+    /// The same, followed by the options, questions and trials that fit the design.
+    pub fn run_ids(&self) -> impl Iterator<Item = BranchId> {
+        let Proposal { options, questions, trials, .. } = &self.proposal;
+        let parts = (0..options.len())
+            .map(BranchId::Option)
+            .chain((0..questions.len()).map(BranchId::Question))
+            .chain((0..trials.len()).map(BranchId::Trial));
+        self.branch_ids().chain(parts.filter(|id| self.branch(*id).is_some()))
+    }
+
+    /// The scenario of a run; the trunk is the scenario itself. `None` if there is no such run.
     pub fn branch(&self, branch: BranchId) -> Option<&Scenario> {
         match branch {
             BranchId::Trunk => Some(self),
             BranchId::Branch(index) => self.branches.get(index).map(|branch| &branch.scenario),
+            BranchId::Option(index) => self.proposal.options.get(index)?.run.as_ref().ok(),
+            _ => self.proposal.question(branch)?.run.as_ref().ok(),
         }
     }
 
-    /// The name of a branch.
-    pub fn branch_name(&self, branch: BranchId) -> &str {
+    /// The name by which [`Scenario::find`] finds a run.
+    pub fn branch_name(&self, branch: BranchId) -> String {
+        let question = self.proposal.question(branch).map_or("?", |question| &question.name);
         match branch {
-            BranchId::Trunk => TRUNK,
-            BranchId::Branch(index) => self.branches.get(index).map_or("?", |it| &it.name),
+            BranchId::Trunk => TRUNK.into(),
+            BranchId::Branch(index) => self.branches.get(index).map_or("?", |it| &it.name).into(),
+            BranchId::Option(_) => {
+                format!("Option: {}", self.proposal.option_name(self.proposal.option_of(branch)))
+            }
+            BranchId::Question(_) => format!("Question: {question}"),
+            BranchId::Trial(index) => format!("Trial-{}", index + 1),
         }
     }
 
-    /// The branch with a name, a number from 1, or `trunk`. The error lists the existing ones.
+    /// What a reader calls a run. That of a trial names its option.
+    pub fn run_name(&self, branch: BranchId) -> String {
+        let (BranchId::Trial(_), Some(trial)) = (branch, self.proposal.question(branch)) else {
+            return self.branch_name(branch);
+        };
+        let option = format!("Option: {}", self.proposal.option_name(trial.option));
+        if trial.name.is_empty() { option } else { format!("{option}, question: {}", trial.name) }
+    }
+
+    /// The value of the parameter `b` in a link to a run.
+    pub fn link_parameter(&self, branch: BranchId) -> Option<String> {
+        match branch {
+            BranchId::Trunk => None,
+            BranchId::Branch(index) => Some((index + 1).to_string()),
+            _ => Some(self.branch_name(branch)),
+        }
+    }
+
+    /// The run with a name, the branch with a number from 1, or `trunk`. The error lists the existing ones.
     pub fn find(&self, word: &str) -> Result<BranchId, String> {
-        if word == TRUNK {
-            return Ok(BranchId::Trunk);
-        }
-        let named = self.branches.iter().position(|branch| branch.name == word);
+        let former = &self.proposal.former_branches;
         let index = word.parse::<usize>().ok().and_then(|index| index.checked_sub(1));
-        let numbered = index.filter(|index| *index < self.branches.len());
-        if let Some(index) = named.or(numbered) {
-            return Ok(BranchId::Branch(index));
+        let numbered = index.and_then(|index| match former.get(index) {
+            Some((_, id)) => Some(*id),
+            None => (index < self.branches.len()).then_some(BranchId::Branch(index)),
+        });
+        let named = self.run_ids().find(|id| self.branch_name(*id) == word);
+        let renamed = former.iter().find(|(name, _)| name == word).map(|(_, id)| *id);
+        if let Some(id) = named.or(renamed).or(numbered) {
+            return Ok(id);
         }
+
         let word = syntax::quoted(word);
-        let names: Vec<_> = self.branches.iter().map(|it| syntax::quoted(&it.name)).collect();
-        Err(match names.as_slice() {
+        let names = self.run_ids().skip(1).map(|id| syntax::quoted(&self.branch_name(id)));
+        Err(match Vec::from_iter(names).as_slice() {
             [] => format!("There is no branch {word}; this scenario has none"),
             names => format!("There is no branch {word}; there are {}", names.join(", ")),
         })

@@ -171,7 +171,7 @@ impl Scenario {
     }
 
     /// Replaces the scenario by one that may have other nodes. Returns how many actions were removed.
-    fn replace(&mut self, mut changed: Scenario) -> Result<usize, String> {
+    pub(super) fn replace(&mut self, mut changed: Scenario) -> Result<usize, String> {
         let (before, after) = (self.names()?, changed.names()?);
         let mut migration = Migration::between((self, &before), (&changed, &after));
         let gone = changed.follow(&before, &after, migration.as_mut());

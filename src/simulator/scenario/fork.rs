@@ -14,11 +14,12 @@ impl Scenario {
     /// in the same way.
     pub fn fork(&mut self, at: Time, of: BranchId, name: &str) -> Result<usize, String> {
         let branch = self.branch(of).ok_or("There is no such branch")?;
-        let copy = Scenario { title: String::new(), branches: Vec::new(), ..branch.clone() };
+        let copy = Scenario { title: String::new(), ..branch.alone() };
         let from = match of {
             BranchId::Trunk => at,
             // It shares only what the other branch shares with the trunk.
             BranchId::Branch(index) => at.min(self.branches[index].from),
+            _ => Time::ZERO,
         };
         self.push(name, from, copy)
     }
@@ -26,29 +27,37 @@ impl Scenario {
     /// Adds a scenario as a branch, such as a counter-example or another file.
     pub fn adopt(&mut self, name: &str, scenario: Scenario) -> Result<usize, String> {
         let from = shared_until(self, &scenario).min(limits::UNTIL);
-        self.push(name, from, Scenario { branches: Vec::new(), ..scenario })
+        self.push(name, from, scenario.alone())
     }
 
-    /// Changes one branch and leaves all others as they are. If a change affects the shared part,
-    /// other branches leave the trunk earlier.
+    /// Changes one run. If that affects what branches share, they leave the trunk earlier. Options and questions follow
+    /// the design.
     pub fn edit<T>(
         &mut self,
         branch: BranchId,
         change: impl FnOnce(&mut Scenario) -> Result<T, String>,
     ) -> Result<T, String> {
         let mut changed = self.clone();
-        let scenario = match branch {
-            BranchId::Trunk => &mut changed,
-            BranchId::Branch(index) => {
-                let branch = changed.branches.get_mut(index);
-                &mut branch.ok_or("There is no such branch")?.scenario
+        let result = match changed.branch_mut(branch) {
+            Some(scenario) => {
+                let result = change(scenario)?;
+                places::prune(scenario);
+                changed.follow_design(self);
+                result
             }
+            None => changed.edit_in_proposal(branch, change)?,
         };
-        let result = change(scenario)?;
-        places::prune(scenario);
         changed.settle()?;
         *self = changed;
         Ok(result)
+    }
+
+    pub(super) fn branch_mut(&mut self, branch: BranchId) -> Option<&mut Scenario> {
+        match branch {
+            BranchId::Trunk => Some(self),
+            BranchId::Branch(index) => self.branches.get_mut(index).map(|it| &mut it.scenario),
+            _ => None,
+        }
     }
 
     /// Renames a branch.
@@ -70,10 +79,9 @@ impl Scenario {
 
     /// Swaps a branch with the trunk.
     pub fn promote(&mut self, index: usize) -> Result<(), String> {
-        let mut changed = self.clone();
-        let mut branches = std::mem::take(&mut changed.branches);
+        let mut branches = self.branches.clone();
         let branch = branches.get_mut(index).ok_or("There is no such branch")?;
-        let before = std::mem::replace(&mut branch.scenario, changed);
+        let before = std::mem::replace(&mut branch.scenario, self.alone());
         let mut trunk = before;
         if trunk.title.is_empty() {
             trunk.title = std::mem::take(&mut branch.scenario.title);
@@ -84,6 +92,11 @@ impl Scenario {
         // It can have fewer nodes than the former trunk.
         let names = trunk.names()?;
         trunk.given_names.retain(|(node, _)| names.find(node).is_some());
+        if !self.proposal.is_empty() && !std::ptr::eq(trunk.pattern, self.pattern) {
+            return Err("The options and questions of this design need it as the trunk".into());
+        }
+        trunk.proposal = self.proposal.clone();
+        trunk.follow_design(self);
         trunk.settle()?;
         *self = trunk;
         Ok(())
@@ -99,12 +112,7 @@ impl Scenario {
     /// A name with these words that no other branch has.
     pub fn free_name(&self, words: &str) -> String {
         let taken = |name: &str| self.branches.iter().any(|branch| branch.name == name);
-        let candidates = (1..).map(|number| match number {
-            1 => shortened(words, ""),
-            number => shortened(words, &format!(" ({number})")),
-        });
-        let mut free = candidates.filter(|name| !taken(name));
-        free.next().unwrap_or_default()
+        numbered(words, limits::BRANCH_CHARS).find(|name| !taken(name)).unwrap_or_default()
     }
 
     /// The numbers of actions and notes in the text: those of the trunk, and those that only
@@ -183,9 +191,16 @@ fn clause(written: &str) -> String {
     }
 }
 
-/// Joins a text and an ending, shortened to the maximum length of a branch's name.
-fn shortened(words: &str, ending: &str) -> String {
-    let room = limits::BRANCH_CHARS - ending.chars().count();
+/// The names with these words, of at most `length` characters: without a number, and then with 2, 3 and so on.
+pub(super) fn numbered(words: &str, length: usize) -> impl Iterator<Item = String> {
+    (1..).map(move |number| match number {
+        1 => shortened(words, "", length),
+        number => shortened(words, &format!(" ({number})"), length),
+    })
+}
+
+fn shortened(words: &str, ending: &str, length: usize) -> String {
+    let room = length - ending.chars().count();
     if words.chars().count() <= room {
         return format!("{words}{ending}");
     }

@@ -35,7 +35,7 @@ pub fn without(text: &str) -> String {
 /// A shared text with the bases of the text that it was made from. `None` if `original` is another scenario. The ends
 /// of their runs may differ, because those move while a run is watched.
 pub fn restore(shared: &str, original: &str) -> Option<String> {
-    let is_end = |line: &&str| line.starts_with("until ");
+    let is_end = |line: &&str| line.trim_start().starts_with("until ");
     let mut shared = shared.split_inclusive('\n').peekable();
     let mut restored = String::new();
     for line in original.split_inclusive('\n').filter(|line| !is_end(line)) {

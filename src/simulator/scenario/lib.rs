@@ -34,6 +34,8 @@
 //! at 1s    crash n0
 //! ```
 //!
+//! A design can have options and questions instead: see [`proposal`].
+//!
 //! Parsing any text gives either a scenario within the limits, or its errors, each with a line and a
 //! column. This crate reads no files and draws nothing.
 //!
@@ -91,6 +93,8 @@ pub mod percent;
 pub mod pins;
 pub mod places;
 mod print;
+pub mod proposal;
+pub mod repair;
 pub mod requirements;
 pub mod salvage;
 pub mod sandbox;
@@ -114,6 +118,7 @@ pub use differences::{Difference, changes, differences};
 pub use edit::renamed;
 pub use end::{End, Ending};
 pub use line::lines;
+pub use proposal::{OptionId, Proposal};
 pub use script::ScriptError;
 pub use timed::Grammar;
 pub use transfer::{Counterparts, Transferred};
@@ -147,6 +152,8 @@ pub struct Scenario {
     pub goal: Option<Condition>,
     /// The branches, in order.
     pub branches: Vec<Branch>,
+    /// The options and questions of a design.
+    pub proposal: Proposal,
 }
 
 /// A text that is pinned to a time, and to a node if wanted.
@@ -183,6 +190,10 @@ pub mod limits {
     pub const BRANCHES: usize = 16;
     /// The maximum length of a branch's name in characters.
     pub const BRANCH_CHARS: usize = 60;
+    /// The maximum number of a design's options, besides the design as drawn.
+    pub const OPTIONS: usize = 12;
+    /// The maximum number of its questions.
+    pub const QUESTIONS: usize = 30;
     /// The maximum length of a run.
     pub const UNTIL: Time = Time(3_600_000_000);
 }
@@ -208,6 +219,7 @@ impl Scenario {
             until: Time(10_000_000),
             goal: None,
             branches: Vec::new(),
+            proposal: Proposal::default(),
         }
     }
 
@@ -305,6 +317,7 @@ impl PartialEq for Scenario {
             && self.notes == other.notes
             && self.end() == other.end()
             && self.branches == other.branches
+            && self.proposal == other.proposal
     }
 }
 

@@ -16,7 +16,7 @@
 //! `&embed=1` opens an embedded page that only shows the run, and `&present=1` opens a
 //! presentation: see [`embedded`] and [`presented`]. For a comparison, `&with=` has the second
 //! scenario, `&wc=` its hash, `&wb=` its branch, and `&wd=` the digest of its run at the same time:
-//! see [`ComparedScenario`]. `&k=` and `&wk=` have short digests of the two runs at regular times,
+//! see [`ComparedScenario`]. `&view=` has the [`View`] of a design. `&k=` and `&wk=` have short digests of the two runs at regular times,
 //! which show from when a run differs under another engine. A reply has the scenario that it replies to in `&re=`: see [`replying`].
 //!
 //! This module does not parse the scenario or compare the digest. It is strict: what users give goes through
@@ -255,6 +255,45 @@ pub fn embedded(fragment: &str) -> String {
 /// The same fragment for a presentation.
 pub fn presented(fragment: &str) -> String {
     flagged(fragment, PRESENT)
+}
+
+/// What the page shows of a design.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum View {
+    /// The canvas.
+    Design,
+    /// A run.
+    #[default]
+    Break,
+    /// The table of its options and questions.
+    Compare,
+}
+
+impl View {
+    pub const ALL: [View; 3] = [View::Design, View::Break, View::Compare];
+
+    pub fn name(self) -> &'static str {
+        ["Design", "Break", "Compare"][self as usize]
+    }
+
+    /// Its word in links and saved work.
+    pub fn word(self) -> &'static str {
+        ["design", "break", "compare"][self as usize]
+    }
+
+    pub fn of_word(word: &str) -> Option<View> {
+        View::ALL.into_iter().find(|view| view.word() == word)
+    }
+
+    /// The view that a fragment names.
+    pub fn of_link(fragment: &str) -> Option<View> {
+        View::ALL.into_iter().find(|view| is_flagged(fragment, &format!("&view={}", view.word())))
+    }
+}
+
+/// The same fragment for a view of a design.
+pub fn in_view(fragment: &str, view: View) -> String {
+    flagged(fragment, &format!("&view={}", view.word()))
 }
 
 fn flagged(fragment: &str, flag: &str) -> String {

@@ -12,7 +12,7 @@ impl Scenario {
     /// Adds a note to a branch, after all others of the same time. If the run ended earlier, it is
     /// extended.
     pub fn write_note(&mut self, branch: BranchId, note: Note) -> Result<(), String> {
-        self.change_notes(|it| it.put_note(branch, note))
+        self.change_notes(branch, |it, branch| it.put_note(branch, note))
     }
 
     /// Replaces a note of a branch, perhaps at another time. At the same time, it keeps its place among the others.
@@ -22,7 +22,7 @@ impl Scenario {
         index: usize,
         note: Note,
     ) -> Result<(), String> {
-        self.change_notes(|it| {
+        self.change_notes(branch, |it, branch| {
             let old = it.note_of(branch, index)?;
             if old.at != note.at {
                 it.take_note(branch, index)?;
@@ -35,16 +35,20 @@ impl Scenario {
 
     /// Removes a note of a branch, by its index.
     pub fn remove_note(&mut self, branch: BranchId, index: usize) -> Result<(), String> {
-        self.change_notes(|it| it.take_note(branch, index))
+        self.change_notes(branch, |it, branch| it.take_note(branch, index))
     }
 
     /// On failure nothing changes.
     fn change_notes(
         &mut self,
-        change: impl FnOnce(&mut Scenario) -> Result<(), String>,
+        branch: BranchId,
+        change: impl FnOnce(&mut Scenario, BranchId) -> Result<(), String>,
     ) -> Result<(), String> {
+        if self.proposal.question(branch).is_some() {
+            return self.edit(branch, |run| change(run, BranchId::Trunk));
+        }
         let mut changed = self.clone();
-        change(&mut changed)?;
+        change(&mut changed, branch)?;
         changed.settle()?;
         *self = changed;
         Ok(())
@@ -113,13 +117,7 @@ impl Scenario {
             BranchId::Branch(index) => {
                 self.branches.get(index).is_some_and(|it| at <= it.from && it.from > Time::ZERO)
             }
-        }
-    }
-
-    fn branch_mut(&mut self, branch: BranchId) -> Option<&mut Scenario> {
-        match branch {
-            BranchId::Trunk => Some(self),
-            BranchId::Branch(index) => self.branches.get_mut(index).map(|it| &mut it.scenario),
+            _ => false,
         }
     }
 }

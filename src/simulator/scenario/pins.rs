@@ -75,18 +75,20 @@ pub fn moved_everywhere(
     {
         return None;
     }
-    let mut rest = Scenario { branches: before.branches.clone(), ..after.clone() };
+    let mut rest = after.alone();
     rest.setup.statements.clone_from(old);
-    if rest != *before {
+    if rest != before.alone() {
         return None;
     }
 
-    let mut document = document.clone();
+    let mut moved_document = document.clone();
+    let Scenario { setup, branches, .. } = &mut moved_document;
     for (_, moved) in old.iter().zip(new).filter(|(old, new)| old != new) {
-        copy_pin(moved, &mut document.setup);
-        document.branches.iter_mut().for_each(|branch| copy_pin(moved, &mut branch.scenario.setup));
+        copy_pin(moved, setup);
+        branches.iter_mut().for_each(|branch| copy_pin(moved, &mut branch.scenario.setup));
     }
-    Some(document)
+    moved_document.follow_design(document);
+    Some(moved_document)
 }
 
 /// Gives the pin of a statement, or its lack of one, to the block of the same kind and name.

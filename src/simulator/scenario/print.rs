@@ -34,7 +34,8 @@ impl fmt::Display for Scenario {
         write_names(f, self)?;
         write_timed(f, self, &self.setup.actions, &self.notes)?;
         writeln!(f, "until {}", self.end_in_words(&self.end()))?;
-        self.branches.iter().try_for_each(|branch| write_branch(f, self, branch))
+        self.branches.iter().try_for_each(|branch| write_branch(f, self, branch))?;
+        self.proposal.fmt(f)
     }
 }
 
@@ -168,16 +169,19 @@ fn write_timed(
     notes: &[Note],
 ) -> fmt::Result {
     sides::comments(scenario).iter().try_for_each(|line| writeln!(f, "{line}"))?;
+    timed_lines(scenario, actions, notes).iter().try_for_each(|line| writeln!(f, "{line}"))
+}
 
+pub(super) fn timed_lines(scenario: &Scenario, actions: &[Timed], notes: &[Note]) -> Vec<String> {
     // If the parameters are invalid, the nodes have no names, and "?" is printed.
     let names = scenario.names().unwrap_or_default();
     let mut lines = Grammar::of(scenario, &names).write_for(scenario, actions);
     lines.extend(notes.iter().map(|note| (note.at, write_note(note, &names))));
     by_key(&mut lines, |(at, _)| at.0);
-    lines.iter().try_for_each(|(at, line)| writeln!(f, "at {at} {line}"))
+    lines.iter().map(|(at, line)| format!("at {at} {line}")).collect()
 }
 
-fn write_note(note: &Note, names: &Names) -> String {
+pub(super) fn write_note(note: &Note, names: &Names) -> String {
     let node = note.node.map_or("-", |id| names.of(id));
     format!("note {node} {}", note.text)
 }

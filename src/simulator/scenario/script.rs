@@ -1,4 +1,4 @@
-//! Parses a scenario: a version line, the statements of the trunk, and the blocks of branches.
+//! Parses a scenario: a version line, the statements of the trunk, and the blocks of branches, options and questions.
 //!
 //! The text can come from anyone, so limits are checked before anything is stored. `header`, `statements` and `timed`
 //! parse the statements. They record an error and continue, and `doubt` says which lines cannot be judged after it.
@@ -12,7 +12,9 @@ use super::header::Header;
 use super::line::{self, Statement};
 use super::timed;
 use super::timed::Totals;
-use super::{Scenario, blocks, comments, end, limits, naming, places, sides, upgrade, versions};
+use super::{
+    Scenario, blocks, comments, end, limits, naming, places, proposal, sides, upgrade, versions,
+};
 use kernel::time::Time;
 use pattern::diagnostic::Message;
 use run::entry::Entry;
@@ -78,7 +80,10 @@ pub fn parse(text: &str, catalog: &[&'static Entry]) -> Result<Scenario, Diagnos
     let mut room = Totals::default();
     let mut errors = Errors::default();
     let (mut scenario, doubt) = read_trunk(&trunk, &mut room, context, &mut errors)?;
-    for block in blocks.chunk_by(|_, next| !opens(next)) {
+    let (parts, branches): (Vec<_>, Vec<_>) = blocks
+        .chunk_by(|_, next| !opens(next))
+        .partition(|block| proposal::KEYWORDS.contains(&block[0].word(0)));
+    for block in branches {
         if errors.gives_up() {
             break;
         }
@@ -87,6 +92,14 @@ pub fn parse(text: &str, catalog: &[&'static Entry]) -> Result<Scenario, Diagnos
         if scenario.branches.len() > limits::BRANCHES {
             errors.stop();
         }
+    }
+
+    // Options and questions follow from the design, so they would repeat its errors.
+    if errors.count() == 0 {
+        if version < versions::PROPOSALS {
+            proposal::migrate(&mut scenario);
+        }
+        proposal::read(&parts, &mut scenario, &mut errors);
     }
     errors.finish().map(|()| scenario)
 }

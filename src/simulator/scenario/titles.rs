@@ -42,7 +42,7 @@ fn fingerprint(title: &str, scenario: &Scenario) -> String {
     run.setup.statements = pins::unpinned(&run.setup.statements);
     run.notes.clear();
     run.given_names.clear();
-    run.branches.clear();
+    run = run.alone();
 
     let ignored = ["#", "faultline", "until", requirements::KEYWORD];
     let matters = |line: &&str| !ignored.iter().any(|start| line.trim_start().starts_with(start));

@@ -112,7 +112,7 @@ impl Scenario {
         other.setup.seed = self.setup.seed;
         other.setup.actions = Vec::new();
         other.notes = Vec::new();
-        other.branches = Vec::new();
+        other = other.alone();
         other.goal = None;
         other.until = self.until;
         let counterparts = Counterparts::between(self, &other)?;

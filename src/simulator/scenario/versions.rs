@@ -5,11 +5,12 @@
 //! Version 4 only adds words to designs, and version 5 the input `demand`, the promise `RTO`, a balancer's `traffic` and
 //! the aspects `pool` and `liveness`. Version 6 adds a broker's `shared-queue`, and version 7 further settings that
 //! products need, such as `reserved-connections` and `duplicates`. They are read under any number, which just tells
-//! an older Faultline why it fails.
+//! an older Faultline why it fails. Version 8 has options and questions, for which older ones have used branches.
 //!
 //! All versions are read for all patterns. A scenario is written in version 1 unless it needs more.
 
-use super::{Scenario, requirements};
+use super::proposal::role_in_name;
+use super::{Branch, Scenario, requirements};
 use kernel::action::{Action, LinkSettings, Timed};
 use pattern::language::Language;
 use run::entry::Entry;
@@ -17,10 +18,18 @@ use run::entry::Entry;
 /// The version with the present defaults, with which a new text begins.
 pub const CURRENT: u32 = 3;
 /// The newest version that can be read.
-pub const NEWEST: u32 = 7;
+pub const NEWEST: u32 = 8;
+/// The first version with options and questions.
+pub const PROPOSALS: u32 = 8;
 
 /// The version in which a scenario is written.
 pub fn of(scenario: &Scenario) -> u32 {
+    // In an older version, such a name would turn its branch into an option or a question.
+    let looks_like_part = |branch: &Branch| role_in_name(&branch.name).is_some();
+    let is_design = scenario.pattern.language().is_some();
+    if !scenario.proposal.is_empty() || is_design && scenario.branches.iter().any(looks_like_part) {
+        return PROPOSALS;
+    }
     let branches = scenario.branches.iter().map(|branch| of_branch(&branch.scenario));
     branches.fold(of_branch(scenario), u32::max)
 }

@@ -13,7 +13,7 @@ use proptest::{collection, option, sample};
 use run::Sim;
 use run::faults::{self, Kind, Target};
 use scenario::Scenario;
-use search::repair::ActiveFaults;
+use scenario::repair::ActiveFaults;
 
 const NODES: u16 = 3;
 const DESIGN: &str = "design; load users open 1/s;   do api.get; service api;   on get: work 1ms";

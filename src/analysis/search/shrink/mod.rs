@@ -171,7 +171,7 @@ impl Shrink {
         let recorded = is_recorded(&shortened, property_index as u8);
         // Notes, branches and the goal describe the run before shrinking.
         shortened.notes.clear();
-        shortened.branches.clear();
+        shortened = shortened.alone();
         shortened.goal = None;
         let best =
             Case { requests: requests(scenario, violation.at).0, scenario: shortened, violation };

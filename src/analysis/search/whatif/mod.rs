@@ -92,6 +92,11 @@ impl Trial {
     }
 }
 
+/// One of the [`SEEDS`] of a run.
+pub fn seed(scenario: &Scenario, index: usize) -> Seed {
+    Seed(scenario.setup.seed.0.wrapping_add(index as u64))
+}
+
 /// The run that a study is about: without branches and notes, and up to the time at which its harms are counted.
 pub fn subject(scenario: &Scenario) -> Scenario {
     let last = scenario.setup.actions.last();
@@ -101,7 +106,7 @@ pub fn subject(scenario: &Scenario) -> Scenario {
     // The page extends a live run as it plays, so its end says nothing.
     let is_open_ended = Mode::with_title(&scenario.title).is_some();
     let until = if is_open_ended { exposed } else { exposed.max(scenario.until) };
-    Scenario { until, goal: None, notes: Vec::new(), branches: Vec::new(), ..scenario.clone() }
+    Scenario { until, goal: None, notes: Vec::new(), ..scenario.alone() }
 }
 
 impl Study {
@@ -246,7 +251,7 @@ impl Study {
         let change = &trial.change;
         let mut first = Some(first);
         for index in 0..SEEDS {
-            let seed = Seed(change.scenario.setup.seed.0.wrapping_add(index as u64));
+            let seed = seed(&change.scenario, index);
             let seeded = || if index == 0 { fork.fork() } else { fork.fork_with_seed(seed) };
             let (mut harms, ended) =
                 first.take().map_or_else(|| self.finish(change, seeded()), Ok)?;

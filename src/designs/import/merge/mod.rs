@@ -23,6 +23,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use language::editor::graph::edges;
 use language::text;
 use scenario::Scenario;
+use scenario::proposal;
 
 use node::{Node, Role};
 use outline::keyword;
@@ -234,7 +235,9 @@ fn misfits(
 
 /// The trunk of a scenario, and its branches.
 fn split(text: &str) -> (&str, &str) {
-    let trunk = text.split_inclusive('\n').take_while(|line| keyword(line) != "branch");
+    let ends_trunk =
+        |line: &str| keyword(line) == "branch" || proposal::KEYWORDS.contains(&keyword(line));
+    let trunk = text.split_inclusive('\n').take_while(|line| !ends_trunk(line));
     text.split_at(trunk.map(str::len).sum())
 }
 

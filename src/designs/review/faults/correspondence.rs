@@ -35,7 +35,7 @@ impl<'a> Correspondence<'a> {
     }
 
     /// Of two lists of names, those that only the first has, each with the new name at its position.
-    pub fn renames([old, new]: [Vec<&'a str>; 2]) -> Vec<(&'a str, &'a str)> {
+    fn renames([old, new]: [Vec<&'a str>; 2]) -> Vec<(&'a str, &'a str)> {
         let pairs = old.iter().copied().zip(new.iter().copied());
         pairs.filter(|(was, now)| !new.contains(was) && !old.contains(now)).collect()
     }

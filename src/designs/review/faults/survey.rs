@@ -113,7 +113,7 @@ impl Part {
 /// A design with its workload and nothing else. Of the scenario's actions, only single requests stay, and rates that
 /// are set at the start.
 pub fn workload(scenario: &Scenario) -> Scenario {
-    let mut base = scenario.clone();
+    let mut base = scenario.alone();
     base.setup.actions.retain(|timed| {
         let Action::Input(_, text) = &timed.action else { return false };
         match language::input_of(scenario.pattern, text) {
@@ -124,7 +124,6 @@ pub fn workload(scenario: &Scenario) -> Scenario {
     });
     base.setup.seed = Seed(0);
     base.notes.clear();
-    base.branches.clear();
     base.goal = None;
     base
 }

@@ -7,7 +7,7 @@ use language::model::Claim;
 use language::promises::PromiseId;
 use run::faults::{Kind, Target, episodes};
 use scenario::Scenario;
-use search::repair::ActiveFaults;
+use scenario::repair::ActiveFaults;
 use serde::{Deserialize, Serialize};
 
 use super::case::{Axis, Case, Faults, Variation, fails_all_requests};

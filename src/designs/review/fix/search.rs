@@ -219,7 +219,7 @@ impl Search {
     }
 
     fn order_for(&mut self, scenario: Scenario, edits: Vec<Edit>, stage: Stage, job: Job) {
-        let bare = Scenario { notes: Vec::new(), branches: Vec::new(), goal: None, ..scenario };
+        let bare = Scenario { notes: Vec::new(), goal: None, ..scenario.alone() };
         let is_guarded = stage == Stage::Size && !self.goal().is_random;
         let storm =
             if is_guarded { STORM * self.baseline.records.max(SMALL_RUN) } else { u64::MAX };

@@ -22,14 +22,16 @@ pub struct BranchLane {
 
 /// The branches of a scenario that are not shown, in order.
 pub fn branch_lanes(document: &Scenario, shown: BranchId) -> Vec<BranchLane> {
-    let Some(here) = document.branch(shown) else { return Vec::new() };
+    // A trial is a run of its own, which has not left any other.
+    let is_branch = matches!(shown, BranchId::Trunk | BranchId::Branch(_));
+    let Some(here) = document.branch(shown).filter(|_| is_branch) else { return Vec::new() };
     let ghost = |branch: BranchId| {
         let other = document.branch(branch).filter(|_| branch != shown)?;
         let from = shared_until(here, other).min(here.until).min(other.until);
         let shared = &here.setup.actions;
         let own = other.setup.actions.iter().filter(|it| it.at >= from && !shared.contains(it));
         let acts = own.map(|timed| timed.at).collect();
-        let name = document.branch_name(branch).to_string();
+        let name = document.branch_name(branch);
         Some(BranchLane { branch, name, from, to: other.until, acts })
     };
     document.branch_ids().filter_map(ghost).collect()

@@ -98,7 +98,9 @@ impl Overrides {
             }
         }
 
+        let before = scenario.clone();
         self.change(&mut scenario)?;
+        scenario.follow_design(&before);
         for branch in &mut scenario.branches {
             self.change(&mut branch.scenario)
                 .map_err(|reason| format!("In the branch {}, {reason}", quoted(&branch.name)))?;

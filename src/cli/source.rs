@@ -41,8 +41,12 @@ pub fn selected(
     flag: Option<&str>,
     cx: &mut Context,
 ) -> Result<(String, Scenario), Failure> {
-    let (name, scenario) = source.scenario(branch(source, flag, cx)?);
-    Ok((name, scenario.clone()))
+    let branch = branch(source, flag, cx)?;
+    let (name, scenario) = source.scenario(branch);
+    Ok(match branch {
+        BranchId::Trunk => (name, scenario.clone()),
+        _ => (name, source.scenario.titled_run(branch)),
+    })
 }
 
 /// Reads one scenario from a file, a document, a link, or `-`.

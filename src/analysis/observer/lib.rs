@@ -36,7 +36,7 @@ use pattern::ledger;
 use run::Sim;
 use run::assessment::Assessment;
 
-pub use headline::{Headline, Number};
+pub use headline::{Headline, Number, Summary};
 pub use outage::Gap;
 pub use report::{Count, Harm, Report};
 pub use service::Service;

@@ -9,7 +9,8 @@ use operations::source::Source;
 use kernel::REVISION;
 use kernel::time::Time;
 use scenario::link::{
-    ComparedScenario, Link, LinkError, LinkTarget, Stamp, fragment, is_presented, presented,
+    ComparedScenario, Link, LinkError, LinkTarget, Stamp, View, fragment, in_view, is_presented,
+    presented,
 };
 use scenario::salvage::salvage;
 use scenario::{BranchId, Scenario};
@@ -121,6 +122,9 @@ pub(super) fn like_given(own: &Link, given: &str, keeps_digest: bool) -> Result<
         let digest = compared.digest.filter(|_| keeps_digest);
         fragment = ComparedScenario { digest, ..compared }.add_to(&fragment)?;
     }
+    if let Some(view) = View::of_link(&given) {
+        fragment = in_view(&fragment, view);
+    }
     Ok(if is_presented(&given) { presented(&fragment) } else { fragment })
 }
 
@@ -135,10 +139,7 @@ fn link_target(
     let mut sim = scenario.start().map_err(|reason| format!("{name}: {reason}"))?;
     let _task = cx.progress.spinner("running");
     sim.seek(at).map_err(|reason| format!("{name}: {reason}"))?;
-    let branch = match branch {
-        BranchId::Trunk => None,
-        BranchId::Branch(number) => Some((number + 1).to_string()),
-    };
+    let branch = source.scenario.link_parameter(branch);
     let selected = source.moment.as_ref().and_then(|moment| moment.selected.clone());
     let stamp = Some(Stamp { engine: REVISION, digest: sim.digest() });
     Ok(LinkTarget { at, branch, selected, stamp })

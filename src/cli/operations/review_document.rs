@@ -44,9 +44,8 @@ pub fn run(reviewed: &Report, request: &Request, environment: &Environment) -> r
 
 /// The finished table of a design's questions and options, if it has any.
 pub fn what_if(design: &Scenario, environment: &Environment) -> Option<DecisionTable> {
-    let mut table = DecisionTable::is_in(design).then(|| DecisionTable::of(design))?;
-    let (finished, all) = table.progress();
-    let task = environment.progress.bar("comparing", (all - finished) as u64, "runs");
+    let mut table = design.proposal.has_table().then(|| DecisionTable::of(design))?;
+    let task = environment.progress.bar("comparing", table.open_runs() as u64, "runs");
     let Ok(()) = parallel::drive(&mut table, environment.threads, |_| task.advance());
     Some(table)
 }

@@ -101,6 +101,9 @@ pub fn edit(
     edited: &Scenario,
     patterns: Patterns,
 ) -> Result<Option<String>, Unsaved> {
+    if edited.proposal != source.scenario.proposal {
+        return Err(Unsaved::Unfit("the design's options and questions would be lost"));
+    }
     let new = rewrite(&own_text(source, patterns).map_err(Unsaved::Unfit)?, edited, patterns);
     if new.len() > TEXT_BYTES {
         return Err(Unsaved::Unfit("the file would be longer than a scenario can be"));

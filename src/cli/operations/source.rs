@@ -58,13 +58,19 @@ impl Source {
         self.scenario.find(word).map_err(|sentence| Problems::from(sentence).about(&self.name))
     }
 
+    /// Fails if an option or a question does not fit the design, and so has no run.
+    pub fn check_proposal(&self) -> Result<(), Problems> {
+        let misfit = self.scenario.proposal.misfits().into_iter().next();
+        misfit.map_or(Ok(()), |sentence| Err(Problems::from(sentence).about(&self.name)))
+    }
+
     /// Where a branch is written.
     pub fn origin(&self, branch: BranchId) -> Origin {
         Origin {
             file: self.file.clone(),
             block: self.block.as_ref().map(|block| block.name.clone()),
             line: self.block.as_ref().map(|block| block.line),
-            branch: (branch != BranchId::Trunk).then(|| self.scenario.branch_name(branch).into()),
+            branch: (branch != BranchId::Trunk).then(|| self.scenario.branch_name(branch)),
         }
     }
 
@@ -73,7 +79,7 @@ impl Source {
         let scenario = self.scenario.branch(branch).unwrap_or(&self.scenario);
         let name = match branch {
             BranchId::Trunk => self.name.clone(),
-            BranchId::Branch(_) => format!("{} ({})", self.name, self.scenario.branch_name(branch)),
+            _ => format!("{} ({})", self.name, self.scenario.run_name(branch)),
         };
         (name, scenario)
     }

@@ -1,53 +1,70 @@
-//! The questions and options of a design as a [`Table`], whose cells link to their runs.
+//! The table of a design's options and questions, for documents and terminals.
 
 use observer::Tone;
-use review::decision_table::DecisionTable;
-use scenario::link::{Link, LinkTarget, Stamp};
+use review::decision_table::{DecisionTable, Opened, SEEDS, Words};
+use scenario::Scenario;
+use scenario::link::{self, Link, LinkTarget, View};
 
 use crate::table::{Cell, Row, Table};
 
-pub const TITLE: &str = "What if";
-/// The head of the last column.
-pub const PRICE: &str = "No fault (p99)";
-pub const FOOTNOTE: &str =
-    "Each cell is one simulated run. A fault of one machine hits only one replica of an option.";
+/// Its title in a design that has none.
+pub const TITLE: &str = "Options compared";
+pub const PROMISES_KEPT: &str = "Promises kept";
 
-/// The table in words. Its links begin with `page`; without that it has none.
+/// How its cells come about.
+pub fn method() -> String {
+    format!(
+        "Each cell is the median of {SEEDS} simulated runs, or the worst if any damages data. ✗ marks a broken promise."
+    )
+}
+
+/// `Recommended: Idempotency key.`, and the author's reason.
+pub fn recommendation(document: &Scenario) -> Option<[String; 2]> {
+    let recommendation = document.proposal.recommendation.as_ref()?;
+    let name = document.proposal.option_name(recommendation.option).trim_end_matches('.');
+    Some([format!("Recommended: {name}."), recommendation.reason.clone()])
+}
+
+/// The table in words, with one link that begins with `page`.
 pub fn table(decision: &DecisionTable, page: Option<&str>) -> Table {
-    let cell = |index: usize| {
-        let (text, tone) =
-            decision.cells[index].words().unwrap_or(("Not run yet".into(), Tone::Neutral));
-        let link = page.and_then(|page| Some(format!("{page}{}", fragment(decision, index)?)));
-        Cell { text, tone, link }
+    let cell = |words: Option<Words>| match words {
+        Some(words) => Cell { text: words.line(), tone: words.tone, link: None },
+        None => Cell { text: "Not run yet".into(), tone: Tone::Neutral, link: None },
     };
-    let width = decision.width();
-    let rows = decision.options.iter().enumerate().map(|(row, option)| Row {
-        label: option.name.clone(),
-        cells: (row * width..(row + 1) * width).map(cell).collect(),
-        ..Row::default()
-    });
-    let questions = decision.questions.iter().map(|question| question.name.clone());
+    let row = |label: String, cells: Vec<Cell>| Row { label, cells, ..Row::default() };
+    let detailed = |name: &str, detail: &str| match detail {
+        "" => name.to_string(),
+        _ => format!("{name} ({detail})"),
+    };
+
+    let width = decision.columns.len();
+    let mut rows = Vec::new();
+    for (head, cells) in decision.rows.iter().zip(decision.cells.chunks(width)) {
+        let cells = cells.iter().map(|own| cell(own.words())).collect();
+        rows.push(row(detailed(&head.name, &head.detail), cells));
+    }
+    let kept = (0..width).map(|column| cell(decision.promises_kept(column)));
+    rows.push(row(PROMISES_KEPT.into(), kept.collect()));
+
+    let document = &decision.document;
+    let options = decision.columns.iter().map(|head| detailed(&head.name, &head.detail));
+    let fragment = Link { text: document.to_text(), moment: None }.encode().ok();
     Table {
-        title: TITLE.into(),
-        heads: ["Option".into()].into_iter().chain(questions).chain([PRICE.into()]).collect(),
-        rows: rows.collect(),
-        footnote: FOOTNOTE.into(),
+        title: if document.title.is_empty() { TITLE.into() } else { document.title.clone() },
+        lead: recommendation(document).map_or(String::new(), |parts| parts.join(" ").trim().into()),
+        heads: ["Question".into()].into_iter().chain(options).collect(),
+        rows,
+        footnote: method(),
+        link: page
+            .zip(fragment)
+            .map(|(page, fragment)| format!("{page}{}", link::in_view(&fragment, View::Compare))),
     }
 }
 
-/// The fragment that opens a cell at the end of its run. The run is a branch, so the reader has the table too.
+/// The fragment that opens the run of a cell, at the moment of its harm.
 pub fn fragment(decision: &DecisionTable, index: usize) -> Option<String> {
-    let cell = &decision.cells[index];
-    let run = cell.run.as_deref()?;
-    let mut document = decision.document.clone();
-    let name = document.free_name(&decision.run_name(index));
-    // A scenario without room for another branch gives way to the run.
-    let (text, branch) = match document.adopt(&name, run.clone()) {
-        Ok(added) => (document.to_text(), Some((added + 1).to_string())),
-        Err(_) => (run.to_text(), None),
-    };
-    let digest = cell.outcome.as_ref().and_then(|outcome| outcome.digest);
-    let stamp = digest.map(|digest| Stamp { engine: kernel::REVISION, digest });
-    let moment = LinkTarget { at: run.until, branch, selected: None, stamp };
-    Link { text, moment: Some(moment) }.encode().ok()
+    let Opened { document, trial, at } = decision.opened(index, &decision.document).ok()?;
+    let branch = document.link_parameter(trial);
+    let moment = LinkTarget { at, branch, selected: None, stamp: None };
+    Link { text: document.to_text(), moment: Some(moment) }.encode().ok()
 }

@@ -13,11 +13,15 @@ const COLUMN_MAX: usize = 28;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
     pub title: String,
+    /// What stands above it, such as a recommendation. It may be empty.
+    pub lead: String,
     /// The head of the labels, and then one for each cell of a row.
     pub heads: Vec<String>,
     pub rows: Vec<Row>,
     /// It may be empty.
     pub footnote: String,
+    /// The address at which the whole table opens.
+    pub link: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -57,7 +61,8 @@ impl Table {
             None => label,
         };
 
-        let mut text = line(self.heads.iter().map(|head| escape(head)).collect());
+        let mut text = paragraph(escape(&self.lead));
+        text += &line(self.heads.iter().map(|head| escape(head)).collect());
         text += &line(vec!["---".into(); self.heads.len()]);
         for row in &self.rows {
             let mut cells = vec![linked(escape(&row.marked_label()), &row.link)];
@@ -67,8 +72,10 @@ impl Table {
             }
             text += &line(cells);
         }
-        if !self.footnote.is_empty() {
-            text += &format!("\n{}\n", escape(&self.footnote));
+        let way_in = self.link.as_ref().map(|address| link("Open it in Faultline", address));
+        let foot = format!("{} {}", escape(&self.footnote), way_in.unwrap_or_default());
+        if !foot.trim().is_empty() {
+            text += &format!("\n{}\n", foot.trim());
         }
         text
     }
@@ -88,7 +95,7 @@ impl Table {
         // Rows of several lines would run into each other.
         let gap = if rows[1..].iter().any(|row| height(row) > 1) { "\n" } else { "" };
 
-        let mut text = format!("{}\n\n", shown(&self.title));
+        let mut text = paragraph(shown(&self.title)) + &paragraph(wrap(&self.lead, 100).join("\n"));
         for row in &rows {
             for index in 0..height(row) {
                 let cells = row.iter().enumerate().map(|(column, lines)| {
@@ -102,6 +109,10 @@ impl Table {
         let text = format!("{}\n\n{}", text.trim_end(), wrap(&self.footnote, 100).join("\n"));
         format!("{}\n", text.trim_end())
     }
+}
+
+fn paragraph(text: String) -> String {
+    if text.is_empty() { text } else { text + "\n\n" }
 }
 
 /// The lines of a text, broken at spaces, but not before a unit of time.
@@ -147,6 +158,8 @@ mod tests {
         let kept = cell("None", Tone::Good, None);
         Table {
             title: "What if".into(),
+            lead: String::new(),
+            link: None,
             heads: vec![String::new(), "a | <b>".into()],
             rows: vec![
                 Row { label: "Async".into(), link: None, is_this_run: true, cells: lost },

@@ -26,6 +26,7 @@ pub fn table(changes: &whatif::Table, page: Option<&str>) -> Table {
         heads: ["Change".into()].into_iter().chain(changes.columns.iter().cloned()).collect(),
         rows: rows.collect(),
         footnote: notes.join(" "),
+        ..Table::default()
     }
 }
 

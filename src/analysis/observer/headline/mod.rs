@@ -9,6 +9,7 @@
 
 mod numbers;
 mod sentence;
+mod tally;
 
 use std::fmt;
 
@@ -21,6 +22,7 @@ use serde::Serialize;
 use crate::story::{Fact, Shown, Trigger, declared_results, is_client};
 use crate::{Kind, Report, Story, Tone};
 pub use numbers::Number;
+pub use tally::Summary;
 
 /// The summary of a run up to its cursor. It displays as one line without a full stop, and serializes to the field
 /// `headline` of JSON output.

@@ -77,7 +77,7 @@ impl Writer<'_> {
         all
     }
 
-    fn of(&self, outcome: &Outcome) -> Vec<Labelled> {
+    pub(super) fn of(&self, outcome: &Outcome) -> Vec<Labelled> {
         let Story { service, parts, now, .. } = self.story;
         let size = outcome.size.unwrap_or(0);
         let so_far = if outcome.is_ongoing() { " so far" } else { "" };
@@ -175,7 +175,7 @@ impl Writer<'_> {
         }]
     }
 
-    fn served(&self) -> Vec<Labelled> {
+    pub(super) fn served(&self) -> Vec<Labelled> {
         let service = &self.story.service;
         let ways = [(service.succeeded, "succeeded"), (service.declined, "declined")];
         ways.into_iter()
@@ -218,7 +218,7 @@ impl Writer<'_> {
     }
 
     /// What the faults have cost a run in which no request failed.
-    fn price(&self) -> Option<Labelled> {
+    pub(super) fn price(&self) -> Option<Labelled> {
         Some(match self.story.price? {
             Price::Pause(length) => (time(length.0), "without a success".into()),
             Price::Slower([before, during]) => (

@@ -197,10 +197,11 @@ fn needs_two_blocks(file: &str, sources: &[Source]) -> String {
 /// The error for a single scenario without branches.
 fn needs_branch(source: &Source) -> String {
     let Source { name, scenario, .. } = source;
-    if scenario.branches.is_empty() {
+    let names = scenario.run_ids().skip(1).map(|id| format!("“{}”", scenario.branch_name(id)));
+    let branches: Vec<_> = names.collect();
+    if branches.is_empty() {
         return format!("Expected a second scenario; {name} has no branches to compare");
     }
-    let branches: Vec<_> = scenario.branches.iter().map(|it| format!("“{}”", it.name)).collect();
     format!("Select a branch of {name} with --branch: {}", branches.join(", "))
 }
 

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use export::{decision_table, json, whatif};
 use operations::parallel::cores;
 use operations::review_document::what_if;
-use review::decision_table::DecisionTable;
+use review::decision_table::{DecisionTable, Words};
 use search::whatif::Table;
 
 use crate::context::{Context, Exit, Failure};
@@ -15,10 +15,10 @@ use crate::overrides::Overrides;
 #[derive(clap::Args)]
 #[command(mut_arg("url", |page| page.requires("what_if")))]
 pub struct Flags {
-    /// Prints the table “What if” of one scenario
+    /// Prints a design's options under its questions, or else the same faults with each change
     #[arg(long, conflicts_with_all = ["branch", "against", "until", "records"])]
     pub what_if: bool,
-    /// Prints that table as Markdown, with links if the address of the page is known
+    /// Prints that table as Markdown, with a link if the address of the page is known
     #[arg(long, requires = "what_if", conflicts_with = "json")]
     markdown: bool,
     #[command(flatten)]
@@ -36,6 +36,7 @@ pub fn print(
         return Err("Expected one scenario with --what-if".to_string().into());
     };
     let source = set.read(argument, cx)?;
+    source.check_proposal()?;
     let page = flags::page(args.page.url.as_deref(), argument)?;
     let Some(decision) = what_if(&source.scenario, &cx.environment(cores())) else {
         let mut study = review::whatif::study(&source.scenario, cx.catalogue.entries())?;
@@ -53,7 +54,9 @@ pub fn print(
 
     if is_json {
         let page = page.unwrap_or_default();
-        (0..decision.cells.len())
+        let width = decision.columns.len();
+        (0..width)
+            .flat_map(|column| (column..decision.cells.len()).step_by(width))
             .try_for_each(|cell| write_json(&decision, cell, &page, cx.out))?;
     } else if args.markdown {
         write!(cx.out, "{}", decision_table::table(&decision, page.as_deref()).to_markdown())?;
@@ -92,17 +95,21 @@ fn write_json(
     page: &str,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let (option, question) = decision.heads(index);
-    let outcome = decision.cells[index].outcome.as_ref();
+    let (option, _) = decision.heads(index);
+    let proposal = &decision.document.proposal;
+    let question = proposal.questions.get(index / decision.columns.len());
+    let words = decision.cells[index].words();
+    let outcome = decision.cells[index].shown().map(|(_, outcome)| outcome);
     let link =
         decision_table::fragment(decision, index).map(|fragment| page.to_owned() + &fragment);
     json::object(out, |row| {
         row.text("type", "cell")?;
-        row.text("option", &option.name)?;
+        row.text("option", proposal.option_name(option))?;
         row.maybe_text("question", question.map(|question| &*question.name))?;
-        row.maybe_text("text", outcome.map(|outcome| &*outcome.sentence))?;
-        serde_json::to_writer(row.field("tone")?, &outcome.map(|outcome| outcome.tone))?;
+        row.maybe_text("text", words.as_ref().map(Words::line).as_deref())?;
+        serde_json::to_writer(row.field("tone")?, &words.map(|words| words.tone))?;
         row.maybe_number("p99", outcome.and_then(|outcome| outcome.p99))?;
+        serde_json::to_writer(row.field("broken")?, outcome.map_or(&[][..], |own| &own.broken))?;
         row.maybe_text("link", link.as_deref())
     })?;
     writeln!(out)

@@ -7,6 +7,7 @@ use super::{promises, renames, seeds};
 use crate::crash;
 use crate::problems::Problems;
 use crate::review::forecast;
+use kernel::time::Time;
 use review::faults::Forecast;
 use scenario::{Branch, Scenario, pins};
 
@@ -48,11 +49,13 @@ impl Lab<'_> {
         let before = before.and_then(Result::ok);
         let keeps_expectation = old.is_some_and(|it| it.expected() == version.expected());
         let mut designs = Vec::new();
-        let mut unpaired: Vec<&Branch> = before.iter().flat_map(|trunk| &trunk.branches).collect();
-        let branches = after.branches.iter().map(|it| (Some(&it.name), &it.scenario));
+        let (earlier_runs, runs) =
+            (before.as_ref().map_or(Vec::new(), other_runs), other_runs(&after));
+        let mut unpaired = Vec::from_iter(&earlier_runs);
+        let branches = runs.iter().map(|it| (Some(&it.name), &it.scenario));
         for (branch, scenario) in [(None, &after)].into_iter().chain(branches) {
             let earlier = match branch {
-                Some(name) => take_earlier(&mut unpaired, name, scenario, &after),
+                Some(name) => take_earlier(&mut unpaired, name, scenario, &runs),
                 None => before.as_ref(),
             };
             let renamed =
@@ -117,20 +120,29 @@ impl Lab<'_> {
     }
 }
 
-/// Takes the earlier version of a branch of `trunk`: that with its name, or else one whose name is gone and whose actions
+/// The branches, options and questions of a document, each under its name.
+fn other_runs(document: &Scenario) -> Vec<Branch> {
+    let named = document.run_ids().skip(1).filter_map(|id| {
+        let scenario = document.branch(id)?.clone();
+        Some(Branch { name: document.branch_name(id), from: Time::ZERO, scenario })
+    });
+    named.collect()
+}
+
+/// Takes the earlier version of one of `runs`: that with its name, or else one whose name is gone and whose actions
 /// are of the same kinds at the same times.
 fn take_earlier<'a>(
     unpaired: &mut Vec<&'a Branch>,
     name: &str,
     branch: &Scenario,
-    trunk: &Scenario,
+    runs: &[Branch],
 ) -> Option<&'a Scenario> {
     let schedule = |scenario: &Scenario| -> Vec<_> {
         let actions = scenario.setup.actions.iter();
         actions.map(|timed| (timed.at, std::mem::discriminant(&timed.action))).collect()
     };
     let is_renamed = |earlier: &&Branch| {
-        trunk.branches.iter().all(|later| later.name != earlier.name)
+        runs.iter().all(|later| later.name != earlier.name)
             && schedule(&earlier.scenario) == schedule(branch)
     };
 

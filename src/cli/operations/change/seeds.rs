@@ -52,7 +52,7 @@ pub struct Metrics {
 
 /// The scenario under another seed.
 pub fn reseeded(scenario: &Scenario, seed: Seed) -> Scenario {
-    let mut scenario = Scenario { branches: Vec::new(), ..scenario.clone() };
+    let mut scenario = scenario.alone();
     scenario.setup.seed = seed;
     scenario
 }

@@ -209,7 +209,10 @@ impl<'a> Request<'a> {
         };
         Ok(match only {
             Some(word) => vec![request(source.find_branch(word)?)],
-            None => source.scenario.branch_ids().map(request).collect(),
+            None => {
+                source.check_proposal()?;
+                source.scenario.run_ids().map(request).collect()
+            }
         })
     }
 
@@ -392,9 +395,10 @@ impl FinishedRun<'_> {
 
     fn another_run_exercises_a_promise(&self, task: &Task) -> bool {
         let has_promises = |scenario| !requirements::own(scenario).is_empty();
-        let runs = self.request.relatives.iter().flat_map(|source| {
-            source.scenario.branch_ids().map(|branch| source.scenario(branch).1)
-        });
+        let runs =
+            self.request.relatives.iter().flat_map(|source| {
+                source.scenario.run_ids().map(|branch| source.scenario(branch).1)
+            });
         runs.filter(|scenario| !std::ptr::eq(*scenario, self.scenario)).any(|scenario| {
             // A branch that drops the promises says nothing about them.
             (has_promises(scenario) || !has_promises(&self.request.source.scenario))

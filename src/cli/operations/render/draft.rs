@@ -211,7 +211,7 @@ impl Exhibit {
         let verdict = picture::verdict(scenario).map_err(located)?;
         let address = crate::link::to(scenario, base, shot.at).map_err(located)?;
         let mut details: Vec<String> = verdict.broken.iter().map(|it| escape(it)).collect();
-        for id in scenario.branch_ids().filter(|it| *it != BranchId::Trunk) {
+        for id in scenario.run_ids().filter(|it| *it != BranchId::Trunk) {
             let Some(branch) = scenario.branch(id) else { continue };
             let sentence = picture::verdict(branch).map_err(located)?.sentence;
             details.push(escape(&format!("Branch “{}”: {sentence}", scenario.branch_name(id))));

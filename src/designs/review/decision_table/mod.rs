@@ -1,291 +1,236 @@
-//! The table “What if” of a design: the result of each option under each question.
+//! The table of a design's [proposal](scenario::proposal): each question under each option, and each option without faults.
 //!
-//! Both are branches ([`Role`]), so whatever keeps or shares a scenario keeps its table:
-//!
-//! ```text
-//! …                                                  the trunk is the option “As drawn”
-//! branch Question: The bank is slow from 0s          its actions, network, seed and end count
-//! at 2s input bank latency 3s
-//! until 12s
-//! branch Option: With an idempotency key from 0s     its design and its network count
-//! …
-//! ```
-//!
-//! A question keeps the design on which it was asked, so it can be about a block that only one option has. Its faults
-//! reach the other designs as they reach a repaired one (`with_statements`), after the renames of `Correspondence`.
-//! A cell is one run, and says what the page's headline says at its end.
+//! A cell is run with five seeds, and shows one of those runs: see `cell`. Short runs go first, so a question that lasts
+//! half an hour holds up no other.
 
-mod role;
+mod cell;
 #[cfg(test)]
 mod tests;
 
 use std::convert::Infallible;
 use std::sync::Arc;
 
-use kernel::action::LinkSettings;
+use kernel::order::by_key;
 use kernel::prose;
-use kernel::time::{Duration, Time};
-use observer::story::final_results;
-use observer::{Story, Tone};
-use pattern::editor::Change;
-use pattern::statistics::Histogram;
-use scenario::pins::{same_design, same_setup};
-use scenario::{BranchId, Scenario, places};
-use serde::{Deserialize, Serialize};
+use kernel::time::Time;
+use observer::Tone;
+use scenario::proposal::{AFTERMATH, Question};
+use scenario::{OptionId, Scenario};
+pub use search::whatif::SEEDS;
 
-use crate::faults::{Correspondence, workload};
-use crate::restate::with_statements;
+use crate::faults::workload;
 use crate::{Trial, Work};
-pub use role::Role;
+pub use cell::{Cell, Outcome, Words};
 
-/// How long a run goes on after its last fault, and how long one without faults lasts.
-pub const AFTERMATH: Duration = Duration::secs(10);
+/// The name of the row without faults.
+pub const NO_FAULT: &str = "No fault";
 
-/// The options of a design under its questions.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DecisionTable {
-    /// The scenario with no other branches than those of the table.
+    /// The design with its options and questions, and without other runs.
     pub document: Scenario,
-    /// The trunk comes first.
-    pub options: Vec<Head>,
-    pub questions: Vec<Head>,
-    /// Row by row. Each row ends with the run without faults.
+    /// The design as drawn, and then its options.
+    pub columns: Vec<Head>,
+    /// The questions, and then [`NO_FAULT`].
+    pub rows: Vec<Head>,
+    /// Row by row.
     pub cells: Vec<Cell>,
-    /// The index of the first cell that has not been handed out.
-    next: usize,
+    /// The ids of the trials that have not been handed out, the next one last.
+    waiting: Vec<usize>,
 }
 
-/// A question or an option.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Head {
-    /// Its branch in the scenario of which the table was made.
-    pub branch: BranchId,
     pub name: String,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct Cell {
-    /// `None` if the option lacks a target of the question.
-    pub run: Option<Arc<Scenario>>,
-    pub is_faultless: bool,
-    pub outcome: Option<Outcome>,
-}
-
-/// What has come of a run. Times are in microseconds.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Outcome {
-    /// The title of its headline, with the harm in its small print. Without that, a repair of duplicates would seem to
-    /// cause the failures that they have hidden.
-    pub sentence: String,
-    pub tone: Tone,
-    /// Of the requests of all loads.
-    pub p99: Option<u64>,
-    /// The digest at its end, unless it has reached a limit before.
-    pub digest: Option<u64>,
+    /// How an option differs, or how long a question's faults last.
+    pub detail: String,
 }
 
 impl DecisionTable {
-    /// The table of a design, without outcomes. It has at least the trunk's run without faults.
+    /// The table of a design, without outcomes.
     pub fn of(scenario: &Scenario) -> DecisionTable {
-        let mut document = Scenario { branches: Vec::new(), ..scenario.clone() };
-        let mut options = vec![Head { branch: BranchId::Trunk, name: "As drawn".into() }];
-        let mut questions = Vec::new();
-        for (index, branch) in scenario.branches.iter().enumerate() {
-            let Some((role, name)) = Role::of(scenario, branch) else { continue };
-            let heads = if role == Role::Option { &mut options } else { &mut questions };
-            heads.push(Head { branch: BranchId::Branch(index), name: name.into() });
-            document.branches.push(branch.clone());
-        }
+        /// More would crowd the head of a column. The option's own view has them all.
+        const CHANGES_MAX: usize = 3;
+
+        let mut document = Scenario { proposal: scenario.proposal.clone(), ..scenario.alone() };
+        document.proposal.trials.clear();
+        let proposal = &document.proposal;
+
+        let column = |option| {
+            let mut changes = document.summary_of(option);
+            if changes.len() > CHANGES_MAX + 1 {
+                let others = changes.split_off(CHANGES_MAX).len();
+                changes.push(format!("{others} more changes"));
+            }
+            Head { name: proposal.option_name(option).into(), detail: changes.join("; ") }
+        };
+        let row = |asked: &Question| Head { name: asked.name.clone(), detail: length(asked) };
+        let price = Head { name: NO_FAULT.into(), detail: "p99 latency".into() };
 
         let mut cells = Vec::new();
-        let branch_of = |head: &Head| scenario.branch(head.branch);
-        for option in options.iter().filter_map(branch_of) {
-            let asked = questions.iter().filter_map(branch_of);
-            let runs =
-                asked.map(|question| (under(question, option, scenario.setup.network), false));
-            cells.extend(runs.chain([(Some(faultless(option)), true)]).map(
-                |(run, is_faultless)| Cell { run: run.map(Arc::new), is_faultless, outcome: None },
-            ));
+        for question in proposal.questions.iter().map(Some).chain([None]) {
+            cells.extend(proposal.option_ids().map(|option| {
+                let run = document.option(option).and_then(|design| match question {
+                    Some(question) => question.on(design, &document),
+                    None => Ok(faultless(design, &document)),
+                });
+                Cell::new(run.map(Arc::new), question.is_none())
+            }));
         }
-        DecisionTable { document, options, questions, cells, next: 0 }
+
+        let columns = proposal.option_ids().map(column).collect();
+        let rows = proposal.questions.iter().map(row).chain([price]).collect();
+        let mut table = DecisionTable { document, columns, rows, cells, waiting: Vec::new() };
+        table.queue();
+        table
     }
 
-    /// Whether a scenario has a question or an option.
-    pub fn is_in(scenario: &Scenario) -> bool {
-        scenario.branches.iter().any(|branch| Role::of(scenario, branch).is_some())
+    /// The option of a cell, and the head of its row.
+    pub fn heads(&self, cell: usize) -> (OptionId, &Head) {
+        let option = self.document.proposal.option_ids().nth(cell % self.columns.len());
+        (option.unwrap_or_default(), &self.rows[cell / self.columns.len()])
     }
 
-    /// The number of cells in a row.
-    pub fn width(&self) -> usize {
-        self.questions.len() + 1
-    }
-
-    /// The option and the question of a cell.
-    pub fn heads(&self, cell: usize) -> (&Head, Option<&Head>) {
-        (&self.options[cell / self.width()], self.questions.get(cell % self.width()))
-    }
-
-    /// The name of the branch that shows a cell's run.
-    pub fn run_name(&self, cell: usize) -> String {
-        let (option, question) = self.heads(cell);
-        format!("Run: {} ({})", question.map_or("No fault", |head| &head.name), option.name)
-    }
-
-    /// Takes the outcomes of the runs that an earlier table had too. True if it had no other runs, nor in other cells, so
-    /// that the trials which it has handed out are still right.
-    pub fn succeed(&mut self, earlier: &DecisionTable) -> bool {
+    /// Takes the outcomes of the runs that some earlier cells had too.
+    pub fn remember(&mut self, earlier: &[Cell]) {
         for cell in &mut self.cells {
-            let known = earlier.cells.iter().filter(|other| other.has_run_of(cell));
-            cell.outcome = known.filter_map(|other| other.outcome.clone()).next();
+            let known = earlier.iter().filter(|other| other.has_run_of(cell));
+            if let Some(best) = known.min_by_key(|other| other.open_runs())
+                && best.open_runs() < cell.open_runs()
+            {
+                cell.outcomes.clone_from(&best.outcomes);
+            }
         }
+        self.queue();
+    }
+
+    /// Goes on where a table with the same runs in the same cells has got to, so that its open trials stay right. False if
+    /// that has other runs.
+    pub fn take_over(&mut self, earlier: &DecisionTable) -> bool {
         let is_same = self.cells.len() == earlier.cells.len()
             && self.cells.iter().zip(&earlier.cells).all(|(own, other)| own.has_run_of(other));
-        self.next = if is_same { earlier.next } else { 0 };
+        if is_same {
+            for (own, other) in self.cells.iter_mut().zip(&earlier.cells) {
+                own.outcomes.clone_from(&other.outcomes);
+            }
+            self.waiting.clone_from(&earlier.waiting);
+        }
         is_same
     }
 
-    /// How many cells are finished, and how many there are.
-    pub fn progress(&self) -> (usize, usize) {
-        (self.cells.iter().filter(|cell| !cell.is_open()).count(), self.cells.len())
-    }
-}
-
-impl Cell {
-    fn is_open(&self) -> bool {
-        self.run.is_some() && self.outcome.is_none()
-    }
-
-    fn has_run_of(&self, other: &Cell) -> bool {
-        match (&self.run, &other.run) {
-            (Some(own), Some(other)) => {
-                (own.until, &own.given_names) == (other.until, &other.given_names)
-                    && same_setup(&own.setup, &other.setup)
-            }
-            (own, other) => own.is_none() && other.is_none(),
-        }
+    fn queue(&mut self) {
+        let cell = |id: &usize| &self.cells[id / SEEDS];
+        let is_open = |id: &usize| cell(id).run.is_ok() && cell(id).outcomes[id % SEEDS].is_none();
+        let mut waiting = Vec::from_iter((0..self.cells.len() * SEEDS).filter(is_open));
+        // Runs of less than a minute count as equally long, so that the table fills from the top.
+        by_key(&mut waiting, |id| cell(id).run.as_ref().map_or(0, |run| run.until.0 / 60_000_000));
+        waiting.reverse();
+        self.waiting = waiting;
     }
 
-    /// What it says, unless its run is still to be made.
-    pub fn words(&self) -> Option<(String, Tone)> {
-        if self.run.is_none() {
-            return Some(("Lacks the target of this fault".into(), Tone::Neutral));
-        }
-        let Outcome { sentence, tone, p99, .. } = self.outcome.as_ref()?;
-        let p99 = p99.filter(|_| self.is_faultless).map(|p99| prose::duration(Duration(p99)));
-        Some(match p99 {
-            // A design that fails by itself may well be fast.
-            Some(p99) if *tone <= Tone::Warning => (format!("{p99}. {sentence}"), *tone),
-            Some(p99) => (p99, Tone::Neutral),
-            None => (sentence.clone(), *tone),
-        })
+    /// How many runs have no outcome yet.
+    pub fn open_runs(&self) -> usize {
+        self.cells.iter().map(Cell::open_runs).sum()
     }
-}
 
-/// The run of an option under the faults of a question, unless it lacks one of their targets.
-fn under(question: &Scenario, option: &Scenario, trunk: LinkSettings) -> Option<Scenario> {
-    let mut run = Scenario { notes: Vec::new(), goal: None, ..question.clone() };
-    let design = places::without(option);
-    if same_design(places::without(question), design) {
-        places::take_design(&mut run, option);
-    } else {
-        let [old, new] = [question.architecture()?.blocks, option.architecture()?.blocks];
-        let names = [&old, &new].map(|blocks| blocks.iter().map(|block| &*block.name).collect());
-        for (was, now) in Correspondence::renames(names) {
-            // A queue that takes the place of a service is another target.
-            let [kind_before, kind_after] = [(&old, was), (&new, now)].map(|(blocks, name)| {
-                blocks.iter().find(|block| block.name == name).map(|block| block.kind)
-            });
-            if kind_before == kind_after {
-                run.change_design(&Change::Rename(was.into(), now.into())).ok()?;
-            }
-        }
-        let moved = with_statements(&run, design).ok()?;
-        // A block that keeps its name, but not its kind, drops the inputs that it no longer takes.
-        if moved.names() == run.names() && moved.setup.actions.len() < run.setup.actions.len() {
+    /// How many promises an option keeps in all runs of its column, once these have ended.
+    pub fn promises_kept(&self, column: usize) -> Option<Words> {
+        let cells = self.cells.iter().skip(column).step_by(self.columns.len());
+        if cells.clone().any(|cell| cell.open_runs() > 0) {
             return None;
         }
-        run = moved;
+
+        // What a design only implies counts once it is broken, so that each mark in the column is accounted for.
+        let (mut promises, mut broken) = (Vec::new(), Vec::new());
+        for outcome in cells.flat_map(|cell| cell.outcomes.iter().flatten().flatten()) {
+            promises.extend(outcome.promises.iter().chain(&outcome.broken));
+            broken.extend(&outcome.broken);
+        }
+        let [promises, broken] = [promises, broken].map(|names| {
+            let firsts = names.iter().enumerate().filter(|(at, name)| !names[..*at].contains(name));
+            Vec::from_iter(firsts.map(|(_, name)| name.as_str()))
+        });
+
+        let (kept, all) = (promises.len() - broken.len(), promises.len());
+        Some(Words {
+            text: if all == 0 { "None made".into() } else { format!("{kept} of {all}") },
+            details: broken.iter().map(|name| format!("✗ {name}")).collect(),
+            caveat: None,
+            tone: Tone::Neutral,
+            is_broken: false,
+        })
     }
-    run.title.clear();
-    run.setup.network = network(question, option.setup.network, trunk);
-    run.given_names.clone_from(&option.given_names);
-    Some(run)
+
+    /// The document with the run that a cell shows as its trial, the id of that, and the moment of its harm.
+    pub fn opened(&self, cell: usize, document: &Scenario) -> Result<Opened, String> {
+        let (run, at) = self.cells[cell].shown_run().ok_or("This cell has no run yet")?;
+        let (option, row) = self.heads(cell);
+        let mut document = document.clone();
+        let trial = document.try_out(&row.name, option, &run)?;
+        Ok(Opened { document, trial, at })
+    }
 }
 
-/// The network of an option, with the settings that a question states for itself.
-fn network(question: &Scenario, option: LinkSettings, trunk: LinkSettings) -> LinkSettings {
-    // A question that is older than a setting of the trunk has the default in its place.
-    fn chosen<T: PartialEq>(asked: T, inherited: [T; 2], option: T) -> T {
-        if inherited.contains(&asked) { option } else { asked }
-    }
-    let (asked, usual) = (question.setup.network, Scenario::new(question.pattern).setup.network);
-    LinkSettings {
-        latency: chosen(asked.latency, [trunk.latency, usual.latency], option.latency),
-        loss: chosen(asked.loss, [trunk.loss, usual.loss], option.loss),
-        duplication: chosen(
-            asked.duplication,
-            [trunk.duplication, usual.duplication],
-            option.duplication,
-        ),
-        order: chosen(asked.order, [trunk.order, usual.order], option.order),
+pub struct Opened {
+    pub document: Scenario,
+    pub trial: scenario::BranchId,
+    pub at: Time,
+}
+
+/// How long the faults of a question last, from the first to the end of the last.
+fn length(question: &Question) -> String {
+    let Some((run, sim)) =
+        question.run.as_ref().ok().and_then(|run| Some((run, run.start().ok()?)))
+    else {
+        return String::new();
+    };
+    let episodes = run::faults::episodes(&run.setup.actions, &sim.fault_model(), Time::NEVER);
+    let end = episodes.iter().map(|episode| episode.until.unwrap_or(Time::NEVER)).max();
+    match episodes.first().zip(end) {
+        Some((_, Time::NEVER)) => "for good".into(),
+        Some((first, end)) if end > first.from => {
+            format!("for {}", prose::duration(end.since(first.from)))
+        }
+        _ => String::new(),
     }
 }
 
-fn faultless(option: &Scenario) -> Scenario {
-    let mut run = Scenario { until: Time::ZERO + AFTERMATH, ..workload(option) };
+/// An option under the workload of its document.
+fn faultless(design: &Scenario, document: &Scenario) -> Scenario {
+    let own = workload(document);
+    let mut run = own.carried(document, design).unwrap_or_else(|_| workload(design));
     run.title.clear();
-    run.setup.seed = option.setup.seed;
-    run.setup.statements = places::without(option).to_vec();
+    run.until = Time::ZERO + AFTERMATH;
+    run.setup.seed = document.setup.seed;
     run.setup.actions.retain(|timed| timed.at <= run.until);
     run
 }
 
-fn outcome(scenario: &Scenario) -> Result<Outcome, String> {
-    let mut sim = scenario.start()?;
-    sim.keep_window();
-    sim.refusal(scenario.until).map_or(Ok(()), Err)?;
-    sim.seek(scenario.until)?;
-
-    let story = Story::of(&*sim, &final_results(scenario, &*sim), None);
-    let mut latency = Histogram::default();
-    for load in sim.statistics().iter().filter(|part| part.kind == "load") {
-        latency.merge(&load.latency);
-    }
-    Ok(Outcome {
-        sentence: story.headline(&*sim).to_string(),
-        tone: story.tone,
-        p99: latency.quantile(990).map(|p99| p99.0),
-        digest: Some(sim.digest()),
-    })
-}
-
 impl Work for DecisionTable {
     type Order = ();
-    type Outcome = Outcome;
+    /// A run that is too large costs its cell the result, and not the reader the table.
+    type Outcome = Result<Outcome, String>;
     type Error = Infallible;
 
     fn next(&mut self) -> Option<Trial<()>> {
-        let id = (self.next..self.cells.len()).find(|index| self.cells[*index].is_open())?;
-        self.next = id + 1;
-        Some(Trial { id, order: (), scenario: self.cells[id].run.clone()? })
+        let id = self.waiting.pop()?;
+        Some(Trial {
+            id,
+            order: (),
+            scenario: Arc::new(self.cells[id / SEEDS].seeded(id % SEEDS)?),
+        })
     }
 
-    fn perform((): &(), scenario: &Scenario) -> Result<Outcome, Infallible> {
-        // A run that is too large costs its cell the result, and not the reader the table.
-        Ok(outcome(scenario).unwrap_or_else(|reason| Outcome {
-            sentence: format!("No result. {reason}"),
-            tone: Tone::Neutral,
-            p99: None,
-            digest: None,
-        }))
+    fn perform((): &(), scenario: &Scenario) -> Result<Self::Outcome, Infallible> {
+        Ok(Outcome::of(scenario))
     }
 
-    fn accept(&mut self, id: usize, outcome: Outcome) -> Result<(), Infallible> {
-        self.cells[id].outcome = Some(outcome);
+    fn accept(&mut self, id: usize, outcome: Self::Outcome) -> Result<(), Infallible> {
+        self.cells[id / SEEDS].outcomes[id % SEEDS] = Some(outcome);
         Ok(())
     }
 
     fn is_done(&self) -> bool {
-        !self.cells.iter().any(Cell::is_open)
+        self.open_runs() == 0
     }
 }

@@ -12,7 +12,7 @@ mod scope;
 use jiff::Timestamp;
 use jiff::tz::Offset;
 use kernel::prose::{count, list};
-use scenario::Scenario;
+use scenario::{OptionId, Scenario};
 use serde::{Serialize, Serializer};
 
 use crate::decision_table::DecisionTable;
@@ -41,6 +41,17 @@ pub struct Results<'a> {
     pub repairs: Vec<(Cell, &'a fix::Report)>,
     /// The author's questions and options, if there are any.
     pub what_if: Option<DecisionTable>,
+}
+
+/// The title of an option's run names that option already.
+fn title(Results { design, what_if, .. }: &Results) -> String {
+    let title = if design.title.is_empty() { "Untitled design" } else { &design.title };
+    match what_if.as_ref().map(|table| &table.document) {
+        Some(drawn) if drawn.title == design.title => {
+            drawn.proposal.titled(title, OptionId::AsDrawn)
+        }
+        _ => title.into(),
+    }
 }
 
 /// The review of a design.
@@ -116,11 +127,7 @@ impl Report {
         });
 
         Report {
-            title: if design.title.is_empty() {
-                "Untitled design".into()
-            } else {
-                design.title.clone()
-            },
+            title: title(results),
             is_complete: results.is_complete,
             date: date(results.unix_time),
             design: design.clone(),

@@ -19,8 +19,6 @@ use crate::markdown::{escape, fenced, link};
 const BYTES_MAX: usize = 65_536;
 /// The room for the sentence that says what was left out.
 const NOTICE_BYTES: usize = 400;
-/// Each link of the table “What if” has the whole scenario. More bytes of them would crowd out the findings.
-const LINKED_TABLE_MAX: usize = BYTES_MAX / 3;
 
 /// What a piece is, the most important first.
 #[derive(Clone, Copy, PartialEq)]
@@ -87,9 +85,7 @@ pub fn comment(
                     run.into_iter().chain(command).for_each(|text| add(Rank::Reproduction, text));
                 }
                 Part::WhatIf(decision) => {
-                    let write = |page| decision_table::table(decision, page).to_untitled_markdown();
-                    let linked = write(page);
-                    let table = if linked.len() <= LINKED_TABLE_MAX { linked } else { write(None) };
+                    let table = decision_table::table(decision, page).to_untitled_markdown();
                     add(Rank::Context, table.trim_end().into());
                 }
                 Part::Folded(..) => add(Rank::Appendix, block(part, names)),

@@ -10,7 +10,7 @@ use review::decision_table::DecisionTable;
 use review::report::{Example, Report, ReportEntry};
 use scenario::link::{Link, LinkTarget};
 use scenario::pins::same_design;
-use scenario::{Scenario, checkpoints};
+use scenario::{OptionId, Scenario, checkpoints};
 use view::image::svg::escape;
 
 use super::names::Names;
@@ -59,7 +59,7 @@ impl Document<'_> {
             && same_design(&document.setup.statements, &design.setup.statements)
             && design.branches.is_empty()
         {
-            opened.branches.clone_from(&document.branches);
+            opened.proposal.clone_from(&document.proposal);
         }
         let link = Link { text: opened.to_text(), moment: None }
             .encode()
@@ -160,9 +160,14 @@ impl Main<'_> {
     }
 
     fn what_if(&self, f: &mut Formatter, decision: &DecisionTable) -> fmt::Result {
-        let table = decision_table::table(decision, Some(""));
+        let table = decision_table::table(decision, None);
+        if !table.lead.is_empty() {
+            writeln!(f, "<p><strong>{}</strong></p>", escape(&table.lead))?;
+        }
         let heads = Vec::from_iter(table.heads.iter().map(|head| escape(head))).join("</th><th>");
         writeln!(f, "<table class=\"what-if\">\n<thead><tr><th>{heads}</th></tr></thead>")?;
+        let mut fragments =
+            (0..decision.cells.len()).map(|cell| decision_table::fragment(decision, cell));
         for row in &table.rows {
             write!(f, "<tr><th scope=\"row\">{}</th>", escape(&row.label))?;
             for cell in &row.cells {
@@ -172,7 +177,9 @@ impl Main<'_> {
                     Tone::Neutral | Tone::Good => "",
                 };
                 write!(f, "<td{class}>{} ", escape(&cell.text))?;
-                cell.link.iter().try_for_each(|fragment| self.button(f, "Open", fragment))?;
+                if let Some(fragment) = fragments.next().flatten() {
+                    self.button(f, "Open", &fragment)?;
+                }
                 write!(f, "</td>")?;
             }
             writeln!(f, "</tr>")?;
@@ -256,11 +263,11 @@ fn figure(f: &mut Formatter, figure: &Result<Figure, String>) -> fmt::Result {
     writeln!(f, "<figcaption>{caption}</figcaption>\n</figure>")
 }
 
-/// The fragment that plays a finding's run from its fault. The run is a branch, so the reader can return to the design.
+/// The fragment that plays a finding's run from its fault. The run is a trial, so the reader has the design as it is.
 fn playing(design: &Scenario, example: &Example) -> Option<String> {
-    let mut both = Scenario { branches: Vec::new(), ..design.clone() };
-    let index = both.adopt(&both.free_name(&example.fault), example.scenario.clone()).ok()?;
-    let branch = Some((index + 1).to_string());
+    let mut both = design.alone();
+    let trial = both.try_out(&example.fault, OptionId::AsDrawn, &example.scenario).ok()?;
+    let branch = both.link_parameter(trial);
     let moment = LinkTarget { at: example.onset, branch, selected: None, stamp: None };
     let fragment = Link { text: both.to_text(), moment: Some(moment) }.encode().ok()?;
     Some(format!("{fragment}&finding={}&play=1", example.property))

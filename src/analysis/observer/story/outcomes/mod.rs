@@ -26,7 +26,7 @@ pub(super) const STALL_MIN: Duration = Duration::secs(2);
 pub(crate) const MANY_MIN: u64 = 10;
 
 /// What a headline leads with, the gravest first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
     /// Data was lost, or effects were repeated or left half done.

@@ -23,7 +23,7 @@ use crate::shape::Anchor;
 use crate::timeline::metrics::Quantity;
 
 const METRIC: Font = Font::plain(12.0);
-const SIGN: Font = Font::bold(11.0);
+const SIGN: Font = Font::bold(12.0);
 /// Narrower cells could not be told apart.
 const CELLS_MIN: f64 = 28.0;
 /// The least distance between a name and its tag.
@@ -80,7 +80,7 @@ impl Dimensions {
                 height: 46.0,
                 padding: 7.0,
                 title: Font::bold(12.0),
-                small_title: Font::bold(11.0),
+                small_title: Font::bold(12.0),
                 title_baseline: 18.0,
             },
         }
@@ -113,7 +113,7 @@ pub(super) fn draw(card: &Card, facts: &Facts, colour: Colour, density: Density)
         (Density::Compact, replicas @ 2..) => &format!("×{replicas}"),
         _ => facts.tag,
     };
-    let has_room = Font::SMALL.width(tag) <= beside_name;
+    let has_room = Font::LABEL.width(tag) <= beside_name;
     if has_room {
         face.right(tag, dimensions.title_baseline, Colour::Quiet);
     }
@@ -209,7 +209,7 @@ impl Face {
     fn full(&mut self, facts: &Facts, tag: &str) {
         let [first, second, third] = if tag.is_empty() { ROWS } else { ROWS_BELOW_TAG };
         if !tag.is_empty() {
-            self.left(tag, Font::SMALL, TAG_ROW, Colour::Quiet);
+            self.left(tag, Font::LABEL, TAG_ROW, Colour::Quiet);
         }
 
         let drawn = facts.drawn_metrics();
@@ -246,17 +246,17 @@ impl Face {
                     ));
                 }
                 Some(sign) => self.sign(sign, second),
-                None => self.line(&mut metrics, Font::SMALL, second),
+                None => self.line(&mut metrics, Font::LABEL, second),
             }
         }
 
         if let Some(sign) = signs.next() {
             return self.sign(sign, third);
         }
-        let Some(bar) = facts.bar else { return self.line(&mut metrics, Font::SMALL, third) };
+        let Some(bar) = facts.bar else { return self.line(&mut metrics, Font::LABEL, third) };
         let has_number = bar.colour != Colour::Busy || facts.is_selected;
         let right =
-            self.inner.right - if has_number { Font::SMALL.width("100%") + 4.0 } else { 0.0 };
+            self.inner.right - if has_number { Font::LABEL.width("100%") + 4.0 } else { 0.0 };
         let bottom = self.inner.top + third - 0.5;
         self.bar(bar, Rect { top: bottom - 7.0, right, bottom, ..self.inner });
         if has_number {
@@ -293,9 +293,9 @@ impl Face {
         let Some(share) = mix.split_off_first() else { return };
         let more =
             if is_last && !mix.is_empty() { format!(" +{}", mix.len()) } else { String::new() };
-        let room = self.inner.width() - Font::SMALL.width(&more);
-        let text = Font::SMALL.shorten(&share.texts[0], room) + &more;
-        self.left(&text, Font::SMALL, baseline, Colour::Quiet);
+        let room = self.inner.width() - Font::LABEL.width(&more);
+        let text = Font::LABEL.shorten(&share.texts[0], room) + &more;
+        self.left(&text, Font::LABEL, baseline, Colour::Quiet);
     }
 
     /// One line with the most telling fact, and a thin bar or the cells of a backlog.
@@ -318,7 +318,7 @@ impl Face {
         let urgent = with(Colour::Violation).chain(signs).chain(with(Colour::Fault));
         let all: Vec<Metric> =
             urgent.chain(members).chain(&tag).chain(&busy).chain(others).cloned().collect();
-        self.line(&mut &all[..], Font::SMALL, COMPACT_ROW);
+        self.line(&mut &all[..], Font::LABEL, COMPACT_ROW);
 
         let bottom = self.inner.bottom - 5.0;
         let track = Rect { top: bottom - 3.0, bottom, ..self.inner };
@@ -347,7 +347,7 @@ impl Face {
     fn line(&mut self, metrics: &mut &[Metric], font: Font, baseline: f64) {
         let room = self.inner.width();
         let is_tight = metrics.first().is_some_and(|first| font.width(&first.texts[0]) > room);
-        let font = if is_tight { Font::SMALL } else { font };
+        let font = if is_tight { Font::LABEL } else { font };
         if let Some(Line { text, colour }) = Line::take(metrics, font, room) {
             self.left(&text, font, baseline, colour);
         }
@@ -376,7 +376,7 @@ impl Face {
     fn right(&mut self, text: &str, baseline: f64, colour: Colour) {
         if !text.is_empty() {
             let at = point(self.inner.right, self.inner.top + baseline);
-            self.elements.push(Font::SMALL.write(text, at, colour).anchored(Anchor::End).into());
+            self.elements.push(Font::LABEL.write(text, at, colour).anchored(Anchor::End).into());
         }
     }
 }

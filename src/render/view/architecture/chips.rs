@@ -104,7 +104,7 @@ impl Chip {
 
         let mut elements = vec![plate.into()];
         if !text.is_empty() {
-            elements.push(Font::SMALL.centre(text, area, ink).into());
+            elements.push(Font::LABEL.centre(text, area, ink).into());
         } else if self.health != Health::Down {
             elements.push(Path::circle(area.centre(), 2.5).filled(ink).into());
         }
@@ -127,7 +127,7 @@ pub(super) fn draw(facts: &Facts, corner: Point, room: f64) -> Row {
         return Row::default();
     }
     let primary = facts.primary();
-    let width = |text: &str| (Font::SMALL.width(text) + 8.0).max(SIZE);
+    let width = |text: &str| (Font::LABEL.width(text) + 8.0).max(SIZE);
     let zone = |chip: &Chip| chip.zone.map_or(String::new(), String::from);
     let named = |chip: &Chip| match chip.is_primary {
         true => chip.zone.map_or(primary.into(), |zone| format!("{zone}: {primary}")),

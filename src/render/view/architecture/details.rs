@@ -8,7 +8,7 @@ use kernel::time::Duration;
 use language::Toolkit;
 use language::assumptions::{Aspect, Aspects};
 use language::flow::Flow;
-use language::model::{self, Balance, CallMode, Claim, Kind, Model, Policy, RetryTo};
+use language::model::{self, Arrivals, Balance, CallMode, Claim, Kind, Model, Policy, RetryTo};
 use language::quantity::Pin;
 use scenario::Scenario;
 
@@ -35,6 +35,8 @@ pub(super) struct BlockDetails {
     pub(super) kind: &'static str,
     /// The product whose settings it has.
     pub(super) product: Option<&'static str>,
+    /// Its most telling settings, for a card without metrics: `20/s`, `2 replicas`.
+    pub(super) settings: Vec<String>,
     /// For a load: its kinds of request, the most frequent first, as in `95% redirect`.
     pub(super) mix: Vec<String>,
     /// For a load: what is promised of its latency.
@@ -165,6 +167,15 @@ impl BlockDetails {
         BlockDetails {
             kind,
             product: block.product,
+            settings: match &block.kind {
+                Kind::Load(load) => vec![match load.arrivals {
+                    Arrivals::Open(rate) => rate.to_string(),
+                    Arrivals::Every(span) => format!("every {}", text::span(span)),
+                    Arrivals::Closed(users) => prose::count(users, "user"),
+                    Arrivals::Once(at) => format!("once at {}", text::span(at)),
+                }],
+                _ => Vec::from_iter((replicas > 1).then(|| prose::count(replicas, "replica"))),
+            },
             pins: block.pins.clone(),
             group: block.group.clone(),
             // A scenario that leaves its statements to the pattern has no flows.

@@ -78,6 +78,17 @@ impl Facts {
         }
     }
 
+    /// The same without what a run has measured, and with the settings that take its place.
+    pub(super) fn of_drawing(card: &Card, readings: &Readings, details: &Details) -> Facts {
+        let Facts { kind, tag, contents, chips, .. } = Facts::of(card, readings, details, false);
+        let block = kind.and_then(|_| details.block(card.blocks[0]));
+        let metrics = block.into_iter().flat_map(|block| match block.is_unreached {
+            true => vec![Metric::coloured("no traffic".into(), Colour::Amber)],
+            false => block.settings.iter().cloned().map(Metric::quiet).collect(),
+        });
+        Facts { kind, tag, metrics: metrics.collect(), contents, chips, ..Facts::default() }
+    }
+
     /// Those of a block, or of some of its nodes.
     fn of_block(
         index: usize,

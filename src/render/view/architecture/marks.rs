@@ -88,14 +88,14 @@ impl Series {
 }
 
 pub(super) fn pill_width(text: &str) -> f64 {
-    (Font::SMALL.width(text) + 10.0).max(PILL_HEIGHT)
+    (Font::LABEL.width(text) + 10.0).max(PILL_HEIGHT)
 }
 
 /// A remark in an amber outline, around a point.
 pub(super) fn remark(text: &str, at: Point) -> [Element; 2] {
     let area = Rect::around(at, pill_width(text), PILL_HEIGHT);
     let plate = Path::rounded(area, PILL_HEIGHT).filled(Colour::Card).stroked(Colour::Amber, 1.0);
-    [plate.into(), Font::SMALL.centre(text, area, Colour::Amber).into()]
+    [plate.into(), Font::LABEL.centre(text, area, Colour::Amber).into()]
 }
 
 /// The longest label of an assumption that fits a width.
@@ -106,4 +106,23 @@ pub(super) fn assumption_text(assumed: &Assumption, room: f64) -> Option<String>
 /// The quiet sign of an assumption that is not spelled out.
 pub(super) fn dot(at: Point) -> Element {
     Path::circle(at, DOT_RADIUS).filled(Colour::Amber).stroked(Colour::Card, 1.0).into()
+}
+
+/// The sign of a violation.
+pub(super) fn diamond(at: Point) -> [Element; 2] {
+    let outline = Path::new(format!("M{}l10 10l-10 10l-10 -10Z", at - point(0.0, 10.0)));
+    [
+        outline.filled(Colour::Violation).stroked(Colour::Card, 1.5).into(),
+        Font::bold(12.0).centre("!", Rect::around(at, 0.0, 0.0), Colour::Card).into(),
+    ]
+}
+
+/// About the areas of some badges, each of which is a text on a plate.
+pub(super) fn plates(badges: &[Element]) -> impl Iterator<Item = Rect> {
+    badges.iter().filter_map(|element| match element {
+        Element::Text(text) => {
+            Some(Rect::around(text.area().centre(), text.area().width() + 14.0, 19.0))
+        }
+        Element::Path(_) => None,
+    })
 }

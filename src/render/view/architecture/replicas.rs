@@ -18,7 +18,7 @@ use crate::layout::partition_line::nearest_free;
 const TRAY_MAX: usize = 24;
 /// The height of a tag, which is the small card of a replica or a zone.
 const HEIGHT: f64 = 36.0;
-const NAME: Font = Font::bold(11.0);
+const NAME: Font = Font::bold(12.0);
 /// The space around a dropped tag, for the line of its partition.
 const GAP: f64 = 22.0;
 /// How far beside its chip a replica can be grabbed. It is half the gap between two chips, and the card needs the rest.
@@ -151,7 +151,7 @@ fn replica(node: NodeId, area: Rect, readings: &Readings) -> Item {
 
 fn tag(subject: Subject, area: Rect, [name, state]: [&str; 2], colour: Colour) -> Item {
     let (corner, room) = (point(area.left, area.top), area.width() - 12.0);
-    let small = Font::SMALL;
+    let small = Font::LABEL;
     let elements = vec![
         Path::rounded(area, 5.0).filled(Colour::Card).stroked(colour, 1.2).into(),
         NAME.write(&NAME.shorten(name, room), corner + point(6.0, 15.0), Colour::Ink).into(),

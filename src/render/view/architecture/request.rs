@@ -13,7 +13,7 @@ use super::scene::{Item, Subject};
 use crate::drawing::{Colour, Element, Font};
 use crate::geometry::{Point, Rect, point};
 
-const FONT: Font = Font::bold(11.0);
+const FONT: Font = Font::bold(12.0);
 /// A route lists this many steps, and counts the others.
 const MOST_STEPS: usize = 4;
 /// The distance that labels keep from cards.

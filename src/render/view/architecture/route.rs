@@ -3,8 +3,9 @@
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::prose;
+use pattern::architecture::Architecture;
 
-use super::details::{Assumption, Details, Term};
+use super::details::{Assumption, Details, EdgeDetails, Term};
 use super::flows::Flow;
 use super::line::{Line, Metric};
 use super::plan::{Density, Plan, Route};
@@ -44,8 +45,7 @@ impl Traffic {
         let used = route.edges.iter().filter(|_| flow.share > 0.0);
         let parts = used.map(|edge| architecture.part_of_edge(*edge));
         let recent = readings.recent(parts.collect());
-        let is_async = route.edges.iter().all(|edge| architecture.edges[*edge].is_async)
-            || details.is_some_and(|edge| edge.is_async);
+        let is_async = is_async(route, architecture, details);
 
         let per_second = flow.share * recent.per_second(recent.window.requests);
         let retries = flow.share * recent.per_second(recent.window.retries());
@@ -63,13 +63,6 @@ impl Traffic {
             [link_fault(route, plan, readings), retries, recent.errors_metric(), in_flight];
         let (trouble, trifles): (Vec<Metric>, _) =
             measured.into_iter().flatten().partition(Metric::is_trouble);
-        let term = |term: &Term| {
-            Metric::coloured(
-                term.text.clone(),
-                if term.is_risk { Colour::Amber } else { Colour::Quiet },
-            )
-            .or(term.short.clone())
-        };
         let policy = details.iter().flat_map(|edge| &edge.policy).map(term).collect();
 
         Traffic {
@@ -86,12 +79,39 @@ impl Traffic {
         }
     }
 
+    /// What is left of it without a run: its policy, whose first term takes the place of the rate.
+    pub(super) fn of_drawing(
+        route: &Route,
+        architecture: &Architecture,
+        details: &Details,
+    ) -> Traffic {
+        let details = details.route(&route.edges);
+        let mut notes = Vec::from_iter(details.iter().flat_map(|edge| &edge.policy).map(term));
+        let headline = match (&route.edges[..], notes.is_empty()) {
+            ([], _) => Metric::quiet("replication".into()),
+            (_, true) => Metric::quiet(String::new()),
+            (_, false) => notes.remove(0),
+        };
+        let is_dashed = is_async(route, architecture, details);
+        Traffic { headline, notes, per_second: 0.0, is_dashed, is_unwell: false, is_cut: false }
+    }
+
     /// All that it says, for those who do not see the label.
     pub(super) fn words(&self) -> Vec<String> {
         let metrics = [&self.headline].into_iter().chain(&self.notes);
         let cut = self.is_cut.then(|| "cut".to_string());
         cut.into_iter().chain(metrics.map(|metric| metric.texts[0].clone())).collect()
     }
+}
+
+fn is_async(route: &Route, architecture: &Architecture, details: Option<&EdgeDetails>) -> bool {
+    route.edges.iter().all(|edge| architecture.edges[*edge].is_async)
+        || details.is_some_and(|edge| edge.is_async)
+}
+
+fn term(term: &Term) -> Metric {
+    let colour = if term.is_risk { Colour::Amber } else { Colour::Quiet };
+    Metric::coloured(term.text.clone(), colour).or(term.short.clone())
 }
 
 /// Whether none of a route's links carries messages.
@@ -221,14 +241,15 @@ pub(super) fn label(
 /// The headline, and up to so many rows of notes.
 fn label_lines(traffic: &Traffic, rows: usize, room: f64) -> Vec<(Line, Font)> {
     let Metric { texts, colour, .. } = &traffic.headline;
-    let fonts = [Font::bold(12.0), Font::bold(11.0), Font::SMALL].into_iter();
+    let fonts = [Font::bold(12.0), Font::LABEL].into_iter();
     let mut fonts = fonts.filter(|font| !font.is_bold || *colour != Colour::Quiet);
-    let font = fonts.find(|font| font.width(&texts[0]) <= room);
+    let text = texts.iter().find(|text| Font::LABEL.width(text) <= room).unwrap_or(&texts[0]);
+    let font = fonts.find(|font| !text.is_empty() && font.width(text) <= room);
     let colour = if rows == 0 && traffic.is_unwell { Colour::Fault } else { *colour };
-    let headline = font.map(|font| (Line { text: texts[0].clone(), colour }, font));
+    let headline = font.map(|font| (Line { text: text.clone(), colour }, font));
 
     let lines_of = |mut notes: &[Metric]| -> Vec<Line> {
-        std::iter::from_fn(|| Line::take(&mut notes, Font::SMALL, room)).collect()
+        std::iter::from_fn(|| Line::take(&mut notes, Font::LABEL, room)).collect()
     };
     let mut lines = lines_of(&traffic.notes);
     if lines.len() > rows {
@@ -244,7 +265,7 @@ fn label_lines(traffic: &Traffic, rows: usize, room: f64) -> Vec<(Line, Font)> {
     }
     headline
         .into_iter()
-        .chain(lines.into_iter().take(rows).map(|line| (line, Font::SMALL)))
+        .chain(lines.into_iter().take(rows).map(|line| (line, Font::LABEL)))
         .collect()
 }
 

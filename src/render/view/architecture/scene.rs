@@ -87,6 +87,8 @@ pub struct Overlay<'a> {
     pub bubbles: &'a [Rect],
     /// Whether the messages in flight are drawn.
     pub has_messages: bool,
+    /// Whether the design is shown without what its run has measured.
+    pub is_drawing: bool,
 }
 
 /// The items of a moment, from the structure of the design alone.
@@ -121,7 +123,7 @@ pub fn draw_request(
     let [stems, tags] = replicas::apart(plan, readings, &marks.places);
 
     // Badges have their places, signs avoid those, and the metrics of routes give way to both.
-    let mut covers: Vec<Rect> = cards.iter().flat_map(|card| plates(&card.badges)).collect();
+    let mut covers: Vec<Rect> = cards.iter().flat_map(|card| marks::plates(&card.badges)).collect();
     covers.extend(tags.iter().map(|tag| tag.area));
     let signs: Vec<RouteSigns> = flows.iter().map(|flow| scene.signs(flow, &mut covers)).collect();
     let routes = flows.iter().zip(&signs).map(|(flow, signs)| scene.route(flow, signs, &covers));
@@ -209,16 +211,6 @@ struct RouteSigns {
     without_room: Vec<Sign>,
 }
 
-/// About the areas of some badges, each of which is a text on a plate.
-fn plates(badges: &[Element]) -> impl Iterator<Item = Rect> {
-    badges.iter().filter_map(|element| match element {
-        Element::Text(text) => {
-            Some(Rect::around(text.area().centre(), text.area().width() + 14.0, 19.0))
-        }
-        Element::Path(_) => None,
-    })
-}
-
 struct Scene<'a> {
     plan: &'a Plan,
     readings: &'a Readings<'a>,
@@ -299,7 +291,7 @@ impl Scene<'_> {
                 let letter = zone.name[zone.name.len() - 1..].to_string();
                 let choices = [zone.name.clone(), format!("zone {letter}"), letter.clone()];
                 let name =
-                    Font::SMALL.first_fitting(&choices, area.width() - 4.0).unwrap_or(&letter);
+                    Font::LABEL.first_fitting(&choices, area.width() - 4.0).unwrap_or(&letter);
                 let (fill, ink) = if colour == Colour::Fault {
                     (colour, Colour::Card)
                 } else {
@@ -307,7 +299,7 @@ impl Scene<'_> {
                 };
                 let plate =
                     Path::rounded(*area, 5.0).filled(fill).stroked(colour, 1.0).dashed(Some("3 2"));
-                let elements = vec![plate.into(), Font::SMALL.centre(name, *area, ink).into()];
+                let elements = vec![plate.into(), Font::LABEL.centre(name, *area, ink).into()];
                 Item::new(
                     Subject::Grip(Grip::Zone(frame.region, index)),
                     description,
@@ -324,8 +316,8 @@ impl Scene<'_> {
         let route = &*flow.route;
         let is_selected = self.marks.selected_route == Some(flow.index)
             || self.marks.selected_card == Some(route.from);
-        let signs =
-            route.edges.iter().flat_map(|edge| signs::of_edge(*edge, self.readings, is_selected));
+        let measured = route.edges.iter().filter(|_| !self.overlay.is_drawing);
+        let signs = measured.flat_map(|edge| signs::of_edge(*edge, self.readings, is_selected));
 
         let mut placed = RouteSigns::default();
         for sign in signs {
@@ -351,7 +343,10 @@ impl Scene<'_> {
     /// The arrow of a route, and its metrics or its signs, which lie above all arrows.
     fn route(&self, flow: &Flow, signs: &RouteSigns, covers: &[Rect]) -> (Item, Item) {
         let route = &*flow.route;
-        let mut traffic = Traffic::of(flow, self.plan, self.readings, self.details);
+        let mut traffic = match self.overlay.is_drawing {
+            true => Traffic::of_drawing(route, self.readings.architecture, self.details),
+            false => Traffic::of(flow, self.plan, self.readings, self.details),
+        };
         let mut words = [traffic.words(), signs.words.clone()].concat();
         let lit = self.request.filter(|path| path.takes(route));
         if let Some(path) = lit {
@@ -409,8 +404,11 @@ impl Scene<'_> {
 
     fn card(&self, index: usize) -> DrawnCard {
         let card = &self.plan.cards[index];
-        let mut facts =
-            Facts::of(card, self.readings, self.details, self.marks.selected_card == Some(index));
+        let is_selected = self.marks.selected_card == Some(index);
+        let mut facts = match self.overlay.is_drawing {
+            true => Facts::of_drawing(card, self.readings, self.details),
+            false => Facts::of(card, self.readings, self.details, is_selected),
+        };
         let mut words = facts.words();
 
         // The cards of a block in several regions have the same title, so they name the replicas that a list tells apart.
@@ -454,7 +452,7 @@ impl Scene<'_> {
 
         if verdict.is_some_and(|verdict| verdict.severity >= Severity::Stuck) {
             let inset = if facts.kind == Some(Kind::Load) { 4.0 } else { 1.0 };
-            badges.extend(diamond(point(card.area.right - inset, card.area.top + inset)));
+            badges.extend(marks::diamond(point(card.area.right - inset, card.area.top + inset)));
         }
 
         let description = describe(&card.title, words, assumed);
@@ -519,7 +517,7 @@ impl Scene<'_> {
         let at = point(card.area.centre().x, card.area.bottom + 2.0);
         let room = card.area.width();
         if let Some(first) = faults.first() {
-            let font = Font::bold(11.0);
+            let font = Font::bold(12.0);
             let choices = [
                 faults.join(", "),
                 first.clone(),
@@ -555,7 +553,7 @@ impl Scene<'_> {
 
         let at =
             point(all.left + marks::DOT_RADIUS, (all.bottom + 14.0).min(self.plan.size.1 - 7.0));
-        let text = Font::SMALL.write("assumed", at + point(8.0, 4.0), Colour::Amber);
+        let text = Font::LABEL.write("assumed", at + point(8.0, 4.0), Colour::Amber);
         Some(Item::new(
             Subject::Annotation,
             String::new(),
@@ -580,15 +578,6 @@ impl Scene<'_> {
         }
         areas.into_iter().map(Item::partition).collect()
     }
-}
-
-/// The sign of a violation.
-fn diamond(at: Point) -> [Element; 2] {
-    let outline = Path::new(format!("M{}l10 10l-10 10l-10 -10Z", at - point(0.0, 10.0)));
-    [
-        outline.filled(Colour::Violation).stroked(Colour::Card, 1.5).into(),
-        Font::bold(12.0).centre("!", Rect::around(at, 0.0, 0.0), Colour::Card).into(),
-    ]
 }
 
 /// A name, followed by words and by what is assumed.

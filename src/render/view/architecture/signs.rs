@@ -27,7 +27,7 @@ const BACKLOG: (u64, f64) = (3, 0.5);
 /// Asynchronous replication lags by design, so an undisturbed standby gets this many seconds.
 const USUAL_LAG: f64 = 2.0;
 
-const FONT: Font = Font::bold(11.0);
+const FONT: Font = Font::bold(12.0);
 const PILL_HEIGHT: f64 = 17.0;
 const CELL_HEIGHT: f64 = 7.0;
 /// Where along its route a pill is tried, and how far beside it, the best first.

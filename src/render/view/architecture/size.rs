@@ -31,8 +31,8 @@ pub(super) fn card(
     let name = dimensions.title.width(title);
     let wanted = match block.and_then(|block| details.block(block)) {
         Some(block) if density == Density::Full => {
-            let mix = block.mix.iter().map(|share| Font::SMALL.width(share));
-            mix.fold(name + TAG_GAP + Font::SMALL.width(block.tag()), f64::max)
+            let mix = block.mix.iter().map(|share| Font::LABEL.width(share));
+            mix.fold(name + TAG_GAP + Font::LABEL.width(block.tag()), f64::max)
         }
         _ => 0.0,
     };
@@ -69,7 +69,7 @@ fn padding(block: Option<usize>, architecture: &Architecture, dimensions: &Dimen
 /// The width and the height of the label of a route with these edges.
 pub(super) fn label(edges: &[usize], details: &Details) -> (f64, f64) {
     let Some(edge) = details.route(edges) else {
-        let width = if edges.is_empty() { Font::SMALL.width("replication") } else { 0.0 };
+        let width = if edges.is_empty() { Font::LABEL.width("replication") } else { 0.0 };
         return (width.max(LABEL_WIDTH.0).ceil(), 2.0 * LINE);
     };
 
@@ -78,7 +78,7 @@ pub(super) fn label(edges: &[usize], details: &Details) -> (f64, f64) {
         .iter()
         .map(|term| if edge.policy.len() == 1 { &*term.text } else { &*term.short })
         .collect();
-    let policy = Font::SMALL.width(&terms.join(DOT));
+    let policy = Font::LABEL.width(&terms.join(DOT));
     let width = clamp(policy, LABEL_WIDTH.0, LABEL_WIDTH.1);
     let rows = if policy > width { 3.0 } else { 2.0 };
 

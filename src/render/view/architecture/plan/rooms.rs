@@ -9,7 +9,7 @@ use super::{
 };
 use crate::geometry::{Rect, clamp, point};
 
-/// The scale at which the smallest text has 11 px. A diagram that cannot be condensed to fit at it is scaled down.
+/// The scale at which the smallest text has 12 px. A diagram that cannot be condensed to fit at it is scaled down.
 pub const LEGIBLE: f64 = 1.0;
 /// A small diagram is magnified until it fills this share of its stage's width.
 const FILLED: f64 = 0.94;
@@ -98,10 +98,13 @@ impl Layout {
         self.finish(&draft, *shown.insert(kept.unwrap_or_else(|| window(bounds, stage))))
     }
 
-    /// The same while cards are arranged: nothing is condensed, so a card stays where it is dropped. `shown` is the part
-    /// of the layout that the stage shows, which changes only if something is outside.
+    /// The same while cards are arranged: if there is room, nothing is condensed, so a card stays where it is dropped.
+    /// `shown` changes only if something is outside.
     pub fn for_arranging(&self, stage: (f64, f64), shown: &mut Option<Rect>) -> Plan {
         let draft = self.draft(self.spots.clone(), Density::Full);
+        if filling(draft.bounds, stage) < LEGIBLE || stage.0 < NARROW {
+            return self.on_stage_keeping(stage, shown);
+        }
         shown.take_if(|shown| !shown.grown(1.0).covers(draft.bounds));
         self.finish(&draft, *shown.get_or_insert(window(draft.bounds, stage)))
     }

@@ -11,7 +11,7 @@ use crate::sh::{self, Result};
 /// style, and no other style sheet may override their rules, because they come last.
 const LATER: [&str; 18] = [
     "branches",
-    "decision",
+    "compare",
     "design",
     "dialogs",
     "documents",

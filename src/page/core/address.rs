@@ -8,7 +8,7 @@ use crate::effect::Effect;
 use crate::gallery;
 use crate::model::Model;
 use crate::pane::Pane;
-use crate::share::{link, stamp};
+use crate::share::link;
 use crate::startup::opening;
 use compare::Side;
 use scenario::link::ComparedScenario;
@@ -57,7 +57,7 @@ impl Model {
         if let Some(open) = self.gallery.as_ref() {
             return Some(gallery::address::fragment(open.table));
         }
-        let (left, right) = (self.left_pane(), self.own_right_pane());
+        let (left, right) = (self.left_pane(), self.panes.on(Side::B));
         let own = match unchanged_story(left) {
             Some(story) if story.title == opening::TITLE && right.is_none() => return None,
             story => story.and_then(|it| short_address(left, it)),
@@ -68,7 +68,7 @@ impl Model {
         let own = self.editor.with_file(left.session.document_id(), own);
         let Some(Pane { session, .. }) = right else { return Some(own) };
         let (text, branch) =
-            (session.document().to_text(), stamp::branch_parameter(session.branch()));
+            (session.document().to_text(), session.document().link_parameter(session.branch()));
         ComparedScenario { text, branch, digest: None }.add_to(&own).ok()
     }
 }

@@ -84,6 +84,10 @@ pub enum Command {
     Editor(EditorCommand),
     /// Does something on its canvas.
     Canvas(CanvasCommand),
+    /// Shows a view of a design.
+    View(scenario::link::View),
+    /// The same, and focuses its tab.
+    TurnView(scenario::link::View),
     /// Opens a design to start from, by its index.
     NewDesign(usize),
     /// Adds an action, typed into the list of faults.
@@ -279,14 +283,8 @@ pub enum Edit {
     RemoveBranch(usize),
     /// Swaps a branch with the trunk.
     Promote(usize),
-    /// Adds a scenario as a branch with this name, and shows it.
+    /// Shows a scenario under this name: in a design as a trial, with an option for another design; else as a branch.
     Adopt(String, Rc<Scenario>),
-    /// The same for a run from the review, with the index of the property that it is about. It replaces the last one.
-    ShowExample(String, Rc<Scenario>, Option<usize>),
-    /// Returns from that run to the branch that was reviewed.
-    CloseExample,
-    /// Replaces the scenario by one with the same branches, in which the design is repaired.
-    Repair(Rc<Scenario>),
 }
 
 impl Edit {

@@ -14,7 +14,7 @@
 //!
 //! - **The page branches when an action would change what was already watched.** An action at the time of the previous
 //!   one, or just after stepping back, counts as a correction. Notes never create branches, because they do not affect
-//!   a run.
+//!   a run. A design does not branch: it has options and questions (`session::trial`).
 //! - **Zoom and panel layout belong to the browser**, not to the scenario. Hidden panels are not computed. A comparison
 //!   has two panes with one clock and one undo history.
 //! - **The gallery's addresses name no scenario.** Its pages are entries in the browser's history over the open run.
@@ -76,5 +76,6 @@ pub mod timeline;
 pub mod traffic;
 pub mod until;
 pub mod update;
+pub mod views;
 pub mod whatif;
 pub mod workers;

@@ -50,6 +50,7 @@ pub fn chunk(command: &Command) -> Option<Chunk> {
     match command {
         Command::Share => Some(Chunk::Share),
         Command::Tab(_)
+        | Command::View(_)
         | Command::Panels(PanelCommand::Turn(Tab::About))
         | Command::Gallery(true)
         | Command::Tables(TablesCommand::Open(_))

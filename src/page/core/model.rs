@@ -37,6 +37,7 @@ use crate::storage::settings;
 use crate::tables::Tables;
 use crate::timeline::TimelineState;
 use crate::until::Until;
+use crate::views::Views;
 use crate::whatif::WhatIf;
 
 /// Everything that the page shows or needs to carry out a command.
@@ -51,6 +52,7 @@ pub struct Model {
     pub panels: Panels,
     pub events: EventTable,
     pub announced: Announced,
+    pub views: Views,
     pub canvas: Canvas,
     pub editor: TextEditor,
     pub notices: Notices,
@@ -186,6 +188,7 @@ impl Model {
         let auto = setting(settings::PACE) != Some("even");
         Model {
             snapshot: LatestSnapshot::new(&mut pane),
+            views: Views::default(),
             canvas: Canvas::default(),
             editor: TextEditor::new(stored),
             panes: Panes::new(pane),

@@ -38,7 +38,8 @@ impl Model {
     fn follow_change(&mut self, is_frame: bool) -> bool {
         // These two can stop the playback, on which the rest depends. A request also has to notice an edit before
         // `follow_requests` takes it in.
-        let mut changed = self.sync_presentation() | self.pause_after_request();
+        let mut changed =
+            self.sync_presentation() | self.pause_after_request() | self.follow_view();
         self.fit_timelines();
         if !self.playback.is_playing() {
             self.panes.active_mut().catch_up();

@@ -25,6 +25,7 @@ use kernel::action::Action;
 use kernel::ids::Seed;
 use kernel::time::Time;
 use scenario::Scenario;
+use scenario::link::View;
 use scenario::sandbox::Mode;
 use std::rc::Rc;
 
@@ -110,6 +111,11 @@ impl Model {
             Command::Design(change) => self.change_design(change),
             Command::Editor(command) => return self.execute_editor(command),
             Command::Canvas(command) => self.execute_canvas(command),
+            Command::View(view) => self.show_view(view),
+            Command::TurnView(view) => {
+                self.show_view(view);
+                self.emit(Effect::Focus(crate::views::tab_id(view).into()));
+            }
             Command::NewDesign(start) => self.new_design(start),
             Command::ActFromText(text) => {
                 self.edit_and_play(Edit::ActFromText(text), Model::act_from_text)
@@ -134,7 +140,6 @@ impl Model {
             }
             Command::ShowBranch(branch) => self.switch_version(|session| session.show(branch)),
             Command::Compare(branch) => self.compare_branch(branch),
-            Command::Undo if self.preview().is_some() => self.return_to_design(),
             Command::Undo => self.step_history(false),
             Command::Redo => self.step_history(true),
             Command::Reroll => {
@@ -310,7 +315,6 @@ impl Model {
 
     /// Saves the scenario after a change, and updates the address bar.
     pub fn changed(&mut self) {
-        self.close_outdated_preview();
         self.panes.active_mut().follow();
         // An offer to undo was about the change before this one.
         let undoes = |it: &Notice| matches!(it.action, Some((_, Command::Undo)));
@@ -338,6 +342,7 @@ impl Model {
         self.close_menu();
         self.notices.withdraw(|_| true);
         self.edit(Edit::Replace(story));
+        self.views.turn_to(View::Break);
         self.begin_story();
     }
 
@@ -356,7 +361,7 @@ impl Model {
         }
     }
 
-    /// Opens a counter-example as a branch, at one of its times.
+    /// Opens a counter-example, at one of its times.
     pub fn open_counter_example(&mut self, scenario: Rc<Scenario>, at: Time) {
         self.close_menu();
         if self.edit(Edit::Adopt("Counter-example".into(), scenario)) {
@@ -382,6 +387,7 @@ impl Model {
         startup.beside.into_iter().for_each(|it| self.add_second_pane(it));
         self.notices = Notices::new(startup.notices);
         self.sharing.set_linked(startup.linked);
+        self.resume(startup.context);
         self.menu.retarget(None);
         self.sharing.reset();
         self.emit(Effect::WithdrawFile);

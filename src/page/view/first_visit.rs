@@ -102,6 +102,9 @@ impl Page<'_> {
             is_reading.then_some("reading-only"),
             self.pane().stage().is_design().then_some("of-design"),
             self.model.replies().then_some("replying"),
+            (self.model.is_reading() && self.model.guide.step().is_none()).then_some("reading"),
+            self.model.has_views().then_some("with-views"),
+            ["in-design", "in-break", "in-compare"][self.model.view() as usize],
             panels.layout.hidden.then_some("wide"),
             panels.has_legend.then_some("with-legend")
         )

@@ -49,15 +49,18 @@ const GESTURES: [(&str, &[(&str, &str)]); 6] = [
         ],
     ),
     (
-        "On the canvas",
+        "In a design",
         &[
             ("Drag from a card's ○", "Add a call; or choose “Connect to” in its settings"),
-            ("Click, or Enter", "Open the settings and the faults of a card or an edge"),
-            ("Drag a card", "Partition it; in Arrange or with several selected, move and pin"),
-            ("Drag a replica's chip", "Partition that replica alone; drop it on its card to heal"),
+            ("Click, or Enter", "Open the settings of a card or an edge; in Break, its faults"),
+            ("Drag a card", "Move it; in Break, partition it"),
+            (
+                "Drag a replica's chip",
+                "In Break, partition that replica alone; drop it on its card to heal",
+            ),
             ("Drag on the background", "Select several cards"),
             ("Shift + click or Enter", "Add a card to the selection, or take it out"),
-            ("Shift + arrows", "Move the selected cards; in Arrange, the one in focus"),
+            ("Shift + arrows", "Move the selected cards, or the one in focus"),
             ("Mod A, D, C, X, V", "Select all, duplicate, copy, cut, paste"),
         ],
     ),

@@ -2,9 +2,9 @@
 
 pub mod bar;
 pub mod canvas;
+pub mod compare;
 pub mod comparison;
 pub mod controls;
-pub mod decision_table;
 pub mod drawing;
 pub mod editor;
 pub mod embed;

@@ -1,9 +1,9 @@
 //! The whole page.
 
 use crate::view::bar::Bar;
+use crate::view::bar::design::DesignBar;
 use crate::view::files::files;
 use crate::view::first_visit::StageSlots;
-use crate::view::guide;
 use crate::view::memo::{closable, memo};
 use crate::view::panels::Side as SidePanel;
 use crate::view::props::{Page, View};
@@ -13,10 +13,13 @@ use crate::view::stage::{architecture, arrows, machine, naming, note, surroundin
 use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Timing, Transport};
 use crate::view::until::{self, UntilProps};
+use crate::view::{guide, notices};
 use compare::Side;
+use page_core::notices::Notice;
 use page_core::panels::tab::MainTab;
 use page_core::shared::{ByAddress, Declared};
 use page_core::startup::first_visit;
+use page_core::views;
 use scenario::sandbox::Mode;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -49,6 +52,8 @@ impl Page<'_> {
             replies: self.model.replies(),
             news: self.model.news().to_vec(),
             is_reading: self.model.panels.is_reading,
+            is_read_only: self.model.is_reading(),
+            design: DesignBar::of(self.model),
             stories: self.pane().stories().clone(),
             run: self.send.run.clone(),
         };
@@ -67,13 +72,19 @@ impl Page<'_> {
             docs: self.model.docs.clone(),
             run: self.send.run.clone(),
         };
+        let notices = |shown: &[Notice]| notices::notices(shown, &self.send.run);
+        let (beside_stage, above_table) = match self.model.view() {
+            views::View::Compare => (notices(&[]), notices(&self.model.notices)),
+            _ => (notices(&self.model.notices), html! {}),
+        };
         html! {
             <div class={classes!(self.layout_classes(), self.waits.then_some("waiting"), self.model.presenting(),
-                    self.model.designs().then_some("on-canvas"), self.model.drafts().then_some("drafting"),
-                    self.model.arranges().then_some("arranging"))} ref={self.refs.root.clone()}
+                    self.model.designs().then_some("on-canvas"), self.has_form_column().then_some("with-form"))} ref={self.refs.root.clone()}
                 ondblclick={naming::pressed_twice(&self.send.run)} onkeydown={naming::key_pressed(&self.send.run)}>
                 { memo(bar) }
-                { self.stages() }
+                { self.stages(beside_stage) }
+                <div class="page-view">{ above_table }{ self.tool(|tools| tools.compare) }</div>
+                { self.promises() }
                 { self.deck() }
                 { self.tool(|it| it.tour) }
                 { memo(side) }
@@ -113,9 +124,8 @@ impl Page<'_> {
     /// The stage of a pane, with its notices, and the menu or form that is open over it.
     pub fn whole_stage(&self, side: Side, notices: Html) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let hint = if self.model.designs() {
-            self.canvas_hint()
-        } else if pane.stage().is_design() {
+        let is_drawing = self.model.view() == views::View::Design;
+        let hint = if pane.stage().is_design() {
             html! { "Press a block or an edge to break it. Drag a block away to partition it." }
         } else {
             guide::hint(
@@ -130,10 +140,10 @@ impl Page<'_> {
         let over = here.then(form).flatten().or_else(|| self.menu(side));
         let run = self.send.on(side, self.model.comparison.pair().is_some()).0;
         let verdicts = pane.session.verdicts();
-        let strip = self.strip(side, hint);
+        let strip = if is_drawing { self.canvas_strip() } else { self.strip(side, hint) };
         let foot = surroundings::foot(pane, run);
         // The stage of an embedded page is inert, so its captions are below it.
-        let caption = if self.model.browser.embedded {
+        let caption = if self.model.browser.embedded || is_drawing {
             html! {}
         } else {
             self.caption(side)
@@ -152,8 +162,16 @@ impl Page<'_> {
                 strip,
                 caption,
                 foot,
-                notes: note::notes(pane, run),
-                list: arrows::list(pane, run),
+                notes: if is_drawing {
+                    html! {}
+                } else {
+                    note::notes(pane, run)
+                },
+                list: if is_drawing {
+                    html! {}
+                } else {
+                    arrows::list(pane, run)
+                },
                 arrows: arrows::arrows(pane),
                 diagram,
                 machine,
@@ -166,8 +184,8 @@ impl Page<'_> {
     /// The traffic bar of a design. It has its height before its controls are loaded.
     fn traffic(&self, side: Side) -> Html {
         let is_watched = self.model.is_watched();
-        // A story keeps the room for its picture until a tab is opened.
-        let has_room = self.model.designs() || !self.model.panels.layout.hidden;
+        // The picture keeps the room until a tab is opened.
+        let has_room = self.model.view() == views::View::Break && !self.model.panels.layout.hidden;
         html! {
             if has_room && !is_watched && self.model.panes.on(side).is_some_and(|pane| pane.stage().is_design()) {
                 <div class="traffic-bar">{ for self.chunks.tools.map(|tools| (tools.traffic)(self, side)) }</div>
@@ -181,7 +199,7 @@ impl Page<'_> {
         let (of, at) = self.model.menu.target()?;
         let scenario = pane.session.scenario();
         let frame = |faults| match (self.model.popover(), self.chunks.tools) {
-            (Some(part), Some(tools)) => (tools.popover)(self, part, faults),
+            (Some(part), Some(tools)) => (tools.popover)(self, part),
             _ => faults,
         };
         Some(menu::menu(&Menu {

@@ -20,13 +20,18 @@ impl Page<'_> {
         let sides = || Side::BOTH.into_iter().filter_map(|it| Some((it, self.model.panes.on(it)?)));
         let aside =
             sides().find(|(side, pane)| pane.session.branch() != present.branch_ids[side.index()]);
-        let branch = aside.map(|(_, pane)| {
-            pane.session.document().branch_name(pane.session.branch()).to_string()
-        });
+        let branch = aside.map(|(_, pane)| pane.session.document().run_name(pane.session.branch()));
         let mut patterns: Vec<_> = sides().map(|(_, pane)| pane.session.info()).collect();
         patterns.dedup_by_key(|it| it.id);
+        let session = &self.pane().session;
         let about = match patterns[..] {
             [one] if one.name == present.slides[0].words => one.summary.into(),
+            // The slides show one run, whose option and question have to be known.
+            [_] if session.document().proposal.has_table() => {
+                let proposal = &session.document().proposal;
+                let option = format!("Option: {}", proposal.option_name(session.option()));
+                [option.as_str(), session.question()].join(" · ").trim_end_matches(" · ").into()
+            }
             [one] => one.name.into(),
             [left, right, ..] => format!("{} | {}", left.name, right.name),
             [] => String::new(),

@@ -5,6 +5,7 @@
 use crate::dom::standalone;
 use crate::view::controls::{checked_of, icon, option, value_of};
 use crate::view::reruns::questions;
+use crate::view::review::capacity;
 use page_core::command::{Command, Edit};
 use page_core::review::shown::ReviewPanel;
 use page_core::search::command::SearchCommand;
@@ -22,7 +23,7 @@ use yew::prelude::*;
 
 pub const ID: &str = "tab-search";
 
-/// The panel, below the review if there is a design. `open` says whether its tab is open.
+/// The panel, below the capacity if there is a design. `open` says whether its tab is open.
 pub fn panel(
     panel: &SearchPanel,
     review: Option<&ByAddress<ReviewPanel>>,
@@ -35,7 +36,7 @@ pub fn panel(
     html! {
         <div class="tab-body search" id={ID} role="tabpanel" tabindex="0" aria-labelledby="tab-Test"
             key="search" hidden={!open}>
-            { review.filter(|_| open).map(|it| crate::view::review::panel(it, run)).unwrap_or_default() }
+            <div class="review">{ for review.filter(|_| open).map(|it| capacity::section(it.capacity.as_ref(), &run.reform(Command::Review))) }</div>
             if open { { form(panel, &snapshot.scenario, run) } }
             <div>{ for search.map(|it| searching(it, &act)) }</div>
             if open { { questions(panel.reruns.as_ref(), snapshot, run) } }

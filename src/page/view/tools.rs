@@ -1,7 +1,7 @@
 //! The views that are not needed to watch a run or inject faults. They are a chunk that is loaded
 //! after the others, so nothing but this table may call them.
 
-use crate::view::canvas::{palette, popover};
+use crate::view::canvas::{palette, popover, promises, strip};
 use crate::view::comparison::choose;
 use crate::view::memo::memo_of;
 use crate::view::props::{Page, Tools};
@@ -13,7 +13,9 @@ pub static TOOLS: Tools = Tools {
     dialogs,
     palette: palette::palette,
     starts: palette::starts,
-    decision: crate::view::decision_table::table,
+    canvas_strip: strip::strip,
+    promises: promises::promises,
+    compare: crate::view::compare::compare,
     popover: popover::popover,
     tour: |page| guide::guide(&page.model.guide, &page.send.run),
     spacetime: |page| spacetime::spacetime(&page.pane().timeline, &page.send.run),

@@ -8,7 +8,7 @@ use kernel::time::{Duration, Time};
 use run::Sim;
 use run::faults::injected::{Fault, actions_without};
 use run::faults::{Episode, episodes, is_fault, is_request};
-use search::repair::ActiveFaults;
+use scenario::repair::ActiveFaults;
 
 /// The lengths that a chip offers, besides leaving its fault unrepaired.
 pub const LENGTHS: [Duration; 6] = [

@@ -118,7 +118,7 @@ impl Pane {
     fn reviewed_results(&self) -> &[Assessment] {
         let results = self.session.assessments();
         // The run of a finding is about one property, whatever else has broken earlier.
-        match self.session.example().and_then(|example| results.get(example.property?)) {
+        match self.session.finding().and_then(|property| results.get(property)) {
             Some(subject) if subject.result.is_broken() => std::slice::from_ref(subject),
             _ => results,
         }

@@ -6,8 +6,6 @@ use crate::model::Model;
 use crate::pane::Pane;
 use crate::stage::gestures::Gestures;
 use kernel::ids::NodeId;
-use kernel::time::Time;
-use run::faults;
 use std::rc::Rc;
 use view::architecture::calls;
 use view::architecture::marks::Marks;
@@ -42,10 +40,10 @@ impl Pane {
         self.picture.is_busy() || self.diagram.as_ref().is_some_and(|it| it.hold.is_busy())
     }
 
-    /// Whether the diagram has the numbers of the run's list, and not those of findings or a request.
+    /// Whether the diagram has the numbers of the run's list, and not those of a request.
     pub fn shows_own_numbers(&self) -> bool {
         let has_request = self.flow.is_some() || self.request.followed().is_some();
-        self.review.marks().findings.is_empty() && (self.review.chain().is_some() || !has_request)
+        self.review.chain().is_some() || !has_request
     }
 
     /// Draws the diagram of a design. Messages are too fast to be seen while the run plays.
@@ -54,19 +52,8 @@ impl Pane {
         let shows_own_numbers = self.shows_own_numbers();
         self.diagram.drawn = Diagram::of(&self.session, self.diagram.drawn.take());
         let Some(diagram) = &mut self.diagram.drawn else { return };
-        // The list takes room from the diagram, which must not move under the pointer.
-        if !diagram.hold.is_busy() {
-            let sim = self.session.run();
-            diagram.has_fault =
-                !faults::episodes(sim.actions(), &sim.fault_model(), Time::NEVER).is_empty();
-        }
-        let has_list = !is_on_canvas || diagram.has_fault;
-        let needs = match (diagram.is_arranging, has_list) {
-            (true, _) => &Needs::default(),
-            // While a design is drawn, its cards and labels matter more than a machine in which nothing happens.
-            (false, false) => &diagram.needs.with_full_cards(),
-            (false, true) => &diagram.needs,
-        };
+        diagram.is_arranging = is_on_canvas;
+        let needs = if is_on_canvas { &Needs::default() } else { &diagram.needs };
         if self.scene.provide(needs) {
             self.fit_cluster();
         }
@@ -97,7 +84,7 @@ impl Pane {
         let frame = Rc::clone(self.session.frame());
         // The numbers on the cards are those of the list beside or below them.
         let steps = design::steps(self.arrows.explanation());
-        let shows_steps = shows_own_numbers && (has_list || self.review.chain().is_some());
+        let shows_steps = shows_own_numbers && !is_on_canvas;
         let overlay = Overlay {
             verdicts: &verdicts,
             steps: &steps,
@@ -105,7 +92,8 @@ impl Pane {
             focus: &focus,
             followed: followed.map_or(&[], |it| &it.edges),
             unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
-            has_messages,
+            has_messages: has_messages && !is_on_canvas,
+            is_drawing: is_on_canvas,
             ..Overlay::default()
         };
         let readings = Readings::of(&diagram.architecture, self.session.sim(), &frame);
@@ -132,6 +120,7 @@ impl Pane {
             items.push(self.diagram.step_labels.draw(path, &diagram.plan, &items));
         } else if let Some(request) = self.request.numbered().filter(|_| {
             has_messages
+                && !is_on_canvas
                 && (self.review.chain().is_some() || steps.is_empty() || followed.is_some())
         }) {
             let made = export::design::calls_of(request, frame.now);
@@ -148,10 +137,10 @@ impl Pane {
 }
 
 impl Model {
-    /// Draws the diagrams, without the selection and the arranging that the canvas has left behind.
+    /// Draws the diagrams, without the selection that the canvas has left behind.
     pub(crate) fn draw_diagrams(&mut self) {
         self.follow_flows();
-        let is_on_canvas = self.designs();
+        let is_on_canvas = self.view() == crate::views::View::Design;
         let pane = self.panes.active_mut();
         if (!is_on_canvas || pane.selection() != Selection::Nothing)
             && let Some(diagram) = &mut pane.diagram.drawn
@@ -159,7 +148,6 @@ impl Model {
             diagram.selected.clear();
         }
         for pane in self.panes.iter_mut() {
-            pane.diagram.drawn.iter_mut().for_each(|diagram| diagram.is_arranging &= is_on_canvas);
             pane.draw_architecture(!self.playback.is_playing(), is_on_canvas);
         }
     }

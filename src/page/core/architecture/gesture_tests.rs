@@ -223,7 +223,7 @@ fn gesture(model: &mut Model, rng: &mut Rng) -> (&'static str, Vec<String>) {
             );
             return ("rename", vec![one]);
         }
-        _ => _ = update(model, Command::Canvas(CanvasCommand::ToggleArrange)),
+        _ => _ = update(model, Command::Canvas(CanvasCommand::UnpinAll)),
     }
     ("select or move", Vec::new())
 }

@@ -75,7 +75,7 @@ pub struct Diagram {
     statements: Vec<String>,
     /// What the user has opened, and put in focus.
     pub folding: Folding,
-    /// Whether dragging a card pins it.
+    /// Whether it is on the canvas, where it has no metrics, and dragging a card pins it.
     pub is_arranging: bool,
     /// The names of the blocks that are selected together.
     selected: Vec<String>,
@@ -83,8 +83,6 @@ pub struct Diagram {
     focused: Option<usize>,
     /// The room that it and its state machines need.
     needs: Needs,
-    /// Whether its run had a fault when the user last let go.
-    pub(crate) has_fault: bool,
     /// What the plan was made for.
     planned: Planned,
     /// The arrangement of its cards.
@@ -149,7 +147,6 @@ impl Diagram {
             folding: Folding { opened, ..Folding::default() },
             is_arranging,
             focused: None,
-            has_fault: false,
             planned: Planned { folding: None, ..planned },
             layout: Layout::default(),
             plan: Plan::default(),
@@ -219,13 +216,9 @@ impl Diagram {
         stage_width.max(1.0) / width.max(1.0)
     }
 
-    /// The zoom at which it is legible. While cards are arranged, all of them are in view.
+    /// The zoom at which it is legible.
     pub fn legible_zoom(&self) -> f64 {
-        if self.is_arranging || self.scale() >= LEGIBLE - ROUNDING {
-            1.0
-        } else {
-            LEGIBLE / self.scale()
-        }
+        if self.scale() >= LEGIBLE - ROUNDING { 1.0 } else { LEGIBLE / self.scale() }
     }
 
     /// The point of the stage to look at with that zoom: as near to a block, or else to the first card, as wastes no room.

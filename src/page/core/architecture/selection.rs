@@ -38,7 +38,7 @@ impl Diagram {
 
     /// Whether dragging a card moves it, and does not partition it.
     pub fn moves_cards(&self) -> bool {
-        self.is_arranging || !self.selected.is_empty()
+        self.is_arranging
     }
 
     /// The cards that a marquee touches.

@@ -199,7 +199,7 @@ fn a_stroke_cuts_no_route_that_is_not_drawn() {
 #[test]
 fn an_arranged_card_stays_where_it_is_dropped_and_changes_nothing_else() {
     let mut model = shop("");
-    update(&mut model, Command::Canvas(CanvasCommand::ToggleArrange));
+    update(&mut model, Command::View(scenario::link::View::Design));
     let digest = model.panes.active_mut().session.settle();
     let before = diagram(&model).plan.cards.clone();
     let (users, _) = grip(&model, "users");

@@ -123,8 +123,7 @@ impl Model {
                 return None;
             }
             Command::ToggleCutTool => {
-                diagram.is_arranging = false;
-                diagram.selected.clear();
+                self.show_view(crate::views::View::Break);
                 return None;
             }
             Command::Escape if diagram.hold.is_busy() => {
@@ -135,13 +134,12 @@ impl Model {
         Some(true)
     }
 
-    /// Handles Escape: folds the replicas, or else ends the selection, arranging or the focus. False if there is none of these.
+    /// Handles Escape: folds the replicas, or else ends the selection or the focus. False if there is none of these.
     pub(crate) fn escape_diagram(&mut self) -> bool {
         let Some(diagram) = &mut self.panes.active_mut().diagram.drawn else { return false };
         let has_focus = !diagram.query.is_empty();
         diagram.unfolded.take().is_some()
             || !std::mem::take(&mut diagram.selected).is_empty()
-            || std::mem::take(&mut diagram.is_arranging)
             || has_focus && {
                 self.put_in_focus(String::new());
                 true
@@ -157,7 +155,6 @@ impl Model {
     /// Handles a pointer event on a diagram; true if a gesture is complete.
     pub(crate) fn point_at_diagram(&mut self, pointer: Pointer) -> bool {
         let is_canvas = self.designs();
-        let is_preview = self.preview().is_some();
         let pane = self.panes.active_mut();
         let Some(diagram) = &mut pane.diagram.drawn else { return false };
         let scale = diagram.scale();
@@ -181,6 +178,8 @@ impl Model {
                     }
                     return false;
                 }
+                // A reader only looks at the canvas.
+                Some(_) if diagram.is_arranging && !is_canvas => None,
                 Some(Gesture::Click(Target::Fault, _)) => Some(Command::Heal),
                 Some(Gesture::Click(Target::NodeGroup(card), _)) if is_canvas && has_shift => {
                     Some(cards(CardsCommand::Toggle(card)))
@@ -190,10 +189,6 @@ impl Model {
                         && diagram.corner(card).is_some_and(|corner| corner.contains(at)) =>
                 {
                     Some(Command::Stage(StageCommand::Unfold(diagram.plan.cards[card].nodes[0])))
-                }
-                // The card keeps the focus, so that keys can move it.
-                Some(Gesture::Click(Target::NodeGroup(card), _)) if diagram.is_arranging => {
-                    Some(Command::Select(Selection::NodeGroup(card)))
                 }
                 Some(Gesture::Click(target, at)) => Some(
                     selection(target)
@@ -212,8 +207,8 @@ impl Model {
                 Some(Gesture::Stroke(points, adds)) if is_canvas && !pane.picture.is_cutting() => {
                     marquee(&points).map(|area| cards(CardsCommand::Marquee { area, adds }))
                 }
-                // Neither arranging nor a slip during a preview injects a fault.
-                Some(_) if diagram.moves_cards() || is_preview => None,
+                // Nothing on the canvas injects a fault.
+                Some(_) if diagram.moves_cards() => None,
                 Some(Gesture::Stroke(points, one_way)) => {
                     diagram.cut(&points, !one_way).map(|it| Command::Edit(Edit::Act(it)))
                 }
@@ -248,15 +243,5 @@ impl Model {
             // A group opens, so that the next wire can reach one of its blocks.
             _ => _ = self.execute(Command::Select(Selection::NodeGroup(to))),
         }
-    }
-
-    /// Begins or ends arranging.
-    pub(crate) fn set_arranging(&mut self, is_on: bool) {
-        self.close_menu();
-        let pane = self.panes.active_mut();
-        if is_on {
-            pane.picture.set_cutting(false);
-        }
-        pane.diagram.drawn.iter_mut().for_each(|diagram| diagram.is_arranging = is_on);
     }
 }

@@ -32,7 +32,7 @@ impl Model {
                     scenario.setup.seed = Seed(seed);
                     // The notes describe the run under the original seed.
                     scenario.notes.clear();
-                    scenario.branches.clear();
+                    scenario = scenario.alone();
                     self.edit(Edit::Adopt("Unusual run".into(), Rc::new(scenario)));
                 }
             }

@@ -56,8 +56,8 @@ pub fn make(session: &Session, with: &CompareWith) -> Result<SecondScenario, Str
 }
 
 /// Drops the branches: only the shown one is compared.
-fn titled(mut scenario: Scenario, session: &Session) -> Scenario {
-    scenario.branches.clear();
+fn titled(scenario: Scenario, session: &Session) -> Scenario {
+    let mut scenario = scenario.alone();
     if scenario.title.is_empty() {
         scenario.title.clone_from(&session.document().title);
     }
@@ -66,7 +66,7 @@ fn titled(mut scenario: Scenario, session: &Session) -> Scenario {
 
 /// Replaces the title and the notes, which describe the run before something was changed.
 fn renamed(scenario: Scenario, title: String) -> Scenario {
-    Scenario { title, notes: Vec::new(), branches: Vec::new(), ..scenario }
+    Scenario { title, notes: Vec::new(), ..scenario.alone() }
 }
 
 /// A scenario with all safeguards on.

@@ -9,9 +9,6 @@ pub mod divergence;
 pub mod find_divergence;
 pub mod linked;
 pub mod names;
-mod preview;
-#[cfg(test)]
-mod preview_tests;
 mod set_aside;
 pub mod table;
 pub mod update;
@@ -25,8 +22,6 @@ use crate::session::compared::Compared;
 use crate::share::stamp::Expected;
 use compare::Side;
 use compare::statistics::RunStatistics;
-use review::fix::Repair;
-use scenario::{BranchId, Scenario};
 use std::rc::Rc;
 
 /// The id of the dialog that chooses the second scenario.
@@ -76,37 +71,10 @@ pub struct Pair {
     pub both: bool,
     /// Whether the user has created the comparison, so that it is saved even without a change.
     pub user_created: bool,
-    /// The fix that the right pane previews, if it does.
-    pub preview: Option<Preview>,
     /// The first difference between the runs.
     pub divergence: Option<Divergence>,
     /// The statistics of each run, by its edition.
     statistics: [Cached<u32, RunStatistics>; 2],
-}
-
-/// A previewed fix, and what it was made for.
-pub struct Preview {
-    pub fix: Rc<Repair>,
-    document: u32,
-    branch: BranchId,
-    original: Rc<Scenario>,
-}
-
-impl Preview {
-    pub fn new(fix: Repair, session: &Session) -> Preview {
-        Preview {
-            fix: Rc::new(fix),
-            document: session.document_id(),
-            branch: session.branch(),
-            original: Rc::clone(session.scenario()),
-        }
-    }
-
-    fn fits(&self, session: &Session) -> bool {
-        (self.document, self.branch) == (session.document_id(), session.branch())
-            && scenario::places::without(&self.original)
-                == scenario::places::without(session.scenario())
-    }
 }
 
 /// A closed pane that can be reopened.

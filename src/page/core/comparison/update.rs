@@ -37,9 +37,6 @@ impl Model {
                 }
             }
             ComparisonCommand::DropDivergence => self.drop_before(),
-            ComparisonCommand::Keep(_) | ComparisonCommand::End if self.preview().is_some() => {
-                self.return_to_design();
-            }
             ComparisonCommand::Keep(side) => self.keep_only(side),
             ComparisonCommand::End => self.keep_only(self.panes.side()),
             ComparisonCommand::Return => self.return_to_both(),
@@ -60,7 +57,6 @@ impl Model {
                     return self.pass_over_timeline(command);
                 }
                 Command::Mark(_) => return false,
-                _ if self.preview().is_some() => return self.execute_on_preview(command),
                 Command::Pointer(
                     PointerInput::Move(..) | PointerInput::Up(..) | PointerInput::Cancel(_),
                 ) => return false,
@@ -80,11 +76,8 @@ impl Model {
         self.execute(command)
     }
 
-    /// Makes the other pane active, unless it is a preview.
+    /// Makes the other pane active.
     pub fn switch_pane(&mut self) {
-        if self.preview().is_some() {
-            return;
-        }
         self.panes.turn();
         let Some((active, other)) = self.panes.active_and_other() else { return };
         if active.timeline.take_diagram(&mut other.timeline) {
@@ -200,7 +193,6 @@ impl Model {
         self.comparison.pair = Some(Pair {
             both,
             user_created: false,
-            preview: None,
             divergence: None,
             statistics: Default::default(),
         });

@@ -1,22 +1,31 @@
-//! Commands for the table “What if” of a design.
+//! Commands for the options and questions of a design.
 
-/// What a user does with it.
+use review::faults::Cell;
+use scenario::{BranchId, OptionId};
+
 #[derive(Clone, Debug, PartialEq)]
 pub enum DecisionCommand {
-    /// Shows the table, or folds it.
-    Toggle,
-    /// Makes the faults of the shown run a question, and returns to a run without them.
-    AddQuestion,
-    /// Adds a copy of the shown design as an option, and shows it.
+    /// Shows an option under the same faults. Edits go to it from now on.
+    Choose(OptionId),
+    /// Adds an option that is like the shown one, and puts it on the canvas.
     AddOption,
-    /// Adds the design with a fix as an option, by the fix's index, and the faults that it repairs as a question.
-    AddFix(usize),
-    /// Renames a question or an option, by the index of its branch.
-    Rename(usize, String),
-    /// Removes one.
-    Remove(usize),
-    /// Shows the end of a cell's run.
+    /// Makes an option the design, by its index.
+    Adopt(usize),
+    /// Makes the faults of the shown run a question, and returns to a run without them.
+    KeepQuestion,
+    /// Keeps the faults of a finding as a question.
+    KeepFinding(Cell),
+    /// Keeps them too, and the repair of that finding as an option.
+    KeepRepair(Cell),
+    /// Renames an option or a question.
+    Rename(BranchId, String),
+    Remove(BranchId),
+    /// Recommends an option with this reason, or none.
+    Recommend(Option<OptionId>, String),
+    /// Shows the run of a cell.
     Open(usize),
+    /// Shows or hides the fields of the table.
+    Edit(bool),
     /// Copies the table as Markdown.
     Copy,
 }

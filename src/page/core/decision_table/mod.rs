@@ -1,56 +1,60 @@
-//! The table “What if” below a design ([`review::decision_table`]).
+//! The options and questions of a design, and their table ([`review::decision_table`]).
 //!
-//! Workers run its cells. Like the review, it belongs to the chunk with the tools, and is reached only through
-//! [`Reviewer`](crate::model::Reviewer).
+//! Workers run its cells while it is in sight. The canvas needs only one: the shown option without faults. Like the review,
+//! all this belongs to the chunk with the tools, and is reached only through [`Reviewer`](crate::model::Reviewer).
 
 pub mod command;
+mod follow;
 #[cfg(test)]
 mod tests;
 mod update;
 
 use std::rc::Rc;
 
-use review::decision_table::{DecisionTable, Head};
+use observer::Tone;
+use review::decision_table::{Cell, DecisionTable, Words};
 
 use crate::review::crew::Crew;
-use crate::shared::readable;
 
-/// The id of the button that folds the table.
-pub const HEADING: &str = "what-if-heading";
+/// The id of the table's heading.
+pub const HEADING: &str = "compare-heading";
+/// The id of the field with the name of the option on the canvas.
+pub const OPTION_NAME: &str = "option-name";
 
-/// The table, once the design has one or the user has asked for it.
 #[derive(Default)]
 pub struct Deciding {
-    shown: Option<Box<Decision>>,
+    /// The table that workers fill, and what it was made for.
+    current: Option<(Rc<DecisionTable>, Subject)>,
+    crew: Crew,
+    /// The cells of the last whole table, so that an edit costs only the runs that it changes.
+    earlier: Vec<Cell>,
+    is_editing: bool,
 }
 
-readable!(Deciding.shown: Option<Box<Decision>>);
-
-/// The table of the open design, and where the user is in it.
-pub struct Decision {
-    pub table: Rc<DecisionTable>,
-    pub crew: Crew,
-    /// The option whose design is shown.
-    pub row: Option<usize>,
-    /// The cell whose run is shown.
-    pub cell: Option<usize>,
-    pub is_folded: bool,
-    /// The id of the document, and the edition of its session for which all this holds.
+#[derive(Clone, Copy, PartialEq)]
+struct Subject {
     document: u32,
     edition: u32,
+    is_whole: bool,
 }
 
-impl Decision {
-    /// Whether it has no question and no option but the trunk.
-    pub fn is_empty(&self) -> bool {
-        self.table.cells.len() == 1
+impl Deciding {
+    /// The table of all options and questions, while it is in sight.
+    pub fn table(&self) -> Option<&Rc<DecisionTable>> {
+        self.current.as_ref().filter(|(_, subject)| subject.is_whole).map(|(table, _)| table)
     }
-}
 
-/// The id of the field with the name of a question or an option.
-pub fn field_id(head: &Head) -> String {
-    match head.branch {
-        scenario::BranchId::Trunk => HEADING.into(),
-        scenario::BranchId::Branch(index) => format!("what-if-name-{index}"),
+    pub fn crew(&self) -> &Crew {
+        &self.crew
+    }
+
+    pub fn is_editing(&self) -> bool {
+        self.is_editing
+    }
+
+    /// How the design on the canvas breaks without a fault, if it does.
+    pub fn flaw(&self) -> Option<Words> {
+        let (table, _) = self.current.as_ref().filter(|(_, subject)| !subject.is_whole)?;
+        table.cells[0].words().filter(|words| words.is_broken || words.tone <= Tone::Warning)
     }
 }

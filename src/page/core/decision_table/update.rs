@@ -1,282 +1,239 @@
-//! Carries out the commands of the table, and keeps it that of the open design.
+//! Carries out the commands for options and questions.
 
-use std::rc::Rc;
-
-use kernel::action::{Action, Timed};
+use kernel::prose;
 use kernel::time::Time;
-use review::Work;
-use review::decision_table::{AFTERMATH, DecisionTable, Role};
-use review::faults::workload;
+use review::faults::{Cell, workload};
 use review::fix::restate;
-use run::faults::is_fault;
-use scenario::pins::{same_design, same_setup};
-use scenario::{BranchId, Scenario, limits, places, sides};
+use run::faults::injected;
+use scenario::proposal::AFTERMATH;
+use scenario::{BranchId, OptionId, limits};
 
 use super::command::DecisionCommand;
-use super::{Decision, HEADING, field_id};
+use super::{HEADING, OPTION_NAME};
 use crate::command::Command;
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::notices::Notice;
-use crate::review::crew::{Crew, Status};
-use crate::review::work::bare;
-use crate::session::{Session, Version};
+use crate::session::Version;
 use crate::share::command::Copied;
-use crate::workers::pool::{Job, WorkerEvent};
+use crate::views::View;
 
-const HOW_TO_ASK: &str = "Break something first: drag a block away, or press it to choose a fault. Then press + Question";
+/// After a question is kept, the run goes back to this time, so that the next one begins early too.
+const NEXT_QUESTION_AT: Time = Time(2_000_000);
 
 impl Model {
     pub(crate) fn execute_decision(&mut self, command: DecisionCommand) {
+        let shown = self.panes.active().session.option();
         match command {
-            DecisionCommand::Toggle => {
-                match &mut self.decision.shown {
-                    Some(decision) => decision.is_folded ^= true,
-                    None => self.renew_decision(),
-                }
-                // On a phone, the table is out of sight from the button that opens it.
-                self.emit(Effect::Focus(HEADING.into()));
+            DecisionCommand::Choose(option) => _ = self.look(&|version| version.choose(option)),
+            DecisionCommand::AddOption => self.add_option(),
+            DecisionCommand::Adopt(index) => {
+                let adopt = |version: &mut Version| version.document_mut().adopt_option(index);
+                self.edit_undoably("This option is the design now", &adopt);
             }
-            DecisionCommand::AddQuestion => self.add_question(),
-            DecisionCommand::AddOption => {
-                let design = self.panes.active().session.scenario().clone();
-                let count = self.decision.as_ref().map_or(1, |own| own.table.options.len());
-                self.add_option(&format!("Option {}", count + 1), &design);
+            DecisionCommand::KeepQuestion => self.keep_question(),
+            DecisionCommand::KeepFinding(cell) => self.keep_finding(cell, false),
+            DecisionCommand::KeepRepair(cell) => self.keep_finding(cell, true),
+            DecisionCommand::Rename(id, name) => {
+                self.edit_proposal(&|version| version.document_mut().proposal.rename(id, &name));
             }
-            DecisionCommand::AddFix(index) => self.add_fix(index),
-            DecisionCommand::Rename(index, name) => {
-                self.edit_table(&|version| version.rename_in_table(index, &name));
+            DecisionCommand::Remove(BranchId::Option(index)) => {
+                self.edit_undoably("The option is removed", &|version| {
+                    version.remove_option(index, shown)
+                });
             }
-            DecisionCommand::Remove(index) => {
-                if self.edit_table(&|version| version.remove_from_table(index)) {
-                    let undo = Some(("Undo", Command::Undo));
-                    self.notify(Notice::info("Removed from the table", undo));
-                    self.emit(Effect::Focus(HEADING.into()));
-                }
+            DecisionCommand::Remove(BranchId::Question(index)) => {
+                self.edit_undoably("The question is removed", &|version| {
+                    version.document_mut().remove_question(index);
+                    Ok(())
+                });
+            }
+            DecisionCommand::Remove(_) => {}
+            DecisionCommand::Recommend(option, reason) => {
+                self.edit_proposal(&|own| own.document_mut().proposal.recommend(option, &reason));
             }
             DecisionCommand::Open(cell) => self.open_decision_cell(cell),
+            DecisionCommand::Edit(is_editing) => {
+                self.stop_reading();
+                self.decision.is_editing = is_editing;
+            }
             DecisionCommand::Copy => {
-                let Some(decision) = &self.decision.shown else { return };
-                let page = self.page_of_table_links();
-                let text = export::decision_table::table(&decision.table, page).to_markdown();
-                self.emit(Effect::Copy(text, Copied::WhatIf));
+                let Some(table) = self.decision.table() else { return };
+                let text = export::decision_table::table(table, self.page_of_table_links());
+                self.emit(Effect::Copy(text.to_markdown(), Copied::WhatIf));
             }
         }
-    }
-
-    /// Keeps the table up to date with the active pane; true if the page has to be rendered.
-    pub(crate) fn follow_decision(&mut self) -> bool {
-        // The table is hidden beside a second pane, and returns as it was.
-        if self.panes.are_two() {
-            return false;
-        }
-        let session = &self.panes.active().session;
-        let known = &mut self.decision.shown;
-        let left = known.take_if(|decision| decision.document != session.document_id());
-        let is_outdated = match known {
-            Some(decision) => decision.edition != session.edition(),
-            None => DecisionTable::is_in(session.document()),
-        };
-        let has_changed = is_outdated || left.is_some();
-        if let Some(mut left) = left {
-            left.crew.end(Job::Decision, Status::Done, &mut self.effects);
-        }
-        if is_outdated {
-            self.renew_decision();
-        }
-        has_changed
-    }
-
-    fn renew_decision(&mut self) {
-        let session = &mut self.panes.active_mut().session;
-        let mut table = DecisionTable::of(session.document());
-        let (row, cell) = position(&table, session);
-        if let (Some(row), Some(_)) = (row, cell) {
-            session.regard_as_cell(table.options[row].branch);
-        }
-
-        let (mut crew, mut is_folded, mut is_same) = (Crew::default(), false, false);
-        if let Some(earlier) = self.decision.shown.take() {
-            is_same = table.succeed(&earlier.table);
-            // A new question or option is shown.
-            is_folded = earlier.is_folded && table.cells.len() <= earlier.table.cells.len();
-            crew = earlier.crew;
-        }
-        if !is_same {
-            // Its open trials are about other runs.
-            crew.end(Job::Decision, Status::Done, &mut self.effects);
-            crew = Crew::default();
-        }
-        let (document, edition) = (session.document_id(), session.edition());
-        let table = Rc::new(table);
-        let decision = Decision { table, crew, row, cell, is_folded, document, edition };
-        let is_due = !is_same && !decision.is_empty();
-        self.decision.shown = Some(Box::new(decision));
-        if is_due {
-            self.start_decision();
-        }
-    }
-
-    pub(crate) fn start_decision(&mut self) {
-        if let Some(decision) = self.decision.shown.as_mut().filter(|own| !own.table.is_done()) {
-            let (finished, all) = decision.table.progress();
-            decision.crew.start(Job::Decision, all - finished, &mut self.effects);
-        }
-    }
-
-    pub(crate) fn stop_decision(&mut self) {
-        if let Some(decision) = &mut self.decision.shown {
-            decision.crew.end(Job::Decision, Status::Stopped, &mut self.effects);
-        }
-    }
-
-    pub(crate) fn on_decision_workers(&mut self, event: WorkerEvent) {
-        if let Some(Decision { table, crew, .. }) = self.decision.shown.as_deref_mut() {
-            crew.drive(Job::Decision, Rc::make_mut(table), event, &mut self.effects);
-        }
+        self.follow_decision();
     }
 
     /// Makes an edit that can be undone. On failure shows the error and returns false.
-    fn edit_table(&mut self, change: &dyn Fn(&mut Version) -> Result<(), String>) -> bool {
-        self.close_menu();
+    fn edit_proposal(&mut self, change: &dyn Fn(&mut Version) -> Result<(), String>) -> bool {
+        self.revise(true, change)
+    }
+
+    fn edit_undoably(&mut self, done: &str, change: &dyn Fn(&mut Version) -> Result<(), String>) {
+        if self.edit_proposal(change) {
+            self.notify(Notice::info(done, Some(("Undo", Command::Undo))));
+            // The button is gone with what it belonged to.
+            self.emit(Effect::Focus(HEADING.into()));
+        }
+    }
+
+    /// Shows another run, which is no edit.
+    pub(crate) fn look(&mut self, change: &dyn Fn(&mut Version) -> Result<(), String>) -> bool {
+        self.revise(false, change)
+    }
+
+    fn revise(
+        &mut self,
+        is_edit: bool,
+        change: &dyn Fn(&mut Version) -> Result<(), String>,
+    ) -> bool {
+        self.execute(Command::Unselect);
         let pane = self.panes.active_mut();
-        match pane.session.edit_table(change) {
-            Ok(before) => self.history.record(vec![(pane.id(), before)]),
+        // Undo brings back the faults of a trial that the user has not kept.
+        let has_own_faults = matches!(pane.session.branch(), BranchId::Trial(_))
+            && pane.session.question().is_empty()
+            && !pane.session.scenario().setup.actions.is_empty();
+        match pane.session.revise(is_edit, change) {
+            Ok(before) if is_edit || has_own_faults => {
+                self.history.record(vec![(pane.id(), before)])
+            }
+            Ok(_) => {}
             Err(sentence) => {
                 self.notify(Notice::alert(sentence));
                 return false;
             }
         }
         self.changed();
-        self.renew_decision();
         true
     }
 
+    /// Shows another run in Break, at a time.
+    pub(crate) fn look_at(
+        &mut self,
+        at: Time,
+        change: &dyn Fn(&mut Version) -> Result<(), String>,
+    ) {
+        // A run opens at the cursor, and would be extended to there.
+        self.seek(Time::ZERO);
+        if self.look(change) {
+            self.views.turn_to(View::Break);
+            self.seek(at);
+            self.remember_tab();
+            self.emit(Effect::Focus("scene".into()));
+        }
+    }
+
     fn open_decision_cell(&mut self, cell: usize) {
-        let Some(table) = self.decision.as_ref().map(|own| Rc::clone(&own.table)) else {
-            return;
-        };
-        let Some(run) = table.cells.get(cell).and_then(|cell| cell.run.as_ref()) else { return };
-        let (option, name) = (table.heads(cell).0.branch, table.run_name(cell));
-        if !self.edit_table(&|version| version.show_cell(option, &name, run)) {
-            return;
-        }
-        self.present_shown_branch();
-        self.seek(run.until);
+        let Some(table) = self.decision.table().cloned() else { return };
+        let Some((run, at)) = table.cells.get(cell).and_then(|own| own.shown_run()) else { return };
+        let (option, row) = table.heads(cell);
+        self.look_at(at, &|version| version.try_out(&row.name, option, &run));
     }
 
-    /// The name and the scenario of the shown faults, unless there are none or the table has them.
-    fn new_question(&self) -> Option<(String, Scenario)> {
+    fn add_option(&mut self) {
         let session = &self.panes.active().session;
-        let shown = session.scenario();
-        let is_known = self.decision.as_ref().is_some_and(|own| own.cell.is_some());
-        if is_known || workload(shown).setup.actions == shown.setup.actions {
-            return None;
-        }
-
-        // Playing makes a scenario longer, so its end says something only in the run of a finding.
-        let is_finding = session.example().is_some_and(|example| example.property.is_some());
-        let seen = if is_finding { shown.until } else { session.now() };
-        let end = seen.max(shown.setup.actions.last()?.at + AFTERMATH);
-        let mut question = bare(shown, Time(end.0.next_multiple_of(1_000_000)).min(limits::UNTIL));
-        question.title.clear();
-
-        // It keeps which side is cut off, but not where that was dropped: an option may have a part of that card elsewhere.
-        let sides = sides::of(shown);
-        question.setup.statements = places::without(shown).to_vec();
-        for Timed { at, action } in &shown.setup.actions {
-            if let Action::Partition(all) = action {
-                sides::set_main(&mut question, *at, Some(sides.main(*at, all)));
-            }
-        }
-
-        if is_finding {
-            return Some((session.document().branch_name(session.branch()).into(), question));
-        }
-
-        // Its name leaves out the repairs.
-        let mut named = question.clone();
-        let model = session.run().fault_model();
-        if named.setup.actions.iter().any(|timed| is_fault(timed, &model)) {
-            named.setup.actions.retain(|timed| is_fault(timed, &model));
-        }
-        let clauses = view::narration::clauses(&named).into_iter().map(|(_, clause)| clause);
-        Some((kernel::prose::list(&Vec::from_iter(clauses)), question))
-    }
-
-    /// The branch of the option whose design is shown, or else the trunk.
-    fn shown_option(&self) -> BranchId {
-        let decision = self.decision.as_ref();
-        decision.and_then(|own| Some(own.table.options[own.row?].branch)).unwrap_or_default()
-    }
-
-    fn add_question(&mut self) {
-        self.close_preview();
-        self.renew_decision();
-        let option = self.shown_option();
-        let Some((name, question)) = self.new_question() else {
-            // The next question is not to inherit the faults of a cell.
-            let own = self.decision.as_ref();
-            let last = own.and_then(|own| Some((own.row? + 1) * own.table.width() - 1));
-            if let Some(last) = last.filter(|last| own.is_some_and(|own| own.cell != Some(*last))) {
-                self.open_decision_cell(last);
-            }
-            return self.notify(Notice::alert(HOW_TO_ASK));
+        let name = format!("Option {}", session.document().proposal.options.len() + 1);
+        let design = session.reviewed().alone();
+        let add = |version: &mut Version| {
+            let option = version.document_mut().add_option(&name, &design)?;
+            version.choose(option)
         };
-        if self.edit_table(&|version| version.add_question(&name, &question, option)) {
-            // Questions that begin at the same time are easier to compare.
-            let is_playing = self.playback.is_playing();
-            self.seek(question.setup.actions.first().map_or(Time::ZERO, |first| first.at));
+        if self.edit_proposal(&add) {
+            self.stop_reading();
+            self.show_view(View::Design);
+            self.emit(Effect::Focus(OPTION_NAME.into()));
+        }
+    }
+
+    /// Whether the shown run has faults, and those are no question yet.
+    pub fn can_keep_question(&self) -> bool {
+        let session = &self.panes.active().session;
+        let mut questions = session.document().proposal.questions.iter();
+        self.has_views()
+            && !questions.any(|question| question.name == session.question())
+            && self.panes.active().has_disturbance()
+    }
+
+    fn keep_question(&mut self) {
+        let session = &self.panes.active().session;
+        let mut question = session.scenario().alone();
+        let Some(last) = question.setup.actions.last().map(|timed| timed.at) else { return };
+        if workload(&question).setup.actions == question.setup.actions {
+            return self
+                .notify(Notice::alert("Break something first: drag a block away, or press it"));
+        }
+
+        // Playing makes a run longer, so only the end of a finding's run says something.
+        let seen = if session.finding().is_some() { question.until } else { session.now() };
+        let end = if seen > last + AFTERMATH {
+            Time(seen.0.next_multiple_of(1_000_000))
+        } else {
+            last + AFTERMATH
+        };
+        (question.until, question.goal) = (end.min(limits::UNTIL), None);
+
+        // Only a run that has passed a fault knows its name.
+        let mut sim = session.run().fork();
+        _ = sim.seek(last.max(sim.now()));
+        let faults =
+            Vec::from_iter(injected::injected(&*sim).iter().map(|own| injected::name(&*sim, own)));
+        let name = match (session.question(), &faults[..]) {
+            ("", []) => "Other traffic".into(),
+            ("", faults) => sim.labels().capital(&prose::list(faults)),
+            (name, _) => name.into(),
+        };
+
+        let is_playing = self.playback.is_playing();
+        if self.edit_proposal(&|version| version.keep_question(&name, &question)) {
+            self.seek(NEXT_QUESTION_AT);
             self.set_playing(is_playing);
-            self.focus_last(Role::Question);
+            let show = Some(("Compare", Command::View(View::Compare)));
+            self.notices.withdraw(|notice| notice.action == show);
+            self.notify(Notice::info(&format!("“{name}” is a question now"), show));
+            self.emit(Effect::Focus("scene".into()));
         }
     }
 
-    fn add_option(&mut self, name: &str, design: &Scenario) {
-        let mut option = Scenario { title: String::new(), ..workload(design) };
-        option.setup.statements = places::without(design).to_vec();
-        // Its run without faults is to have the same requests as those of the others.
-        option.setup.seed = self.panes.active().session.document().setup.seed;
-        if self.edit_table(&|version| version.add_to_table(Role::Option, name, &option)) {
-            self.focus_last(Role::Option);
-        }
-    }
-
-    fn add_fix(&mut self, index: usize) {
-        let Some(fix) = self.fix(index).cloned() else { return };
-        self.close_preview();
-        match restate(self.panes.active().session.scenario(), &fix.edits) {
-            Ok(fixed) => {
-                self.renew_decision();
-                if self.new_question().is_some() {
-                    self.add_question();
-                }
-                self.add_option(&fix.title, &fixed);
+    fn keep_finding(&mut self, cell: Cell, with_repair: bool) {
+        let Some(found) = self.finding_run(cell) else { return };
+        let repair = self.repair_of(cell).filter(|_| with_repair).cloned();
+        let session = &self.panes.active().session;
+        let (option, design) = (session.option(), session.reviewed().alone());
+        self.edit_proposal(&|version| {
+            let document = version.document_mut();
+            if document.proposal.questions.iter().all(|question| question.name != found.faults) {
+                document.add_question(&found.faults, option, &found.run)?;
             }
-            Err(sentence) => self.notify(Notice::alert(sentence)),
-        }
-    }
-
-    /// Lets the user type a name for what they have added.
-    fn focus_last(&mut self, role: Role) {
-        let Some(Decision { table, .. }) = self.decision.as_deref() else { return };
-        let heads = if role == Role::Option { &table.options } else { &table.questions };
-        self.effects.extend(heads.last().map(|head| Effect::Focus(field_id(head).into())));
+            if let Some(repair) = &repair {
+                document.add_option(&repair.title, &restate(&workload(&design), &repair.edits)?)?;
+            }
+            Ok(())
+        });
     }
 }
 
-/// The option whose design a session shows, and the cell whose run it shows.
-fn position(table: &DecisionTable, session: &Session) -> (Option<usize>, Option<usize>) {
-    let shown = &session.scenario().setup;
-    let is_alike = |row: &usize| {
-        let option = session.document().branch(table.options[*row].branch);
-        option.is_some_and(|option| same_design(&option.setup.statements, &shown.statements))
-    };
-    // A new option has the design of another one.
-    let own = table.options.iter().position(|option| option.branch == session.reviewed_branch().1);
-    let row = own.into_iter().chain(0..table.options.len()).find(is_alike);
-    let is_shown = |cell: &usize| {
-        table.cells[*cell].run.as_ref().is_some_and(|run| same_setup(&run.setup, shown))
-    };
-    (row, row.and_then(|row| (row * table.width()..(row + 1) * table.width()).find(is_shown)))
+impl crate::pane::Pane {
+    /// Whether its run has a fault, or a load that changes.
+    fn has_disturbance(&self) -> bool {
+        let model = self.session.run().fault_model();
+        let mut actions = self.session.scenario().setup.actions.iter();
+        actions.any(|timed| timed.at > Time::ZERO || run::faults::is_fault(timed, &model))
+    }
+}
+
+impl Version {
+    /// `shown` is the option that is shown.
+    fn remove_option(&mut self, index: usize, shown: OptionId) -> Result<(), String> {
+        // Its trials go with it, which can renumber the others.
+        self.show_trunk();
+        self.document_mut().remove_option(index);
+        match shown {
+            OptionId::Variant(other) if other != index => {
+                self.choose(OptionId::Variant(other - usize::from(other > index)))
+            }
+            _ => Ok(()),
+        }
+    }
 }

@@ -95,7 +95,7 @@ fn a_story_is_changed_only_on_request_and_never_on_a_slide() {
     };
 
     assert!(!is_changed(&mut model));
-    update(&mut model, Command::Canvas(CanvasCommand::EditStory(true)));
+    update(&mut model, Command::View(scenario::link::View::Design));
     assert!(is_changed(&mut model));
     update(&mut model, Command::Undo);
     update(&mut model, Command::Present(PresentCommand::Start));

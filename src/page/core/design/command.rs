@@ -8,8 +8,6 @@ use view::geometry::Point;
 /// What a user does on the canvas.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CanvasCommand {
-    /// Puts the open story on the canvas (`true`), or returns to its captions.
-    EditStory(bool),
     /// Adds a block by its statement, and connects it to the selected one.
     Add(String),
     /// Removes a card or an edge; by default, the selected one.
@@ -30,13 +28,11 @@ pub enum CanvasCommand {
     FinishChip,
     /// Shows a section of the popover.
     Show(Section),
-    /// Switches between dragging to partition and dragging to arrange.
-    ToggleArrange,
     /// Moves a card, by its index, and pins it there.
     Move(usize, Point),
     /// Returns all cards to the automatic layout.
     UnpinAll,
-    /// Switches between the text and the review.
+    /// Shows the text, or hides it.
     ToggleText,
 }
 
@@ -48,6 +44,4 @@ pub enum Section {
     Settings,
     /// All settings.
     Advanced,
-    /// What breaks it.
-    Faults,
 }

@@ -33,8 +33,6 @@ type Flows = ByAddress<Vec<flow::Flow>>;
 /// What the user has opened on the canvas. All that they draw is in the text of the design.
 #[derive(Default)]
 pub struct Canvas {
-    /// The id of the document, if a story was put on the canvas.
-    story: Option<u32>,
     /// The section that popovers show.
     section: Section,
     /// The blocks that were copied last. A button cannot read the clipboard without asking.

@@ -139,7 +139,7 @@ impl Model {
         if flow.is_none() {
             self.canvas.chip = None;
             if self.panels.tab == Tab::Steps {
-                self.panels.turn_to(Tab::Break);
+                self.close_panel();
             }
         }
         self.panes.iter_mut().for_each(|pane| pane.flow.chosen = None);

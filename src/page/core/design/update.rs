@@ -13,27 +13,15 @@ use crate::panels::layout::Panel;
 use crate::panels::tab::Tab;
 use crate::shared::ByAddress;
 use crate::stage::target::selection;
+use crate::views::View;
 use kernel::ids::NodeId;
-use kernel::time::Time;
 use language::Toolkit;
 use language::flow::FlowEdit;
 use pattern::editor::{Change, Part};
 use scenario::{Scenario, VERSION, sandbox};
 use std::rc::Rc;
 
-/// Each change replays the run up to the cursor. So a run without faults that has played for longer starts again.
-const LONGEST_REPLAY: Time = Time(20_000_000);
-
-/// A new design that does not play by itself is shown at this time, when its cards have rates.
-const FIRST_METRICS: Time = Time(2_000_000);
-
 impl Model {
-    /// Whether the open design can be put on the canvas. Slides and embedded pages are only watched.
-    pub fn can_design(&self) -> bool {
-        let is_watched = self.present.is_some() || self.browser.embedded;
-        self.panes.active().stage().is_design() && !is_watched && !self.panes.are_two()
-    }
-
     /// Whether the open scenario is a story, a live run or a sandbox, and not the user's own.
     pub fn shows_story(&self) -> bool {
         let pane = self.panes.active();
@@ -42,21 +30,16 @@ impl Model {
             || pane.stories().iter().any(|story| story.title == *title)
     }
 
-    /// Whether the stage is the canvas. A story keeps its room until the user asks.
+    /// Whether the design can be edited on the stage.
     pub fn designs(&self) -> bool {
-        let document = self.panes.active().session.document_id();
-        self.can_design() && (self.canvas.story == Some(document) || !self.shows_story())
+        self.view() == View::Design && !self.is_reading()
     }
 
-    /// Whether the canvas has no fault to explain, so that a small window can do without the list.
-    pub fn drafts(&self) -> bool {
-        self.designs() && self.panes.active().diagram.as_ref().is_none_or(|shown| !shown.has_fault)
-    }
-
-    /// Whether dragging a card moves it, and does not partition it.
-    pub fn arranges(&self) -> bool {
-        self.designs()
-            && self.panes.active().diagram.as_ref().is_some_and(|shown| shown.is_arranging)
+    /// Closes the side panel if it has the text or the steps, which belong to the canvas.
+    pub(crate) fn close_canvas_panels(&mut self) {
+        if matches!(self.panels.tab, Tab::Design | Tab::Steps) {
+            self.close_panel();
+        }
     }
 
     /// Whether the side panel has the text of the design.
@@ -103,10 +86,6 @@ impl Model {
     /// Carries out a command of the canvas.
     pub(crate) fn execute_canvas(&mut self, command: CanvasCommand) {
         match command {
-            CanvasCommand::EditStory(edits) => {
-                self.close_menu();
-                self.canvas.story = edits.then(|| self.panes.active().session.document_id());
-            }
             _ if !self.designs() => {}
             CanvasCommand::Add(statement) => {
                 self.close_menu();
@@ -129,12 +108,12 @@ impl Model {
             CanvasCommand::FinishChip => self.open_chip(None),
             CanvasCommand::Delete(target) => self.delete(target.and_then(selection)),
             CanvasCommand::Show(section) => self.canvas.section = section,
-            CanvasCommand::ToggleArrange => self.set_arranging(!self.arranges()),
             CanvasCommand::Move(card, by) => self.move_cards(card, by),
             CanvasCommand::UnpinAll => self.unpin_all(),
-            CanvasCommand::ToggleText if self.shows_text() => {
-                self.open_panel(if self.has_tab(Tab::Steps) { Tab::Steps } else { Tab::Break });
+            CanvasCommand::ToggleText if self.shows_text() && self.has_tab(Tab::Steps) => {
+                self.open_panel(Tab::Steps);
             }
+            CanvasCommand::ToggleText if self.shows_text() => self.close_panel(),
             CanvasCommand::ToggleText => {
                 self.close_menu();
                 self.execute(Command::Editor(EditorCommand::Open));
@@ -190,13 +169,6 @@ impl Model {
 
     /// Makes an edit, or shows its error where the user asked for it.
     fn rewrite_design(&mut self, edit: Result<Edit, String>, selected: Option<Part>) -> bool {
-        let session = &self.panes.active().session;
-        let is_calm = self.playback.is_playing() && session.scenario().setup.actions.is_empty();
-        if edit.is_ok() && is_calm && session.now() > LONGEST_REPLAY {
-            self.seek(Time::ZERO);
-            self.set_playing(true);
-        }
-
         match edit.and_then(|edit| self.change(edit)) {
             Ok(()) => {
                 self.canvas.refusal = None;
@@ -226,7 +198,7 @@ impl Model {
         self.part_of(of).filter(|_| !matches!(of, Selection::Node(_)))
     }
 
-    /// Opens one of the designs to start from, beside its review. This can be undone.
+    /// Opens one of the designs to start from. This can be undone.
     pub fn new_design(&mut self, start: usize) {
         let text = STARTS[start].text(VERSION);
         // A test checks that each of these texts parses.
@@ -238,11 +210,8 @@ impl Model {
         self.leave_gallery();
         self.execute(Command::Unselect);
         self.open_story(Rc::new(scenario));
-        if !self.playback.is_playing() {
-            self.seek(FIRST_METRICS);
-        }
         self.panels.offer_reading(false);
-        self.open_panel(Tab::Break);
+        self.show_view(View::Design);
         self.canvas.section = Section::Settings;
     }
 

@@ -87,7 +87,7 @@ impl KeptDraft {
 /// the run is watched.
 pub(super) fn identity(document: &Scenario) -> Rc<str> {
     let text = document.to_text();
-    let lines = text.split_inclusive('\n').filter(|line| !line.starts_with("until "));
+    let lines = text.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("until "));
     lines.collect::<String>().into()
 }
 

@@ -19,6 +19,7 @@ impl Model {
             EditorCommand::Open => {
                 self.editor.wants_focus = self.has_tab(Tab::Design);
                 self.panels.unfold(Panel::Statements);
+                self.show_view(scenario::link::View::Design);
                 let first = self.views(MainTab::Edit).next().unwrap_or_default();
                 self.execute(Command::Tab(first));
             }

@@ -52,16 +52,6 @@ impl History {
         }
     }
 
-    /// Removes the last changes of a pane, as far as they have only opened the runs of findings.
-    pub fn forget_examples(&mut self, pane: u32, session: &Session) {
-        while let Some([(id, version)]) = self.done.last().map(Vec::as_slice)
-            && *id == pane
-            && session.has_work_of(version)
-        {
-            self.done.pop();
-        }
-    }
-
     /// Undoes or redoes the last change of these panes. Panes that are not open are skipped. On
     /// failure nothing changes.
     pub fn step(&mut self, redo: bool, panes: &mut [(u32, &mut Session)]) -> Result<(), String> {

@@ -46,6 +46,9 @@ impl Model {
         let both = self.comparison.pair().is_some_and(|pair| pair.both);
         let setting = edit.setting().map(|(part, key)| (part.clone(), key.to_string()));
         let changes_past = edit.changes_past();
+        if edit.acts() {
+            self.views.turn_to(scenario::link::View::Break);
+        }
         let pane = self.panes.active_mut();
         let mirrored = both.then(|| Mirrored::of(pane.session.scenario(), &edit)).flatten();
         let before = pane.session.edit(edit)?;

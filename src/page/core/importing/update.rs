@@ -7,10 +7,10 @@ use crate::importing::command::{ImportCommand, Origin};
 use crate::importing::draft::{Change, Draft, OpenDesign, Source};
 use crate::importing::{ADD, Importing, OPEN};
 use crate::model::Model;
-use crate::panels::tab::Tab;
 use crate::stage::command::{CardsCommand, StageCommand};
 use crate::storage::command::StorageCommand;
 use crate::storage::import::{is_meant, open};
+use crate::views::View;
 use export::embedded;
 use language::model::Kind;
 use scenario::{Scenario, encoding};
@@ -136,8 +136,7 @@ impl Model {
             Some(Ok(opened)) => {
                 self.open_given(opened);
                 self.emit(Effect::ReadStored(StorageCommand::Keep));
-                self.open_panel(Tab::Break);
-                self.set_playing(!self.browser.reduced_motion);
+                self.show_view(View::Design);
             }
             Some(Err(sentence)) => {
                 draft.error = Some(format!("The design cannot be opened: {sentence}"));

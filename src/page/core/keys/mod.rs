@@ -124,12 +124,6 @@ pub const KEYS: &[Key] = &[
         command: || Command::Editor(EditorCommand::Open),
     },
     Key {
-        keys: &["a"],
-        name: "A",
-        help: "Arrange the cards of a design",
-        command: || Command::Canvas(CanvasCommand::ToggleArrange),
-    },
-    Key {
         keys: &["Delete", "Backspace"],
         name: "Delete",
         help: "Remove the selected card or edge",

@@ -40,7 +40,9 @@ impl Live {
             let reason =
                 story.and_then(|story| narration::reason(story, session.run(), figure.as_deref()));
             let has_faults = story.is_some_and(|story| !story.attribution.faults.is_empty());
-            let summary = if has_faults { "" } else { session.info().summary };
+            // A user's own design needs no introduction.
+            let is_own = session.info().id == crate::design::DESIGN;
+            let summary = if has_faults || is_own { "" } else { session.info().summary };
             let text = reason.unwrap_or_else(|| summary.into());
 
             // A cause must not lag behind its headline.

@@ -13,7 +13,8 @@ impl Pane {
     pub fn title(&self) -> String {
         // The faults of a live run are those of the branch that is shown.
         let named = if self.is_live() { self.session.scenario() } else { self.session.document() };
-        view::narration::title(named, self.overtaken.is_edited)
+        let title = view::narration::title(named, self.overtaken.is_edited);
+        self.session.document().proposal.titled(&title, self.session.option())
     }
 
     /// Compares the shown scenario with those from which it has its notes and its title: the story with

@@ -31,7 +31,6 @@ pub enum Panel {
     /// The steps of the chosen request of a design.
     Blocks,
     /// The promises of a design.
-    Promises,
     /// A design as text.
     Statements,
     /// The operations of clients.
@@ -65,14 +64,13 @@ pub enum Panel {
 }
 
 /// All panels except the charts: the id under which it is stored, its name, and its view.
-const ALL: [(Panel, &str, &str, Tab); 25] = [
+const ALL: [(Panel, &str, &str, Tab); 24] = [
     (Panel::Properties, "properties", "Properties", Tab::Watch),
     (Panel::Events, "events", "Events", Tab::Events),
     (Panel::Situation, "situation", "In words", Tab::Events),
     (Panel::Statements, "statements", "Text", Tab::Design),
     (Panel::Services, "services", "Measured in production", Tab::Design),
     (Panel::Blocks, "blocks", "Steps", Tab::Steps),
-    (Panel::Promises, "promises", "Promises", Tab::Design),
     (Panel::Message, "message", "Message", Tab::Inspect),
     (Panel::Variables, "variables", "Variables", Tab::Inspect),
     (Panel::Timers, "timers", "Timers", Tab::Inspect),

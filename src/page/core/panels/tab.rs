@@ -48,7 +48,7 @@ pub enum Tab {
     Faults,
     /// Parameters, safeguards and network.
     Setup,
-    /// The review of a design, and the search for violations.
+    /// The capacity of a design, and the search for violations.
     Break,
     /// The pattern's charts, if it has any.
     Charts,

@@ -53,6 +53,8 @@ impl Model {
             }
             PanelCommand::Read(is_reading) => {
                 self.panels.state.is_reading = Some(is_reading);
+                self.stop_reading();
+                self.remember_tab();
                 return true;
             }
             PanelCommand::Reset => self.panels.state.layout.reset(),
@@ -83,6 +85,10 @@ impl Model {
     /// Opens the side panel with a view. A reload closes it again, unless the user has opened it by its button.
     pub(crate) fn open_panel(&mut self, tab: Tab) {
         (self.panels.state.tab, self.panels.state.layout.hidden) = (tab, false);
+    }
+
+    pub(crate) fn close_panel(&mut self) {
+        (self.panels.state.tab, self.panels.state.layout.hidden) = (Tab::Watch, true);
     }
 
     fn toggle_panels(&mut self) {
@@ -132,6 +138,10 @@ impl Model {
     pub(crate) fn choose_tab(&mut self, tab: Tab) {
         let left = self.open_tab();
         self.panels.left_in[left.main() as usize] = Some(left);
+        // The table has the whole page.
+        if self.view() == crate::views::View::Compare {
+            self.show_view(crate::views::View::Break);
+        }
         self.open_panel(tab);
         self.events.measure_again();
         if tab == Tab::Inspect {

@@ -215,14 +215,6 @@ impl Model {
         true
     }
 
-    /// Goes on with the slides of the branch that is shown now, at the last one.
-    pub(crate) fn present_shown_branch(&mut self) {
-        let Some(present) = &mut self.present.running else { return };
-        present.branch_ids[0] = self.panes.active().session.branch();
-        self.sync_presentation();
-        self.execute_present(PresentCommand::Last);
-    }
-
     /// Makes the slides again, unless a what-if branch is shown.
     pub fn renew_slides(&mut self) {
         if self.present.as_ref().is_none_or(Present::is_aside) {
@@ -292,7 +284,7 @@ impl Model {
             // Finds the interesting moments, from which the slides are made if there are no notes.
             pane.follow();
             // From here on, every action creates a branch.
-            pane.session.regard_as_watched();
+            pane.session.set_presented(true);
         }
         let slides = self.slides();
         let shown_state = self.shown_state();
@@ -322,6 +314,7 @@ impl Model {
 
     fn stop_presenting(&mut self) {
         let left = self.present.running.take();
+        self.panes.iter_mut().for_each(|pane| pane.session.set_presented(false));
         self.playback.set_pace(None);
         self.set_playing(false);
         // A user who has not left the first slide returns to where the cursor was before.

@@ -4,13 +4,13 @@ use crate::command::Command;
 use crate::model::Model;
 use crate::pane::Pane;
 use crate::panels::command::PanelCommand;
-use crate::panels::tab::Tab;
-use crate::received::{Contribution, Place, Summary};
+use crate::received::news::{self, changed_actions, changed_settings};
+use crate::received::{Context, Contribution, Exchange, Place, Summary};
 use crate::shared::ByAddress;
+use compare::Side;
 use kernel::time::Time;
-use scenario::link::{self, Link};
-use scenario::{Difference, Note, Scenario, captions, differences, pins, sandbox, titles};
-use view::narration;
+use scenario::link::{self, View};
+use scenario::{BranchId, Scenario, captions, pins, sandbox, titles};
 
 impl Model {
     /// The summary that the page shows. A comparison states its own differences.
@@ -24,81 +24,122 @@ impl Model {
         !self.browser.embedded && self.panes.active().was_sent()
     }
 
-    /// What the open reply has added.
+    /// Whether the page hides its tools, because the user has got the run to read. The side panel brings them back.
+    pub fn is_reading(&self) -> bool {
+        let exchange = self.panes.active().exchange();
+        exchange.is_some_and(|exchange| exchange.is_for_reading)
+            && self.replies()
+            && self.panels.layout.hidden
+            && !self.panes.are_two()
+    }
+
+    pub(crate) fn stop_reading(&mut self) {
+        let exchange = &mut self.panes.active_mut().received.exchange;
+        exchange.iter_mut().for_each(|exchange| exchange.is_for_reading = false);
+    }
+
+    /// What the open reply has changed.
     pub fn news(&self) -> &[Contribution] {
-        if self.replies() && !self.panes.are_two() {
-            &self.panes.active().received.news
-        } else {
-            &[]
-        }
+        let is_shown = self.replies() && !self.panes.are_two();
+        let exchange = self.panes.active().exchange().filter(|_| is_shown);
+        exchange.map_or(&[], |exchange| &exchange.news)
     }
 
     /// Shows where a change or a note is.
     pub(crate) fn visit(&mut self, place: Place) {
+        let run = Command::View(View::Break);
         let commands = match place {
             Place::Panel(tab) => vec![Command::Panels(PanelCommand::Turn(tab))],
-            Place::Moment(at) => vec![Command::Seek(at)],
-            Place::OtherBranch(branch, at) => vec![Command::ShowBranch(branch), Command::Seek(at)],
+            Place::Moment(at) => vec![run, Command::Seek(at)],
+            Place::OtherBranch(id, at) => vec![run, Command::ShowBranch(id), Command::Seek(at)],
+            Place::Table(_) => vec![Command::View(View::Compare)],
+            Place::Design => vec![Command::View(View::Design)],
         };
         for command in commands {
             self.execute(command);
         }
     }
 
-    /// A fragment with the scenario that it replies to, if the user has added anything to that.
+    /// A fragment with the scenario that it replies to, if the user has changed that.
     pub(crate) fn as_reply(&self, fragment: String) -> String {
+        let pane = self.panes.active();
+        let Some(sent) = pane.sent().filter(|_| self.replies()) else { return fragment };
+        let document = pane.session.document();
+        match news::of_reply(sent, document, pane.session.branch()).is_empty() {
+            true => fragment,
+            false => link::replying(&fragment, &document.to_text(), &sent.to_text()),
+        }
+    }
+
+    /// Takes up what came with the open document.
+    pub(crate) fn resume(&mut self, context: Context) {
         let session = &self.panes.active().session;
-        match self.replies() && !session.is_untouched() {
-            true => link::replying(
-                &fragment,
-                &session.document().to_text(),
-                &session.opened().to_text(),
-            ),
-            false => fragment,
+        let is_at_start = session.branch() == BranchId::Trunk
+            && session.goal().unwrap_or(session.now()) == Time::ZERO;
+        let is_about_table = is_at_start && session.document().proposal.has_table();
+        let usual = if is_about_table { View::Compare } else { View::Break };
+        self.views.turn_to(context.view.as_deref().and_then(View::of_word).unwrap_or(usual));
+
+        let parse = |text: &String| Scenario::parse(text, catalogue::loaded()).ok();
+        let Some(sent) = context.sent.as_ref().and_then(parse) else { return };
+        let pane = self.panes.active_mut();
+        pane.receive();
+        let replied_to = context.replied_to.as_ref().and_then(parse);
+        let shown = pane.session.branch();
+        let mut news =
+            replied_to.as_ref().map_or(Vec::new(), |old| news::of_reply(old, &sent, shown));
+        for entry in &mut news {
+            entry.text = pane.session.frame().labels.substitute(&entry.text);
+        }
+        let (document, is_for_reading) = (pane.session.document_id(), context.is_for_reading);
+        pane.received.exchange =
+            Some(Exchange { document, sent, replied_to, news, is_for_reading });
+    }
+
+    /// What has to be saved for [`Model::resume`].
+    pub(crate) fn context(&self) -> Context {
+        let exchange = self.panes.on(Side::A).and_then(Pane::exchange);
+        Context {
+            view: self.has_views().then(|| self.view().word().into()),
+            sent: exchange.map(|exchange| exchange.sent.to_text()),
+            replied_to: exchange.and_then(|own| own.replied_to.as_ref().map(Scenario::to_text)),
+            is_for_reading: exchange.is_some_and(|exchange| exchange.is_for_reading),
         }
     }
 }
 
 impl Pane {
+    fn exchange(&self) -> Option<&Exchange> {
+        let exchange = self.received.exchange.as_ref();
+        exchange.filter(|exchange| exchange.document == self.session.document_id())
+    }
+
+    /// The open document as it has arrived, if somebody has sent it.
+    pub(crate) fn sent(&self) -> Option<&Scenario> {
+        self.exchange().map(|exchange| &exchange.sent)
+    }
+
     pub(crate) fn was_sent(&self) -> bool {
-        self.received.sent == Some(self.session.document_id())
+        self.exchange().is_some()
     }
 
     /// The link that the document came by was one of the user's own.
     pub(crate) fn recognise_as_own(&mut self) {
-        self.received.sent.take_if(|_| self.received.news.is_empty());
+        self.received.exchange.take_if(|exchange| exchange.news.is_empty());
     }
 
-    /// Treats the open document as one that somebody has sent: as a link with this fragment, or as a file.
-    pub(crate) fn receive(&mut self, fragment: Option<&str>) {
+    /// Treats the open document as one that has come from outside. If it has changes or notes, somebody has sent it.
+    pub(crate) fn receive(&mut self) {
         let summary = self.summarize();
         self.received.summary.set(self.session.edition(), summary);
         // A plain story gets no summary later either, or the first drag would move the stage.
         self.received.document = self.received.summary.as_ref().map(|_| self.session.document_id());
 
-        // Only the page's own links to a moment have a digest.
-        let shared = fragment.and_then(|fragment| Link::decode(fragment).ok()?.moment?.stamp);
-        let is_sent = shared.is_some() || self.received.summary.is_some();
-        self.received.sent = is_sent.then(|| self.session.document_id());
-        let earlier = fragment
-            .and_then(link::replied_to)
-            .and_then(|text| Scenario::parse(&text, catalogue::loaded()).ok());
-        self.received.news = earlier.map_or(Vec::new(), |earlier| self.added_to(&earlier));
-    }
-
-    /// The changes and then the notes that the shown branch has, and an earlier document has not.
-    fn added_to(&self, earlier: &Scenario) -> Vec<Contribution> {
-        let shown = self.session.scenario();
-        let origin = earlier.branch(self.session.branch()).unwrap_or(earlier);
-        if origin.pattern.info.id != shown.pattern.info.id {
-            return Vec::new();
+        if let Some(document) = self.received.document.filter(|_| !self.was_sent()) {
+            let (sent, news) = (self.session.opened().clone(), Vec::new());
+            self.received.exchange =
+                Some(Exchange { document, sent, replied_to: None, news, is_for_reading: false });
         }
-        let notes = shown.notes.iter().filter(|note| !origin.notes.contains(note));
-        let notes = notes.map(|note| Contribution {
-            text: format!("Note: {}", note.text),
-            place: Place::Moment(note.at),
-        });
-        self.changes_to(origin).into_iter().chain(notes).collect()
     }
 
     /// Updates the summary after an edit.
@@ -118,6 +159,10 @@ impl Pane {
     }
 
     fn changes_to_origin(&self) -> Vec<Contribution> {
+        // The bar names the option and the question of a trial.
+        if matches!(self.session.branch(), BranchId::Trial(_)) {
+            return Vec::new();
+        }
         let shown = self.session.scenario();
         let sandbox = self.original_sandbox();
         let origin = sandbox.as_ref().or(self.original_story()).unwrap_or(self.session.document());
@@ -153,27 +198,19 @@ impl Pane {
 
     fn written_notes(&self) -> Vec<Contribution> {
         let (document, shown) = (self.session.document(), self.session.branch());
-        let mut seen: Vec<&Note> = Vec::new();
         // A reviewer's comments on findings come first: they ask for an answer.
         let comments = pins::decisions(&self.session.scenario().setup.statements);
         let comments = comments.filter_map(|statement| comment_text(statement));
         let mut notes: Vec<Contribution> =
-            comments.map(|text| Contribution { text, place: Place::Panel(Tab::Break) }).collect();
+            comments.map(|text| Contribution { text, place: Place::Table(None) }).collect();
 
         // Branches share their early notes, which are best read in the shown one.
-        for id in [shown].into_iter().chain(document.branch_ids()) {
-            for note in document.branch(id).map_or(&[][..], |branch| &branch.notes) {
-                let is_caption = self.stories().iter().any(|story| captions::has_line(story, note));
-                if is_caption || seen.contains(&note) {
-                    continue;
-                }
-                seen.push(note);
+        for (id, note) in news::notes(document, shown) {
+            if !self.stories().iter().any(|story| captions::has_line(story, note)) {
                 let text = self.session.frame().labels.substitute(&note.text);
-                let place = if id == shown {
-                    Place::Moment(note.at)
-                } else {
-                    Place::OtherBranch(id, note.at)
-                };
+                let at = note.at;
+                let place =
+                    if id == shown { Place::Moment(at) } else { Place::OtherBranch(id, at) };
                 notes.push(Contribution { text, place });
             }
         }
@@ -193,50 +230,4 @@ fn comment_text(statement: &str) -> Option<String> {
         }
     }
     None
-}
-
-fn changed_settings(origin: &Scenario, shown: &Scenario) -> Vec<Contribution> {
-    let describe = |Difference { what, sides: [before, after] }| {
-        let (text, tab) = match what.as_str() {
-            "design" => (changed_design(origin, shown), Tab::Design),
-            "require" => ("other requirements".into(), Tab::Watch),
-            _ => (format!("{what}: {before} → {after}"), Tab::Setup),
-        };
-        Contribution { text, place: Place::Panel(tab) }
-    };
-    differences(origin, shown).into_iter().map(describe).collect()
-}
-
-/// The lines that only one of two designs has, the new ones first.
-fn changed_design(origin: &Scenario, shown: &Scenario) -> String {
-    let (before, after) = (scenario::places::without(origin), scenario::places::without(shown));
-    let mut text = String::from("design");
-    for (sign, lines, others) in [('+', after, before), ('−', before, after)] {
-        for line in lines
-            .iter()
-            .filter(|line| !others.contains(line) && !scenario::import_base::is_line(line))
-        {
-            text += &format!("\n{sign} {}", line.trim());
-        }
-    }
-    text
-}
-
-/// The added and the removed actions, in order of time.
-fn changed_actions(origin: &Scenario, shown: &Scenario) -> Vec<(Time, String)> {
-    // Clauses name their nodes, whereas the ids in actions shift with the size of the cluster.
-    let mut changes = narration::clauses(shown);
-    let mut removed = Vec::new();
-    for original in narration::clauses(origin) {
-        match changes.iter().position(|clause| *clause == original) {
-            Some(index) => drop(changes.remove(index)),
-            None => removed.push(original),
-        }
-    }
-
-    for (at, clause) in removed {
-        let index = changes.partition_point(|(other, _)| *other <= at);
-        changes.insert(index, (at, format!("removed: {clause}")));
-    }
-    changes
 }

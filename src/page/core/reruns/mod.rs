@@ -192,9 +192,8 @@ impl RerunCell {
 /// The same scenario with longer or shorter faults: everything after the first action comes later or earlier. Notes
 /// would be at the wrong times.
 fn stretched(scenario: &Scenario, percent: u32) -> Scenario {
-    let mut changed = scenario.clone();
+    let mut changed = scenario.alone();
     changed.notes.clear();
-    changed.branches.clear();
     let first = scenario.setup.actions.first().map_or(Time::ZERO, |timed| timed.at);
     for timed in &mut changed.setup.actions {
         let later = timed.at.since(first).0 * u64::from(percent) / 100;

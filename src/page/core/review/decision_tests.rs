@@ -59,9 +59,7 @@ fn decisions_keep_the_review_and_follow_a_rename() {
         })));
         assert_eq!(page.table().status, Status::Done);
     }
-    assert!(
-        page.document().branches.is_empty() && page.document().to_text().starts_with("faultline 4")
-    );
+    assert_eq!(scenario::pins::decisions(&page.document().setup.statements).count(), 2);
     assert_eq!(page.shared().document().setup, page.document().setup);
 
     let rename = Command::Design(Change::Rename("pay".into(), "bank".into()));
@@ -72,7 +70,7 @@ fn decisions_keep_the_review_and_follow_a_rename() {
     changes_after(&mut page, drop_retries("bank"));
     assert_eq!(page.table().findings.unmatched, ruling.decisions);
     page.review(ReviewCommand::Decide(DecisionEdit::Withdraw(ruling.decisions)));
-    assert!(page.document().to_text().starts_with("faultline 3"));
+    assert_eq!(scenario::pins::decisions(&page.document().setup.statements).count(), 0);
 }
 
 #[test]
@@ -105,19 +103,18 @@ fn a_finding_opens_the_run_that_has_its_notes() {
     let noted = scenario::Scenario::parse(&shown, catalogue::loaded()).unwrap();
     page.press(Command::Edit(Edit::Typed(noted.into())));
 
-    page.review(ReviewCommand::Close);
+    page.press(Command::ShowBranch(scenario::BranchId::Trunk));
     page.review(open);
     assert_eq!(page.model.panes.active().session.scenario().notes.len(), 1);
-    assert!(page.document().branches.len() == 1 && page.table().findings.cards[0].is_open);
+    assert_eq!(page.document().proposal.trials.len(), 1);
 }
 
 #[test]
 fn an_injected_fault_is_not_part_of_the_story_after_a_reload() {
     let mut page = Page::with(&format!("{DESIGN}at 2s crash pay\n"));
-    assert!(format::encode(&page.model.as_saved(0)).starts_with("{\"faultline_saved\":2,"));
     page.press(Command::Edit(Edit::ActFromText("input pay latency 1s".into())));
     let value = format::encode(&page.model.as_saved(0));
-    assert!(value.starts_with("{\"faultline_saved\":3,"));
+    assert!(value.starts_with("{\"faultline_saved\":4,"));
 
     let session = convert::open(&format::decode(&value).unwrap()).unwrap().session;
     assert_eq!(session.document().setup.actions.len(), 2);

@@ -1,8 +1,7 @@
 //! The search for changes that keep one promise in one run.
 //!
-//! The card of a finding needs only one fix. So its search pauses at the first, and goes on when the run is opened.
+//! The card of a finding needs only one fix. So its search pauses at the first.
 
-use crate::pane::Pane;
 use crate::review::crew::{Crew, Status};
 use review::Work;
 use review::faults::{Cell, Table};
@@ -22,12 +21,6 @@ pub struct Fixes {
     pub crew: Crew,
     /// The search; `None` if it could not begin.
     pub work: Option<Search>,
-}
-
-/// The promise that a pane is about: that of its finding, or else the one that its chain explains.
-pub fn shown_property(pane: &Pane) -> Option<usize> {
-    let opened = pane.session.example().and_then(|example| example.property);
-    opened.or(pane.review.chain.as_ref().map(|chain| chain.property))
 }
 
 impl Fixes {
@@ -51,10 +44,5 @@ impl Fixes {
     /// Whether it has work for workers, and the user has not stopped it.
     pub fn is_due(&self) -> bool {
         !self.crew.status.is_halted() && self.work.as_ref().is_some_and(|work| !work.is_done())
-    }
-
-    /// Whether it has yet to find its first fix.
-    pub fn awaits_first(&self) -> bool {
-        self.is_due() && self.work.as_ref().is_some_and(|work| work.report.repairs.is_empty())
     }
 }

@@ -1,47 +1,34 @@
 //! Decides which jobs of a review have workers, and passes on their events.
 //!
-//! Each job uses all processors, so they take turns: the findings, the capacity if the user has asked for it, and then a fix for
-//! each of the first findings. Only the fixes for the run that the user looks at do not wait.
+//! Each job uses all processors, so they take turns: the table of options, the findings, the capacity if the user has asked
+//! for it, and then a fix for each finding.
 
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::review::capacity::{Capacity, Ceiling};
 use crate::review::crew::{Crew, Status};
 use crate::review::faults::Faults;
-use crate::review::fixes::{Fixes, shown_property};
+use crate::review::fixes::Fixes;
 use crate::review::study::Study;
 use crate::workers::pool::{Job, WorkerEvent};
 use review::faults::Cell;
-use review::findings::Harm;
 
-/// For how many findings a fix is sought before anyone asks.
-const FIXED_UNASKED: usize = 3;
-/// While the dialog offers the review as a document, the others get their cure in words.
-const ADVISED_FOR_SHARING: usize = usize::MAX;
-
+/// For the review as a document, this many findings get a fix, and the others their cure in words.
+const FIXED_FOR_SHARING: usize = 3;
 /// The minimum wall time between two renderings of progress.
 const DRAWN_MS: f64 = 200.0;
 
 impl Model {
-    /// Starts what is due. `opened` is the cell whose run is shown.
-    pub(super) fn start_due_jobs(&mut self, opened: Option<Cell>) {
-        let shown = self.fixes_for_shown_run(opened);
-        let is_story = !self.designs();
-        let wanted = if self.sharing.wants_review() { ADVISED_FOR_SHARING } else { FIXED_UNASKED };
+    /// Starts what is due. Fixes are sought only for findings that someone reads.
+    pub(super) fn start_due_jobs(&mut self) {
+        let is_read = self.shows_review() && self.are_findings_unfolded();
+        let wants_fixes = is_read || self.sharing.wants_review();
         let Some(study) = &mut self.review.study else { return };
         for (index, fixes) in study.fixes.iter_mut().enumerate() {
-            let Some(work) = &mut fixes.work else { continue };
-            work.pause_at_first(shown != Some(index));
-            work.pause_at_advice(shown != Some(index) && index >= FIXED_UNASKED);
+            let is_advised = !is_read && index >= FIXED_FOR_SHARING;
+            fixes.work.iter_mut().for_each(|work| work.pause_at_advice(is_advised));
         }
-        let shown = shown.filter(|index| study.fixes[*index].is_due());
-        if let Some(index) = shown {
-            start_fixes(study, index, &mut self.effects);
-        }
-
-        // A story is about its run, whose first fix gets all processors.
-        let awaits_fix = is_story && shown.is_some_and(|index| study.fixes[index].awaits_first());
-        if awaits_fix || !self.review.why.is_settled() {
+        if !self.review.why.is_settled() || self.decision.crew().is_running() {
             return;
         }
 
@@ -51,52 +38,13 @@ impl Model {
         match (faults, capacity) {
             (None | Some(Status::Waiting), _) => self.start_job(Job::Faults),
             (Some(Status::Done), Some(Status::Waiting)) => self.start_job(Job::Capacity),
-            (Some(Status::Done), _) if !is_measuring && shown.is_none() => {
-                if let Some(index) = next_unfixed(study, wanted) {
+            (Some(Status::Done), _) if !is_measuring && wants_fixes => {
+                if let Some(index) = next_unfixed(study) {
                     start_fixes(study, index, &mut self.effects);
                 }
             }
             _ => {}
         }
-    }
-
-    /// Whether the findings, which are on their way or there, say all about the shown run: it has no fault of the user's.
-    pub(super) fn leaves_run_to_findings(&self) -> bool {
-        let session = &self.panes.active().session;
-        let faults = self.review.study.as_ref().and_then(|study| study.faults.as_ref());
-        let findings = faults.and_then(|faults| faults.work.findings());
-        self.designs()
-            && session.example().is_none()
-            && session.scenario().setup.actions.is_empty()
-            && findings.is_none_or(|findings| {
-                findings.list.iter().any(|finding| finding.harm == Harm::WithoutFault)
-            })
-    }
-
-    /// The index of the search for the fixes of the shown run, if that needs any.
-    fn fixes_for_shown_run(&mut self, opened: Option<Cell>) -> Option<usize> {
-        if self.leaves_run_to_findings() {
-            return None;
-        }
-        let study = self.review.study.as_mut()?;
-        let pane = self.panes.active();
-        let property = shown_property(pane)?;
-        if let Some(cell) = opened {
-            return fixes_for_cell(study, cell, property);
-        }
-
-        // The run of a link may yet turn out to be that of a finding.
-        let is_reviewing = study.faults.as_ref().is_none_or(|faults| faults.crew.is_running());
-        if pane.review.chain.is_none() || pane.session.example().is_some() && is_reviewing {
-            return None;
-        }
-
-        let shown = pane.session.scenario();
-        study.fixes_of(shown, property).or_else(|| {
-            let run = self.review.why.questions.of(pane)?.run();
-            study.fixes.push(Fixes::new(&run, shown.setup.clone(), property));
-            Some(study.fixes.len() - 1)
-        })
     }
 
     pub(super) fn start_job(&mut self, job: Job) {
@@ -109,7 +57,8 @@ impl Model {
                 self.review.why.crew.start(job, 1, effects);
             }
             (Job::Fixes, Some(study)) => {
-                if let Some(index) = study.fixes_in(self.panes.active()) {
+                let mut searches = study.fixes.iter();
+                if let Some(index) = searches.position(|fixes| fixes.crew.status.is_halted()) {
                     start_fixes(study, index, effects);
                 }
             }
@@ -204,11 +153,11 @@ fn fixes_for_cell(study: &mut Study, cell: Cell, property: usize) -> Option<usiz
 }
 
 /// The index of the search for the first finding that lacks a fix. A user who has stopped one search wants no other.
-fn next_unfixed(study: &mut Study, wanted: usize) -> Option<usize> {
+fn next_unfixed(study: &mut Study) -> Option<usize> {
     if study.fixes.iter().any(|fixes| fixes.crew.status == Status::Stopped) {
         return None;
     }
-    let mut cells = review::report::to_repair(&study.findings()?).into_iter().take(wanted);
+    let mut cells = review::report::to_repair(&study.findings()?).into_iter();
     cells.find_map(|cell| {
         fixes_for_cell(study, cell, cell.property?).filter(|index| study.fixes[*index].is_due())
     })

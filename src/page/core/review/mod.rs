@@ -39,7 +39,7 @@ pub struct Review {
     panel: Option<ByAddress<ReviewPanel>>,
     /// The wall time at which that was computed.
     panel_ms: f64,
-    /// The panes, the active one first, each with its edition; and whether the tab is open, its run is broken and the review is shared. While
+    /// The panes, the active one first, each with its edition; and whether the findings are in sight, its run is broken and the review is shared. While
     /// these stay the same, so do the questions.
     seen: (Vec<(u32, u32)>, [bool; 3]),
     why: Explanations,
@@ -48,6 +48,8 @@ pub struct Review {
     /// The same for the design before it, to which an undo or a press on the other pane returns.
     earlier: Option<Study>,
     recap: Option<Packed>,
+    /// Whether the user has unfolded the findings, or folded them.
+    is_unfolded: Option<bool>,
 }
 
 /// A recap as it has arrived. Only the review's chunk can read it.

@@ -50,10 +50,9 @@ impl Model {
             basis: found.basis,
             title: found.title.clone(),
             summary: found.summary.clone(),
-            evidence: String::new(),
             fix: FirstFix::Unsought,
             cell: None,
-            is_open: false,
+            is_kept: None,
         };
         let date = &recap.date;
         let headline = match (is_same_design, recap.is_of_this_release()) {

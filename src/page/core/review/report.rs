@@ -20,10 +20,11 @@ impl Model {
         let unix_time = self.browser.now_ms() / 1_000;
         let study = self.review.study.as_ref().filter(|_| self.sharing.wants_review());
         if let Some(study) = study {
-            let decision = self.decision.as_ref().filter(|decision| !decision.is_empty());
-            let what_if = decision.map(|decision| &*decision.table);
-            let reviewed = self.panes.active().session.reviewed();
-            self.sharing.offer_review(study.draft(reviewed, what_if, unix_time));
+            let session = &self.panes.active().session;
+            let table = self.decision.table().filter(|table| table.document.proposal.has_table());
+            let design = session.document().titled_run(session.reviewed_branch().1);
+            let draft = study.draft(&design, table.map(|table| &**table), unix_time);
+            self.sharing.offer_review(draft);
         }
     }
 }
@@ -72,7 +73,7 @@ impl Study {
         let table = review.table()?;
         let has_story = table.plan.targets.iter().any(|target| target.scope == Scope::Story);
         let reviewed = if has_story { &self.written } else { &self.scenario };
-        let mut design = Scenario { branches: Vec::new(), ..design.clone() };
+        let mut design = design.alone();
         design.setup.actions.clone_from(&reviewed.setup.actions);
         design.until = design.notes.iter().map(|note| note.at).fold(reviewed.until, Ord::max);
 

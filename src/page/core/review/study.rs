@@ -3,11 +3,10 @@
 use std::rc::Rc;
 
 use crate::effect::Effect;
-use crate::pane::Pane;
 use crate::review::capacity::{Capacity, Ceiling};
 use crate::review::crew::{Crew, Status};
 use crate::review::faults::Faults;
-use crate::review::fixes::{Fixes, shown_property};
+use crate::review::fixes::Fixes;
 use crate::review::work::bare;
 use crate::session::Session;
 use crate::workers::pool::Job;
@@ -134,11 +133,6 @@ impl Study {
         self.fixes
             .iter()
             .position(|fixes| fixes.property == property && same_setup(&fixes.setup, &run.setup))
-    }
-
-    /// The same for what a pane shows.
-    pub fn fixes_in(&self, pane: &Pane) -> Option<usize> {
-        self.fixes_of(pane.session.scenario(), shown_property(pane)?)
     }
 
     /// The findings so far, with those about the capacity once its search has ended.

@@ -2,19 +2,18 @@
 
 use std::collections::VecDeque;
 
-use crate::command::{Command, Edit, Selection};
+use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::{Browser, Model};
-use crate::panels::tab::Tab;
 use crate::reruns::Question;
 use crate::reruns::command::RerunsCommand;
 use crate::review::command::ReviewCommand;
 use crate::review::crew::Status;
-use crate::review::findings::FirstFix;
 use crate::review::shown::{FaultTable, ReviewPanel};
 use crate::review::update::REVIEWER;
 use crate::startup::update::StartupSources;
 use crate::update::update;
+use crate::views::View;
 use crate::workers::messages::{Response, decode, encode};
 use crate::workers::pool::{Job, PAGE, WorkerEvent};
 use crate::workers::task::Task;
@@ -61,22 +60,45 @@ impl Page {
     /// A page whose review has all its findings.
     pub fn reviewed(text: &str) -> Page {
         let mut page = Page::with(text);
-        page.press(Command::Tab(Tab::Break));
+        page.press(Command::View(View::Compare));
         page.finish_findings();
         page
     }
 
-    /// The page of someone who gets this one's link.
-    pub fn shared(&mut self) -> Page {
+    /// The fragment that Share copies.
+    pub fn link(&mut self) -> String {
         self.press(Command::Share);
-        let address = &self.model.sharing.shared().expect("a link").addresses[0];
-        Page::at(scenario::link::fragment(address).map(String::from), vec![0])
+        let address = self.model.sharing.shared().expect("a link").addresses[0].clone();
+        self.press(Command::Escape);
+        scenario::link::fragment(&address).expect("a fragment").into()
+    }
+
+    /// The page of someone who gets that.
+    pub fn shared(&mut self) -> Page {
+        Page::at(Some(self.link()), vec![0])
+    }
+
+    /// This tab after a reload.
+    pub fn reloaded(&mut self) -> Page {
+        self.model.show_address();
+        self.model.remember_tab();
+        let mut sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
+        for effect in std::mem::take(&mut self.model.effects) {
+            match effect {
+                Effect::SetFragment(fragment) => sources.fragment = fragment,
+                Effect::RememberTab(tab) => sources.tab = Some(tab),
+                _ => {}
+            }
+        }
+        Page::of(&sources, vec![0])
     }
 
     pub fn at(fragment: Option<String>, workers: Vec<u32>) -> Page {
-        let browser = Browser::still();
-        let mut model =
-            Model::open(&StartupSources { fragment, stored: Vec::new(), tab: None }, browser);
+        Page::of(&StartupSources { fragment, stored: Vec::new(), tab: None }, workers)
+    }
+
+    fn of(sources: &StartupSources, workers: Vec<u32>) -> Page {
+        let mut model = Model::open(sources, Browser::still());
         model.finish_opening();
         model.reviewer = Some(&REVIEWER);
         let mut page = Page { model, events: VecDeque::new(), workers };
@@ -119,6 +141,7 @@ impl Page {
     }
 
     pub fn finish_findings(&mut self) {
+        self.press(Command::View(View::Compare));
         while self.panel().faults.as_ref().is_none_or(|table| table.status != Status::Done) {
             assert!(!self.events.is_empty());
             self.work(1);
@@ -154,7 +177,7 @@ fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
     let mut page = Page::open(vec![0, 1]);
     page.work(usize::MAX);
     let chain = page.model.panes.active().review.chain.clone().expect("a chain");
-    assert!(page.panel().fixes.is_none() && page.panel().faults.is_none());
+    assert!(page.panel().faults.is_none());
     page.press(Command::SeekEnd);
     let caption = page.model.panes.active().narration.caption();
     let (when, cause) = caption.text.split_once(" s: ").expect(&caption.text);
@@ -163,14 +186,10 @@ fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
         "{}",
         caption.text
     );
-    page.review(ReviewCommand::ShowStep(0));
-    let pane = page.model.panes.active();
-    assert_eq!(pane.session.now(), chain.steps[0].at);
-    assert_eq!(pane.selection(), Selection::Node(pane.names().find("pay").expect("a node")));
     page.press(Command::Edit(Edit::Remove(0)));
     assert!(page.model.panes.active().review.chain.is_none());
     page.work(usize::MAX);
-    assert!(page.panel().why.is_none());
+    assert!(page.model.panes.active().review.chain.is_none());
 }
 
 #[test]
@@ -181,7 +200,7 @@ fn recovery_has_a_chain_only_once_the_run_is_long_enough_to_be_stuck() {
     let scenario = Scenario::parse(&without_promise, catalogue::loaded()).expect("a scenario");
     page.press(Command::Edit(Edit::Replace(scenario.into())));
     page.work(usize::MAX);
-    assert!(page.panel().why.is_none());
+    assert!(page.model.panes.active().review.chain.is_none());
     page.press(Command::Seek(kernel::time::Time(15_000_000)));
     page.work(usize::MAX);
     assert_eq!(page.model.panes.active().review.chain.as_ref().map(|it| it.property), Some(0));
@@ -199,47 +218,21 @@ fn a_chain_that_arrives_after_an_edit_is_not_shown() {
 }
 
 #[test]
-fn a_fix_is_compared_applied_to_all_branches_and_undone() {
-    let mut page = Page::open(vec![0, 1]);
-    let broken = page.document().setup.statements.clone();
-    page.press(Command::Edit(Edit::Adopt("Copy".into(), page.document().clone().into())));
-    page.press(Command::Tab(Tab::Break));
-    page.work(usize::MAX);
-    page.review(ReviewCommand::Compare(0));
-    page.work(usize::MAX);
-    assert!(page.model.panes.other().is_some_and(|it| it.review.chain.is_none()));
-    assert!(page.model.panels.tab == Tab::Break && page.panel().fixes.is_some());
-    page.review(ReviewCommand::Apply(0));
-    let fixed = &page.document().setup.statements;
-    assert!(*fixed != broken && page.document().branches[0].scenario.setup.statements == *fixed);
-    assert!(!page.model.panes.are_two() && page.panel().fixes.is_none());
-    assert!(page.panel().faults.as_ref().is_none_or(|it| it.rows.is_empty()));
-    page.work(usize::MAX);
-    assert!(page.panel().why.is_none());
-    page.press(Command::Undo);
-    assert_eq!(page.document().setup.statements, broken);
-    assert!(page.model.notices.iter().all(|it| it.action.is_none()));
-}
-
-#[test]
 fn a_stopped_table_continues_and_stays_while_its_cells_are_opened() {
     let mut page = Page::open(vec![0, 1]);
     page.press(Command::Edit(Edit::Remove(0)));
-    page.press(Command::Tab(Tab::Break));
-    page.work(12);
+    page.press(Command::View(View::Compare));
+    page.work(24);
     page.review(ReviewCommand::Stop(Job::Faults));
     assert!(page.events.is_empty() && page.table().progress.is_some_and(|it| it.0 < it.1));
     page.review(ReviewCommand::Start(Job::Faults));
     page.work(usize::MAX);
     assert_eq!(page.table().status, Status::Done);
     assert!(page.table().findings.headline.ends_with("from 21 single faults."));
-    let cells = page.table().rows.iter().flat_map(|it| &it.2).flatten().map(|it| it.cell);
-    let cells: Vec<_> = cells.filter(|it| it.broken > 0).collect();
-    for cell in &cells[..2] {
-        page.review(ReviewCommand::Open(*cell));
-        assert!(page.model.panes.active().session.assessments()[1].result.is_broken());
-        assert_eq!((page.document().branches.len(), &page.table().status), (1, &Status::Done));
-    }
+    let finding = page.table().findings.cards[0].cell.unwrap();
+    page.review(ReviewCommand::Open(finding));
+    assert!(page.model.panes.active().session.assessments()[1].result.is_broken());
+    assert_eq!((page.document().branches.len(), &page.table().status), (0, &Status::Done));
     let read =
         Scenario::parse(&page.document().to_text(), catalogue::loaded()).expect("a scenario");
     assert_eq!(&read, page.document());
@@ -248,8 +241,8 @@ fn a_stopped_table_continues_and_stays_while_its_cells_are_opened() {
 #[test]
 fn a_review_that_loses_its_workers_repeats_the_interrupted_trials() {
     let mut page = Page::with(&without_fault());
-    page.press(Command::Tab(Tab::Break));
-    page.work(12);
+    page.press(Command::View(View::Compare));
+    page.work(24);
     while page.table().status != Status::Done {
         page.review(ReviewCommand::Stop(Job::Faults));
         page.review(ReviewCommand::Start(Job::Faults));
@@ -265,14 +258,14 @@ fn a_review_that_loses_its_workers_repeats_the_interrupted_trials() {
 fn a_finding_gets_its_cause_and_opens_its_run() {
     let mut page = Page::open(vec![0, 1]);
     page.press(Command::Edit(Edit::Remove(0)));
-    page.press(Command::Tab(Tab::Break));
+    page.press(Command::View(View::Compare));
     page.work(usize::MAX);
     let findings = &page.experiments().findings().expect("findings").list;
     assert!(findings.iter().all(|finding| finding.why.is_some()));
     assert_eq!(findings[0].harm, Harm::Data);
 
     page.review(ReviewCommand::Open(page.table().findings.cards[0].cell.unwrap()));
-    assert!(page.table().findings.cards[0].is_open);
+    assert_eq!(page.model.view(), View::Break);
     assert!(page.model.panes.active().session.assessments()[1].result.is_broken());
 }
 
@@ -283,7 +276,7 @@ fn the_chain_is_about_the_promise_of_the_opened_cell() {
         DESIGN.replace("at 1s input pay latency 150ms", "promise 99% of users succeed");
     let scenario = Scenario::parse(&two_promises, catalogue::loaded()).expect("a scenario");
     page.press(Command::Edit(Edit::Replace(scenario.into())));
-    page.press(Command::Tab(Tab::Break));
+    page.press(Command::View(View::Compare));
     page.work(usize::MAX);
 
     let table = page.experiments().table().expect("a table");
@@ -303,7 +296,7 @@ fn the_chain_is_about_the_promise_of_the_opened_cell() {
 fn the_capacity_is_measured_on_request_and_goes_with_its_design() {
     let mut page = Page::open(vec![0, 1]);
     page.press(Command::Edit(Edit::Remove(0)));
-    page.press(Command::Tab(Tab::Break));
+    page.press(Command::View(View::Compare));
     page.work(usize::MAX);
     assert!(page.panel().capacity.is_none());
     page.review(ReviewCommand::Start(Job::Capacity));
@@ -312,7 +305,7 @@ fn the_capacity_is_measured_on_request_and_goes_with_its_design() {
     assert!(capacity.status == Status::Done && capacity.plot.is_some() && !capacity.is_exceeded);
 
     let slower = Scenario::parse(&DESIGN.replace("work 10ms", "work 5s"), catalogue::loaded());
-    page.press(Command::Edit(Edit::Repair(slower.expect("a scenario").into())));
+    page.press(Command::Edit(Edit::Typed(slower.expect("a scenario").into())));
     assert!(page.panel().capacity.is_none());
 }
 
@@ -332,7 +325,7 @@ fn a_map_of_loads_stays_while_its_cells_are_opened_and_goes_with_its_design() {
 #[test]
 fn the_page_itself_never_does_the_work() {
     let mut page = Page::open(vec![PAGE]);
-    page.press(Command::Tab(Tab::Break));
+    page.press(Command::View(View::Compare));
     page.work(usize::MAX);
     assert!(matches!(&page.table().status, Status::Failed(it) if it.contains("web workers")));
 }
@@ -344,129 +337,18 @@ fn without_fault() -> String {
 #[test]
 fn an_edit_starts_the_review_again_and_a_pin_or_an_undo_does_not() {
     let mut page = Page::reviewed(&without_fault());
-    let badges = |page: &Page| page.model.panes.active().review.marks.findings.len();
+    let singles = |page: &Page| page.experiments().table().expect("a table").singles();
     page.set("api", "pin", "300,200");
     assert!(page.document().to_text().contains("pin=300,200"));
-    assert!(page.table().status == Status::Done && badges(&page) > 0);
+    assert!(page.table().status == Status::Done);
 
     page.set("api", "replicas", "2");
-    assert!(page.panel().faults.is_none() && badges(&page) == 0);
+    assert!(page.panel().faults.is_none());
     page.finish_findings();
-    assert!(page.table().singles > 21);
+    assert!(singles(&page) > 21);
 
     page.press(Command::Undo);
-    assert_eq!((&page.table().status, page.table().singles), (&Status::Done, 21));
-}
-
-#[test]
-fn a_finding_gets_a_fix_unasked_and_one_press_compares_it() {
-    let mut page = Page::reviewed(&without_fault());
-    page.work(usize::MAX);
-    page.set("api", "pin", "300,200");
-    let card = &page.table().findings.cards[0];
-    assert!(matches!(card.fix, FirstFix::Found { .. }), "{:?}", card.fix);
-
-    page.review(ReviewCommand::CompareFinding(card.cell.unwrap()));
-    page.work(usize::MAX);
-    let fixed = page.model.panes.other().expect("a second pane");
-    assert!(page.model.panes.active().review.chain.is_some() && fixed.review.chain.is_none());
-    assert!(page.model.panes.iter().all(|pane| pane.session.scenario().to_text().contains("pin=")));
-
-    page.review(ReviewCommand::Close);
-    assert!(!page.model.panes.are_two() && page.document().branches.is_empty());
-}
-
-#[test]
-fn each_promise_of_a_run_has_its_own_fixes() {
-    let mut page =
-        Page::reviewed(&without_fault().replace("until", "promise 99% of users succeed\nuntil"));
-    let table = page.experiments().table().expect("a table");
-    let mut broken = (0..table.singles()).map(|experiment| table.broken_by(Some(experiment)));
-    for cell in broken.find(|cells| cells.len() == 2).expect("a fault that breaks both") {
-        page.review(ReviewCommand::Open(cell));
-        page.work(usize::MAX);
-        let study = page.model.review.study.as_ref().expect("a design");
-        let fixes = &study.fixes[study.fixes_in(page.model.panes.active()).expect("a search")];
-        let report = &fixes.work.as_ref().expect("it has begun").report;
-        assert_eq!(report.broken.as_ref().map(|broken| broken.property), cell.property);
-
-        if cell.property == Some(1) {
-            let card = &page.panel().fixes.as_ref().expect("a list").fixes[0];
-            assert!(card.headline.contains("idempotency key"), "{}", card.headline);
-            assert!(
-                card.warnings.concat().contains("Stays broken: “Of the requests"),
-                "{:?}",
-                card.warnings
-            );
-            let (story, address) = card.story.as_ref().expect("it has a story");
-            assert_eq!(*address, format!("{}#{story}", page.model.browser.address));
-        }
-    }
-}
-
-#[test]
-fn a_compared_timeout_lowers_the_p99_of_requests_that_still_wait() {
-    let mut page = Page::reviewed(
-        "faultline 3\npattern design\nload apps open 10/s\n  do gateway.complete\n\
-        service gateway workers=200\n  on complete: try first.ask else second.ask\n\
-        external first latency=2s\nexternal second latency=3s\nedge apps -> gateway timeout=60s\n\
-        promise p99 of apps < 15s\nuntil 30s\n",
-    );
-    page.work(usize::MAX);
-    let card = page.table().findings.cards.iter().find(|card| card.title.contains("first"));
-    page.review(ReviewCommand::CompareFinding(card.and_then(|card| card.cell).expect("a finding")));
-
-    let p99 = |pane: &mut crate::pane::Pane| {
-        pattern::statistics::outcomes_of_loads(&pane.session.sim().statistics())
-            .latency
-            .quantile(990)
-    };
-    let sides: Vec<_> = page.model.panes.iter_mut().filter_map(p99).collect();
-    assert!(sides.len() == 2 && sides[0] > sides[1], "{sides:?}");
-}
-
-#[test]
-fn the_recipient_of_a_link_sees_the_open_finding() {
-    let promises = without_fault().replace("until", "promise 99% of users succeed\nuntil");
-    let mut page = Page::reviewed(&promises);
-    assert!(page.shared().model.panels.layout.hidden);
-
-    let cells: Vec<_> = page.table().findings.cards.iter().filter_map(|card| card.cell).collect();
-    assert!(cells.len() > 1);
-    for cell in cells {
-        page.review(ReviewCommand::Open(cell));
-        let mut recipient = page.shared();
-        let sent = page.table().findings.cards.iter().find(|card| card.is_open);
-        assert_eq!(recipient.panel().example, sent.map(|card| card.title.clone()));
-        recipient.finish_findings();
-        let open = recipient.table().findings.cards.iter().filter(|card| card.is_open);
-        assert_eq!(open.filter_map(|card| card.cell).collect::<Vec<_>>(), [cell]);
-    }
-}
-
-#[test]
-fn what_is_edited_in_the_run_of_a_finding_outlives_it() {
-    let mut page = Page::reviewed(&without_fault());
-    page.review(ReviewCommand::Open(page.table().findings.cards[0].cell.unwrap()));
-    page.set("api", "replicas", "2");
-    let mut typed = Scenario::clone(page.model.panes.active().session.scenario());
-    let text = typed.setup.statements.join("\n").replace("work 10ms", "work 20ms");
-    typed.set_statements(&text).expect("a design");
-    page.press(Command::Edit(Edit::Typed(typed.into())));
-
-    let watched = page.model.panes.active().session.now();
-    page.review(ReviewCommand::Close);
-    let text = page.document().to_text();
-    assert!(text.contains("replicas=2") && text.contains("work 20ms"), "{text}");
-    assert!(page.document().branches.is_empty() && page.document().setup.actions.is_empty());
-
-    // With a fault of the user's, the branch is theirs.
-    page.press(Command::Undo);
-    page.press(Command::Seek(watched));
-    page.press(Command::Edit(Edit::ActFromText("crash api0".into())));
-    page.review(ReviewCommand::Close);
-    assert_eq!(page.document().branches.len(), 1);
-    assert!(page.model.panes.active().session.scenario().setup.actions.is_empty());
+    assert_eq!((&page.table().status, singles(&page)), (&Status::Done, 21));
 }
 
 #[test]
@@ -478,18 +360,15 @@ fn an_answer_makes_a_possible_finding_certain_or_removes_it() {
         let mut findings = page.experiments().findings().expect("findings").unfolded().into_iter();
         findings.find(|finding| finding.blocks.contains(&2)).map(|finding| finding.basis)
     };
-    let has_badge = |page: &Page| {
-        page.model.panes.active().review.marks.findings.iter().any(|badge| badge.block == 2)
-    };
 
     let mut page = Page::reviewed(guessed);
     for (choice, stays) in [(0, true), (1, false)] {
-        assert_eq!((basis_for_ads(&page), has_badge(&page)), (Some(Basis::Depends), false));
+        assert_eq!(basis_for_ads(&page), Some(Basis::Depends));
         let answer = &page.panel().questions[0].choices[choice].answer;
         page.review(ReviewCommand::Answer(answer.clone()));
         page.finish_findings();
         assert!(page.panel().questions.is_empty());
-        assert_eq!((basis_for_ads(&page).is_some(), has_badge(&page)), (stays, stays));
+        assert_eq!(basis_for_ads(&page).is_some(), stays);
         page.press(Command::Undo);
     }
 }
@@ -525,7 +404,7 @@ fn the_story_is_reviewed_as_written_whatever_is_opened_or_done_on_the_stage() {
         for command in [
             Command::Review(ReviewCommand::Open(story(&page).map_or(finding, |(cell, _)| cell))),
             Command::Review(ReviewCommand::Open(finding)),
-            Command::Review(ReviewCommand::Close),
+            Command::ShowBranch(scenario::BranchId::Trunk),
             Command::Seek(kernel::time::Time(8_000_000)),
             Command::Edit(Edit::ActFromText("crash pay".into())),
         ] {
@@ -544,4 +423,19 @@ fn the_story_is_reviewed_as_written_whatever_is_opened_or_done_on_the_stage() {
     page.press(Command::Edit(Edit::Remove(0)));
     page.finish_findings();
     assert_eq!(story(&page), None);
+}
+
+#[test]
+fn the_recipient_of_a_link_sees_the_open_finding() {
+    let promises = without_fault().replace("until", "promise 99% of users succeed\nuntil");
+    let mut page = Page::reviewed(&promises);
+    let cells: Vec<_> = page.table().findings.cards.iter().filter_map(|card| card.cell).collect();
+    assert!(cells.len() > 1);
+    for cell in cells {
+        page.review(ReviewCommand::Open(cell));
+        let recipient = page.shared();
+        let [sent, got] = [&page, &recipient].map(|page| &page.model.panes.active().session);
+        assert_eq!((got.finding(), got.question()), (cell.property, sent.question()));
+        assert!(got.document().branches.is_empty() && !got.question().is_empty());
+    }
 }

@@ -1,19 +1,15 @@
 //! Carries out the commands of a review, and keeps its results those of the design that is shown.
 
 use crate::model::{Model, Reviewer};
-use crate::panels::tab::Tab;
 use crate::review::capacity::Ceiling;
 use crate::review::command::ReviewCommand;
 use crate::review::crew::Status;
-use crate::review::findings;
-use crate::review::fixes::Fixes;
-use crate::review::shown::{FaultTable, FixList, ReviewPanel};
+use crate::review::findings::FindingList;
+use crate::review::shown::{FaultTable, ReviewPanel};
 use crate::review::study::Study;
 use crate::shared::ByAddress;
+use crate::views::View;
 use crate::workers::pool::Job;
-use review::faults::Cell;
-use scenario::Branch;
-use scenario::pins::same_setup;
 use view::architecture::marks::Marks;
 
 /// The handlers of the review.
@@ -27,38 +23,23 @@ impl Model {
     fn execute_review(&mut self, command: ReviewCommand) -> bool {
         // The command may have made the other pane active.
         let has_changed = self.follow_review();
-        let faults = self.review.study.as_mut().and_then(|study| study.faults.as_mut());
         match command {
-            ReviewCommand::ShowStep(index) => self.show_step(index),
             ReviewCommand::Start(Job::Decision) => self.start_decision(),
             ReviewCommand::Stop(Job::Decision) => self.stop_decision(),
             ReviewCommand::Start(job) => self.start_job(job),
             ReviewCommand::Stop(job) => self.stop_job(job),
-            ReviewCommand::Compare(index) => self.compare_fix(index),
-            ReviewCommand::Apply(index) => self.apply_fix(Some(index)),
-            ReviewCommand::ApplyPreview => self.apply_fix(None),
-            ReviewCommand::Pairs => {
-                if let Some(faults) = faults.filter(|faults| faults.crew.status == Status::Done) {
-                    faults.work.add_pairs();
-                    self.start_job(Job::Faults);
-                }
-            }
-            ReviewCommand::Table(is_shown) => {
-                faults.into_iter().for_each(|faults| faults.shows_table = is_shown);
-            }
-            ReviewCommand::Promise(index) => faults.into_iter().for_each(|it| it.property = index),
-            ReviewCommand::Expand(on) => faults.into_iter().for_each(|it| it.is_expanded = on),
-            ReviewCommand::Open(cell) => self.open_cell(cell),
-            ReviewCommand::CompareFinding(cell) => {
-                self.open_cell(cell);
-                self.refresh_review();
-                self.compare_fix(0);
-            }
-            ReviewCommand::Close => self.return_to_design(),
+            ReviewCommand::Unfold(is_unfolded) => self.review.is_unfolded = Some(is_unfolded),
+            ReviewCommand::Open(cell) => self.open_finding(cell),
             ReviewCommand::Answer(answer) => self.answer(answer),
             ReviewCommand::Decide(edit) => self.decide(&edit),
             ReviewCommand::Comment { ids, text, author } => self.comment(ids, &text, &author),
-            ReviewCommand::Decision(command) => self.execute_decision(command),
+            ReviewCommand::Decision(command) => {
+                // The list stays as it is while the user keeps its first finding.
+                if self.shows_review() {
+                    self.review.is_unfolded = Some(self.are_findings_unfolded());
+                }
+                self.execute_decision(command);
+            }
             ReviewCommand::Traffic(command) => self.execute_traffic(command),
             ReviewCommand::Request(command) => self.execute_request(command),
             ReviewCommand::Workers(Job::Decision, event) => self.on_decision_workers(event),
@@ -87,10 +68,15 @@ impl Model {
         had_panel || self.review.panel.is_some()
     }
 
-    fn shows_review(&self) -> bool {
-        matches!(self.panels.tab, Tab::Break | Tab::Steps)
-            && !self.panels.layout.hidden
-            && self.present.is_none()
+    /// A recipient gets the author's argument, and no other.
+    pub(super) fn shows_review(&self) -> bool {
+        self.view() == View::Compare && !self.is_reading()
+    }
+
+    /// While a design has no questions, the findings are all there is to see.
+    pub(super) fn are_findings_unfolded(&self) -> bool {
+        let has_questions = !self.panes.active().session.document().proposal.questions.is_empty();
+        self.review.is_unfolded.unwrap_or(!has_questions)
     }
 
     /// Whether a promise is broken at the cursor.
@@ -108,16 +94,12 @@ impl Model {
         }
         self.follow_traffic();
         self.follow_design();
-        self.drop_unseen_fixes();
-
-        let faults = self.review.study.as_ref().and_then(|study| study.faults.as_ref());
-        let opened = faults.and_then(|faults| faults.opened(&self.panes.active().session));
         if self.shows_review() || self.sharing.wants_review() {
-            self.start_due_jobs(opened);
+            self.start_due_jobs();
         }
 
         let recalled = self.recalled_findings();
-        let panel = self.review_panel(opened).map(|panel| ReviewPanel { recalled, ..panel });
+        let panel = self.review_panel(recalled);
         self.review.panel = panel.map(ByAddress::new);
         self.review.panel_ms = (self.browser.clock)();
         self.mark_panes();
@@ -148,68 +130,29 @@ impl Model {
         }
     }
 
-    /// Drops the searches for runs that neither a pane nor the table has.
-    fn drop_unseen_fixes(&mut self) {
-        let Some(study) = &mut self.review.study else { return };
-        let is_unseen = |fixes: &mut Fixes| {
-            let mut shown = self.panes.iter().map(|pane| &pane.session.scenario().setup);
-            fixes.cells.is_empty() && !shown.any(|setup| same_setup(setup, &fixes.setup))
-        };
-        for mut fixes in study.fixes.extract_if(.., is_unseen) {
-            fixes.crew.end(Job::Fixes, Status::Stopped, &mut self.effects);
-        }
-    }
-
-    fn review_panel(&self, opened: Option<Cell>) -> Option<ReviewPanel> {
-        let (pane, why) = (self.panes.active(), &self.review.why);
+    fn review_panel(&self, recalled: Option<FindingList>) -> Option<ReviewPanel> {
         let study = self.review.study.as_ref()?;
-        let is_answered = why.questions.of(pane)?.answer.is_some();
-        let status = if is_answered { Status::Done } else { why.crew.status.clone() };
-
-        let is_broken = pane.review.chain.is_some() || self.is_broken() && !is_answered;
-        let has_why = is_broken && !self.leaves_run_to_findings();
-        let fixes = study.fixes_in(pane).filter(|_| has_why || opened.is_some());
-        let example = pane.session.example().map(|example| {
-            let Branch { name, scenario, .. } = &pane.session.document().branches[example.branch];
-            if scenario.title.is_empty() { name.clone() } else { scenario.title.clone() }
-        });
-
-        // A standalone file has only the patterns of its own scenario.
-        let hosting = self.sharing.hosting();
-        let page =
-            if hosting.standalone { hosting.site.as_deref() } else { Some(&*self.browser.address) };
-
+        let proposal = &self.panes.active().session.document().proposal;
         Some(ReviewPanel {
-            example,
-            has_other_traffic: pane.traffic.schedule().multiplies(),
+            is_unfolded: self.are_findings_unfolded(),
             questions: study.questions().to_vec(),
-            why: has_why.then(|| (status, pane.review.chain.clone())),
-            fixes: fixes.map(|index| FixList::of(&study.fixes[index], page)),
-            faults: study.faults.as_ref().map(|faults| FaultTable::of(faults, study, opened)),
-            recalled: None,
+            faults: study.faults.as_ref().map(|faults| FaultTable::of(faults, study, proposal)),
+            recalled,
             capacity: study.capacity.as_ref().map(|capacity| capacity.card(study.table())),
         })
     }
 
     /// Gives each pane the results that its diagram and its traffic bar show.
     fn mark_panes(&mut self) {
-        let listed = self.shows_review().then_some(self.panes.active().id());
         for pane in self.panes.iter_mut() {
             let mut studies = self.review.study.iter().chain(&self.review.earlier);
             let study = studies.find(|study| study.is_about(pane.session.reviewed()));
-            let is_listed = listed == Some(pane.id());
             pane.traffic.show_ceiling(study.map_or(Ceiling::Unknown, Study::ceiling));
 
-            // The numbers mean nothing without their list, and the steps of a chain have numbers too.
-            let has_chain = self.review.panel.as_ref().is_some_and(|panel| panel.why.is_some());
-            let numbered = study.filter(|_| is_listed && !has_chain).and_then(|study| {
-                Some(findings::marks(&study.findings()?, pane.session.architecture()?))
-            });
-
             // In the run of a finding, the bottleneck would look like its cause.
-            let study = study.filter(|_| pane.session.example().is_none());
+            let study = study.filter(|_| pane.session.finding().is_none());
             let bottleneck = study.and_then(|study| study.capacity.as_ref()?.bottleneck());
-            pane.review.marks = Marks { bottleneck, ..numbered.unwrap_or_default() };
+            pane.review.marks = Marks { bottleneck, ..Marks::default() };
         }
     }
 }

@@ -110,7 +110,7 @@ impl Questions {
     /// Replaces the questions about runs that have changed, and gives each pane its chain. True if there is a new
     /// question.
     pub fn follow(&mut self, panes: &mut Panes) -> bool {
-        let wanted = |pane: &Pane| pane.session.example().and_then(|example| example.property);
+        let wanted = |pane: &Pane| pane.session.finding();
         self.list.retain(|question| {
             let pane = panes.iter().find(|pane| pane.id() == question.pane);
             pane.is_some_and(|pane| question.fits(pane) && question.property == wanted(pane))

@@ -91,8 +91,7 @@ pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, String> {
 
 /// The run of a scenario up to a time, without what does not affect it.
 pub fn bare(scenario: &Scenario, until: Time) -> Scenario {
-    let mut bare = Scenario { until, goal: None, ..scenario.clone() };
-    bare.branches.clear();
+    let mut bare = Scenario { until, goal: None, ..scenario.alone() };
     bare.notes.clear();
     bare.setup.actions.retain(|it| it.at <= until);
     bare

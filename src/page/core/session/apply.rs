@@ -8,7 +8,7 @@
 //! the last one in the same branch belongs to it, such as dragging a second node away. And a future
 //! that was watched for less than [`GRACE`] is not worth keeping: stepping back over a few events
 //! and acting is a correction. In both cases the branch itself changes. Removing an action or
-//! setting a parameter never creates a branch either.
+//! setting a parameter never creates a branch either. Nor does any action in a design, which has questions for that.
 //!
 //! **A fault takes over a story.** Its later faults and repairs are removed, and traffic starts. Undo restores the story.
 
@@ -59,10 +59,6 @@ impl Version {
             }
             Edit::Demand(change) => next.change_traffic(change, now, faults)?,
             Edit::Replace(document) => next = Version::new(document, BranchId::Trunk),
-            Edit::Repair(document) => {
-                next.document = document;
-                next.forget_after(now);
-            }
             Edit::Note(edit) => {
                 let branch = next.branch;
                 next.change(|it| edit.make(it, branch))?;
@@ -82,11 +78,10 @@ impl Version {
             }
             Edit::RemoveBranch(index) => next.remove(index)?,
             Edit::Promote(index) => next.promote(index)?,
-            Edit::Adopt(name, scenario) => _ = next.adopt(&name, &scenario)?,
-            Edit::ShowExample(name, scenario, property) => {
-                next.show_example(&name, &scenario, property)?;
+            Edit::Adopt(name, scenario) if self.can_try(&scenario) => {
+                next.try_found(&name, &scenario)?;
             }
-            Edit::CloseExample => next.close_example()?,
+            Edit::Adopt(name, scenario) => next.adopt(&name, &scenario)?,
             Edit::Remove(index) => next.set(now, |it| {
                 // Otherwise the list has changed since the button was rendered.
                 if index < it.setup.actions.len() {
@@ -124,7 +119,11 @@ impl Version {
                     .edit(self.branch, |shown| scenario::requirements::set(shown, id, is_wanted))
             })?,
         }
-        next.follow_example(self, &edit)?;
+        let has_other_faults =
+            edit.acts() || matches!(edit, Edit::Remove(_) | Edit::Retime(..) | Edit::Actions(_));
+        if has_other_faults {
+            next.unname_trial();
+        }
         next.follow_written(self, &edit);
         Ok(self.with_true_captions(next, captions::remove_overtaken))
     }
@@ -255,7 +254,8 @@ impl Version {
     /// Whether an action at this time would replace a future that is worth keeping.
     fn is_what_if(&self, now: Time) -> bool {
         let watched = self.watched.get(self.index()).copied().unwrap_or_default();
-        watched > now + GRACE && self.acted != Some((self.branch, now))
+        let may_fork = self.is_presented || self.document.pattern.language().is_none();
+        may_fork && watched > now + GRACE && self.acted != Some((self.branch, now))
     }
 
     /// Records that the shown branch is no longer known beyond a time, because its future has
@@ -276,24 +276,36 @@ impl Version {
         let branch = self.branch;
         let before = self.clone();
         self.change(|it| it.edit(branch, change))?;
-        match scenario::pins::moved_everywhere(&before.document, before.shown(), self.shown()) {
+        // Options share the pins of their design by themselves.
+        let moved = match branch {
+            BranchId::Trial(_) => None,
+            _ => scenario::pins::moved_everywhere(&before.document, before.shown(), self.shown()),
+        };
+        match moved {
             Some(document) => self.document = Rc::new(document),
             None => self.forget_after(now),
         }
         Ok(())
     }
 
-    /// Adds a scenario as a branch and shows it. Returns its index.
-    pub(super) fn adopt(&mut self, name: &str, scenario: &Scenario) -> Result<usize, String> {
+    /// Whether a scenario is a run of this design, or of what could be one of its options.
+    fn can_try(&self, scenario: &Scenario) -> bool {
+        let (own, other) = (&self.document.setup, &scenario.setup);
+        scenario.pattern.language().is_some()
+            && std::ptr::eq(scenario.pattern, self.document.pattern)
+            && (&own.params, &own.without) == (&other.params, &other.without)
+    }
+
+    /// Adds a scenario as a branch and shows it.
+    fn adopt(&mut self, name: &str, scenario: &Scenario) -> Result<(), String> {
         let mut document = Scenario::clone(&self.document);
         let added = document.adopt(&self.document.free_name(name), scenario.clone())?;
         self.document = Rc::new(document);
         self.branch = BranchId::Branch(added);
-        Ok(added)
+        Ok(())
     }
 
     pub(super) fn remove(&mut self, index: usize) -> Result<(), String> {
-        self.example = self.example.filter(|example| example.branch < index);
         self.change(|it| it.remove_branch(index))?;
         let gone = BranchId::Branch(index);
         if self.watched.len() > watched_index(gone) {
@@ -310,7 +322,6 @@ impl Version {
     }
 
     fn promote(&mut self, index: usize) -> Result<(), String> {
-        self.example = None;
         self.change(|it| it.promote(index))?;
         let promoted = BranchId::Branch(index);
         let swapped = |branch| match branch {
@@ -349,8 +360,8 @@ impl Version {
 /// The index of a branch in the list of watched times.
 fn watched_index(branch: BranchId) -> usize {
     match branch {
-        BranchId::Trunk => 0,
         BranchId::Branch(index) => index + 1,
+        _ => 0,
     }
 }
 

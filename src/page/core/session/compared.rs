@@ -29,7 +29,7 @@ impl Session {
     /// Compares the shown branch with another. The cursor does not move.
     pub fn compare(&mut self, other: BranchId) -> Result<Compared, String> {
         let document = self.document();
-        let name = document.branch_name(other).to_string();
+        let name = document.branch_name(other);
         let scenario = Rc::new(document.branch(other).ok_or("There is no such branch")?.clone());
         let ends = self.shown.until.min(scenario.until);
         let until = (shared_until(&self.shown, &scenario).min(ends) + BEYOND).min(ends);

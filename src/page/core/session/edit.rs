@@ -1,7 +1,7 @@
 //! Changes the scenario of a session, and returns the former version for undo.
 
 use super::runs::{self, Run};
-use super::{LONGEST, Session, Version, journal};
+use super::{LONGEST, Session, Version, journal, trial};
 use crate::command::{Edit, Move};
 use kernel::time::Duration;
 use scenario::BranchId;
@@ -26,7 +26,7 @@ impl Session {
 
     /// Switches to an edited version and returns the one before, unless they are equal.
     fn change_to(&mut self, mut next: Version) -> Result<Option<Version>, String> {
-        if next.document == self.version.document && next.example == self.version.example {
+        if next.document == self.version.document && next.branch == self.version.branch {
             return Ok(None);
         }
         if next.document_id == self.version.document_id {
@@ -61,7 +61,9 @@ impl Session {
         if self.version.document.branch(branch).is_none() || branch == self.version.branch {
             return Ok(());
         }
-        self.switch_to(Version { branch, ..self.version.clone() })
+        let mut next = Version { finding: None, ..self.version.clone() };
+        next.branch = trial::of(next.document_mut(), branch)?;
+        self.switch_to(next)
     }
 
     /// Shows another version at the same time; on failure nothing changes.
@@ -108,10 +110,13 @@ impl Session {
         Ok(())
     }
 
-    /// Marks the whole shown branch as watched, so that every action creates a branch.
-    pub fn regard_as_watched(&mut self) {
-        self.version.watch(self.shown.until + Duration::secs(1));
-        self.version.acted = None;
+    /// While a run is presented, it counts as watched to its end, so that every action creates a branch.
+    pub fn set_presented(&mut self, is_presented: bool) {
+        self.version.is_presented = is_presented;
+        if is_presented {
+            self.version.watch(self.shown.until + Duration::secs(1));
+            self.version.acted = None;
+        }
     }
 
     /// Replaces this session by another one. Returns the last version of this one, unless both have

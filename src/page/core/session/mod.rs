@@ -17,19 +17,18 @@ pub mod apply;
 mod captions;
 pub mod compared;
 mod cursor;
-mod decision_table;
 mod edit;
-mod example;
 mod figure;
 pub mod future;
 pub mod journal;
 pub mod runs;
 #[cfg(test)]
 mod tests;
+mod trial;
 mod version;
 mod written;
 
-pub use version::{Example, Version};
+pub use version::Version;
 
 use crate::cached::Cached;
 use crate::session::runs::{Run, Runs};
@@ -105,6 +104,7 @@ impl Session {
         at: Time,
     ) -> Result<Session, String> {
         let overtaken = scenario::captions::remove_overtaken(&mut scenario);
+        let branch = trial::of(&mut scenario, branch)?;
         let mut session = Session::arrive(scenario, branch, at)?;
         session.version.overtaken = overtaken;
         if session.goal.is_none() {

@@ -21,8 +21,10 @@ pub struct Version {
     pub(super) watched: Vec<Time>,
     /// The branch and the time of the last action by the user.
     pub(super) acted: Option<(BranchId, Time)>,
-    /// The branch that the review has added.
-    pub(super) example: Option<Example>,
+    /// The index of the property that the shown run is about, if it is that of a finding.
+    pub(super) finding: Option<usize>,
+    /// Whether an action must leave the shown run as it is, because it is being presented.
+    pub(super) is_presented: bool,
     /// The document as it was opened.
     pub(super) opened: Rc<Scenario>,
     /// The same with its later edits, but without gestures.
@@ -37,19 +39,6 @@ pub struct Version {
     pub(super) edits: u32,
     /// The time of the cursor when the next version replaced this one.
     pub(super) left: Time,
-}
-
-/// A branch with a run from the review.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Example {
-    /// Its index.
-    pub branch: usize,
-    /// The index of the property that it is about, if not the one that breaks first.
-    pub property: Option<usize>,
-    /// The branch that was reviewed.
-    pub(super) parent: BranchId,
-    /// Whether the user has added to it, so that it stays when it is closed.
-    pub(super) is_kept: bool,
 }
 
 impl Version {
@@ -69,7 +58,8 @@ impl Version {
             branch,
             watched,
             acted: None,
-            example: None,
+            finding: None,
+            is_presented: false,
             written: Rc::clone(&opened),
             opened,
             overtaken: Vec::new(),

@@ -15,8 +15,7 @@ impl Session {
     pub fn story_to_save(&self) -> Option<String> {
         let written = self.written();
         let differs = written.setup.actions != self.document().setup.actions;
-        (differs && self.stage().is_design())
-            .then(|| Scenario { branches: Vec::new(), ..written.clone() }.to_text())
+        (differs && self.stage().is_design()).then(|| written.alone().to_text())
     }
 
     /// Takes that text back after a reload. If it cannot be read, the document is its own story.

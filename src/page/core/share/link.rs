@@ -5,8 +5,9 @@
 use crate::command::Selection;
 use crate::comparison::{SecondPane, linked};
 use crate::notices::Notice;
+use crate::received::Context;
 use crate::session::Session;
-use crate::share::stamp::{Expected, branch_parameter, compare};
+use crate::share::stamp::{Expected, compare};
 use crate::storage::entry::{Entry, with_own_base};
 use kernel::ids::Names;
 use kernel::time::Time;
@@ -35,13 +36,21 @@ pub struct Opened {
     pub stamp: Option<Expected>,
     /// The second pane of a comparison.
     pub beside: Option<SecondPane>,
+    pub context: Context,
 }
 
 impl Opened {
     /// A session without warnings.
     pub fn paused(session: Session) -> Opened {
         let (selection, warnings) = (Selection::Nothing, Vec::new());
-        Opened { session, selection, warnings, stamp: None, beside: None }
+        Opened {
+            session,
+            selection,
+            warnings,
+            stamp: None,
+            beside: None,
+            context: Context::default(),
+        }
     }
 
     /// Adds the second pane, or a warning if it cannot be opened.
@@ -65,7 +74,7 @@ pub fn fragment(session: &mut Session, selection: Selection) -> Result<String, L
     let digest = session.settle();
     let moment = LinkTarget {
         at: session.now(),
-        branch: branch_parameter(session.branch()),
+        branch: session.document().link_parameter(session.branch()),
         selected: name_of(selection, session.sim().names()),
         stamp: Some(Stamp { engine: kernel::REVISION, digest }),
     };
@@ -75,7 +84,7 @@ pub fn fragment(session: &mut Session, selection: Selection) -> Result<String, L
 /// The fragment of a link to the start of the run.
 pub fn to_the_start(session: &Session) -> Result<String, LinkError> {
     let text = session.document().to_text();
-    let branch = branch_parameter(session.branch());
+    let branch = session.document().link_parameter(session.branch());
     let moment = branch.map(|branch| LinkTarget {
         at: Time::ZERO,
         branch: Some(branch),
@@ -165,7 +174,8 @@ pub fn open_among(fragment: &str, own: &[Entry]) -> Result<Opened, String> {
     let beside = linked::open(fragment, own, &session);
     let loss = salvaged.loss.map(|loss| Notice::info(&loss.to_string(), None));
     let warnings = loss.into_iter().chain(warning).collect();
-    let mut opened = Opened { session, selection, warnings, stamp, beside: None };
+    let context = Context::of_link(fragment, &link);
+    let mut opened = Opened { session, selection, warnings, stamp, beside: None, context };
     opened.beside(beside);
     Ok(opened)
 }

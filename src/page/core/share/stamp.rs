@@ -5,7 +5,6 @@ use crate::session::Session;
 use crate::share::releases::ReleaseOffer;
 use kernel::REVISION;
 use kernel::time::Time;
-use scenario::BranchId;
 use scenario::checkpoints::Fingerprint;
 
 /// What a run should be like.
@@ -78,13 +77,5 @@ pub fn compare(
     match session.goal() {
         Some(_) => (None, expected),
         None => (expected.and_then(|it| it.verify(session, true)), None),
-    }
-}
-
-/// The text for a branch in a link: its number, or `None` for the trunk.
-pub fn branch_parameter(branch: BranchId) -> Option<String> {
-    match branch {
-        BranchId::Trunk => None,
-        BranchId::Branch(index) => Some((index + 1).to_string()),
     }
 }

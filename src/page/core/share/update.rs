@@ -16,7 +16,7 @@ use crate::share::command::{
 use crate::share::hosting::Audience;
 use crate::share::releases::{self};
 use crate::share::{
-    RefusedNote, SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, stamp, time_range,
+    RefusedNote, SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, time_range,
 };
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
@@ -41,8 +41,11 @@ impl Model {
             let digest =
                 (now && right.goal().is_none() && right.now() == left).then(|| right.settle());
             let (text, branch) =
-                (right.document().to_text(), stamp::branch_parameter(right.branch()));
+                (right.document().to_text(), right.document().link_parameter(right.branch()));
             fragment = ComparedScenario { text, branch, digest }.add_to(&fragment)?;
+        }
+        if self.has_views() {
+            fragment = scenario::link::in_view(&fragment, self.view());
         }
         let fragment = self.as_reply(fragment);
         Ok(self.with_finding(checkpoints::add(&fragment, catalogue::loaded())))
@@ -110,8 +113,11 @@ impl Model {
         let pane = self.panes.active_mut();
         let time_range = time_range::around(&mut pane.session, pane.timeline.moments());
         // A reply adds its note to those that it has got.
-        let is_received =
-            |note: &Note| pane.was_sent() && pane.session.opened().notes.contains(note);
+        let is_received = |note: &Note| {
+            pane.sent().is_some_and(|sent| {
+                sent.run_ids().filter_map(|id| sent.branch(id)).any(|run| run.notes.contains(note))
+            })
+        };
         let is_for_recipient = |(_, note): &(usize, &Note)| {
             note.at == pane.session.now() && note.node.is_none() && !is_received(note)
         };

@@ -138,7 +138,7 @@ impl Snapshot {
             Panel::StateMachine => self.graph.is_some(),
             Panel::History => self.asked,
             Panel::Services => !self.services.is_empty(),
-            Panel::Blocks | Panel::Promises | Panel::Statements | Panel::Request => {
+            Panel::Blocks | Panel::Statements | Panel::Request => {
                 Stage::of(self.scenario.pattern).is_design()
             }
             _ => true,

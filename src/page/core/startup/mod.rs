@@ -10,6 +10,7 @@ pub mod update;
 use crate::command::Selection;
 use crate::comparison::SecondPane;
 use crate::notices::Notice;
+use crate::received::Context;
 use crate::session::Session;
 use crate::share::link::Opened;
 use crate::share::stamp::Expected;
@@ -35,6 +36,7 @@ pub struct Startup {
     pub entry: Option<Entry>,
     /// The scenario for the second pane of a comparison, if there is one.
     pub beside: Option<SecondPane>,
+    pub context: Context,
 }
 
 impl Startup {
@@ -54,6 +56,7 @@ impl Startup {
             stamp: None,
             entry: None,
             beside: None,
+            context: Context::default(),
         }
     }
 }
@@ -83,9 +86,9 @@ pub struct PendingStartup {
 
 /// Opens a link, a file or a saved value.
 pub fn from(opened: Opened) -> Startup {
-    let Opened { session, selection, warnings, stamp, beside } = opened;
+    let Opened { session, selection, warnings, stamp, beside, context } = opened;
     let notices = warnings.into_iter().reduce(Notice::join).into_iter().collect();
-    Startup { selection, notices, stamp, beside, ..Startup::paused(session) }
+    Startup { selection, notices, stamp, beside, context, ..Startup::paused(session) }
 }
 
 /// Opens a stored value. Later changes are saved under its key if all of it could be opened.

@@ -144,7 +144,9 @@ impl Model {
             saved,
             early_actions: Vec::new(),
         };
+        let context = std::mem::take(&mut startup.context);
         let mut model = Model::new(startup, &stored, browser);
+        model.resume(context);
         if let Some(fragment) = sources.link().filter(|_| !passes_over && !opening.has_bad_link) {
             model.editor.opened_by(model.documents().0, fragment);
         }
@@ -152,7 +154,7 @@ impl Model {
             // Whoever has left the side panel open wants the tools.
             model.panels.offer_reading(model.panels.layout.hidden);
             if model.sharing.is_linked() {
-                model.panes.active_mut().receive(sources.link());
+                model.panes.active_mut().receive();
             }
         }
         model.opening = opening;
@@ -171,9 +173,15 @@ impl Model {
         opening.beside.take().into_iter().for_each(|it| self.add_second_pane(it));
         if opening.link.is_some() {
             opening.entry = self.look_for_work(&opening);
+            // A recipient's saved work is what they have got, or their reply.
+            let is_own = |entry: &Entry| {
+                format::decode(&entry.value).is_ok_and(|saved| saved.context.sent.is_none())
+            };
+            if opening.entry.as_ref().is_some_and(is_own) {
+                self.panes.active_mut().recognise_as_own();
+            }
         }
         if let Some(entry) = opening.entry {
-            self.panes.active_mut().recognise_as_own();
             self.saved.know(self.documents(), entry);
         }
         self.panes.active_mut().follow();
@@ -215,7 +223,7 @@ impl Model {
         match link::open_among(fragment, &[shown]) {
             Ok(opened) => {
                 self.replace_scenario(Startup { linked: true, ..startup::from(opened) });
-                self.panes.active_mut().receive(Some(fragment));
+                self.panes.active_mut().receive();
                 self.editor.opened_by(self.documents().0, fragment);
                 // The page may have written another address while the pattern was loaded.
                 self.emit(Effect::SetFragment(Some(fragment.into())));

@@ -28,7 +28,7 @@ pub fn save(left: &Session, right: Option<(&Session, Side, bool)>) -> SavedScena
 /// What is saved of a scenario that has not been run yet.
 pub fn unrun(document: &Scenario, branch: BranchId, at: Time) -> SavedScenario {
     let mut saved =
-        SavedScenario::new(SavedPane::new(document.to_text(), document.branch_name(branch)));
+        SavedScenario::new(SavedPane::new(document.to_text(), &document.branch_name(branch)));
     saved.at_us = at.0;
     saved
 }
@@ -41,7 +41,7 @@ fn pane(session: &Session, at: Time) -> SavedPane {
     SavedPane {
         stamp,
         story: session.story_to_save(),
-        ..SavedPane::new(document.to_text(), document.branch_name(session.branch()))
+        ..SavedPane::new(document.to_text(), &document.branch_name(session.branch()))
     }
 }
 
@@ -77,8 +77,12 @@ pub fn open(saved: &SavedScenario) -> Result<Opened, String> {
         let both = saved.faults_to_both;
         Ok((SecondPane { session: right, here, both, stamp }, warning))
     });
-    let mut opened =
-        Opened { warnings: warning.into_iter().collect(), stamp, ..Opened::paused(session) };
+    let mut opened = Opened {
+        warnings: warning.into_iter().collect(),
+        stamp,
+        context: saved.context.clone(),
+        ..Opened::paused(session)
+    };
     opened.beside(right.transpose());
     Ok(opened)
 }

@@ -12,13 +12,14 @@
 //! error, and callers leave the stored value as it is. Any new field must raise the version,
 //! because an older page would lose the field on its next save.
 //!
-//! Format 3 adds the `story` of a pane, and is written only if a pane has one.
+//! Format 4 adds the `context`: the view of a design, and what a reply replies to. Format 3 adds the `story` of a pane.
+//! Each is written only if it is needed.
 //! Format 1 has neither `stamp` nor `crashed`. It is read as format 2 without them, and stays as it is
 //! until the scenario is changed. Earlier versions of the page stored the text of a `.faultline` file; [`decode`] reads those too.
 //! This module uses no browser and no run.
 
 use super::file;
-use super::saved::{SavedScenario, VERSION, WITHOUT_STORY};
+use super::saved::{SavedScenario, VERSION, WITHOUT_CONTEXT, WITHOUT_STORY};
 
 /// The beginning of the values of all versions.
 const START: &str = "{\"faultline_saved\":";
@@ -26,7 +27,11 @@ const START: &str = "{\"faultline_saved\":";
 /// The text to be stored.
 pub fn encode(saved: &SavedScenario) -> String {
     let has_story = saved.panes.iter().any(|pane| pane.story.is_some());
-    let version = if has_story { VERSION } else { WITHOUT_STORY };
+    let version = match (saved.context != Default::default(), has_story) {
+        (true, _) => VERSION,
+        (false, true) => WITHOUT_CONTEXT,
+        (false, false) => WITHOUT_STORY,
+    };
     // This cannot fail: all fields are numbers, texts or lists.
     serde_json::to_string(&SavedScenario { version, ..saved.clone() }).unwrap_or_default()
 }
@@ -179,7 +184,7 @@ mod tests {
             crashed in any::<bool>(),
         ) -> SavedScenario {
             let active = (right && panes.len() == 2).into();
-            SavedScenario { version: VERSION, edited_ms, at_us, panes, active, faults_to_both, crashed }
+            SavedScenario { version: VERSION, edited_ms, at_us, panes, active, faults_to_both, crashed, context: Default::default() }
         }
     }
 

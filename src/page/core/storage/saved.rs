@@ -1,10 +1,13 @@
 //! What is saved of a scenario or a comparison. [`super::format`] and [`super::file`] write it.
 
+use crate::received::Context;
 use scenario::link::Stamp;
 use serde::{Deserialize, Serialize};
 
 /// The newest version of the format.
-pub const VERSION: u64 = 3;
+pub const VERSION: u64 = 4;
+/// The version in which a value without a context is written.
+pub const WITHOUT_CONTEXT: u64 = 3;
 /// The version in which a value without a story is written, so that older pages read it too.
 pub const WITHOUT_STORY: u64 = 2;
 
@@ -26,6 +29,12 @@ pub struct SavedScenario {
     /// Whether the page has panicked or hung on it: see [`super::crashed`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub crashed: bool,
+    #[serde(default, skip_serializing_if = "is_empty")]
+    pub context: Context,
+}
+
+fn is_empty(context: &Context) -> bool {
+    *context == Context::default()
 }
 
 /// What one pane shows.
@@ -69,6 +78,7 @@ impl SavedScenario {
             active: 0,
             faults_to_both: true,
             crashed: false,
+            context: Context::default(),
         }
     }
 
@@ -93,7 +103,7 @@ impl SavedPane {
 
     /// The lines that are compared.
     fn lines(&self) -> impl Iterator<Item = &str> {
-        self.scenario.lines().filter(|line| !line.starts_with("until "))
+        self.scenario.lines().filter(|line| !line.trim_start().starts_with("until "))
     }
 
     fn code(&self) -> impl Iterator<Item = &str> {

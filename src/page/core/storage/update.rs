@@ -21,7 +21,6 @@ use crate::storage::recent::{NAME, Recent, title_button};
 use crate::storage::saved::SavedScenario;
 use crate::storage::{convert, file, format, import};
 use compare::Side;
-use kernel::time::Time;
 
 /// The error message if a stored value has been deleted.
 const GONE: &str = "This scenario is no longer saved";
@@ -62,7 +61,7 @@ impl Model {
                     Ok((opened, text)) => {
                         self.open_given(opened);
                         // Somebody may have sent the file back, with comments and a review.
-                        self.panes.active_mut().receive(None);
+                        self.panes.active_mut().receive();
                         self.show_linked_recap(&text);
                     }
                     Err(reason) => {
@@ -204,7 +203,7 @@ impl Model {
 
     /// The documents in the panes.
     pub fn documents(&self) -> Documents {
-        let panes = [self.panes.on(Side::A), self.own_right_pane()];
+        let panes = [self.panes.on(Side::A), self.panes.on(Side::B)];
         let [left, right] = panes.map(|pane| Some(pane?.session.document_id()));
         (left.unwrap_or_default(), right)
     }
@@ -253,11 +252,8 @@ impl Model {
         let left = self.panes.on(Side::A).unwrap_or(self.panes.active());
         let both = self.comparison.pair().is_some_and(|pair| pair.both);
         let right = self.panes.on(Side::B).map(|pane| (&pane.session, self.panes.side(), both));
-        let mut saved = match self.preview().map(|_| left.session.work()) {
-            Some((document, branch)) => convert::unrun(&document, branch, Time::ZERO),
-            None => convert::save(&left.session, right),
-        };
-        saved.panes[0].story = left.session.story_to_save();
+        let mut saved = convert::save(&left.session, right);
+        saved.context = self.context();
         saved.edited_ms = edited_ms;
         saved
     }

@@ -27,10 +27,6 @@ pub struct Traffic {
 }
 
 impl Traffic {
-    pub(crate) fn schedule(&self) -> &Schedule {
-        &self.schedule
-    }
-
     pub(crate) fn show_ceiling(&mut self, ceiling: Ceiling) {
         self.ceiling = ceiling;
     }

@@ -102,11 +102,6 @@ impl Schedule {
         self.streams.iter().map(after_inputs).collect()
     }
 
-    /// Whether any input multiplies a load.
-    pub fn multiplies(&self) -> bool {
-        self.inputs.iter().any(|scheduled| matches!(scheduled.input, Input::Traffic(_)))
-    }
-
     /// Whether the traffic has risen for as long as a spike lasts, and has yet to fall.
     pub fn is_spiking(&self, now: Time) -> bool {
         let mut changes = self.inputs.iter().filter_map(|scheduled| match scheduled.input {

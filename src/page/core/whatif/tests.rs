@@ -234,7 +234,7 @@ promise charged at most once\nuntil 5s\n";
 
     assert!(follow(&mut model).unwrap().starts_with("Without the idempotency key"));
     assert_ne!(shown(&model).setup.statements, own.statements);
-    let (work, _) = model.panes.active().session.work();
+    let work = model.panes.active().session.document().alone();
     assert_eq!((&work.setup, work.branches.len()), (&own, 0));
 
     update(&mut model, Command::Undo);

@@ -59,7 +59,11 @@ impl Pane {
 impl Model {
     /// Whether the page proposes what to do next.
     pub fn advises(&self) -> bool {
-        !self.is_watched() && !self.panes.are_two() && self.panes.active().first_act().is_some()
+        !self.is_watched()
+            && !self.is_reading()
+            && self.view() == scenario::link::View::Break
+            && !self.panes.are_two()
+            && self.panes.active().first_act().is_some()
     }
 
     pub fn next_step(&self) -> Option<NextStep> {
@@ -149,9 +153,9 @@ impl Model {
 
     fn report_copied_table(&mut self, is_taken: bool) {
         let links = match self.link_audience() {
-            Audience::Everyone => "It has a link to each run",
-            Audience::ThisComputer => "Its links open only on this computer",
-            Audience::ThisFile => "It has no links, because this page is a file",
+            Audience::Everyone => "It opens by its link",
+            Audience::ThisComputer => "Its link opens only on this computer",
+            Audience::ThisFile => "It has no link, because this page is a file",
         };
         self.notify(match is_taken {
             true => Notice::info(&format!("The table is copied. {links}"), None),
@@ -228,7 +232,7 @@ impl Model {
         let now = row.until.min(pane.session.now());
         // Trying a change must not alter a user's own design.
         let edit = match pane.stage().is_design() && !pane.is_live() {
-            true => Edit::ShowExample(label, Rc::new(row), None),
+            true => Edit::Adopt(label, Rc::new(row)),
             false => Edit::Typed(Rc::new(Scenario { notes: shown.notes.clone(), ..row })),
         };
         self.seek(now);

@@ -2,6 +2,7 @@
 //!
 //! Frequent commands have a button; the others are in the menu [`more`].
 
+pub mod design;
 pub mod menu;
 pub mod more;
 pub mod received;
@@ -17,6 +18,7 @@ use page_core::panels::command::PanelCommand;
 use page_core::received::{Contribution, Summary};
 use page_core::shared::ByAddress;
 use page_core::storage::command::StorageCommand;
+use page_core::views::View;
 use scenario::Scenario;
 use scenario::sandbox::Mode;
 use scenario::titles;
@@ -49,6 +51,9 @@ pub struct Bar {
     pub news: Vec<Contribution>,
     /// Whether a phone hides the tools, if it has a button for that.
     pub is_reading: Option<bool>,
+    /// Whether the user has got the run to read.
+    pub is_read_only: bool,
+    pub design: Option<design::DesignBar>,
     /// The stories of the pattern.
     pub stories: ByAddress<Vec<Rc<Scenario>>>,
     pub run: Callback<Command>,
@@ -59,8 +64,10 @@ impl MemoView for Bar {
         let run = &self.run.reform(reserving_clipboard);
         let title = run.reform(|event: Event| Command::Edit(Edit::Title(value_of(&event))));
         let do_it = |command: Command| run.reform(move |_: MouseEvent| command.clone());
+        let is_own_design = self.design.as_ref().is_some_and(|design| design.is_own);
+        let shows_run = self.design.as_ref().is_none_or(|design| design.view == View::Break);
         html! {
-            <header class="bar">
+            <header class={classes!("bar", is_own_design.then_some("own"))}>
                 <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
                 <h1>{ "Faultline" }</h1>
                 <button type="button" class="pattern quiet-field" title="All patterns (G)"
@@ -73,10 +80,12 @@ impl MemoView for Bar {
                     { for self.edited.then_some(titles::ORIGIN) }
                 </span>
                 <input id="title" aria-describedby={self.edited.then_some("origin")} class="title quiet-field" aria-label="Title" placeholder="Untitled" title={&self.title}
-                    maxlength="120" value={typed("title", self.title.clone())} onchange={title} />
+                    readonly={self.is_read_only} tabindex={self.is_read_only.then_some("-1")} maxlength="120" value={typed("title", self.title.clone())} onchange={title} />
                 if let Some(question) = &self.question { <label for="title" class="question">{ question }</label> }
                 { stories(self) }
+                { for self.design.as_ref().map(|design| design.subject(self.is_read_only, run)) }
                 <span class="gap" />
+                { for self.design.as_ref().map(|design| design.tabs(run)) }
                 <button type="button" class="button plain unsaved" hidden={!self.has_unsaved_work}
                     title="This browser has not stored all your work"
                     onclick={do_it(Command::Storage(StorageCommand::Recent(true)))}>{ "Not saved" }</button>
@@ -87,7 +96,7 @@ impl MemoView for Bar {
                     { tool(icons::REDO, ["Redo", "Shift+Z"], self.redo.as_ref(), do_it(Command::Redo)) }
                 }
                 <span class="sent">{ for self.received.as_ref().map(|summary| received::contents(summary, run)) }</span>
-                <button type="button" class="button plain" id="note" title="Add a note at this moment"
+                <button type="button" class="button plain" id="note" hidden={!shows_run} title="Add a note at this moment"
                     onclick={do_it(Command::Notes(NoteCommand::Write(None)))}>{ "Note" }</button>
                 if let Some(is_reading) = self.is_reading {
                     <button type="button" class="button plain" id="edit" title="Show or hide the tools"
@@ -95,7 +104,7 @@ impl MemoView for Bar {
                         { if is_reading { "Edit" } else { "View" } }
                     </button>
                 }
-                { more::more(self.dark, self.has_legend, run) }
+                { more::more(self, run) }
                 <button type="button" class={classes!("button", "primary", self.replies.then_some("reply"))} id="share"
                     aria-label={if self.replies { "Reply" } else { "Share this moment" }} title="Make a link to this moment (S)"
                     onclick={do_it(Command::Share)}>

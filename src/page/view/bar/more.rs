@@ -2,27 +2,55 @@
 //! row to [`rows`].
 
 use crate::dom::standalone;
+use crate::view::bar::Bar;
 use crate::view::bar::menu::{Menu, Row, menu};
 use crate::view::controls::icon;
 use page_core::command::Command;
 use page_core::comparison::command::ComparisonCommand;
+use page_core::design::command::CanvasCommand;
 use page_core::importing::command::ImportCommand;
 use page_core::onboarding::command::TourCommand;
 use page_core::panels::command::PanelCommand;
 use page_core::panels::tab::Tab;
 use page_core::present::command::PresentCommand;
 use page_core::storage::command::StorageCommand;
+use page_core::views::View;
 use view::icons;
 use yew::prelude::*;
 
 /// The entries, from top to bottom.
-fn rows(dark: bool, has_legend: bool) -> Vec<Row> {
+fn rows(bar: &Bar) -> Vec<Row> {
+    let Bar { dark, has_legend, .. } = *bar;
     let row =
         |icon, name: &'static str, command| Row { icon, name: name.into(), command, class: "" };
     let (look, name) = if dark { (icons::SUN, "Light theme") } else { (icons::MOON, "Dark theme") };
-    let mut rows = Vec::from([
+    let mut rows = Vec::new();
+    if bar.is_read_only {
+        rows.push(row(icons::PEN, "Edit", Command::Panels(PanelCommand::Read(false))));
+    }
+    if let Some(design) = &bar.design {
+        let panel = |name, tab| row(icons::ASIDE, name, Command::Panels(PanelCommand::Turn(tab)));
+        rows.extend([
+            panel("Capacity and search", Tab::Break),
+            panel("Charts", Tab::Charts),
+            panel("Inspector", Tab::Inspect),
+            panel("Network and seed", Tab::Setup),
+        ]);
+        if design.view == View::Design {
+            rows.push(row(
+                icons::GRID,
+                "Arrange automatically",
+                Command::Canvas(CanvasCommand::UnpinAll),
+            ));
+        }
+    }
+    rows.extend([
         row(icons::BOOK, "About this pattern", Command::Panels(PanelCommand::Turn(Tab::About))),
-        row(icons::BESIDE, "Compare", Command::Comparison(ComparisonCommand::Choose(true))),
+        row(
+            icons::BESIDE,
+            if bar.design.is_some() { "Side by side" } else { "Compare" },
+            Command::Comparison(ComparisonCommand::Choose(true)),
+        ),
         row(icons::SCREEN, "Present", Command::Present(PresentCommand::Start)),
         row(
             icons::HELP,
@@ -50,10 +78,10 @@ fn rows(dark: bool, has_legend: bool) -> Vec<Row> {
     rows
 }
 
-pub fn more(dark: bool, has_legend: bool, run: &Callback<Command>) -> Html {
+pub fn more(bar: &Bar, run: &Callback<Command>) -> Html {
     // `static/boot.js` shows this once the page can be loaded without a network.
     let foot =
         html! { <p class="offline">{ icon(icons::CHECK) }<span>{ "Works offline" }</span></p> };
     let button = icon(icons::DOTS);
-    menu(Menu { id: "more", name: "More".into(), button, rows: rows(dark, has_legend), foot }, run)
+    menu(Menu { id: "more", name: "More".into(), button, rows: rows(bar), foot }, run)
 }

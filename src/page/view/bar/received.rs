@@ -55,8 +55,8 @@ pub fn news(added: &[Contribution], run: &Callback<Command>) -> Html {
 
 fn when(place: Place) -> String {
     match place {
-        Place::Panel(_) => String::new(),
+        Place::Panel(_) | Place::Table(_) | Place::Design => String::new(),
         Place::Moment(at) => format!("{} ", text::clock(at)),
-        Place::OtherBranch(_, at) => format!("{}, other branch ", text::clock(at)),
+        Place::OtherBranch(_, at) => format!("{}, other run ", text::clock(at)),
     }
 }

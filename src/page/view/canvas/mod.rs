@@ -1,4 +1,4 @@
-//! The canvas on which a design is drawn: the palette above the diagram, the popover of a card or an edge, and the steps
+//! The canvas on which a design is drawn: the palette, the promises, the popover of a card or an edge, and the steps
 //! of a request. What they contain is in the chunk `tools`.
 
 mod advanced;
@@ -6,16 +6,16 @@ mod chips;
 mod fields;
 pub mod palette;
 pub mod popover;
+pub mod promises;
 mod settings;
 pub mod steps;
+pub mod strip;
 
 use crate::view::props::Page;
-use page_core::command::Command;
-use page_core::design::command::CanvasCommand;
 use yew::prelude::*;
 
 impl Page<'_> {
-    /// The row of the palette, which has its height before its buttons are loaded.
+    /// The column of the palette, which has its width before its buttons are loaded.
     pub fn palette(&self) -> Html {
         html! {
             if self.model.designs() {
@@ -24,37 +24,24 @@ impl Page<'_> {
         }
     }
 
-    /// What the gestures on the canvas do now.
-    pub fn canvas_hint(&self) -> Html {
-        match self.model.selected_block() {
-            _ if self.model.arranges() => html! {
-                <><b>{ "Arranging." }</b>{ " Drag a card to move and pin it, or use Shift and the arrow keys. Esc ends this." }</>
-            },
-            Some(name) => html! {
-                <>{ "New blocks are connected to " }<b>{ name }</b>{ ". Delete removes it." }</>
-            },
-            None if !self.model.selected_blocks().is_empty() => {
-                html! { "Drag the selected cards to move them, or use Shift and the arrow keys. Esc ends the selection." }
-            }
-            None if self.pane().flow.is_some() => {
-                html! { "New blocks and calls become steps of this request." }
-            }
-            None => {
-                html! { "Choose a request to edit its steps. Drag from ○ to add a call, or drag a card to partition it." }
-            }
-        }
+    /// Whether the form has a column of its own. A larger design needs that room to stay legible, so there the form floats.
+    pub fn has_form_column(&self) -> bool {
+        const BLOCKS_MAX: usize = 7;
+        let design = self.pane().session.architecture();
+        self.model.designs() && design.is_some_and(|design| design.blocks.len() <= BLOCKS_MAX)
     }
 
-    /// The button that puts a story on the canvas, and takes it off again.
-    pub fn story_switch(&self) -> Html {
-        let edits = self.model.designs();
-        let onclick =
-            self.send.run.reform(move |_| Command::Canvas(CanvasCommand::EditStory(!edits)));
+    /// The row above the canvas.
+    pub fn canvas_strip(&self) -> Html {
+        html! { <>{ self.tool(|tools| tools.canvas_strip) }{ self.finder() }</> }
+    }
+
+    /// The row below it.
+    pub fn promises(&self) -> Html {
         html! {
-            if self.model.can_design() && self.model.shows_story() {
-                <button type="button" class="button mode" aria-pressed={edits.to_string()}
-                    aria-label="Edit on the canvas" title="Edit on the canvas" {onclick}>{ "Edit" }</button>
-            }
+            <div class="promises" role="group" aria-label="Promises">
+                if self.model.view() == page_core::views::View::Design { { self.tool(|tools| tools.promises) } }
+            </div>
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The popover of a card or an edge: its usual settings, all the others, and its faults.
+//! The popover of a card or an edge: its usual settings, and all the others.
 
 use crate::view::canvas::advanced::Advanced;
 use crate::view::canvas::fields::{Fields, keep_deletion};
@@ -16,13 +16,13 @@ use scenario::Scenario;
 use std::rc::Rc;
 use yew::prelude::*;
 
-const SECTIONS: [(Section, &str); 3] =
-    [(Section::Settings, "Settings"), (Section::Advanced, "Advanced"), (Section::Faults, "Faults")];
+const SECTIONS: [(Section, &str); 2] =
+    [(Section::Settings, "Settings"), (Section::Advanced, "Advanced")];
 
-/// What the popover contains. `faults` is the menu that the part has outside the canvas.
-pub fn popover(page: &Page, part: Part, faults: Html) -> Html {
+/// What the popover contains.
+pub fn popover(page: &Page, part: Part) -> Html {
     let (canvas, pane, run) = (&page.model.canvas, page.pane(), &page.send.run);
-    let Some(diagram) = pane.diagram.as_ref() else { return faults };
+    let Some(diagram) = pane.diagram.as_ref() else { return html! {} };
     let button = |(section, label): (Section, &'static str)| {
         html! {
             <button type="button" aria-pressed={(section == canvas.section()).to_string()}
@@ -50,7 +50,7 @@ pub fn popover(page: &Page, part: Part, faults: Html) -> Html {
     html! {
         <div class="popover" onkeydown={keep_deletion}>
             <div class="sections">{ for SECTIONS.map(button) }</div>
-            if canvas.section() == Section::Faults { { faults } } else { { memo(form) } }
+            { memo(form) }
             if let Some(sentence) = canvas.refusal() {
                 <p class="error" role="alert">{ sentence.as_str() }</p>
             }

@@ -9,7 +9,6 @@ use page_core::comparison::command::ComparisonCommand;
 use page_core::comparison::divergence::word;
 use page_core::comparison::names::name;
 use page_core::pane::Pane;
-use page_core::review::command::ReviewCommand;
 use scenario::Difference;
 use view::{icons, text};
 use yew::prelude::*;
@@ -37,37 +36,17 @@ pub fn summary(pair: &Pair, openers: Html, notices: Html, run: &Callback<Command
                     </button>
                 }
             </p>
-            if let Some(preview) = &pair.preview {
-                <button type="button" class="button primary" aria-label="Apply this fix" title={preview.fix.title.clone()}
-                    onclick={run.reform(|_| Command::Review(ReviewCommand::ApplyPreview))}>{ "Apply" }</button>
-                <button type="button" class="button" title="Return to your design as it is (Esc)"
-                    onclick={act(ComparisonCommand::End)}>{ "Discard" }</button>
-            } else {
-                <label class="switch both">
-                    <input type="checkbox" role="switch" checked={pair.both} onchange={both} />
-                    { "Faults to both" }
-                </label>
-                <button type="button" class="button" title="Choose the scenario on the right"
-                    onclick={act(ComparisonCommand::Choose(true))}>{ "Beside …" }</button>
-                <button type="button" class="button" title="Close the other scenario (Esc)"
-                    onclick={act(ComparisonCommand::End)}>{ icon(icons::CLOSE) }{ "End" }</button>
-            }
+            <label class="switch both">
+                <input type="checkbox" role="switch" checked={pair.both} onchange={both} />
+                { "Faults to both" }
+            </label>
+            <button type="button" class="button" title="Choose the scenario on the right"
+                onclick={act(ComparisonCommand::Choose(true))}>{ "Beside …" }</button>
+            <button type="button" class="button" title="Close the other scenario (Esc)"
+                onclick={act(ComparisonCommand::End)}>{ icon(icons::CLOSE) }{ "End" }</button>
             { openers }
             <div class="pair-notices">{ notices }</div>
         </section>
-    }
-}
-
-/// The heading of a pane while a fix is previewed.
-pub fn preview_head(side: Side, fix: &str) -> Html {
-    let title = match side {
-        Side::A => "Your design".into(),
-        Side::B => format!("Preview: {fix}"),
-    };
-    html! {
-        <header class="side-head">
-            <span class="side-name" title={title.clone()}><span class="title">{ title }</span></span>
-        </header>
     }
 }
 

@@ -18,8 +18,7 @@ use yew::prelude::*;
 
 impl Page<'_> {
     /// The stage, or two next to each other.
-    pub fn stages(&self) -> Html {
-        let notices = notices::notices(&self.model.notices, &self.send.run);
+    pub fn stages(&self, notices: Html) -> Html {
         let pair = self.model.comparison.pair();
         let describe = self.model.panes.both().map(names::settings);
         let half = |side: Side, notices: Html| {
@@ -28,14 +27,11 @@ impl Page<'_> {
             html! {
                 <div class={classes!("half", (side == self.model.panes.side()).then_some("here"))} {key}>
                     <div>
-                        if let Some(preview) = self.model.preview() {
-                            { heads::preview_head(side, &preview.fix.title) }
-                        } else if let Some((panes, describe)) = head {
+                        if let Some((panes, describe)) = head {
                             { heads::head(panes, side, side == self.model.panes.side(), describe, &self.send.run) }
                         }
                     </div>
                     { self.whole_stage(side, notices) }
-                    { self.tool(|tools| tools.decision) }
                 </div>
             }
         };
@@ -46,7 +42,7 @@ impl Page<'_> {
                 </div>
             },
             Some(pair) => html! {
-                <div class={classes!("stages", "two", pair.preview.as_ref().map(|_| "previewing"))}>
+                <div class="stages two">
                     { heads::summary(pair, self.openers(), notices, &self.send.run) }
                     { half(Side::A, notices::notices(&[], &self.send.run)) }
                     { half(Side::B, notices::notices(&[], &self.send.run)) }

@@ -23,14 +23,14 @@ pub fn branches(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
 }
 
 fn row(snapshot: &Snapshot, branch: BranchId, run: &Callback<Command>) -> Html {
-    let name = snapshot.document.branch_name(branch).to_string();
+    let name = snapshot.document.branch_name(branch);
     let shown = branch == snapshot.branch;
     let (key, leaves) = match branch {
-        BranchId::Trunk => (0, String::new()),
         BranchId::Branch(index) => {
             let from = snapshot.document.branches[index].from;
             (index + 1, format!("from {}", text::clock(from)))
         }
+        _ => (0, String::new()),
     };
     html! {
         <li {key} class={classes!(shown.then_some("shown"))}>

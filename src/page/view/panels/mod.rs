@@ -6,7 +6,6 @@ pub mod about;
 pub mod branches;
 pub mod charts;
 pub mod compared;
-pub mod design;
 pub mod diagram;
 pub mod edge;
 pub mod events;
@@ -34,7 +33,7 @@ use crate::view::panels::about::About;
 use crate::view::panels::diagram::StateMachine;
 use crate::view::panels::section::{SectionContext, section};
 use crate::view::panels::setup::Setup;
-use crate::view::{review, search};
+use crate::view::search;
 use page_core::command::Command;
 use page_core::design::requests::StepList;
 use page_core::docs::Docs;
@@ -155,13 +154,7 @@ impl Side {
                     { self.panels(context) }
                 </>
             },
-            Tab::Steps => html! {
-                <>
-                    { self.other_panel(Panel::Blocks) }
-                    { self.panel(context, Panel::Promises) }
-                    <div class="flow-foot">{ for self.review.iter().map(|panel| review::summary(panel, &self.run)) }</div>
-                </>
-            },
+            Tab::Steps => self.other_panel(Panel::Blocks),
             // The search panel is rendered separately, because it always exists.
             Tab::Break => html! {},
             _ => self.panels(context),
@@ -220,7 +213,6 @@ impl Side {
             Panel::Situation => situation::situation(snapshot, self.layout.silent, run),
             Panel::Blocks => steps(self.steps.as_ref(), run),
             Panel::Request => request::request(snapshot, run),
-            Panel::Promises => design::promises(snapshot, run),
             Panel::Statements => {
                 match (self.editor, &snapshot.editor, snapshot.scenario.pattern.language()) {
                     (Some(view), Some(shown), Some(language)) => (view.0.0)(shown, language, run),

@@ -23,7 +23,7 @@ pub fn tabs(targets: [Tab; 4], open: Tab, run: &Callback<Command>) -> Html {
                 aria-selected={selected.to_string()} aria-controls={body}>{ main.name() }</button>
         }
     };
-    let commands = targets.map(PanelCommand::TurnMain).to_vec();
+    let commands = targets.map(PanelCommand::TurnMain).map(Command::Panels).to_vec();
     let put_away = run.reform(|_: MouseEvent| Command::Panels(PanelCommand::Toggle));
     html! {
         <div class="tab-row" key="tabs">
@@ -47,7 +47,7 @@ pub fn views(views: &[Tab], open: Tab, run: &Callback<Command>) -> Html {
                 aria-checked={(view == open).to_string()}>{ view.name() }</button>
         }
     };
-    let commands = views.iter().copied().map(PanelCommand::Turn).collect();
+    let commands = views.iter().copied().map(PanelCommand::Turn).map(Command::Panels).collect();
     let at = views.iter().position(|it| *it == open).unwrap_or(0);
     html! {
         if views.len() > 1 {
@@ -60,8 +60,8 @@ pub fn views(views: &[Tab], open: Tab, run: &Callback<Command>) -> Html {
 }
 
 /// Arrow keys go to the next button of a row, Home and End to the first and the last.
-fn arrow_keys(
-    commands: Vec<PanelCommand>,
+pub fn arrow_keys(
+    commands: Vec<Command>,
     at: usize,
     run: &Callback<Command>,
 ) -> Callback<KeyboardEvent> {
@@ -83,7 +83,7 @@ fn arrow_keys(
         };
         event.prevent_default();
         if let Some(command) = commands.get(next) {
-            run.emit(Command::Panels(command.clone()));
+            run.emit(command.clone());
         }
     })
 }

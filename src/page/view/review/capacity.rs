@@ -8,8 +8,8 @@ use view::geometry::Rect;
 use yew::prelude::*;
 
 use crate::view::picture::{fitted, group, picture};
-use crate::view::review::findings::typeset;
 use crate::view::review::job::{job, word};
+use crate::view::review::typeset;
 
 const TITLE: &str = "Capacity";
 

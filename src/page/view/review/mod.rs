@@ -1,146 +1,103 @@
-//! The review of a design in the tab Test: why its run breaks a promise, the changes that keep the promise, its
-//! findings and its capacity.
+//! The review of a design: below its table, the findings as suggested questions, with their repairs as suggested options.
 
-mod capacity;
+pub mod capacity;
 mod decision;
-mod faults;
-pub mod findings;
+mod findings;
 pub mod job;
-mod standing;
-
-pub use standing::summary;
 
 use crate::view::memo::memo_of;
-use crate::view::review::findings::typeset;
-use crate::view::review::job::job;
+use kernel::prose;
 use page_core::command::Command;
-use page_core::decision_table::command::DecisionCommand;
 use page_core::review::command::ReviewCommand;
 use page_core::review::crew::Status;
-use page_core::review::shown::{FixCard, FixList, ReviewPanel};
+use page_core::review::findings::FindingList;
+use page_core::review::shown::{FaultTable, HEADING, ReviewPanel};
 use page_core::shared::ByAddress;
 use page_core::workers::pool::Job;
-use review::why::{Chain, Step};
-use view::text;
 use yew::prelude::*;
 
-/// The panel. It is not rendered again while only the run moves.
-pub fn panel(panel: &ByAddress<ReviewPanel>, run: &Callback<Command>) -> Html {
-    let (panel, run) = (panel.clone(), run.clone());
-    memo_of(panel.clone(), move || sections(&panel, &run))
-}
-
-fn sections(panel: &ReviewPanel, run: &Callback<Command>) -> Html {
-    let act = &run.reform(Command::Review);
-    let about_run = html! {
-        <>
-            <div>{ for panel.why.as_ref().map(|(status, chain)| why(status, chain.as_deref(), act)) }</div>
-            <div>{ for panel.fixes.as_ref().map(|it| fixes(it, act)) }</div>
-        </>
-    };
-    // Above a finding or a cell that is opened, these would push it away from under the pointer.
-    let is_example = panel.example.is_some();
-    let (above, within) = if is_example { (html! {}, about_run) } else { (about_run, html! {}) };
-    html! {
-        <div class="review">
-            <div>{ above }</div>
-            <div>{ faults::section(panel, &within, act) }</div>
-            <div>{ capacity::section(panel.capacity.as_ref(), act) }</div>
-        </div>
-    }
-}
-
-fn why(status: &Status, chain: Option<&Chain>, act: &Callback<ReviewCommand>) -> Html {
-    let step = |(index, step): (usize, &Step)| {
+/// The line that unfolds the findings, and those. `subject` is what the review is called.
+pub fn suggestions(
+    panel: &ByAddress<ReviewPanel>,
+    subject: String,
+    run: &Callback<Command>,
+) -> Html {
+    let (panel, act) = (panel.clone(), run.reform(Command::Review));
+    memo_of((panel.clone(), subject.clone()), move || {
+        let table = panel.faults.as_ref();
+        let status = table.map_or(&Status::Waiting, |table| &table.status);
+        let list = panel.recalled.as_ref().or(table.map(|table| &table.findings));
+        let is_unfolded = panel.is_unfolded;
         html! {
-            <li>
-                <button type="button" onclick={act.reform(move |_| ReviewCommand::ShowStep(index))}>
-                    <span class="number">{ index + 1 }</span>
-                    { typeset(&step.text) }{ " " }
-                    <span class="detail">{ typeset(&step.detail) }</span>
-                    <span class="at">{ text::clock(step.at) }</span>
+            <section class="review suggestions" aria-label="Review" data-status={job::word(status)}>
+                <button type="button" class="action fold" id={HEADING} aria-expanded={is_unfolded.to_string()}
+                    onclick={act.reform(move |_| ReviewCommand::Unfold(!is_unfolded))}>
+                    <span aria-live="polite">{ format!("{subject} {}", state(status, list)) }</span>
                 </button>
-            </li>
+                if is_unfolded {
+                    <div>{ for table.map(|table| verdict(table, &act)) }</div>
+                    <div>{ for panel.recalled.as_ref().map(|list| html! { <p class="help">{ &list.headline }</p> }) }</div>
+                    <div>{ for list.map(|list| findings::findings(list, &panel.questions, &act)) }</div>
+                }
+            </section>
         }
+    })
+}
+
+fn state(status: &Status, list: Option<&FindingList>) -> String {
+    let Some(list) = list.filter(|_| *status == Status::Done) else {
+        return if status.is_halted() { "is not finished" } else { "is looking for questions…" }
+            .into();
     };
-    html! {
-        <section class="panel" aria-label="Why" data-status={job::word(status)}>
-            <h2>{ "Why" }</h2>
-            if let Some(chain) = chain {
-                <ol class="causes">{ for chain.steps.iter().enumerate().map(step) }</ol>
-            } else {
-                <p class="help">{ "Tracing the violation back to its cause." }</p>
-                { job(Job::Why, status, None, act) }
-            }
-        </section>
+    let open = || list.cards.iter().filter(|card| !card.ruling.is_accepted);
+    match (open().filter(|card| card.is_kept == Some(false)).count(), open().count()) {
+        _ if list.nothing_ran => "found that no request ran".into(),
+        (0, 0) => "has no open finding".into(),
+        (0, count) => format!("has {}", prose::count(count, "finding")),
+        (count, _) => format!("suggests {}", prose::count(count, "question")),
     }
 }
 
-fn fixes(list: &FixList, act: &Callback<ReviewCommand>) -> Html {
-    let title = "Changes that keep the promise";
-    html! {
-        <section class="panel" aria-label={title} data-status={job::word(&list.status)}>
-            <h2>{ title }</h2>
-            <p class="help" aria-live={(list.status != Status::Running).then_some("polite")}>{ &list.summary }</p>
-            { job(Job::Fixes, &list.status, Some((list.permille as usize, 1_000)), act) }
-            { paragraphs("advice", &list.advice) }
-            { for list.story.iter().map(story) }
-            <ul class="fixes">
-                { for list.fixes.iter().enumerate().map(|(index, it)| fix(index, it, act)) }
-            </ul>
-            { paragraphs("question", &list.questions) }
-            <p class="help">{ typeset(list.unhelpful.as_deref().unwrap_or_default()) }</p>
-        </section>
-    }
-}
-
-/// A new tab leaves the design, its review and its undo history as they are.
-fn story((name, address): &(String, String)) -> Html {
-    html! {
-        <a class="cure-story" href={address.clone()} target="_blank" rel="noopener" title="Opens in a new tab">{ format!("Story: {name}") }</a>
-    }
-}
-
-fn fix(index: usize, card: &FixCard, act: &Callback<ReviewCommand>) -> Html {
-    let button = |name: &'static str, command: fn(usize) -> ReviewCommand| {
-        html! {
-            <button type="button" class="action" aria-label={format!("{name}: {}", card.headline)}
-                onclick={act.reform(move |_| command(index))}>{ name }</button>
-        }
+/// What has to be read before the findings.
+fn verdict(
+    FaultTable { status, stage, progress, findings: list }: &FaultTable,
+    act: &Callback<ReviewCommand>,
+) -> Html {
+    let headline = match status {
+        _ if list.nothing_ran => list.headline.clone(),
+        Status::Running | Status::Waiting => format!("{stage}…"),
+        Status::Done if !list.cards.is_empty() => String::new(),
+        _ => list.headline.clone(),
     };
-    html! {
-        <li key={index}>
-            <strong>{ typeset(&card.headline) }</strong>
-            { for card.lines.iter().map(|it| html! { <code>{ it }</code> }) }
-            <div class="price">
-                { paragraphs("consequence", &card.notes) }
-                { paragraphs("warning", &card.warnings) }
-                { for card.story.iter().map(story) }
-                <details><summary>{ "Where it holds" }</summary>{ paragraphs("range", &card.range) }</details>
-            </div>
-            <p class="support">{ card.support.clone().unwrap_or_default() }</p>
-            <div class="choices">
-                { button("Add as option", |index| ReviewCommand::Decision(DecisionCommand::AddFix(index))) }
-                { button("Compare", ReviewCommand::Compare) }{ button("Apply", ReviewCommand::Apply) }
-            </div>
-        </li>
-    }
-}
-
-fn paragraphs(class: &'static str, texts: &[String]) -> Html {
-    html! { <div>{ for texts.iter().map(|text| html! { <p {class}>{ with_code(text) }</p> }) }</div> }
-}
-
-/// A text whose parts between backticks are code.
-fn with_code(text: &str) -> Html {
-    let parts = text.split('`').zip([false, true].into_iter().cycle());
-    parts
-        .map(|(part, is_code)| {
-            if is_code {
-                html! { <code>{ part }</code> }
-            } else {
-                part.into()
-            }
+    let changes = [
+        ("resolved", "Resolved by the last edit", &list.changes.resolved),
+        ("changed", "Changed, but the promise still breaks", &list.changes.changed),
+        ("unconfirmed", "Gone, but not confirmed as resolved", &list.changes.unconfirmed),
+    ];
+    let gone = changes.into_iter().flat_map(|(outcome, label, titles)| {
+        titles.iter().map(move |title| {
+            html! { <p class="outcome" data-outcome={outcome}>{ format!("{label}: {}", typeset(title)) }</p> }
         })
-        .collect()
+    });
+    html! {
+        <>
+            <p class={if list.nothing_ran { "nothing-ran" } else { "help" }}>{ typeset(&headline) }</p>
+            <div>{ job::job(Job::Faults, status, *progress, act) }</div>
+            <p class="help">{ for list.caveat.as_deref().map(typeset) }</p>
+            <div>{ for gone }</div>
+        </>
+    }
+}
+
+/// A text with the arrows of edges as they are drawn, and with no line break between a number and its unit of time.
+pub fn typeset(text: &str) -> String {
+    let mut typeset = String::new();
+    for (index, word) in text.replace("<->", "↔").replace("->", "→").split(' ').enumerate() {
+        let is_unit = matches!(word.trim_end_matches(['.', ',', ';']), "s" | "ms" | "min");
+        if index > 0 {
+            typeset.push(if is_unit { '\u{a0}' } else { ' ' });
+        }
+        typeset += word;
+    }
+    typeset
 }

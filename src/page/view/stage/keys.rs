@@ -41,7 +41,7 @@ pub fn pressed(
         }
         let target = under(&element);
         let cutting = matches!(element.closest(".cutting"), Ok(Some(_)));
-        let arranging = matches!(element.closest(".arranging, .movable"), Ok(Some(_)));
+        let arranging = matches!(element.closest(".movable"), Ok(Some(_)));
         let command = match (event.key().as_str(), arrow(&event.key())) {
             (key @ ("Enter" | " "), _) => match target {
                 Target::Node(id) if cutting && key == "Enter" => {

@@ -11,14 +11,18 @@ use crate::view::stage::architecture::tools::{self, Finder};
 use crate::view::stage::verdict;
 use compare::Side;
 use page_core::command::Command;
+use page_core::command::Selection;
+use page_core::decision_table::command::DecisionCommand;
 use page_core::pane::Pane;
 use page_core::panels::command::PanelCommand;
 use page_core::panels::tab::Tab;
+use page_core::review::command::ReviewCommand;
 use page_core::sandbox::faults;
 use page_core::shared::{Declared, tone_class};
 use page_core::stage::Stage;
 use page_core::stage::command::StageCommand;
 use pattern::declare::Info;
+use view::geometry::Point;
 use view::stage::zoom::Zoom;
 use view::timeline::message_kinds::MessageKinds;
 use view::{glyphs, icons};
@@ -36,6 +40,12 @@ impl Page<'_> {
                 <div>if zooms { { memo(ZoomButtons { fits, run: run.clone() }) } }</div>
             </>
         }
+    }
+
+    /// The field that finds the blocks of the active pane.
+    pub fn finder(&self) -> Html {
+        let finder = |diagram| memo(Finder::of(diagram, true, &self.send.run));
+        self.pane().diagram.as_ref().map(finder).unwrap_or_default()
     }
 
     /// The row above a pane's stage.
@@ -59,12 +69,16 @@ impl Page<'_> {
                         None => Vec::new(),
                     },
                     stage: pane.stage(),
+                    blocks: pane.diagram.iter().flat_map(|diagram| &diagram.plan.cards).map(|card| card.title.clone()).collect(),
                     is_second: side == Side::B,
                     offers_fit: pane.gestures.zoom() != Zoom::FIT && !self.model.panels.has_legend && !pane.stage().is_design(),
                     run: run.clone(),
                 }) }
-                { self.story_switch() }
-                if !is_compared { { self.openers() } }
+                if self.model.can_keep_question() {
+                    <button type="button" class="button keep" title="Add these faults to the table in Compare"
+                        onclick={run.reform(|_| Command::Review(ReviewCommand::Decision(DecisionCommand::KeepQuestion)))}>{ "Keep as a question" }</button>
+                }
+                if !is_compared && !self.model.has_views() { { self.openers() } }
             </>
         }
     }
@@ -161,6 +175,8 @@ struct Tools {
     /// The label and the script of each fault that the pattern declares.
     scripted: Vec<(String, String)>,
     stage: Stage,
+    /// The titles of a design's cards.
+    blocks: Vec<String>,
     is_second: bool,
     /// Whether the stage is zoomed in, and no other button ends that.
     offers_fit: bool,
@@ -203,14 +219,24 @@ impl Tools {
             .scripted
             .iter()
             .map(|(label, script)| row(icons::FLAG, label, Command::Inject(script.clone())));
-        let search = if self.stage.is_design() {
-            "Review: try every fault…"
-        } else {
-            "Search with random faults…"
+        let blocks = self.blocks.iter().enumerate().map(|(card, title)| {
+            row(
+                icons::FLAG,
+                &format!("{title}…"),
+                Command::Open(Selection::NodeGroup(card), Point::default()),
+            )
+        });
+        let (search, opened) = match self.stage.is_design() {
+            true => {
+                ("Let the review suggest faults…", Command::View(page_core::views::View::Compare))
+            }
+            false => {
+                ("Search with random faults…", Command::Panels(PanelCommand::TurnMain(Tab::Break)))
+            }
         };
         let tools = [
             row(icons::CUT, "Draw across links to cut them", Command::ToggleCutTool),
-            row(icons::DIE, search, Command::Panels(PanelCommand::TurnMain(Tab::Break))),
+            row(icons::DIE, search, opened),
         ];
         let subject = if self.stage.is_design() {
             "a block or an edge"
@@ -221,7 +247,7 @@ impl Tools {
             id: if self.is_second { "faults-2" } else { "faults" },
             name: "Faults".into(),
             button: html! { <>{ "Faults" }{ icon(icons::MORE) }</> },
-            rows: scripted.chain(tools).collect(),
+            rows: scripted.chain(blocks).chain(tools).collect(),
             foot: html! { <p class="help">{ format!("Press {subject} for its own faults.") }</p> },
         };
         menu(faults, &self.run)

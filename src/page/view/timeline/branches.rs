@@ -37,8 +37,8 @@ fn ghost(ghost: &BranchLane, scale: &Scale, top: f64, row: f64) -> Html {
     // A name near the right edge moves to the left, so that it is fully visible.
     let name_at = (left + 10.0).min(scale.right - width).max(scale.left);
     let branch = match ghost.branch {
-        BranchId::Trunk => 0,
         BranchId::Branch(index) => index + 1,
+        _ => 0,
     };
     html! {
         <g key={branch.to_string()} class="ghost" data-course={branch.to_string()}>

@@ -183,12 +183,12 @@ fn moment(
 /// The list of branches.
 fn branch_ids(props: &Transport) -> Html {
     let document = &props.document;
-    if document.branches.is_empty() {
+    if document.branches.is_empty() || matches!(props.branch, BranchId::Trial(_)) {
         return html! {};
     }
     let branch_ids: Vec<BranchId> = document.branch_ids().collect();
     let options = branch_ids.iter().enumerate().map(|(index, branch)| {
-        option(&index.to_string(), document.branch_name(*branch), *branch == props.branch)
+        option(&index.to_string(), &document.branch_name(*branch), *branch == props.branch)
     });
     let options: Html = options.collect();
     let onchange = props.run.reform(move |event: Event| {

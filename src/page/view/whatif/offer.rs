@@ -4,7 +4,6 @@ use crate::view::memo::{MemoView, memo};
 use crate::view::props::Page;
 use page_core::command::Command;
 use page_core::sandbox::lesson::Lesson;
-use page_core::stage::Stage;
 use page_core::whatif::command::WhatIfCommand;
 use page_core::whatif::{CARD, NextStep, TOGGLE};
 use yew::prelude::*;
@@ -20,7 +19,7 @@ pub fn offer(page: &Page) -> Html {
         lesson: if is_done { Lesson::of(page.pane()) } else { None },
         step,
         is_open: model.whatif.is_open(),
-        stage: page.pane().stage(),
+        has_table: !page.pane().stage().is_design() || model.shows_story(),
         run: page.send.run.clone(),
     })
 }
@@ -30,7 +29,8 @@ struct Offer {
     step: Option<NextStep>,
     lesson: Option<Lesson>,
     is_open: bool,
-    stage: Stage,
+    /// A user's own design has its table in Compare.
+    has_table: bool,
     run: Callback<Command>,
 }
 
@@ -47,8 +47,6 @@ impl MemoView for Offer {
             }
             _ => (None, None),
         };
-        // “What if” is the table of a design's questions and options.
-        let toggle = if self.stage.is_design() { "Changes" } else { "What if" };
         html! {
             <div class={classes!("offer", sentence.map(|_| "made"))} role="group" aria-label="Next step">
                 // A long sentence scrolls, and Safari gives a scrolling element no focus by itself.
@@ -59,9 +57,11 @@ impl MemoView for Offer {
                 if let Some((label, title, command)) = main {
                     <button type="button" class="button primary" {title} onclick={press(command)}>{ label }</button>
                 }
-                <button type="button" class="button" id={TOGGLE} aria-expanded={self.is_open.to_string()}
-                    aria-controls={self.is_open.then_some(CARD)} title="The same faults, with each change"
-                    onclick={press(Command::WhatIf(WhatIfCommand::Show(!self.is_open)))}>{ toggle }</button>
+                if self.has_table {
+                    <button type="button" class="button" id={TOGGLE} aria-expanded={self.is_open.to_string()}
+                        aria-controls={self.is_open.then_some(CARD)} title="The same faults, with each change"
+                        onclick={press(Command::WhatIf(WhatIfCommand::Show(!self.is_open)))}>{ "What if" }</button>
+                }
             </div>
         }
     }

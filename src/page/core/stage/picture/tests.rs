@@ -160,7 +160,7 @@ fn a_place_is_in_the_text_and_lasts_as_long_as_its_partition() {
 
     session.edit(Edit::Require("election-safety", true)).expect("a property");
     session.edit(Edit::Retime(0, Time(800_000))).expect("an action");
-    session.regard_as_watched();
+    session.set_presented(true);
     act(&mut session, &mut picture, heal());
     session.edit(Edit::ActFromText("partition n4 | n0 n1 n2 n3".into())).expect("an action");
     assert!(reopened(&session, 900).distance(CORNER) < 1.0);

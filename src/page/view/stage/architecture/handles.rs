@@ -1,11 +1,9 @@
-//! What the canvas adds to a diagram: the handles from which calls are dragged, or the pins of arranged cards.
+//! What the canvas adds to a diagram: the handles from which calls are dragged, and where dragged cards would land.
 
-use crate::view::stage::architecture::item::{pressed, rect};
+use crate::view::stage::architecture::item::rect;
 use page_core::architecture::Diagram;
-use page_core::command::Command;
 use page_core::shared::px;
 use view::geometry::{Point, Rect, point, polyline};
-use view::icons;
 use view::layout::DragTarget;
 use yew::prelude::*;
 
@@ -29,21 +27,6 @@ pub fn handles(diagram: &Diagram) -> Html {
         Some(html! { <path class="wire" d={polyline(&[handle_of(cards.get(card)?.area), at])} /> })
     });
     html! { <><g>{ for wire }</g><g>{ for handles }</g></> }
-}
-
-/// A button on each pinned card.
-pub fn pins(diagram: &Diagram, run: &Callback<Command>) -> Html {
-    let cards = &diagram.plan.cards;
-    let pins = cards.iter().enumerate().filter_map(|(index, card)| {
-        let onpointerdown = pressed(run, Command::Design(diagram.unpin(index)?));
-        Some(html! {
-            <g class="pin" transform={moved_to(card.area)} {onpointerdown}>
-                <title>{ format!("Unpin {}", card.title) }</title>
-                <circle r="12" /><path d={icons::PIN} transform="translate(-8 -8)" />
-            </g>
-        })
-    });
-    html! { <g>{ for pins }</g> }
 }
 
 /// The places where the dragged cards would land.

@@ -76,7 +76,7 @@ pub fn diagram(pane: &Pane, marked: &[NodeId], edits: bool, run: &Callback<Comma
             <g>{ for diagram.items.iter().enumerate().map(view) }</g>
             // The popover does the same for keys and screen readers.
             <g aria-hidden="true">
-                if diagram.is_arranging { { handles::pins(diagram, run) } } else if edits { { handles::handles(diagram) } }
+                if edits { { handles::handles(diagram) } }
             </g>
             <g pointer-events="none">
                 { handles::landings(diagram) }

@@ -28,7 +28,7 @@ pub struct Menu<'a> {
     pub entry: &'static Entry,
     /// Its declaration, with the nodes of this scenario.
     pub info: &'static Info,
-    /// Adds the settings of a card or an edge to its faults.
+    /// On the canvas, replaces the faults of a card or an edge by its settings.
     pub surround: &'a dyn Fn(Html) -> Html,
     /// Whether it is on a slide, where the design cannot be changed.
     pub is_watched: bool,

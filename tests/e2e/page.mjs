@@ -116,7 +116,12 @@ export const view = (page, name) => page.locator(".views").getByRole("radio", { 
 export async function show(page, name, press = (button) => button.click()) {
   const main = Object.keys(VIEWS).find((it) => VIEWS[it].includes(name)) ?? name;
   const tab = page.locator(`#tab-${main}`);
-  await expect(page.locator("#panels-toggle")).toBeAttached();
+  await expect(page.locator("#more-button")).toBeAttached();
+  if (await page.locator(".app.wide:is(.with-views, .reading), .app.in-compare").count()) {
+    // A design and a shared link have no button for the panels.
+    if (await page.locator(".app.with-views").count()) await choose(page, "More", "Inspector", press);
+    else await choose(page, "More", "Edit", press);
+  }
   if (await page.locator(".app.wide").count()) await press(page.locator("#panels-toggle"));
   if (main === name || (await tab.getAttribute("aria-selected")) !== "true") await press(tab);
   await expect(tab).toHaveAttribute("aria-selected", "true");
@@ -124,6 +129,13 @@ export async function show(page, name, press = (button) => button.click()) {
   const button = main === name ? page.locator(".views").getByRole("radio").first() : view(page, name);
   if (main !== name || !(await button.isChecked())) await press(button);
   await expect(button).toBeChecked();
+}
+
+/** Goes to a view of a design: Design, Break or Compare. */
+export async function turnTo(page, name) {
+  const tab = page.getByRole("tablist", { name: "Views" }).getByRole("tab", { name });
+  await tab.click();
+  await expect(tab).toHaveAttribute("aria-selected", "true");
 }
 
 /** Chooses an entry of a menu. `press` presses a button. */

@@ -4,8 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { expect, open, running, test } from "./fixtures.mjs";
-import { besideChange, choose, connect, drag, finished, log, middle, moment, servers, written } from "./page.mjs";
-import { CHECKOUT } from "./scenarios.mjs";
+import { besideChange, choose, connect, drag, finished, log, middle, moment, servers, turnTo, written } from "./page.mjs";
 import { Film, picture, showPointer } from "./pictures.mjs";
 
 test.use({ actionTimeout: 60_000, viewport: { width: 1366, height: 650 } });
@@ -23,9 +22,18 @@ class Tutorial {
     this.remaining = [...bold].map(([, label]) => label.replace(/\s+/g, " "));
   }
 
-  async press(name, role = "button", within = this.page) {
+  /** Ticks off the next step, and returns its name. */
+  step(name) {
     expect(name, "the tutorial's next step").toBe(this.remaining.shift());
-    await within.getByRole(role, { name }).first().click();
+    return name;
+  }
+
+  async press(name, role = "button", within = this.page) {
+    await within.getByRole(role, { name: this.step(name) }).first().click();
+  }
+
+  async turnTo(view) {
+    await turnTo(this.page, this.step(view));
   }
 }
 
@@ -94,45 +102,58 @@ test("tutorial: draw a design, review it and fix it", async ({ page }) => {
   await tutorial.press("More");
   await tutorial.press("New design", "menuitem");
   await tutorial.press("update 10%");
-  await tutorial.press("Block");
-  await tutorial.press("PostgreSQL", "menuitem");
+  await tutorial.press("Database", "button", page.getByRole("group", { name: "Palette" }));
   await tutorial.press("get 90%");
   await connect(page, "api", "db");
   await tutorial.press("write", "button", page.locator(".flow"));
   await tutorial.press("Read", "button", page.locator(".flow"));
   await expect(page.getByRole("listitem", { name: "Read db" })).toBeVisible();
-  await picture(page, "canvas-steps");
+  await picture(page, "design-steps");
 
   await tutorial.press("all", "button", page.getByRole("group", { name: "Requests" }));
-  await page.locator('[data-node="db"] .body').click();
+  const database = page.locator('[data-node="db"] .body');
+  await database.click();
+  await page.getByRole("combobox", { name: tutorial.step("Product") }).selectOption({ label: "PostgreSQL" });
   await tutorial.press("More replicas");
   await tutorial.press("Automatic failover", "switch");
   await expect(page.getByRole("switch", { name: "Automatic failover" })).toBeChecked();
-  await picture(page, "canvas-settings");
+  await picture(page, "design");
 
   await tutorial.press("Close");
-  await tutorial.press("Promise");
-  await tutorial.press("Remove “99% of users succeed”", "menuitem");
-  await tutorial.press("Promise");
+  await tutorial.press("Remove this promise");
+  await page.getByRole("button", { name: "Add Promise" }).filter({ hasText: tutorial.step("+ Promise") }).click();
   await tutorial.press("acknowledged writes stay in db", "menuitem");
+
+  await tutorial.turnTo("Break");
+  await database.click();
+  await tutorial.press("Crash", "button", page.getByRole("dialog", { name: "Block db" }));
+  await expect(page.getByRole("list", { name: "Faults of this run" })).toContainText("db");
+  await tutorial.press("Keep as a question");
+
+  await tutorial.turnTo("Compare");
+  const review = await finished(page, "Review");
+  await tutorial.press("The review suggests 2 questions");
   const loss = "Acknowledged writes to db are lost";
-  const findings = page.locator(".findings > li");
-  await expect(findings.first()).toContainText(loss, { timeout: 300_000 });
-  await expect(await finished(page, "Review")).toContainText("A timeout is missing");
-  await expect(findings.last()).toContainText("Fix:", { timeout: 300_000 });
-  await picture(page, "canvas-review");
+  const findings = review.locator(".findings > li");
+  await expect(findings).toContainText([loss, "A timeout is missing"]);
+  await expect(findings).toContainText(["Fix:", "Fix:"], { timeout: 300_000 });
+  await findings.last().scrollIntoViewIfNeeded();
+  await picture(page, "compare-review");
 
   await tutorial.press(loss);
-  await finished(page, "Changes that keep the promise");
-  await picture(page, "canvas-finding");
+  // A worker finds the chain of causes, which then replaces the first list.
+  await expect(page.getByRole("list", { name: "Sequence of events" })).toContainText(/misses \d+ writes/, { timeout: 100_000 });
+  await picture(page, "break");
 
-  await tutorial.press("Apply");
-  await expect(findings.filter({ hasText: loss })).toHaveCount(0);
-  await expect(await finished(page, "Review")).toContainText(`Resolved by this edit: ${loss}`);
-  await expect(findings).toHaveCount(1);
+  await tutorial.turnTo("Compare");
+  await tutorial.press("Keep as an option", "button", findings.first());
+  await tutorial.press("Keep as a question", "button", findings.last());
+  const optionPromises = page.getByRole("row", { name: /^Promises kept/ }).getByRole("cell").nth(1);
+  await expect(optionPromises).toContainText(/1 of 2.*recovers/, { timeout: 300_000 });
 
-  await tutorial.press("Back to the design");
-  await expect(page.locator("#review-heading")).toBeFocused();
+  await tutorial.press("Option: As drawn");
+  await tutorial.press("Make the standby of db synchronous", "menuitem");
+  await tutorial.turnTo("Design");
   await page.locator('[data-link="api-db"]').press("Enter");
   await expect(page.getByRole("dialog", { name: "Edge api to db" })).toBeFocused();
   await tutorial.press("Timeout", "textbox");
@@ -140,16 +161,17 @@ test("tutorial: draw a design, review it and fix it", async ({ page }) => {
   await page.keyboard.type("100ms");
   await page.keyboard.press("Enter");
   await tutorial.press("Close");
-  await expect(findings).toHaveCount(0);
-  await expect(await finished(page, "Review")).toContainText("No findings");
-  await picture(page, "canvas-fixed");
+  await tutorial.turnTo("Compare");
+  await expect(optionPromises).toHaveText("1 of 1", { timeout: 300_000 });
+  await expect(review).toContainText("has no open finding", { timeout: 300_000 });
+  await picture(page, "compare-option");
 
-  await tutorial.press("Text");
-  await expect(page.getByRole("textbox", { name: "Design", exact: true })).toHaveValue(/store db .*mode=sync.*db timeout=100ms/s);
-
+  await tutorial.press("Option", "button", page.locator(".subject"));
+  await tutorial.press("Make it the design", "menuitem");
   await tutorial.press("More");
   const [download] = await Promise.all([page.waitForEvent("download"), tutorial.press("Download .faultline", "menuitem")]);
-  expect(readFileSync(await download.path(), "utf8")).toMatch(/^faultline 3\n.*pattern design.*db timeout=100ms/s);
+  const saved = readFileSync(await download.path(), "utf8");
+  expect(saved).toMatch(/^faultline 8\n.*\nstore db [^\n]*mode=sync.*\nedge api -> db timeout=100ms.*\nquestion /s);
   expect(tutorial.remaining).toEqual([]);
 });
 
@@ -242,10 +264,9 @@ test("the pictures of a design and of an import are current", async ({ page }) =
 });
 
 test("guide: comparing options", async ({ page }) => {
-  await open(page, written(CHECKOUT));
-  const table = await finished(page, "What if");
-  await table.locator("td button").first().click();
-  // A worker finds the chain of causes, which then replaces the first list.
-  await expect(page.locator(".explanation")).toContainText("checkout retries", { timeout: 60_000 });
-  await picture(page, "canvas-what-if");
+  const [, design] = /```faultline\n([^`]+)/.exec(read("guides/options.md"));
+  await open(page, written(design));
+  await expect(await finished(page, "Checkout")).toContainText("charged twice");
+  await finished(page, "Review");
+  await picture(page, "compare");
 });

@@ -90,7 +90,7 @@ impl Scenario {
             return self.branch_name(branch);
         };
         let option = format!("Option: {}", self.proposal.option_name(trial.option));
-        if trial.name.is_empty() { option } else { format!("{option}, question: {}", trial.name) }
+        format!("{option}, {}", if trial.name.is_empty() { "as last seen" } else { &trial.name })
     }
 
     /// The value of the parameter `b` in a link to a run.

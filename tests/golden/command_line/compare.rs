@@ -166,11 +166,11 @@ fn a_table_of_questions_and_options_is_printed_for_scripts_and_documents() {
     assert_eq!(tones, [Some("harm"), Some("good"), None, Some("good")]);
     assert!(cells[1]["question"].is_null() && cells[1]["p99"].is_u64());
     let (_, run, _) = printed(&["unlink", cells[0]["link"].as_str().unwrap()], "");
-    assert!(run.contains("branch Option: No store"), "{run}");
+    assert!(run.contains("\noption No store\n"), "{run}");
 
     let markdown = out(&["compare", "--what-if", "-", "--markdown", "--page=https://a/"], WHAT_IF);
-    assert!(markdown.contains(r"| Option | \<img src=x> \| @&#8288;all | No fault (p99) |"));
-    assert_eq!(markdown.matches("](<https://a/#1").count(), 3);
+    assert!(markdown.contains(r"| \<img src=x> \| @&#8288;all"), "{markdown}");
+    assert_eq!(markdown.matches("](<https://a/#1").count(), 1);
 }
 
 #[test]

@@ -100,6 +100,11 @@ fn write_json(
     let question = proposal.questions.get(index / decision.columns.len());
     let words = decision.cells[index].words();
     let outcome = decision.cells[index].shown().map(|(_, outcome)| outcome);
+    // The page shows a price without a colour, but its run has a tone too.
+    let tone = outcome.zip(words.as_ref()).map(|(outcome, words)| match words.caveat {
+        Some(_) => words.tone,
+        None => outcome.tally.tone,
+    });
     let link =
         decision_table::fragment(decision, index).map(|fragment| page.to_owned() + &fragment);
     json::object(out, |row| {
@@ -107,7 +112,7 @@ fn write_json(
         row.text("option", proposal.option_name(option))?;
         row.maybe_text("question", question.map(|question| &*question.name))?;
         row.maybe_text("text", words.as_ref().map(Words::line).as_deref())?;
-        serde_json::to_writer(row.field("tone")?, &words.map(|words| words.tone))?;
+        serde_json::to_writer(row.field("tone")?, &tone)?;
         row.maybe_number("p99", outcome.and_then(|outcome| outcome.p99))?;
         serde_json::to_writer(row.field("broken")?, outcome.map_or(&[][..], |own| &own.broken))?;
         row.maybe_text("link", link.as_deref())

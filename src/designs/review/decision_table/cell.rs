@@ -86,6 +86,10 @@ impl Cell {
         if self.run.is_ok() { self.outcomes.iter().filter(|own| own.is_none()).count() } else { 0 }
     }
 
+    pub(super) fn finished(&self) -> impl Iterator<Item = &Outcome> {
+        self.outcomes.iter().flatten().flatten()
+    }
+
     pub fn has_run_of(&self, other: &Cell) -> bool {
         match (&self.run, &other.run) {
             (Ok(own), Ok(other)) => {
@@ -155,7 +159,7 @@ impl Cell {
             is_broken: !broken.is_empty(),
         };
         // The median must not hide what the other runs have shown.
-        let count = |has: fn(&Outcome) -> bool| outcomes().flatten().filter(|own| has(own)).count();
+        let count = |has: fn(&Outcome) -> bool| self.finished().filter(|own| has(own)).count();
         let breaking = count(|own| !own.broken.is_empty());
         let harmed = count(|own| own.tally.tone <= Tone::Warning);
         if tally.has_damaged_data {

@@ -24,6 +24,7 @@ pub use cell::{Cell, Outcome, Words};
 
 /// The name of the row without faults.
 pub const NO_FAULT: &str = "No fault";
+const LACKS_TARGET: &str = "This option lacks what fails here";
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct DecisionTable {
@@ -71,7 +72,10 @@ impl DecisionTable {
         for question in proposal.questions.iter().map(Some).chain([None]) {
             cells.extend(proposal.option_ids().map(|option| {
                 let run = document.option(option).and_then(|design| match question {
-                    Some(question) => question.on(design, &document),
+                    Some(Question { run: Err(reason), .. }) => Err(reason.clone()),
+                    Some(question) => {
+                        question.on(design, &document).map_err(|_| LACKS_TARGET.into())
+                    }
                     None => Ok(faultless(design, &document)),
                 });
                 Cell::new(run.map(Arc::new), question.is_none())
@@ -140,17 +144,22 @@ impl DecisionTable {
             return None;
         }
 
-        // What a design only implies counts once it is broken, so that each mark in the column is accounted for.
         let (mut promises, mut broken) = (Vec::new(), Vec::new());
-        for outcome in cells.flat_map(|cell| cell.outcomes.iter().flatten().flatten()) {
+        for outcome in cells.flat_map(Cell::finished) {
             promises.extend(outcome.promises.iter().chain(&outcome.broken));
             broken.extend(&outcome.broken);
+        }
+        // What designs only imply, such as recovery, counts for all options once one of them breaks it.
+        for outcome in self.cells.iter().flat_map(Cell::finished) {
+            promises.extend(outcome.broken.iter().filter(|name| !outcome.promises.contains(name)));
         }
         let [promises, broken] = [promises, broken].map(|names| {
             let firsts = names.iter().enumerate().filter(|(at, name)| !names[..*at].contains(name));
             Vec::from_iter(firsts.map(|(_, name)| name.as_str()))
         });
 
+        // An option that does not fit its design has had no run.
+        self.document.option(self.heads(column).0).ok()?;
         let (kept, all) = (promises.len() - broken.len(), promises.len());
         Some(Words {
             text: if all == 0 { "None made".into() } else { format!("{kept} of {all}") },

@@ -165,10 +165,6 @@ impl Repair {
 
     /// How many runs support it.
     pub fn support(&self) -> String {
-        self.support_after("The promise held")
-    }
-
-    pub(super) fn support_after(&self, opening: &str) -> String {
         let kind = match self.faulty {
             Some(_) if self.has_random_faults => "random faults".into(),
             Some(_) => format!(
@@ -182,7 +178,7 @@ impl Repair {
             0 => String::new(),
             undecided => format!("; {} ended undecided", number(undecided)),
         };
-        format!("{opening} in {held} of {runs} with {kind}{rest}.")
+        format!("The promise held in {held} of {runs} with {kind}{rest}.")
     }
 
     /// The lengths and strengths of the fault and the load with which it has held too, as a sentence.

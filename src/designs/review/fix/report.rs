@@ -189,16 +189,6 @@ impl Report {
         format!("Nothing to repair: {verdict} in {} as written{random}.", count(self.seeds, "run"))
     }
 
-    /// How many runs support each repair, if that is the same for all.
-    pub fn common_support(&self) -> Option<String> {
-        let (first, others) = self.repairs.split_first()?;
-        let is_common = others
-            .iter()
-            .all(|other| other.runs == first.runs && other.undecided == first.undecided);
-        let opening = if others.is_empty() { "The promise held" } else { "Each held" };
-        is_common.then(|| first.support_after(opening))
-    }
-
     /// The changes that are no repair, in one sentence.
     pub fn did_not_help(&self) -> Option<String> {
         let attempt =

@@ -59,6 +59,10 @@ impl Session {
         let edits = self.version.edits + u32::from(is_edit);
         let mut next = Version { edits, ..self.version.clone() };
         change(&mut next)?;
+        if next.document.branch(next.branch).is_none() {
+            // The change has taken away the targets of the shown faults.
+            next.show_trunk();
+        }
         let before = self.snapshot();
         self.switch_to(next)?;
         Ok(before)

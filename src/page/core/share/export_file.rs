@@ -69,7 +69,7 @@ pub fn create(
         Subject::Moment => [Time::ZERO, now],
         _ => read(time_range, session)?,
     };
-    let scenario = Rc::clone(session.scenario());
+    let scenario = session.document().titled_run(session.branch());
     // A branch can have a title of its own, which is about its run.
     let edited = edited && scenario.title == session.document().title;
     let sim = session.sim();

@@ -71,7 +71,7 @@ impl MemoView for Bar {
                 <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
                 <h1>{ "Faultline" }</h1>
                 <button type="button" class="pattern quiet-field" title="All patterns (G)"
-                    aria-haspopup="dialog" onclick={do_it(Command::Gallery(true))}>
+                    aria-haspopup="dialog" disabled={self.is_read_only} onclick={do_it(Command::Gallery(true))}>
                     <span>{ self.pattern }</span>{ icon(icons::MORE) }
                 </button>
                 <span class="slash" aria-hidden="true">{ "/" }</span>

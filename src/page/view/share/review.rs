@@ -17,7 +17,7 @@ pub fn tab(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareCommand
         ReviewWork::Repairs => {
             "Searching for repairs… If you save now, the document says what is missing."
         }
-        ReviewWork::Halted => "The review has stopped before its end. Continue it in the Test tab.",
+        ReviewWork::Halted => "The review has stopped before its end. Continue it in Compare.",
         ReviewWork::Done => "The review is ready.",
     };
     let summary = report.iter().flat_map(|report| &report.summary);

@@ -55,7 +55,7 @@ impl Cover {
         let run = |text: &str, branch: Option<String>| {
             let document = Scenario::parse(text, patterns).map_err(|error| error.to_string())?;
             let branch = branch.map_or(Ok(BranchId::Trunk), |word| document.find(&word))?;
-            let scenario = document.branch(branch).unwrap_or(&document);
+            let scenario = &document.titled_run(branch);
             Ok::<Run, String>(Run {
                 scenario: scenario.clone(),
                 edited: stories::is_edited(scenario, patterns),

@@ -17,10 +17,6 @@ pub struct Marks {
     pub findings: Vec<Badge>,
     /// The block that limits the capacity.
     pub bottleneck: Option<usize>,
-    /// The edges that it asks about. Their assumptions are spelled out however many there are.
-    pub asked_edges: Vec<usize>,
-    /// The same for blocks.
-    pub asked_blocks: Vec<usize>,
     /// The card that the user has selected, or the route.
     pub selected_card: Option<usize>,
     pub selected_route: Option<usize>,

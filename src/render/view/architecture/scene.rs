@@ -381,8 +381,7 @@ impl Scene<'_> {
                 .label
                 .is_some_and(|room| self.overlay.bubbles.iter().any(|it| it.overlaps(room)));
 
-        let is_asked = route.edges.iter().any(|edge| self.marks.asked_edges.contains(edge));
-        let spelled = assumed.filter(|_| is_asked || self.details.has_few_assumptions());
+        let spelled = assumed.filter(|_| self.details.has_few_assumptions());
         let has_metrics = !is_covered && signs.pills.is_empty();
         let mut label =
             if has_metrics { route::label(route, &traffic, spelled) } else { Vec::new() };
@@ -531,11 +530,8 @@ impl Scene<'_> {
         }
 
         let Some(assumed) = assumed else { return Vec::new() };
-        let is_asked = card.blocks.iter().any(|block| self.marks.asked_blocks.contains(block));
         match marks::assumption_text(assumed, room + 12.0) {
-            Some(text) if is_asked || self.details.has_few_assumptions() => {
-                marks::remark(&text, at).into()
-            }
+            Some(text) if self.details.has_few_assumptions() => marks::remark(&text, at).into(),
             _ if assumed.is_structural => vec![marks::dot(point(at.x, card.area.bottom))],
             _ => Vec::new(),
         }

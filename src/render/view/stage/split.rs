@@ -81,9 +81,6 @@ impl Need {
     }
 }
 
-/// With the labels of its edges, a diagram is about this many times as wide as with its cards alone.
-const LABELLED: f64 = 1.5;
-
 /// What the parts of a run's scene need. By default, there is only a cluster or the diagram of a design.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Needs {
@@ -94,23 +91,12 @@ pub struct Needs {
     machine: Option<(f64, f64)>,
     /// The least sizes of a design's diagram, with compact cards and with full ones.
     diagram: Option<[(f64, f64); 2]>,
-    /// Whether a machine without room is left out, and gets no tab.
-    is_machine_optional: bool,
 }
 
 impl Needs {
     /// The needs of a design with these machines.
     pub fn of_design(diagram: [(f64, f64); 2], machines: &[Graph]) -> Needs {
         Needs { machine: room_for(machines), diagram: Some(diagram), ..Needs::default() }
-    }
-
-    /// The same, if the diagram gives up neither its full cards nor the room for its labels.
-    pub fn with_full_cards(&self) -> Needs {
-        Needs {
-            diagram: self.diagram.map(|[_, (width, height)]| [(width * LABELLED, height); 2]),
-            is_machine_optional: true,
-            ..self.clone()
-        }
     }
 
     /// The needs of a run of a pattern, wherever its cursor is.
@@ -210,14 +196,8 @@ impl Split {
         }
 
         if let Some((diagram, machine)) = needs.diagram.zip(needs.machine) {
-            let fallback = if can_scroll && !needs.is_machine_optional {
-                alone.with_tabs(needs)
-            } else {
-                alone
-            };
-            return alone
-                .around_diagram(diagram, machine, needs.is_machine_optional)
-                .unwrap_or(fallback);
+            let fallback = if can_scroll { alone.with_tabs(needs) } else { alone };
+            return alone.around_diagram(diagram, machine).unwrap_or(fallback);
         }
 
         let room = (scene.0 / zoom, scene.1 / zoom);
@@ -243,13 +223,8 @@ impl Split {
     }
 
     /// Puts the machine of a design where it leaves the diagram the fullest cards: beside it as a row or as a column, or
-    /// below it. An optional one only comes as that row. `None` if the diagram would have to shrink.
-    fn around_diagram(
-        self,
-        [compact, full]: [(f64, f64); 2],
-        row: (f64, f64),
-        is_optional: bool,
-    ) -> Option<Split> {
+    /// below it. `None` if the diagram would have to shrink.
+    fn around_diagram(self, [compact, full]: [(f64, f64); 2], row: (f64, f64)) -> Option<Split> {
         let (width, height) = self.cluster;
         let all = Rect { left: GAP, top: RIM, right: width - GAP, bottom: height - RIM };
         let card = |(width, height): (f64, f64)| {
@@ -271,7 +246,6 @@ impl Split {
             let scale = (height / high).min(1.0);
             places
                 .into_iter()
-                .take(if is_optional { 1 } else { places.len() })
                 .flatten()
                 .find(|(rest, _)| rest.0 >= wide * scale && rest.1 >= high * scale - 0.5)
         };

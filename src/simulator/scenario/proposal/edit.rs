@@ -1,6 +1,5 @@
 //! Changes a proposal, and keeps it in step with its design.
 
-use kernel::ids::Seed;
 use run::syntax;
 
 use super::carry::renames;
@@ -297,13 +296,15 @@ impl Scenario {
     /// `moved` gives the present id of each option of `before`.
     fn derive_again(&mut self, before: &Scenario, moved: &dyn Fn(OptionId) -> OptionId) {
         let mut proposal = std::mem::take(&mut self.proposal);
-        let (base, renames) = (design_of(self), renames(before, self));
+        let [base, former] = [&*self, before].map(design_of);
+        let renames = renames(before, self);
         for option in &mut proposal.options {
             if !renames.is_empty() {
                 *option = option.renamed(&renames, before).unwrap_or_else(|| option.clone());
             }
             let mut lines = std::mem::take(&mut option.lines);
-            lines.retain(|line| !patch::is_spent(&base, line));
+            // The design has removed that itself. A line that has never fitted stays, to be corrected.
+            lines.retain(|line| !patch::is_spent(&base, line) || patch::is_spent(&former, line));
             *option = Variant::new(option.name.clone(), lines, self);
         }
         self.proposal.options = std::mem::take(&mut proposal.options);
@@ -327,7 +328,9 @@ impl Scenario {
         }
 
         let carried = question.on(new, before).and_then(|mut run| {
-            run.setup.seed = inherited(run.setup.seed, [old, new]);
+            if run.setup.seed == old.setup.seed {
+                run.setup.seed = new.setup.seed;
+            }
             Question::of(question.name.clone(), option, &run, self)
         });
         carried.unwrap_or(as_written)
@@ -345,11 +348,6 @@ impl Variant {
         }
         Some(Variant::of(self.name.clone(), &run, &design))
     }
-}
-
-/// The seed of a run after its design has changed.
-fn inherited(seed: Seed, [old, new]: [&Scenario; 2]) -> Seed {
-    if seed == old.setup.seed { new.setup.seed } else { seed }
 }
 
 /// Whether two runs differ only in what happens to them.

@@ -50,17 +50,13 @@ fn what_is_assumed_is_not_stated_as_a_policy() {
 }
 
 #[test]
-fn of_many_assumptions_only_the_open_questions_are_spelled_out() {
+fn of_many_assumptions_none_is_spelled_out() {
     let assume = |line: &str| match line.split(' ').next() {
         Some("service" | "external" | "store" | "edge") => format!("{line} assumed=exists\n"),
         _ => format!("{line}\n"),
     };
-    let mut diagram = Diagram::parse(&SHOP.lines().map(assume).collect::<String>());
+    let diagram = Diagram::parse(&SHOP.lines().map(assume).collect::<String>());
     assert_eq!(assumption_labels(&diagram), 1, "the key");
-
-    diagram.marks.asked_edges.extend(diagram.architecture.edge_between(1, 2));
-    diagram.marks.asked_blocks.push(5);
-    assert_eq!(assumption_labels(&diagram), 3);
 }
 
 fn assumption_labels(diagram: &Diagram) -> usize {

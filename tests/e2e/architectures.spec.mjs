@@ -1,14 +1,14 @@
 // Architectures that their companies have described in public, built on the page by hand, and broken.
 
+import { Designer } from "./designer.mjs";
 import { test, expect, open } from "./fixtures.mjs";
-import { Person } from "./person.mjs";
 
 test.use({ unfolded: true });
 
 /** Somebody with a new design: users send one kind of request to a service, and its steps are listed. */
 async function begin(page, request) {
   await open(page);
-  const person = new Person(page);
+  const person = new Designer(page);
   await person.press("Design a system");
   await person.select("users");
   await person.write("Rate", "20");

@@ -1,10 +1,10 @@
 // The canvas: a design is drawn, set up, arranged and shared, by mouse, keyboard and finger.
 
 import AxeBuilder from "./axe.mjs";
+import { Designer } from "./designer.mjs";
 import { fingersOn, middleOf, tapOn } from "./fingers.mjs";
 import { expect, open, running, test } from "./fixtures.mjs";
-import { actions, choose, connect, drag, finished, middle, show, write } from "./page.mjs";
-import { Person } from "./person.mjs";
+import { actions, choose, connect, drag, finished, middle, show, turnTo, write } from "./page.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
 
@@ -18,7 +18,7 @@ const text = (page) => page.getByRole("textbox", { name: "Design", exact: true }
 /** Goes from the first screen to a design to start from, with its text. */
 async function begin(page, start) {
   await open(page);
-  const person = new Person(page);
+  const person = new Designer(page);
   await person.press("Design a system");
   await person.press(start);
   await person.press("Text");
@@ -41,31 +41,36 @@ function layout(page) {
 test("a URL shortener goes from the first screen to a shared finding in 25 gestures @main", async ({ page, browser }) => {
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
-  const person = new Person(page);
+  const person = new Designer(page);
 
   await person.press("Design a system");
-  await person.add("Balancer", "nginx");
+  await person.add("Balancer");
   await person.add("Service");
-  await person.press("get 90%");
-  await person.add("Cache", "Redis");
-  await person.add("Database", "PostgreSQL");
-  await person.press("update 10%");
-  await person.connect("api", "db");
-  await person.add("Queue", "Kafka");
-  await person.connect("queue", "service");
-  await person.select("api");
+  await person.point("lb");
+  await person.choose("Product", "nginx");
+  await person.point("api");
   await person.press("More replicas");
   await expect(page.getByLabel("Replicas", { exact: true })).toHaveValue("2");
   await person.press("More replicas");
-  await person.select("db");
+  await person.press("get 90%");
+  await person.add("Cache");
+  await person.add("Database");
+  await person.press("update 10%");
+  await person.connect("api", "db");
+  await person.add("Queue");
+  await person.connect("queue", "service");
+  for (const [block, product] of [["cache", "Redis"], ["queue", "Kafka"], ["db", "PostgreSQL"]]) {
+    await person.point(block);
+    await person.choose("Product", product);
+  }
   await person.press("More replicas");
   await expect(page.getByText("A primary and a standby")).toBeVisible();
-  await person.press("all");
+  await person.press("Compare", "tab");
 
   // While the review runs, a worse fault with the same cause can take a finding's place.
   const review = await finished(page, "Review");
   await person.press(await review.getByRole("button", { name: /^Show the run/ }).first().getAttribute("aria-label"));
-  await expect(page.locator(".findings > [aria-current]")).toBeVisible();
+  await expect(page.locator(".bar .asked")).toBeVisible();
   await person.press("Share this moment");
   test.info().annotations.push({ type: "measured", description: `${person}` });
   expect(person.gestures).toBeLessThanOrEqual(25);
@@ -79,7 +84,8 @@ test("a URL shortener goes from the first screen to a shared finding in 25 gestu
   await expect(recipient.locator(".app")).toHaveAttribute("data-digest", digest);
   await expect.poll(() => layout(recipient)).toEqual(await layout(page));
 
-  await button(recipient, "Text").click();
+  expect(await actions(recipient)).not.toEqual([]);
+  await show(recipient, "Design");
   for (const line of [
     /balancer lb to=api like=nginx/,
     /service api replicas=3/,
@@ -87,11 +93,11 @@ test("a URL shortener goes from the first screen to a shared finding in 25 gestu
     /on update: work 5ms; write db; publish queue\.sent/,
     /store db like=postgres replicas=2/,
     /cache cache like=redis/,
+    /broker queue like=kafka/,
     /on queue\.sent/,
   ]) {
     await expect(text(recipient)).toHaveValue(line);
   }
-  expect(await actions(recipient)).not.toEqual([]);
   await recipient.close();
 });
 
@@ -185,38 +191,38 @@ test("Delete removes a card or an edge, and undo brings it back", async ({ page 
   await expect(text(page)).toHaveValue(before);
 });
 
-test("a drag pins a card in Arrange, and otherwise partitions it", async ({ page }) => {
+test("a drag pins a card in Design, and partitions it in Break", async ({ page }) => {
   const person = await begin(page, "Web application");
   const lower = async (name) => {
     const { x, y } = await middle(page, name);
     await drag(page, name, { x, y: y + 110 });
   };
 
-  await person.press("Arrange");
-  await expect(page.getByText("Arranging.")).toBeVisible();
   await lower("lb");
   await expect(text(page)).toHaveValue(/balancer lb .*pin=/);
-  await card(page, "web").click();
-  await page.keyboard.press("Shift+ArrowUp");
-  await expect(page.locator("#stage .pin")).toHaveCount(2);
-  await page.locator("#stage .pin").first().click();
-  await expect(page.locator("#stage .pin")).toHaveCount(1);
-  await person.press("Unpin all");
+  await card(page, "web").press("Shift+ArrowUp");
+  await expect(text(page)).toHaveValue(/service web .*pin=/);
+  await person.select("lb");
+  await person.press("Unpin");
+  await expect(text(page)).not.toHaveValue(/balancer lb .*pin=/);
+  await expect(text(page)).toHaveValue(/service web .*pin=/);
+  await choose(page, "More", "Arrange automatically");
   await expect(text(page)).not.toHaveValue(/pin=/);
-  await expect(button(page, "Heal")).toBeHidden();
 
-  await page.keyboard.press("Escape");
-  await expect(page.getByText("Arranging.")).toBeHidden();
+  await turnTo(page, "Break");
+  await expect(button(page, "Heal")).toBeHidden();
   await lower("lb");
   await expect(card(page, "lb")).toContainText("cut off");
+  await show(page, "Design");
   await expect(text(page)).not.toHaveValue(/pin=/);
 });
 
 test("keys add, name, connect and delete a block", async ({ page }) => {
   await begin(page, "One service");
-  await button(page, "Add Block").press("ArrowDown");
-  await page.keyboard.type("qr");
-  await page.keyboard.press("Enter");
+  await button(page, "Add Queue").press("Enter");
+  await card(page, "queue").press("Enter");
+  await page.getByLabel("Product").press("r");
+  await page.keyboard.press("Escape");
   await card(page, "queue").press("F2");
   await expect(page.getByLabel("Name of queue")).toBeFocused();
   await page.keyboard.type("Order Events\n");
@@ -224,8 +230,7 @@ test("keys add, name, connect and delete a block", async ({ page }) => {
 
   await card(page, "api").press("Enter");
   await page.getByLabel("Connect to").selectOption("Order-Events");
-  await button(page, "Add Block").press("ArrowUp");
-  await page.keyboard.press("Enter");
+  await button(page, "Add External").press("Enter");
   await expect(text(page)).toHaveValue(/publish Order-Events\.sent; partner\.ask/);
   await card(page, "Order-Events").press("Delete");
   await expect(text(page)).toHaveValue(/on get: work 5ms; partner\.ask/);
@@ -295,8 +300,8 @@ test("a story gets the palette on request, and its slides never", async ({ page 
   await open(page, "payment");
   const tools = page.locator(".palette, .handle");
   await expect(tools).toHaveCount(0);
-  await button(page, "Edit on the canvas").click();
-  await expect(button(page, "Add Block")).toBeVisible();
+  await turnTo(page, "Design");
+  await expect(button(page, "Add Service")).toBeVisible();
   await choose(page, "More", "Present");
   await expect(tools).toHaveCount(0);
 });
@@ -307,13 +312,13 @@ test.describe("on a phone", () => {
   test("fingers add a database, connect it, give it a standby and edit its step @chromium", async ({ page }) => {
     await open(page);
     await button(page, "Design a system").tap();
-    await button(page, "Add Block").tap();
-    await page.getByRole("menuitem", { name: "MySQL" }).tap();
+    await button(page, "Add Database").tap();
     const target = await middle(page, "db");
     await (await fingersOn(page)).drag(await middleOf(page.locator('.handle[data-of="api"]')), target);
     await expect(edge(page, "api-db")).toBeAttached();
 
     await tapOn(page, card(page, "db").locator(".body"));
+    await page.getByLabel("Product").selectOption("MySQL");
     await button(page, "More replicas").tap();
     await expect(page.getByText("A primary and a standby")).toBeInViewport();
 
@@ -321,7 +326,7 @@ test.describe("on a phone", () => {
     await expect(page.getByLabel("Name of the request")).toBeInViewport();
     await button(page, "Access: write").tap();
     await button(page, "Read").tap();
-    await expect(new Person(page).steps("api")).toHaveText(["Work", "Read db"]);
+    await expect(new Designer(page).steps("api")).toHaveText(["Work", "Read db"]);
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
   });
 });

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { test, expect, open } from "./fixtures.mjs";
-import { advanced, moment, openPattern, show } from "./page.mjs";
+import { advanced, choose, moment, openPattern, show, turnTo } from "./page.mjs";
 
 test.use({ unfolded: true });
 
@@ -16,6 +16,7 @@ store catalogue
 /** Opens a design of two blocks, and its tab. */
 async function openDesign(page, text = SHOP) {
   await open(page, encodeURIComponent(`faultline 3\ntitle A shop\npattern design\n${text}seed 1\nuntil 20s\n`));
+  await turnTo(page, "Design");
   await show(page, "Design");
 }
 
@@ -40,7 +41,9 @@ test("promises are chosen, and a broken one is told", async ({ page }) => {
   await page.locator("#stage").focus();
   await page.keyboard.press("End");
   await expect(page.locator(".stage .strip").getByText(/promise broken at/)).toBeVisible();
+  await turnTo(page, "Design");
   await page.getByRole("button", { name: "Remove this promise" }).click();
+  await show(page, "Design");
   await expect(text(page)).not.toHaveValue(/promise/);
 });
 
@@ -63,7 +66,7 @@ test("a design is edited as text: a mistake is told with its line, and changes n
 
 test("an incident opens from the gallery as its first story, and can be edited", async ({ page }) => {
   await openDesign(page);
-  await page.locator(".bar .pattern").click();
+  await choose(page, "More", "New from a pattern");
   await expect(page.getByRole("region", { name: "Combinations" }).locator("[data-pattern]")).toHaveCount(6);
   await expect(page.getByRole("region", { name: "Incidents" }).locator("[data-pattern]")).toHaveCount(12);
   const stories = page.getByRole("list", { name: "Stories of GitHub, 2018" }).getByRole("button");
@@ -93,7 +96,7 @@ promise users answered within 1s for 99%
 `;
   const actions = "at 4s pause server\nat 5s resume server\n";
   await open(page, encodeURIComponent(`faultline 3\npattern design\n${storm}seed 1\n${actions}until 9s\n`));
-  await page.getByRole("tab", { name: "Test" }).click();
+  await show(page, "Test");
   const lost = page.getByRole("region", { name: "When did it become inevitable?" });
   await expect(lost.getByRole("button", { name: "Find out" })).toBeDisabled();
   await page.locator("#stage").focus();
@@ -141,13 +144,17 @@ test("the times of a trace stay beside those of the run, and say where the desig
 
 test("after a change of a setting, the timeline shows from when on the run differs", async ({ page }) => {
   await openDesign(page);
-  await page.locator("#stage").focus();
-  await page.keyboard.press("End");
-  await advanced(page, "web");
-  const workers = page.getByRole("slider", { name: "workers" });
-  await workers.focus();
-  await page.keyboard.press("ArrowRight");
-  await page.keyboard.press("ArrowRight");
+  const moveWorkers = async (key, times, workers) => {
+    await turnTo(page, "Design");
+    await show(page, "Design");
+    await advanced(page, "web");
+    await page.getByRole("slider", { name: "workers" }).focus();
+    for (let time = 0; time < times; time++) await page.keyboard.press(key);
+    await expect(text(page)).toHaveValue(new RegExp(`web workers=${workers}`));
+    await turnTo(page, "Break");
+    await page.locator("#stage").press("End");
+  };
+  await moveWorkers("ArrowRight", 2, 6);
   const effect = page.getByRole("group", { name: "Effect of the last change" });
   const differs = effect.getByRole("button", { name: /^changed from \d+\.\d{3} s on$/ });
   await expect(differs).toBeVisible();
@@ -164,9 +171,7 @@ test("after a change of a setting, the timeline shows from when on the run diffe
   await expect(page.locator("#timeline .parting")).toHaveCount(0);
 
   // Moving a slider several times is one change, and undo removes what it showed.
-  await workers.focus();
-  for (let times = 0; times < 3; times++) await page.keyboard.press("ArrowLeft");
-  await expect(text(page)).toHaveValue(/web workers=3/);
+  await moveWorkers("ArrowLeft", 3, 3);
   await expect(differs).toBeVisible();
   await page.locator(".bar").getByRole("button", { name: /^Undo/ }).click();
   await expect(effect).toHaveCount(0);

@@ -87,7 +87,6 @@ test("keys reach a block and an edge, and break both", async ({ page }) => {
   await page.keyboard.press("Tab");
   await expect(page.locator(".block:focus")).toBeVisible();
   await card(page, "pay").press("Enter");
-  await button(page, "Faults").press("Enter");
   await button(page, "Latency 3 s").press("Enter");
   await expect(card(page, "pay")).toContainText("latency 3s");
   await card(page, "pay").press("Enter");

@@ -1,16 +1,16 @@
 // Three ordinary systems go from a blank canvas to the document of their review, without the text.
 
+import { Designer } from "./designer.mjs";
 import { downloaded } from "./downloads.mjs";
 import { expect, open, test } from "./fixtures.mjs";
 import { finished } from "./page.mjs";
-import { Person } from "./person.mjs";
 
 test.use({ viewport: { width: 1366, height: 650 } });
 
 /** A new design with names, whose only request is chosen. */
 async function begin(page, { load, service, request }) {
   await open(page);
-  const person = new Person(page);
+  const person = new Designer(page);
   await person.press("Design a system");
   await person.name("users", load);
   await person.write("Rate", "10");
@@ -19,18 +19,20 @@ async function begin(page, { load, service, request }) {
   return person;
 }
 
-/** Applies the fix of one finding, accepts another, and returns the review's document. */
+/** Makes the fix of one finding the design, accepts another, and returns the review's document. */
 async function handOver(person, { fixed, accepted, reason }) {
   const { page } = person;
   const finding = (title) => page.locator(".findings > li").filter({ hasText: title });
   const drawn = `${person}`;
 
-  await person.press("Open the review");
+  await person.press("Compare", "tab");
   await finished(page, "Review");
-  await person.press(/^Show the run/, "button", finding(fixed).first());
   const fix = finding(fixed).first().getByRole("paragraph").filter({ hasText: /^Fix:/ });
   await expect(fix).toBeVisible({ timeout: 300_000 });
-  await person.press(/^Apply/, "button", fix);
+  await person.press(/^Keep as an option/, "button", fix);
+  await person.press("Edit");
+  await person.press("Make it the design");
+  await person.press("Done");
   await expect(page.getByText(/^Resolved/).filter({ hasText: fixed })).toBeVisible({ timeout: 300_000 });
   await finished(page, "Review");
 
@@ -58,9 +60,10 @@ async function handOver(person, { fixed, accepted, reason }) {
 test("ticket booking must not charge twice", async ({ page }) => {
   const person = await begin(page, { load: "fans", service: "booking", request: "buy" });
   await person.enter("Work", "Time", "20");
-  await person.add("Database", "PostgreSQL");
+  await person.add("Database");
   await person.add("External");
   await person.name("db", "seats");
+  await person.choose("Product", "PostgreSQL");
   await person.name("partner", "cards");
   await person.pick("Write to seats", "Lock", "Lock the row first");
   await person.enter("Call cards.ask", "Operation", "charge");
@@ -77,10 +80,12 @@ test("ticket booking must not charge twice", async ({ page }) => {
 test("payments reach webhooks through an outbox @soak", async ({ page }) => {
   test.slow();
   const person = await begin(page, { load: "merchants", service: "payments", request: "pay" });
-  await person.add("Database", "PostgreSQL");
-  await person.add("Queue", "Kafka");
+  await person.add("Database");
+  await person.add("Queue");
   await person.name("db", "ledger");
+  await person.choose("Product", "PostgreSQL");
   await person.name("queue", "events");
+  await person.choose("Product", "Kafka");
   await person.add("Service");
   await person.name("service", "webhooks");
   await person.add("External");

@@ -59,7 +59,7 @@ test("a guess is corrected with keys, and Enter opens the design", { tag: "@main
   await expect(kind(page, "pay")).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(dialog(page)).toBeHidden();
-  await expect(page.getByRole("region", { name: "Review", exact: true })).toBeVisible();
+  await expect(page.getByRole("tab", { name: "Design" })).toHaveAttribute("aria-selected", "true");
   await show(page, "Design");
   await expect(design(page)).toHaveValue(/external pay/);
 

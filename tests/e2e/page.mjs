@@ -207,7 +207,9 @@ export async function runUntil(page, words) {
 
 /** Opens a pattern from the gallery, and waits until it is loaded or refused. */
 export async function openPattern(page, id) {
-  await page.locator(".bar .pattern").click();
+  // The bar of a user's own design does not name a pattern.
+  if (await page.locator(".bar.own").count()) await choose(page, "More", "New from a pattern");
+  else await page.locator(".bar .pattern").click();
   await page.locator(`[data-pattern="${id}"]`).click();
   await expect(page.getByRole("dialog", { name: "Patterns" })).toBeHidden();
 }

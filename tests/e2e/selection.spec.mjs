@@ -8,8 +8,6 @@ test("a marquee selects cards, which keys move, copy, paste and delete @chromium
   await open(page);
   await page.getByRole("button", { name: "Design a system" }).click();
   await page.getByRole("button", { name: "Web application" }).click();
-  // Otherwise each edit starts a review.
-  await page.getByRole("tab", { name: "Watch" }).click();
   const [cards, selected] = [page.locator(".block"), page.locator(".block.selected")];
   await expect(cards).toHaveCount(5);
 
@@ -20,7 +18,8 @@ test("a marquee selects cards, which keys move, copy, paste and delete @chromium
   await expect(selected).toHaveCount(3);
   await page.keyboard.press("Shift+ArrowRight");
   await expect.poll(async () => (await middle(page, "lb")).x).not.toBe(x);
-  await expect(page.getByRole("button", { name: "Heal" })).toBeHidden();
+  // A fault would have turned to Break.
+  await expect(page.getByRole("tab", { name: "Design" })).toHaveAttribute("aria-selected", "true");
 
   await page.keyboard.press("Control+c");
   await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toContain("lb web db");

@@ -3,7 +3,7 @@
 
 import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
-import { advanced, each, show, written } from "./page.mjs";
+import { advanced, each, show, turnTo, written } from "./page.mjs";
 
 test.use({ unfolded: true });
 
@@ -73,7 +73,7 @@ test("after a change of a design, its runs are compared again", async ({ page })
   await compare(page);
   const before = await bands(page).first().getAttribute("d");
 
-  await show(page, "Design");
+  await turnTo(page, "Design");
   await advanced(page, "server");
   await page.getByRole("slider", { name: "workers" }).focus();
   await page.keyboard.press("ArrowLeft");

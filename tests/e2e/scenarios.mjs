@@ -92,7 +92,11 @@ function stream(seed) {
   };
 }
 
-const TICKETS = `load buyers open 40/s
+/** A design with three questions and two options. */
+export const CHECKOUT = `faultline 8
+title Ticket checkout
+pattern design
+load buyers open 40/s
   do checkout.buy
 service checkout replicas=2
   on buy: bank.charge; write orders; mail.send
@@ -105,20 +109,22 @@ edge checkout -> bank timeout=500ms retries=1
 edge checkout -> orders timeout=500ms
 edge checkout -> mail timeout=500ms
 promise charged at most once
+until 10s
+option Wait longer for the bank
+  remove retries from edge checkout -> bank
+  edge checkout -> bank timeout=2s
+option A standby, and no mail
+  remove external mail
+  service checkout
+    on buy: bank.charge; write orders
+  store orders replicas=2 election=arbiter
+question The bank is slow
+  at 2s input bank latency 600ms for 3s
+  until 10s
+question The primary is cut off
+  at 2s isolate orders
+  until 10s
+question Mail is down
+  at 2s crash mail
+  until 10s
 `;
-
-/** A design with three questions and two options. */
-export const CHECKOUT = `faultline 3
-title Ticket checkout
-pattern design
-${TICKETS}until 10s
-branch Question: The bank is slow from 0s
-at 2s input bank latency 600ms
-at 5s input bank reset
-branch Question: The primary is cut off from 0s
-at 2s isolate orders
-branch Question: Mail is down from 0s
-at 2s crash mail
-branch Option: Wait longer for the bank from 0s
-${TICKETS.replace("500ms retries=1", "2s")}branch Option: A standby, and no mail from 0s
-${TICKETS.replace("store orders", "store orders replicas=2 election=arbiter").replace("; mail.send", "").replace(/.*mail.*\n/g, "")}`;

@@ -3,7 +3,7 @@
 
 import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
-import { menu, runUntil, show, written } from "./page.mjs";
+import { menu, runUntil, show, turnTo, written } from "./page.mjs";
 
 test.use({ unfolded: true });
 
@@ -83,14 +83,17 @@ for (const look of LOOKS) {
     test("axe finds nothing in a changed design with measured times", async ({ page }) => {
       const service = "service web workers=1 measured=10ms/12ms\n  on show: work 30ms\n";
       await open(page, written(`faultline 3\npattern design\nload users open 20/s\n  do web.show\n${service}until 9s\n`));
-      await page.locator("#stage").focus();
-      await page.keyboard.press("End");
-      await show(page, "Design");
-      await page.locator(".services .go").click();
+      await page.locator("#stage").press("End");
+      await turnTo(page, "Design");
       await page.locator('[data-node="web"] .body').click();
       await page.locator("#set-workers").fill("2");
       await page.keyboard.press("Enter");
+      expect(await complaints(page)).toBe("");
+      await turnTo(page, "Break");
       await expect(page.getByRole("button", { name: /^changed from/ })).toBeVisible();
+      await page.locator("#stage").press("End");
+      await show(page, "Design");
+      await page.locator(".services .go").click();
       await expect(page.locator(".finding")).toHaveCount(1);
       expect(await complaints(page)).toBe("");
     });

@@ -7,7 +7,7 @@
 import { readFile } from "node:fs/promises";
 import { chromium } from "@playwright/test";
 import { unfold } from "./fixtures.mjs";
-import { show, written } from "./page.mjs";
+import { turnTo, written } from "./page.mjs";
 import { start } from "./server.mjs";
 
 const design = await readFile(process.argv[2] ?? "../../benches/six-blocks.faultline", "utf8");
@@ -25,7 +25,7 @@ try {
   const session = await browser.newBrowserCDPSession();
   const before = await renderer(session);
   const began = performance.now();
-  await show(page, "Test");
+  await turnTo(page, "Compare");
   const review = page.locator('[aria-label="Review"][data-status="done"]');
   await review.waitFor({ timeout: 300_000 });
   const seconds = (performance.now() - began) / 1_000;

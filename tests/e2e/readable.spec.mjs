@@ -6,7 +6,7 @@ import { stories } from "./scenarios.mjs";
 
 test.use({ unfolded: true });
 
-/** In pixels. A design has 11, unless it must be scaled down to be wholly in view, as the largest ones are on the small stage. */
+/** In pixels. A design has 12 too, unless it must be scaled down to be wholly in view, as the largest ones are on the small stage. */
 const SMALLEST = { cluster: 12, design: 9 };
 
 /** The first story of each pattern, with the time of its last note. */

@@ -2,7 +2,7 @@
 
 import AxeBuilder from "./axe.mjs";
 import { expect, open, test } from "./fixtures.mjs";
-import { choose, menu, moment, written } from "./page.mjs";
+import { choose, menu, moment, turnTo, written } from "./page.mjs";
 
 const REPLY = written(`faultline 1
 title Drag the cluster apart
@@ -125,11 +125,13 @@ test.describe("on what an iPhone leaves of its screen", () => {
 
   test("the tools appear on request, with letters that need no zoom", { tag: "@chromium" }, async ({ page }) => {
     await open(page, DESIGN);
+    await turnTo(page, "Design");
     await expect(page.locator(".palette")).toBeHidden();
-    await page.getByRole("button", { name: "Edit", exact: true }).tap();
+    await page.locator(".bar").getByRole("button", { name: "Edit", exact: true }).tap();
     await expect(page.locator(".palette")).toBeVisible();
     await page.getByRole("button", { name: "View", exact: true }).tap();
     await expect(page.locator(".palette")).toBeHidden();
+    await turnTo(page, "Break");
     await page.keyboard.press("t");
     await expect(page.locator(".box [autofocus]")).toHaveCSS("font-size", "16px");
   });

@@ -1,9 +1,9 @@
-// The review of a design in the tab Test: why a promise breaks, what fixes it, its findings and its capacity.
+// The review of a design in Compare: its findings and what fixes them; and the capacity of a design.
 
 import { spawnSync } from "node:child_process";
 import AxeBuilder from "./axe.mjs";
 import { test, expect, open } from "./fixtures.mjs";
-import { moment, show, written } from "./page.mjs";
+import { choose, moment, turnTo, written } from "./page.mjs";
 
 const PROGRAM = process.env.FAULTLINE ?? "../../target/debug/faultline";
 
@@ -26,72 +26,45 @@ until 3s
 const BROKEN = SOUND.replace("until", "at 1s input pay latency 150ms\nuntil");
 
 const section = (page, name) => page.getByRole("region", { name, exact: true });
-const why = (page) => section(page, "Why");
-const fixes = (page) => section(page, "Changes that keep the promise");
 const table = (page) => section(page, "Review");
 const capacity = (page) => section(page, "Capacity");
 const measure = async (page) => {
-  await done(table(page));
+  await choose(page, "More", "Capacity and search");
   await capacity(page).getByRole("button", { name: "Find the capacity" }).click();
   await done(capacity(page));
 };
 const done = (it) => expect(it).toHaveAttribute("data-status", "done", { timeout: 60_000 });
-const branches = (page) => page.getByLabel("Branch", { exact: true });
+const verdict = (page) => page.locator(".strip .verdict");
 
 async function review(page, text) {
   await open(page, written(text));
-  await show(page, "Test");
+  await turnTo(page, "Compare");
 }
 
-test("a broken design is explained, and a fix is compared, applied and undone", { tag: "@main" }, async ({ page }) => {
+test("a fix is kept as an option, compared, made the design and undone", { tag: "@main" }, async ({ page }) => {
   await review(page, BROKEN);
-  await done(why(page));
-  await why(page).getByRole("button").first().press("Enter");
-  await expect.poll(async () => (await moment(page)).now).toBe(1_000_000);
-
-  await done(fixes(page));
-  await expect(fixes(page)).toContainText(/eld in [\d,]+ of [\d,]+ runs/);
-  const compare = fixes(page).getByRole("button", { name: /^Compare/ });
-  await compare.first().click();
-  await expect(page.locator(".stage")).toHaveCount(2);
-  await page.locator("#stage-2 .block .body").first().click();
-  await page.getByRole("button", { name: "Discard" }).click();
-  await expect(page.locator(".stage")).toHaveCount(1);
-  await compare.first().click();
-  await page.getByRole("button", { name: "Apply this fix" }).click();
-  await expect(page.locator(".stage")).toHaveCount(1);
-  await expect(why(page)).toHaveCount(0);
   await done(table(page));
-  await expect(why(page)).toHaveCount(0);
+  await expect(page.locator(".findings .fix").first()).toHaveAttribute("title", /eld in [\d,]+ of [\d,]+ runs/);
+  await table(page).getByRole("button", { name: /^Keep as an option/ }).first().press("Enter");
+  await expect(page.locator(":focus")).toHaveText("In the table");
+  const cells = page.locator(".compare tbody tr").first().getByRole("cell");
+  await expect(cells).toHaveText([/charged twice/, /^(?!.*charged twice)/]);
+  await done(page.locator(".compare"));
+  await expect(cells.last()).not.toContainText("charged twice");
 
-  await page.getByRole("button", { name: "Undo", exact: true }).click();
-  await done(why(page));
+  await page.getByRole("button", { name: "Edit", exact: true }).click();
+  await page.getByRole("button", { name: "Make it the design" }).click();
+  await expect(table(page)).toContainText("has no open finding");
+  await page.getByRole("button", { name: /^Undo: / }).click();
+  await expect(table(page)).toContainText(/(has|suggests) 1 (finding|question)/);
 });
 
-test("the table and the capacity are those of the command line, and cells open their runs", async ({ page }) => {
-  const native = spawnSync(PROGRAM, ["review", "-"], { input: SOUND, encoding: "utf8" });
-  const nativeCapacity = spawnSync(PROGRAM, ["capacity", "-"], { input: SOUND, encoding: "utf8" });
-  await review(page, SOUND);
+test("the capacity is that of the command line", async ({ page }) => {
+  const native = spawnSync(PROGRAM, ["capacity", "-"], { input: SOUND, encoding: "utf8" });
+  await open(page, written(SOUND));
   await measure(page);
-  await expect(capacity(page).getByRole("heading")).toHaveText(nativeCapacity.stdout.split("\n")[0]);
+  await expect(capacity(page).getByRole("heading")).toHaveText(native.stdout.split("\n")[0]);
   await expect(capacity(page).getByRole("img")).toContainText("goodput");
-
-  await done(table(page));
-  await expect(why(page)).toHaveCount(0);
-  await table(page).getByRole("button", { name: /all \d+ faults/i }).click();
-  await expect(table(page)).toContainText(native.stdout.split("\n")[0]);
-  for (const fault of ["pay slow", "api -> pay slow"]) {
-    const cell = table(page).getByRole("button", { name: new RegExp(`^5/5 \\d+ ${fault}: broken`) });
-    await cell.click();
-    await expect(cell).toHaveAttribute("aria-current", "true");
-    await expect(branches(page).locator("option:checked")).toHaveText(fault);
-    await expect(branches(page).locator("option")).toHaveCount(2);
-    await done(why(page));
-    await expect(cell).toBeInViewport();
-  }
-  await table(page).getByRole("button", { name: "Try pairs" }).click();
-  await expect(table(page)).toContainText("harmless alone");
-  await done(table(page));
 });
 
 test("a finding of the command line opens its run, and is repaired from its card", async ({ page }) => {
@@ -99,25 +72,22 @@ test("a finding of the command line opens its run, and is repaired from its card
   const title = native.stdout.match(/^1\. (.*)/m)[1].replaceAll("->", "→");
   await review(page, SOUND);
   await done(table(page));
-  await expect(page.getByRole("table", { name: "Single faults" })).toHaveCount(0);
   const card = page.locator(".findings > li").first();
   await expect(card).toContainText(title);
 
   await card.getByRole("button", { name: /^Show the run/ }).press("Enter");
+  await expect(verdict(page)).toContainText("charged twice");
+  expect((await moment(page)).now).toBeGreaterThan(0);
   await page.getByRole("button", { name: "Share this moment" }).click();
   await expect(page).toHaveURL(/&finding=/);
   await page.keyboard.press("Escape");
-  await done(why(card));
-  await done(fixes(card));
-  await expect(fixes(card)).toContainText("Assumes:");
-  await expect(fixes(card).locator("strong").first()).toContainText("idempotency key");
-  const story = fixes(card).getByRole("link", { name: /^Story: / }).first();
-  await expect(story).toHaveAttribute("href", /#[\w-]+\/[\w-]+$/);
-  await expect(story).toHaveAttribute("target", "_blank");
-  await fixes(card).getByRole("button", { name: /^Apply/ }).first().click();
-  await expect(why(page)).toHaveCount(0);
-  await done(table(page));
-  await expect(table(page)).toContainText(`Resolved by this edit: ${title}`);
+
+  await turnTo(page, "Compare");
+  await expect(card.locator(".fix")).toContainText("idempotency key");
+  await card.getByRole("button", { name: /^Keep as an option/ }).click();
+  await page.getByRole("button", { name: "Edit", exact: true }).click();
+  await page.getByRole("button", { name: "Make it the design" }).click();
+  await expect(table(page)).toContainText(`Resolved by the last edit: ${title}`);
   await expect(table(page)).toContainText("No findings");
 });
 
@@ -127,13 +97,13 @@ test("a question is answered in one press", async ({ page }) => {
   await done(table(page));
   await expect(page.locator(".findings > li").first()).toContainText("pay may be a single point of failure too");
   await table(page).getByRole("button", { name: "Yes", exact: true }).press("Enter");
-  await expect(page.getByRole("heading", { name: "Review", exact: true })).toBeFocused();
+  await expect(table(page).getByRole("button", { name: /^The review/ })).toBeFocused();
   await done(table(page));
   await expect(page.locator(".findings.possible, .asked")).toHaveCount(0);
   await expect(page.locator(".findings")).toContainText("api and pay are single points of failure");
 });
 
-test("too little capacity is a finding without a run, and a lasting fault has one", async ({ page }) => {
+test("too little capacity is a finding without a run, and a fault has one", async ({ page }) => {
   await review(page, `faultline 3
 pattern design
 load users every 100ms
@@ -149,20 +119,23 @@ edge api -> ads timeout=100ms
 edge api -> jobs timeout=200ms
 promise 99% of users succeed
 `);
+  await done(table(page));
   await measure(page);
+  await turnTo(page, "Compare");
   const card = page.locator(".findings > li").last();
   await expect(card).toContainText("Too little capacity with worker0 down");
   await expect(card.getByRole("button")).toHaveText(["Accept", "Add a note"]);
-  await expect(table(page)).toContainText(/2 findings.*Rides out 5\ss .* ads.*Not checked: .* worker/);
+  await expect(page.locator(".findings > li")).toHaveCount(2);
+  await expect(table(page)).toContainText(/Rides out 5\ss .* ads.*Not checked: .* worker/);
 
-  await table(page).getByRole("button", { name: /all \d+ faults/i }).click();
-  await page.getByRole("table", { name: "Further faults" }).getByRole("button", { name: /api down for good/ }).click();
-  await expect(branches(page).locator("option:checked")).toHaveText("api down for good");
+  await table(page).getByRole("button", { name: /^Show the run: api/ }).click();
+  await expect(page.getByRole("list", { name: "Faults of this run" })).toContainText("api");
 });
 
 test("keys change the traffic, and the slider has the capacity", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await open(page, written(SOUND));
+  await choose(page, "More", "Charts");
   const slider = page.getByRole("slider", { name: "Traffic" });
   const reads = (text) => expect(slider).toHaveAttribute("aria-valuetext", text);
   for (const text of ["1.2× · 6/s", "1.5× · 7.5/s", "2× · 10/s"]) {
@@ -183,17 +156,17 @@ test("a long review can be stopped, and the search is still there", async ({ pag
   await expect(table(page)).toHaveAttribute("data-status", "stopped");
   await expect.poll(() => page.workers().length).toBe(0);
   await expect(table(page).getByRole("button", { name: "Continue" })).toBeFocused();
+  await choose(page, "More", "Capacity and search");
   await expect(page.getByRole("button", { name: "Search" })).toBeVisible();
 });
 
 test("axe finds nothing in a review", async ({ page }) => {
   await review(page, BROKEN);
-  await done(fixes(page));
   await done(table(page));
+  await expect(page.locator(".findings .fix").first()).toBeVisible();
+  expect((await new AxeBuilder({ page }).include(".suggestions").analyze()).violations).toEqual([]);
   await measure(page);
-  await table(page).getByRole("button", { name: /all \d+ faults/i }).click();
-  const { violations } = await new AxeBuilder({ page }).include(".review").include(".traffic-bar").analyze();
-  expect(violations).toEqual([]);
+  expect((await new AxeBuilder({ page }).include(".capacity").include(".traffic-bar").analyze()).violations).toEqual([]);
 });
 
 test("a finding is accepted by keyboard, stays so after a reload, and is reopened", async ({ page }) => {
@@ -207,10 +180,10 @@ test("a finding is accepted by keyboard, stays so after a reload, and is reopene
   await page.keyboard.press("Enter");
   await expect(page.getByLabel("Reason")).toBeFocused();
   await page.keyboard.type(`${reason}\n`);
-  await expect(table(page)).toContainText("0 open, 1 accepted");
+  await expect(table(page)).toContainText(/has no open finding.*1 accepted/);
 
   await page.reload();
-  await show(page, "Test");
+  await turnTo(page, "Compare");
   await done(table(page));
   await page.getByText("1 accepted", { exact: true }).click();
   await expect(page.getByText(`Accepted: ${reason}`)).toBeVisible();
@@ -230,7 +203,7 @@ test("a reload lists the findings before the review has been repeated", async ({
     }).observe(document, { childList: true, subtree: true, characterData: true });
   });
   await page.reload();
-  await show(page, "Test");
+  await turnTo(page, "Compare");
   await done(table(page));
   expect(await page.evaluate(() => window.recalled)).toContain("Requests are charged twice");
 });
@@ -256,7 +229,7 @@ test("text that is left in a finding's field becomes a note, and accepts nothing
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await type("Add a note", "Reloaded");
   await page.reload();
-  await show(page, "Test");
+  await turnTo(page, "Compare");
   await done(table(page));
   await expect(notes).toHaveText([/Half a reason/, /Clicked away/, /Signed — Kim/, /Reloaded/]);
   await expect(page.getByText(/^Accepted: /)).toHaveCount(0);

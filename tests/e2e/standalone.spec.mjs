@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { downloaded, interceptDownloads } from "./downloads.mjs";
 import { test as base, expect, open, running } from "./fixtures.mjs";
-import { actions, choose, drag, middle, moment, RAFT, seek, show, written } from "./page.mjs";
+import { actions, choose, drag, middle, moment, RAFT, seek, turnTo, written } from "./page.mjs";
 import { CHECKOUT } from "./scenarios.mjs";
 import { DIST } from "./server.mjs";
 
@@ -145,7 +145,8 @@ accept single-node/api/users single-node/pay/users "<b>Until May</b>"\n`;
   const opening = reader.context().waitForEvent("page");
   await reader.getByRole("link", { name: "Play this run" }).first().click();
   const player = await opening;
-  await expect(player.getByRole("button", { name: "Back to the design" })).toBeVisible({ timeout: 60_000 });
+  await expect(player.getByRole("list", { name: "Faults of this run" })).toBeVisible({ timeout: 60_000 });
+  await expect(player.getByRole("tab", { name: "Break", selected: true })).toBeVisible();
   await player.close();
 
   await page.locator("#open-file").setInputFiles(file);
@@ -163,16 +164,31 @@ test("a design is reviewed by workers in its file, and comes back with a note", 
   expect(faultline(["unlink", answer]).stdout).toContain("Needs an idempotency key");
 
   // A review never falls back to the main thread.
-  await show(reviewer, "Test");
-  const why = reviewer.getByRole("region", { name: "Why", exact: true });
-  await expect(why).toHaveAttribute("data-status", "done", { timeout: 60_000 });
-  await expect(why).toContainText(/retr/);
+  await choose(reviewer, "More", "Edit");
+  await turnTo(reviewer, "Compare");
+  const review = reviewer.getByRole("region", { name: "Review", exact: true });
+  await expect(review).toHaveAttribute("data-status", "done", { timeout: 60_000 });
+  await expect(review).toContainText(/retr/);
 });
 
-test("the table of a design is in its file", async ({ page, receive }) => {
+test("the table of a design is in its file, and a reply's marks are in the reply's", async ({ page, receive }) => {
+  test.slow();
   await open(page, written(CHECKOUT));
   const reader = await receive(await save(page, "options.html"));
-  await expect(reader.getByRole("region", { name: "What if" }).locator("td button")).toHaveCount(11, { timeout: 60_000 });
+  await expect(reader.locator(".compare td button")).toHaveCount(11, { timeout: 60_000 });
+  await expect(reader.locator(".compare mark")).toHaveCount(0);
+
+  await reader.getByRole("button", { name: "+ Question" }).click();
+  await dragAway(reader, "bank");
+  await reader.getByRole("button", { name: "Keep as a question" }).click();
+  await addNote(reader, "And without the bank?");
+
+  const author = await receive(await save(reader, "reply.html"));
+  const news = author.getByRole("group", { name: "New in this reply" }).getByRole("button");
+  await expect(news).toHaveCount(2);
+  await expect(news.filter({ hasText: "And without the bank?" })).toBeVisible();
+  await turnTo(author, "Compare");
+  await expect(author.locator(".compare th:has(mark)")).toHaveText([/^bank cut off/]);
 });
 
 test("the reviewer plays, seeks, drags and compares", async ({ receive }) => {

@@ -135,8 +135,8 @@ impl Model {
         match draft.scenario().map(open) {
             Some(Ok(opened)) => {
                 self.open_given(opened);
-                self.emit(Effect::ReadStored(StorageCommand::Keep));
                 self.show_view(View::Design);
+                self.emit(Effect::ReadStored(StorageCommand::Keep));
             }
             Some(Err(sentence)) => {
                 draft.error = Some(format!("The design cannot be opened: {sentence}"));

@@ -33,7 +33,9 @@ pub(super) fn of_reply(earlier: &Scenario, reply: &Scenario, shown: BranchId) ->
             BranchId::Trial(_) => Vec::new(),
             _ => changed_settings(origin, run),
         };
-        let actions = changed_actions(origin, run).into_iter();
+        // A trial without actions has only cleared the stage, and the earlier faults are still in the document.
+        let is_blank = matches!(id, BranchId::Trial(_)) && run.setup.actions.is_empty();
+        let actions = changed_actions(origin, run).into_iter().filter(|_| !is_blank);
         changes.extend(actions.map(|(at, text)| Contribution { text, place: place(id, at) }));
         // Branches share their settings and their first actions.
         changes.retain(|change| news.iter().all(|known| known.text != change.text));
@@ -121,6 +123,12 @@ fn of_proposal(earlier: &Scenario, reply: &Scenario) -> Vec<Contribution> {
             let text = format!("removed: the {noun} “{name}”");
             news.push(Contribution { text, place: Place::Table(None) });
         }
+    }
+
+    let [old, new] = [earlier, reply].map(|own| own.proposal.option_name(OptionId::AsDrawn));
+    if old != new {
+        let place = Place::Table(Some(BranchId::Trunk));
+        news.push(Contribution { text: format!("{old} is now {new}"), place });
     }
 
     let [old, new] = [earlier, reply].map(|document| {

@@ -83,7 +83,7 @@ impl Strip {
                         maxlength={limits::TITLE_CHARS.to_string()} {onchange} />
                 }
                 if changes.is_empty() {
-                    <p>{ "Change what is different in this option. All else follows As drawn." }</p>
+                    <p>{ "Change what is different in this option. All else follows the design." }</p>
                 } else {
                     <p class="changes" title={changes.clone()}>{ changes }</p>
                 }

@@ -16,7 +16,7 @@ impl Argument {
         let (table, width) = (&self.table, self.table.columns.len());
         let questions = table.document.proposal.questions.len();
         let column = |(index, head): (usize, &Head)| {
-            let id = index.checked_sub(1).map(BranchId::Option);
+            let id = Some(index.checked_sub(1).map_or(BranchId::Trunk, BranchId::Option));
             html! { <th scope="col" class={self.class_of(index)}>{ self.head(head, id) }</th> }
         };
         let row = |(index, head): (usize, &Head)| {
@@ -47,7 +47,7 @@ impl Argument {
         (recommended.is_some() && recommended == option).then_some("recommended")
     }
 
-    /// The name of an option or a question. The design as drawn and the row without faults have no `id`.
+    /// The name of an option or a question. The row without faults has no `id`.
     fn head(&self, head: &Head, id: Option<BranchId>) -> Html {
         let is_marked = id.is_some_and(|id| self.marked.contains(&id));
         html! {
@@ -69,6 +69,7 @@ impl Argument {
     fn name_field(&self, name: &str, id: BranchId) -> Html {
         let (noun, field) = match id {
             BranchId::Option(index) => ("option", format!("option-{index}")),
+            BranchId::Trunk => ("design as drawn", "baseline".into()),
             BranchId::Question(index) => ("question", format!("question-{index}")),
             _ => return html! {},
         };
@@ -83,7 +84,9 @@ impl Argument {
             <div class="naming-row">
                 <input class="field" value={typed(&field, name.to_string())} id={field} onchange={rename} {onblur}
                     aria-label={format!("Name of the {noun}")} maxlength={limits::TITLE_CHARS.to_string()} />
-                { icon_button(icons::CLOSE, if noun == "option" { "Remove this option" } else { "Remove this question" }, remove) }
+                if id != BranchId::Trunk {
+                    { icon_button(icons::CLOSE, if noun == "option" { "Remove this option" } else { "Remove this question" }, remove) }
+                }
             </div>
         }
     }

@@ -31,7 +31,7 @@ impl Proposal {
         own: Option<usize>,
     ) -> Result<String, String> {
         let names = self.options.iter().map(|option| &*option.name);
-        valid_name(text, "option", names.chain([AS_DRAWN]), own)
+        valid_name(text, "option", names.chain([self.option_name(OptionId::AsDrawn)]), own)
     }
 
     pub(super) fn valid_question_name(
@@ -42,9 +42,13 @@ impl Proposal {
         valid_name(text, "question", self.questions.iter().map(|question| &*question.name), own)
     }
 
-    /// Renames an option or a question.
+    /// Renames an option or a question. The trunk is the design as drawn.
     pub fn rename(&mut self, id: BranchId, text: &str) -> Result<(), String> {
         match id {
+            BranchId::Trunk => {
+                let name = self.valid_option_name(text, Some(self.options.len()))?;
+                self.baseline = Some(name).filter(|name| name != AS_DRAWN);
+            }
             BranchId::Option(index) if index < self.options.len() => {
                 self.options[index].name = self.valid_option_name(text, Some(index))?;
             }
@@ -187,6 +191,10 @@ impl Scenario {
         self.take_design_of(before.option(OptionId::Variant(index))?)?;
         self.realign_branches();
         self.dissolve(index, &before);
+        // A given name was that of the design which is gone now.
+        if let Some(name) = &mut self.proposal.baseline {
+            name.clone_from(&before.proposal.options[index].name);
+        }
 
         let others =
             before.proposal.options.iter().enumerate().filter(|(other, _)| *other != index);

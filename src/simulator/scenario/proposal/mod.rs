@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! …                                              the design, which is the option “As drawn”
+//! baseline Today                                 another name for that
 //! option Idempotency key                         only its difference: see `patch`
 //!   edge checkout -> bank idempotent
 //! question The bank is slow                      faults with their lengths, and any other load or network
@@ -36,13 +37,15 @@ use kernel::time::Duration;
 use crate::fork::numbered;
 use crate::{BranchId, Scenario, limits};
 
-/// The name of the design itself among its options.
+/// The name of the design itself among its options, unless it is given one.
 pub const AS_DRAWN: &str = "As drawn";
 /// How long a question's run goes on after its last action, unless it states its end.
 pub const AFTERMATH: Duration = Duration::secs(10);
 
 #[derive(Clone, Debug, Default)]
 pub struct Proposal {
+    /// What the design as drawn is called.
+    baseline: Option<String>,
     pub options: Vec<Variant>,
     pub questions: Vec<Question>,
     pub recommendation: Option<Recommendation>,
@@ -95,7 +98,10 @@ impl Proposal {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        !self.has_table() && self.recommendation.is_none() && self.trials.is_empty()
+        !self.has_table()
+            && self.baseline.is_none()
+            && self.recommendation.is_none()
+            && self.trials.is_empty()
     }
 
     /// The design as drawn comes first.
@@ -105,7 +111,7 @@ impl Proposal {
 
     pub fn option_name(&self, option: OptionId) -> &str {
         match option {
-            OptionId::AsDrawn => AS_DRAWN,
+            OptionId::AsDrawn => self.baseline.as_deref().unwrap_or(AS_DRAWN),
             OptionId::Variant(index) => self.options.get(index).map_or("?", |found| &found.name),
         }
     }

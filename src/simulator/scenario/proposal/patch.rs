@@ -129,14 +129,15 @@ pub fn summary(base: &[String], changed: &[String], label: &dyn Fn(&str) -> Stri
         old => Some((new, old?, new)),
     });
     let reset = base.statements.iter().filter(|old| changed.find(&old.head).is_none());
-    let reset = reset.filter(joins_common_blocks).map(|old| (old, old, &plain));
+    let reset = reset.filter(|old| joins_common_blocks(old) && changed.uses(old));
+    let reset = reset.map(|old| (old, old, &plain));
     for (named, old, new) in kept.chain(reset) {
         let added = new.settings.iter().filter(|setting| !old.settings.contains(setting));
         let added = added.filter(|setting| key(setting) != PIN);
         let removed = old.keys_missing_in(new).filter(|key| *key != PIN);
         let mut words = Vec::from_iter(added.map(|setting| setting.replace('=', " ")));
         words.extend(removed.map(|key| format!("default {key}")));
-        words.extend((old.operations != new.operations).then(|| "other steps".into()));
+        words.extend((old.operations != new.operations).then(|| changed_steps(old, new)));
         if !words.is_empty() {
             summary.push(format!("{}: {}", subject(named), words.join(", ")));
         }
@@ -144,7 +145,27 @@ pub fn summary(base: &[String], changed: &[String], label: &dyn Fn(&str) -> Stri
     summary
 }
 
+/// The first step that a block has gained, or else the first that it has lost.
+fn changed_steps(old: &Statement, new: &Statement) -> String {
+    let first_own = |own: &Statement, other: &Statement| {
+        own.steps().find(|step| other.steps().all(|known| known != *step)).map(String::from)
+    };
+    let lost = || first_own(old, new).map(|step| format!("no {step}"));
+    first_own(new, old).or_else(lost).unwrap_or_else(|| "steps rearranged".into())
+}
+
 impl Design {
+    /// Whether one end of an edge names the other.
+    fn uses(&self, edge: &Statement) -> bool {
+        let is_end = |name: &str| edge.ends().any(|end| end == name);
+        self.statements.iter().filter(|block| block.name().is_some_and(is_end)).any(|block| {
+            let lines = block.operations.iter().flat_map(|operation| &operation.lines);
+            let is_gap = |letter: char| !letter.is_alphanumeric() && !"-_".contains(letter);
+            let mut words = lines.chain(&block.settings).flat_map(|line| line.split(is_gap));
+            words.any(|word| is_end(word) && block.name() != Some(word))
+        })
+    }
+
     fn of(lines: &[String]) -> Design {
         let is_comment = |line: &String| line.trim_start().starts_with('#');
         let first = lines.iter().position(|line| !is_comment(line)).unwrap_or(lines.len());
@@ -318,6 +339,17 @@ impl Statement {
     /// The blocks of an edge.
     fn ends(&self) -> impl Iterator<Item = &str> {
         self.head.strip_prefix("edge ").into_iter().flat_map(|ends| ends.split(" -> "))
+    }
+
+    /// The steps of all its operations, without their comments.
+    fn steps(&self) -> impl Iterator<Item = &str> {
+        let lines = self.operations.iter().flat_map(|operation| &operation.lines);
+        let code = lines.filter_map(|line| line.split('#').next()).map(str::trim);
+        let bodies = code.map(|line| match line.strip_prefix("on ") {
+            Some(operation) => operation.split_once(':').map_or("", |(_, steps)| steps),
+            None => line.strip_prefix("do ").unwrap_or(line),
+        });
+        bodies.flat_map(|steps| steps.split(';')).map(str::trim).filter(|step| !step.is_empty())
     }
 
     fn keys_missing_in<'a>(&'a self, other: &Statement) -> impl Iterator<Item = &'a str> {

@@ -77,6 +77,29 @@ fn an_option_follows_all_that_it_does_not_state() {
 }
 
 #[test]
+fn the_design_as_drawn_can_have_a_name() {
+    let mut named = document(&["baseline Today\n", KEY, "recommend Today\n"]);
+    assert_eq!(parse(&named.to_text()).proposal.option_name(OptionId::AsDrawn), "Today");
+    assert!(named.proposal.rename(BranchId::Trunk, "key").is_err());
+    assert!(named.proposal.rename(BranchId::Option(0), "today").is_err());
+
+    named.adopt_option(0).unwrap();
+    assert_eq!(named.proposal.option_name(OptionId::AsDrawn), "Key");
+}
+
+#[test]
+fn a_summary_names_the_step_that_an_option_changes() {
+    for (steps, expected) in [
+        ("write orders", "shop: no bank.charge"),
+        ("bank.charge; write orders; read orders", "shop: read orders"),
+        ("write orders; bank.charge", "shop: steps rearranged"),
+    ] {
+        let option = format!("option Other\n  service shop\n    on order: {steps}\n");
+        assert_eq!(document(&[&option]).summary_of(OptionId::Variant(0)), [expected]);
+    }
+}
+
+#[test]
 fn an_edit_goes_to_the_option_of_its_trial_and_nowhere_else() {
     let mut document =
         document(&[KEY, "option Other\n", SLOW, "trial\n  with Key\n  at 1s crash bank\n"]);

@@ -14,10 +14,10 @@ use crate::header::Header;
 use crate::line::Statement;
 use crate::script::Context;
 use crate::timed::Totals;
-use crate::{End, Scenario, VERSION, limits, places, print, sides, timed};
+use crate::{BranchId, End, Scenario, VERSION, limits, places, print, sides, timed};
 
 /// The words that begin its blocks.
-pub const KEYWORDS: [&str; 4] = ["option", "question", "recommend", "trial"];
+pub const KEYWORDS: [&str; 5] = ["baseline", "option", "question", "recommend", "trial"];
 /// What the lines of a question can begin with.
 const QUESTION_KEYWORDS: [&str; 5] = ["at", "network", "seed", "until", "with"];
 /// Folding each fault takes a look at the design, and nobody reads more lines than these.
@@ -52,6 +52,17 @@ fn read_block(
     }
 
     match keyword {
+        "baseline" => {
+            if document.proposal.baseline.is_some() {
+                return Err(refuse("A design has only one baseline".into()));
+            }
+            if let Some(line) = body.iter().find(|line| !line.is_comment()) {
+                return Err(
+                    line.error(line.indentation(), "A baseline has only a name".to_string())
+                );
+            }
+            document.proposal.rename(BranchId::Trunk, name).map_err(refuse)?;
+        }
         "option" => {
             document.proposal.check_room_for_option().map_err(refuse)?;
             let name = document.proposal.valid_option_name(name, None).map_err(refuse)?;
@@ -130,6 +141,9 @@ impl fmt::Display for Proposal {
             is_stated.then(|| format!("with {}", self.option_name(question.option)))
         };
 
+        if let Some(name) = &self.baseline {
+            block("baseline", name, None, &[])?;
+        }
         for option in &self.options {
             block("option", &option.name, None, &option.lines)?;
         }

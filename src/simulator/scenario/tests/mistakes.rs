@@ -17,10 +17,10 @@ fn the_first_line_names_the_version() {
         ("faultline one", 1, 11, "“one” is not a version"),
         ("faultline 0", 1, 11, "“0” is not a version"),
         (
-            "faultline 8\nanything",
+            "faultline 9\nanything",
             1,
             11,
-            "This scenario was made for a newer Faultline (version 8; this one reads up to 7)",
+            "This scenario was made for a newer Faultline (version 9; this one reads up to 8)",
         ),
         ("faultline 1", 1, 1, "The pattern is missing: add a line like pattern raft"),
     ] {

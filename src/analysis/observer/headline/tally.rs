@@ -11,6 +11,8 @@ use run::Sim;
 pub struct Summary {
     /// The gravest first: `12 writes lost`, `2.1 s outage`. A run without harm has none.
     pub harms: Vec<String>,
+    /// The gravest of them that is not damage to data.
+    pub disruption: Option<String>,
     /// What the faults have cost a run in which nothing failed, or else what was served.
     pub remark: Option<String>,
     pub kind: Kind,
@@ -27,6 +29,8 @@ impl Story {
         let outcomes = self.outcomes.iter();
         let measured =
             outcomes.filter(|own| is_harm(own.kind) && !matches!(own.fact, Fact::Broken));
+        let disruptions = measured.clone().filter(|outcome| outcome.kind != Kind::Data);
+        let disruption = disruptions.flat_map(|outcome| writer.of(outcome)).next();
         let numbers = measured.flat_map(|outcome| writer.of(outcome));
         let mut harms = Vec::from_iter(numbers.map(|(value, label)| format!("{value} {label}")));
 
@@ -38,12 +42,16 @@ impl Story {
         }
 
         let outage = self.service.outage().map_or(0, |gap| gap.duration);
-        let remark = writer.price().or_else(|| writer.served().into_iter().next());
+        let price = writer.price();
+        // A cell has no room for the words that qualify a green headline.
+        let tone = if price.is_some() { self.tone.min(Tone::Neutral) } else { self.tone };
+        let remark = price.or_else(|| writer.served().into_iter().next());
         Summary {
             harms,
+            disruption: disruption.map(|(value, label)| format!("{value} {label}")),
             remark: remark.map(|(value, label)| format!("{value} {label}")),
             kind: self.kind(),
-            tone: self.tone,
+            tone,
             size: self.lead().size.unwrap_or(if breaches > 0 { breaches } else { outage }),
             has_damaged_data: self.kind() == Kind::Data || breaches > 0,
         }

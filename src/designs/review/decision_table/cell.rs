@@ -144,10 +144,16 @@ impl Cell {
                 (vec!["Nothing served".into()], tally.tone)
             }
             ([], None) => {
-                (["No harm".into()].into_iter().chain(tally.remark.clone()).collect(), tally.tone)
+                let verdict = if tally.tone == Tone::Good { "No harm" } else { "Nothing failed" };
+                ([verdict.into()].into_iter().chain(tally.remark.clone()).collect(), tally.tone)
             }
             (harms, None) => {
-                (harms.iter().take(2).cloned().collect(), tally.tone.min(Tone::Neutral))
+                // Two kinds of damage to a few requests must not hide that thousands have failed.
+                let is_shown = |(index, harm): &(usize, &String)| {
+                    *index < 2 || tally.disruption.as_ref() == Some(harm)
+                };
+                let shown = harms.iter().enumerate().filter(is_shown).map(|(_, harm)| harm.clone());
+                (shown.collect(), tally.tone.min(Tone::Neutral))
             }
         };
 

@@ -198,7 +198,13 @@ fn length(question: &Question) -> String {
     match episodes.first().zip(end) {
         Some((_, Time::NEVER)) => "for good".into(),
         Some((first, end)) if end > first.from => {
-            format!("for {}", prose::duration(end.since(first.from)))
+            const MINUTE: u64 = 60_000_000;
+            match end.since(first.from) {
+                length if length.0 > MINUTE && length.0.is_multiple_of(MINUTE) => {
+                    format!("for {} min", length.0 / MINUTE)
+                }
+                length => format!("for {}", prose::duration(length)),
+            }
         }
         _ => String::new(),
     }

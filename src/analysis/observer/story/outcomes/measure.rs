@@ -51,7 +51,14 @@ impl Evidence<'_> {
             halves.enumerate().filter(|(_, size)| *size > 0).unzip();
         if !blocks.is_empty() {
             let size = sizes.iter().sum();
-            harms.push(Fact::HalfDone(blocks).is(Kind::Data, Tone::Warning).about(size));
+            // A few repeats that no promise forbids must not hide ten times as many unfinished requests.
+            let is_minor = |other: &Outcome| {
+                other.tone == Tone::Warning
+                    && matches!(other.fact, Fact::Repeated(..))
+                    && other.size.is_some_and(|repeats| repeats * 10 <= size)
+            };
+            let at = harms.iter().position(is_minor).unwrap_or(harms.len());
+            harms.insert(at, Fact::HalfDone(blocks).is(Kind::Data, Tone::Warning).about(size));
         }
         harms
     }

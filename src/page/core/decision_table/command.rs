@@ -11,6 +11,8 @@ pub enum DecisionCommand {
     AddOption,
     /// Makes an option the design, by its index.
     Adopt(usize),
+    /// Shows a run in Break that waits for the faults of a new question.
+    AddQuestion,
     /// Makes the faults of the shown run a question, and returns to a run without them.
     KeepQuestion,
     /// Keeps the faults of a finding as a question.

@@ -83,7 +83,7 @@ fn faults_become_questions_and_edits_an_option() {
     assert_eq!(document.proposal.options[0].lines, ["service api replicas=2"]);
 
     let names = Vec::from_iter(page.decision().rows.iter().map(|row| &*row.name));
-    assert_eq!(names, ["Pay slow", "Api down", "No fault"]);
+    assert_eq!(names, ["pay slow", "api down", "No fault"]);
     let [alone, spared] =
         [2, 3].map(|cell| page.decision().cells[cell].shown().unwrap().1.tally.size);
     assert!(spared < alone, "{spared} and {alone}");
@@ -102,10 +102,22 @@ fn a_cell_opens_its_run_at_its_harm_and_is_no_edit() {
     let session = page.session();
     assert_eq!(
         (page.model.view(), session.option(), session.question()),
-        (View::Break, OptionId::Variant(0), "Pay slow")
+        (View::Break, OptionId::Variant(0), "pay slow")
     );
     assert_eq!(page.model.panes.active().account.headline.as_ref().unwrap().size, Some(harm));
     assert!(session.is_untouched() && page.model.undo_redo() == [None, None]);
+}
+
+#[test]
+fn a_new_question_begins_without_the_faults_of_the_last_cell() {
+    let mut page = filled();
+    page.decide(Open(1));
+    page.press(Command::View(View::Compare));
+    page.decide(DecisionCommand::AddQuestion);
+
+    let session = page.session();
+    assert_eq!((page.model.view(), session.question()), (View::Break, ""));
+    assert!(session.scenario().setup.actions.is_empty());
 }
 
 #[test]
@@ -231,7 +243,7 @@ fn a_reply_marks_all_its_changes_however_it_travels() {
     recipient.note("Why?");
     let reply = recipient.link();
 
-    let expected = ["removed: the question “Api down”", "Note: Why?", "removed: the note “Mine”"];
+    let expected = ["removed: the question “api down”", "Note: Why?", "removed: the note “Mine”"];
     let is_marked = |page: &Page| {
         let news = page.news();
         assert!(expected.iter().all(|entry| news.contains(entry)), "{news:?}");

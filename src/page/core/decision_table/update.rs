@@ -29,8 +29,9 @@ impl Model {
             DecisionCommand::AddOption => self.add_option(),
             DecisionCommand::Adopt(index) => {
                 let adopt = |version: &mut Version| version.document_mut().adopt_option(index);
-                self.edit_undoably("This option is the design now", &adopt);
+                self.edit_undoably("This option has replaced the design as drawn", &adopt);
             }
+            DecisionCommand::AddQuestion => self.add_question(shown),
             DecisionCommand::KeepQuestion => self.keep_question(),
             DecisionCommand::KeepFinding(cell) => self.keep_finding(cell, false),
             DecisionCommand::KeepRepair(cell) => self.keep_finding(cell, true),
@@ -145,6 +146,18 @@ impl Model {
             self.show_view(View::Design);
             self.emit(Effect::Focus(OPTION_NAME.into()));
         }
+    }
+
+    fn add_question(&mut self, option: OptionId) {
+        // Faults that wait to be kept are the question that the user has in mind.
+        if self.can_keep_question() {
+            return self.show_view(View::Break);
+        }
+        self.look_at(NEXT_QUESTION_AT, &|version| version.show_workload(option));
+        self.notify(Notice::info(
+            "Drag a block away or press it, then keep that as a question",
+            None,
+        ));
     }
 
     /// Whether the shown run has faults, and those are no question yet.

@@ -134,12 +134,22 @@ impl Version {
         };
         // They were written about the other option's run.
         run.notes.clear();
+        self.show_run(&name, option, &run)
+    }
 
+    /// Shows an option without faults.
+    pub(crate) fn show_workload(&mut self, option: OptionId) -> Result<(), String> {
+        let mut run = review::faults::workload(self.document.option(option)?);
+        run.notes.clear();
+        self.show_run("", option, &run)
+    }
+
+    fn show_run(&mut self, name: &str, option: OptionId, run: &Scenario) -> Result<(), String> {
         if option == OptionId::AsDrawn && run.setup.actions == self.document.setup.actions {
             self.show_trunk();
             return Ok(());
         }
-        self.try_out(&name, option, &run)
+        self.try_out(name, option, run)
     }
 
     pub(crate) fn show_trunk(&mut self) {

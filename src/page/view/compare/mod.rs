@@ -99,7 +99,7 @@ impl Argument {
         let edit = command(DecisionCommand::Edit(!self.is_editing));
         html! {
             <>
-                { self.action("+ Question", Command::View(View::Break)) }
+                { self.action("+ Question", command(DecisionCommand::AddQuestion)) }
                 if !self.is_reading { { self.action("+ Option", command(DecisionCommand::AddOption)) } }
                 <span class="gap" />
                 { self.action(if self.is_editing { "Done" } else { "Edit" }, edit) }

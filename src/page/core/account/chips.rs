@@ -11,13 +11,14 @@ use run::faults::{Episode, episodes, is_fault, is_request};
 use scenario::repair::ActiveFaults;
 
 /// The lengths that a chip offers, besides leaving its fault unrepaired.
-pub const LENGTHS: [Duration; 6] = [
+pub const LENGTHS: [Duration; 7] = [
     Duration::millis(200),
     Duration::secs(1),
     Duration::secs(2),
     Duration::secs(5),
     Duration::secs(10),
     Duration::secs(30),
+    Duration::secs(60),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -94,7 +94,14 @@ fn block(menu: &Menu, diagram: &Diagram, index: usize) -> (String, Html) {
         .get(card.blocks[0])
         .is_some_and(|role| matches!(role.outline, Outline::Hexagon));
     let (kind, offered): (_, &[_]) = match block.kind {
-        Kind::Load => ("load", &[("One request", "request")]),
+        Kind::Load => (
+            "load",
+            &[
+                ("One request", "request"),
+                ("3× traffic", "traffic 3x"),
+                ("10× traffic", "traffic 10x"),
+            ],
+        ),
         Kind::Service if is_balancer => ("balancer", &[SLOW, FAILING, RESET]),
         Kind::Service => ("service", &[SLOW, FAILING, ("Deploy", "deploy"), RESET]),
         Kind::External => ("external", &[SLOW, FAILING, RESET]),

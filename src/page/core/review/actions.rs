@@ -4,10 +4,11 @@ use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::notices::Notice;
+use crate::review::findings::question_name;
 use crate::review::shown::HEADING;
 use kernel::time::Time;
 use language::assumptions::Answer;
-use review::faults::{Cell, Table};
+use review::faults::Cell;
 use review::fix::Repair;
 use scenario::Scenario;
 
@@ -18,12 +19,6 @@ pub(crate) struct FindingRun {
     pub at: Time,
     /// The name of its faults as a question.
     pub faults: String,
-}
-
-/// The name of a cell's faults as a question.
-pub(super) fn question_name(table: &Table, cell: Cell) -> Option<String> {
-    let faults = Some(table.faults(cell.experiment)).filter(|faults| !faults.is_empty())?;
-    Some(table.plan.describe(faults).replace("->", "→"))
 }
 
 impl Model {

@@ -1,6 +1,5 @@
 //! What the page shows of the findings of a review.
 
-use crate::review::actions::question_name;
 use crate::review::fixes::Fixes;
 use crate::review::study::Study;
 pub use language::decisions::{Decision, DecisionEdit, DecisionKind, FindingId, spell};
@@ -9,6 +8,12 @@ use review::Work;
 use review::faults::{Cell, Table};
 use review::findings::{Basis, Changes, Entry, Findings, Harm, Ruling};
 use scenario::Proposal;
+
+/// The name of a cell's faults as a question.
+pub(super) fn question_name(table: &Table, cell: Cell) -> Option<String> {
+    let faults = Some(table.faults(cell.experiment)).filter(|faults| !faults.is_empty())?;
+    Some(table.plan.describe(faults).replace("->", "→"))
+}
 
 /// The findings, and the lines below them.
 #[derive(Default)]

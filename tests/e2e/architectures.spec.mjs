@@ -1,6 +1,6 @@
 // Architectures that their companies have described in public, built on the page by hand, and broken.
 
-import { Designer } from "./designer.mjs";
+import { Person } from "./person.mjs";
 import { test, expect, open } from "./fixtures.mjs";
 
 test.use({ unfolded: true });
@@ -8,7 +8,7 @@ test.use({ unfolded: true });
 /** Somebody with a new design: users send one kind of request to a service, and its steps are listed. */
 async function begin(page, request) {
   await open(page);
-  const person = new Designer(page);
+  const person = new Person(page);
   await person.press("Design a system");
   await person.select("users");
   await person.write("Rate", "20");

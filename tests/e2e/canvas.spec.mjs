@@ -1,7 +1,7 @@
 // The canvas: a design is drawn, set up, arranged and shared, by mouse, keyboard and finger.
 
 import AxeBuilder from "./axe.mjs";
-import { Designer } from "./designer.mjs";
+import { Person } from "./person.mjs";
 import { fingersOn, middleOf, tapOn } from "./fingers.mjs";
 import { expect, open, running, test } from "./fixtures.mjs";
 import { actions, choose, connect, drag, finished, middle, show, turnTo, write } from "./page.mjs";
@@ -18,7 +18,7 @@ const text = (page) => page.getByRole("textbox", { name: "Design", exact: true }
 /** Goes from the first screen to a design to start from, with its text. */
 async function begin(page, start) {
   await open(page);
-  const person = new Designer(page);
+  const person = new Person(page);
   await person.press("Design a system");
   await person.press(start);
   await person.press("Text");
@@ -41,7 +41,7 @@ function layout(page) {
 test("a URL shortener goes from the first screen to a shared finding in 25 gestures @main", async ({ page, browser }) => {
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
-  const person = new Designer(page);
+  const person = new Person(page);
 
   await person.press("Design a system");
   await person.add("Balancer");
@@ -326,7 +326,7 @@ test.describe("on a phone", () => {
     await expect(page.getByLabel("Name of the request")).toBeInViewport();
     await button(page, "Access: write").tap();
     await button(page, "Read").tap();
-    await expect(new Designer(page).steps("api")).toHaveText(["Work", "Read db"]);
+    await expect(new Person(page).steps("api")).toHaveText(["Work", "Read db"]);
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
   });
 });

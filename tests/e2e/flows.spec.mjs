@@ -1,6 +1,6 @@
 // Three ordinary systems go from a blank canvas to the document of their review, without the text.
 
-import { Designer } from "./designer.mjs";
+import { Person } from "./person.mjs";
 import { downloaded } from "./downloads.mjs";
 import { expect, open, test } from "./fixtures.mjs";
 import { finished } from "./page.mjs";
@@ -10,7 +10,7 @@ test.use({ viewport: { width: 1366, height: 650 } });
 /** A new design with names, whose only request is chosen. */
 async function begin(page, { load, service, request }) {
   await open(page);
-  const person = new Designer(page);
+  const person = new Person(page);
   await person.press("Design a system");
   await person.name("users", load);
   await person.write("Rate", "10");

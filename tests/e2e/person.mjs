@@ -43,10 +43,17 @@ export class Person {
     await this.page.keyboard.type(text);
   }
 
-  /** Adds a promise, or a kind of block, perhaps as one of its products. */
-  async add(kind, entry = kind) {
-    await this.press(kind === "Promise" ? "Add Promise" : "Add Block");
-    await this.press(entry, "menuitem");
+  /** Adds a kind of block, or a promise. */
+  async add(kind, promise) {
+    await this.press(`Add ${kind}`);
+    if (promise) await this.press(promise, "menuitem");
+  }
+
+  /** Presses a block that the open form does not cover. */
+  async point(block) {
+    this.gestures += 1;
+    await this.page.locator(`[data-node="${block}"] .body`).click();
+    await expect(this.page.getByRole("dialog", { name: `Block ${block}` })).toBeVisible();
   }
 
   /** Selects a block, and gives it another name. */
@@ -123,7 +130,8 @@ export class Person {
 
   /** Lets the page break a promise, and returns the steps of the smallest scenario that does. */
   async search(promise) {
-    await this.press("Test", "tab");
+    await this.press("More");
+    await this.press("Capacity and search", "menuitem");
     await this.choose("Looking for", { label: promise });
     await this.press("Search");
     const search = this.page.locator("[data-search]");

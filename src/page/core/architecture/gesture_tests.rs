@@ -36,7 +36,9 @@ const OLD_LINK: &str = "https://here/#raft";
 
 fn canvas(statements: &str) -> Model {
     let text = format!("faultline 3\ntitle Mine\npattern design\n{statements}until 100ms\n");
-    page(Scenario::parse(&text, catalogue::ALL).unwrap().into(), Time::ZERO)
+    let mut model = page(Scenario::parse(&text, catalogue::ALL).unwrap().into(), Time::ZERO);
+    update(&mut model, Command::View(crate::views::View::Design));
+    model
 }
 
 fn document(model: &Model) -> Scenario {

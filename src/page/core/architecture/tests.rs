@@ -172,6 +172,7 @@ fn keys_partition_a_card_and_bring_it_back() {
 #[test]
 fn on_the_canvas_a_stroke_cuts_edges_only_with_the_cut_tool() {
     let mut model = shop("");
+    update(&mut model, Command::View(crate::views::View::Design));
     let plan = &diagram(&model).plan;
     let route = plan.routes.iter().find(|it| plan.cards[it.to].title == "bank").unwrap();
     let [.., a, b] = route.points[..] else { panic!("a route has two ends") };

@@ -137,7 +137,7 @@ fn the_chosen_request_survives_renaming_and_renumbering_but_not_its_removal() {
     assert_eq!((chosen(&model).as_deref(), model.open_tab()), (Some("save"), Tab::Steps));
 
     edit(&mut model, FlowEdit::RemoveRequest(request(1)));
-    assert_eq!((chosen(&model), model.open_tab()), (None, Tab::Break));
+    assert_eq!((chosen(&model), model.open_tab()), (None, Tab::Watch));
 }
 
 #[test]

@@ -116,11 +116,11 @@ mod tests {
     #[test]
     fn a_newer_version_is_distinguished_from_damage_and_has_a_date() {
         let newer =
-            "{\"faultline_saved\":4,\"edited_ms\":99,\"panes\":{\"grid\":[[1,null],[-2.5,true]]}}";
+            "{\"faultline_saved\":5,\"edited_ms\":99,\"panes\":{\"grid\":[[1,null],[-2.5,true]]}}";
         let sentence = decode(newer).expect_err("a newer version");
         assert_eq!(
             sentence,
-            "It was saved by a newer version of this page, in format 4: this page reads formats up to 3"
+            "It was saved by a newer version of this page, in format 5: this page reads formats up to 4"
         );
         assert!(is_encoded(newer));
         assert_eq!(edited_ms(newer), 99);

@@ -122,7 +122,7 @@ mod tests {
         assert!(
             title("# Ours\nfaultline 1\npattern rift\n").is_err_and(|it| it.starts_with("Line 3"))
         );
-        let newer = "{\"faultline_saved\":4,\"edited_ms\":1}";
+        let newer = "{\"faultline_saved\":5,\"edited_ms\":1}";
         assert!(is_meant(newer) && title(newer).is_err_and(|it| it.contains("newer version")));
         assert!(title("https://example.org/#1abcz").is_err_and(|it| it.contains("link")));
         let long = format!("{RAFT}{}", "# more\n".repeat(100_000));

@@ -123,7 +123,9 @@ fn exports_and_comparisons_recall_the_records_that_they_need() {
     }
 
     go(&mut pane, 30);
-    pane.session.edit(Edit::ActFromText("crash bank".into())).expect("an action");
+    let crashing = BUSY.replace("until", "at 30s crash bank\nuntil");
+    let crashing = Scenario::parse(&crashing, catalogue::loaded()).expect("a scenario");
+    pane.session.edit(Edit::Adopt("Crash".into(), crashing.into())).expect("a trial");
     go(&mut pane, 31);
     let found = pane.session.compare(BranchId::Trunk).expect("both run").found;
     assert_eq!(found.first.map(|it| it.at), Some(Time(30_000_000)));

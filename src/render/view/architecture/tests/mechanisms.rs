@@ -78,7 +78,8 @@ edge api -> bank timeout=100ms breaker=50%/10/5s\nat 1s crash bank\nuntil 3s");
 #[test]
 fn a_failover_shows_its_roles_and_its_arbiter() {
     let diagram = shop("at 1s isolate orders0\nuntil 4s");
-    assert_shows(&diagram, "arbiter");
+    assert_shows(&diagram, "promoted");
+    assert_shows(&shop("at 1s crash orders-arbiter\nuntil 2s"), "arbiter");
     assert!(chosen(&diagram).contains("Primary: orders1|Deposed: orders0"), "{}", chosen(&diagram));
 
     let healed = shop("at 1s isolate orders0\nat 4s heal\nuntil 6s");

@@ -57,7 +57,7 @@ fn checked(architecture: &Architecture, folding: &Folding, size: (f64, f64), nam
 #[track_caller]
 fn assert_one_arrangement(text: &str, name: &str) {
     let (architecture, layout) = (parse(text), layout(text));
-    let whole = layout.for_arranging(CANVAS, &mut None);
+    let whole = layout.for_arranging((100_000.0, 100_000.0), &mut None);
     let on_stages = STAGES.map(|stage| (layout.on_stage(stage), stage.0 < super::NARROW));
     for (plan, is_upright) in on_stages.iter().chain([&(layout.in_column(COLUMN), false)]) {
         assert_sound(&architecture, plan, name);

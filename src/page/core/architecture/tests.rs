@@ -173,15 +173,19 @@ fn keys_partition_a_card_and_bring_it_back() {
 fn on_the_canvas_a_stroke_cuts_edges_only_with_the_cut_tool() {
     let mut model = shop("");
     update(&mut model, Command::View(crate::views::View::Design));
-    let plan = &diagram(&model).plan;
-    let route = plan.routes.iter().find(|it| plan.cards[it.to].title == "bank").unwrap();
-    let [.., a, b] = route.points[..] else { panic!("a route has two ends") };
-    let (middle, across) =
-        (a.towards(b, 0.5) * diagram(&model).scale(), (b - a).unit().turned() * 8.0);
-    drag(&mut model, Target::Ground, middle - across, middle + across);
+    // The tool turns to Break, whose stage has another size.
+    let stroke = |model: &mut Model| {
+        let plan = &diagram(model).plan;
+        let route = plan.routes.iter().find(|it| plan.cards[it.to].title == "bank").unwrap();
+        let [.., a, b] = route.points[..] else { panic!("a route has two ends") };
+        let (middle, across) =
+            (a.towards(b, 0.5) * diagram(model).scale(), (b - a).unit().turned() * 8.0);
+        drag(model, Target::Ground, middle - across, middle + across);
+    };
+    stroke(&mut model);
     assert!(actions(&model).is_empty());
     update(&mut model, Command::ToggleCutTool);
-    drag(&mut model, Target::Ground, middle - across, middle + across);
+    stroke(&mut model);
     assert_eq!(actions(&model), ["cut api-bank"]);
 }
 

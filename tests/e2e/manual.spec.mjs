@@ -162,7 +162,7 @@ test("tutorial: draw a design, review it and fix it", async ({ page }) => {
   await page.keyboard.press("Enter");
   await tutorial.press("Close");
   await tutorial.turnTo("Compare");
-  await expect(optionPromises).toHaveText("1 of 1", { timeout: 300_000 });
+  await expect(optionPromises).toHaveText(/2 of 2$/, { timeout: 300_000 });
   await expect(review).toContainText("has no open finding", { timeout: 300_000 });
   await picture(page, "compare-option");
 

@@ -38,18 +38,44 @@ impl Scenario {
         change: impl FnOnce(&mut Scenario) -> Result<T, String>,
     ) -> Result<T, String> {
         let mut changed = self.clone();
-        let result = match changed.branch_mut(branch) {
-            Some(scenario) => {
-                let result = change(scenario)?;
-                places::prune(scenario);
+        let result = match branch {
+            BranchId::Trunk | BranchId::Branch(_) => {
+                let result = changed.edit_branch(branch, change)?;
                 changed.follow_design(self);
                 result
             }
-            None => changed.edit_in_proposal(branch, change)?,
+            _ => changed.edit_in_proposal(branch, change)?,
         };
         changed.settle()?;
         *self = changed;
         Ok(result)
+    }
+
+    /// The same for a document without options and questions, such as that of a pattern.
+    pub fn edit_branch<T>(
+        &mut self,
+        branch: BranchId,
+        change: impl FnOnce(&mut Scenario) -> Result<T, String>,
+    ) -> Result<T, String> {
+        let mut changed = self.clone();
+        let run = changed.branch_mut(branch).ok_or("There is no such branch")?;
+        let result = change(run)?;
+        places::prune(run);
+        changed.settle()?;
+        *self = changed;
+        Ok(result)
+    }
+
+    /// Lets a run end later. That affects no other, so the page can play without the code for edits.
+    pub fn extend(&mut self, branch: BranchId, until: Time) {
+        match (self.branch_mut(branch), branch) {
+            (Some(run), _) => run.until = until,
+            (None, BranchId::Trial(index)) => {
+                self.proposal.trials.get_mut(index).into_iter().for_each(|own| own.extend(until));
+            }
+            // Watching changes no option or question.
+            (None, _) => {}
+        }
     }
 
     pub(super) fn branch_mut(&mut self, branch: BranchId) -> Option<&mut Scenario> {

@@ -28,6 +28,11 @@ use std::rc::Rc;
 /// These are parameters so that the chunk `drag` need not contain the parsers that a full edit reaches.
 type Act<'a> = &'a dyn Fn(&mut Version, Action) -> Result<(), String>;
 type Prepare<'a> = &'a dyn Fn(&Version, &mut Scenario, &Timed) -> Result<(), String>;
+type Editor = fn(&mut Scenario, BranchId, RunChange) -> Result<(), String>;
+type RunChange<'a> = &'a dyn Fn(&mut Scenario) -> Result<(), String>;
+
+const ANY_RUN: Editor = |document, branch, change| document.edit(branch, change);
+const OF_PATTERN: Editor = |document, branch, change| document.edit_branch(branch, change);
 
 impl Version {
     /// The version after an edit at a time; the error says why the edit is impossible.
@@ -36,13 +41,13 @@ impl Version {
         match edit.clone() {
             Edit::Act(action) => next.act(action, now, faults)?,
             Edit::Drop(moved) => {
-                next.gesture(moved, now, &|it, action| it.act(action, now, faults))?
+                next.gesture(moved, now, ANY_RUN, &|it, action| it.act(action, now, faults))?
             }
             Edit::ActFromText(text) => {
                 for action in self.shown().read_actions(&text).map_err(|it| it.message)? {
                     next.act(action, now, faults)?;
                 }
-                next.change_shown(|shown| sides::note_text(shown, now, &text))?;
+                next.change_shown(ANY_RUN, &|shown| sides::note_text(shown, now, &text))?;
             }
             Edit::Schedule(steps) => {
                 for (at, text) in steps {
@@ -136,11 +141,13 @@ impl Version {
             return Err("The stories are not loaded yet.".into());
         }
         let mut next = self.clone();
-        next.gesture(moved, now, &|it, action| it.add(action, now, &|_, _, _| Ok(())))?;
+        let act =
+            |version: &mut Version, action| version.add(action, now, OF_PATTERN, &|_, _, _| Ok(()));
+        next.gesture(moved, now, OF_PATTERN, &act)?;
         Ok(self.with_true_captions(next, captions::remove_overtaken_of_opening))
     }
 
-    fn gesture(&mut self, moved: Move, now: Time, act: Act) -> Result<(), String> {
+    fn gesture(&mut self, moved: Move, now: Time, edit: Editor, act: Act) -> Result<(), String> {
         let main = match &moved.action {
             Some(Action::Partition(all)) if !moved.nodes.is_empty() => {
                 sides::after_moving(self.shown(), now, &moved.nodes, all)
@@ -151,18 +158,18 @@ impl Version {
             act(self, action)?;
         }
         if main.is_some() {
-            self.change_shown(|shown| sides::set_main(shown, now, main))?;
+            self.change_shown(edit, &|shown| sides::set_main(shown, now, main))?;
         }
         let Some(place) = moved.place else { return Ok(()) };
         let branch = self.branch;
-        self.change(|document| document.edit(branch, |shown| places::set(shown, now, place)))
+        self.change(|document| edit(document, branch, &|shown| places::set(shown, now, place)))
     }
 
     /// Changes the shown branch in a way that changes no run.
-    fn change_shown(&mut self, change: impl FnOnce(&mut Scenario)) -> Result<(), String> {
+    fn change_shown(&mut self, edit: Editor, change: &dyn Fn(&mut Scenario)) -> Result<(), String> {
         let branch = self.branch;
         self.change(|document| {
-            document.edit(branch, |shown| {
+            edit(document, branch, &|shown| {
                 change(shown);
                 Ok(())
             })
@@ -191,11 +198,17 @@ impl Version {
     }
 
     fn act(&mut self, action: Action, now: Time, faults: &FaultModel) -> Result<(), String> {
-        self.add(action, now, &|it, branch, timed| it.take_over(branch, timed, faults))
+        self.add(action, now, ANY_RUN, &|it, branch, timed| it.take_over(branch, timed, faults))
     }
 
     /// Adds an action at a time: to the shown branch, or to a new branch that starts then.
-    fn add(&mut self, action: Action, now: Time, prepare: Prepare) -> Result<(), String> {
+    fn add(
+        &mut self,
+        action: Action,
+        now: Time,
+        edit: Editor,
+        prepare: Prepare,
+    ) -> Result<(), String> {
         let mut document = Scenario::clone(&self.document);
         if self.is_what_if(now) {
             // In milliseconds, like the page's clock.
@@ -205,9 +218,9 @@ impl Version {
             self.branch = BranchId::Branch(added);
         }
         let timed = Timed { at: now, action };
-        document.edit(self.branch, |branch| {
+        edit(&mut document, self.branch, &|branch| {
             prepare(self, branch, &timed)?;
-            act(branch, now, timed.action)
+            act(branch, now, timed.action.clone())
         })?;
         self.document = Rc::new(document);
         self.acted = Some((self.branch, now));

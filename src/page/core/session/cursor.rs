@@ -5,7 +5,6 @@
 
 use super::{LONGEST, Session};
 use kernel::time::{Duration, Time};
-use scenario::Scenario;
 use std::rc::Rc;
 
 /// How far ahead of the cursor the run is computed, so that the timeline shows what is coming.
@@ -133,16 +132,8 @@ impl Session {
 
     /// Moves the end of the shown branch. This cannot be undone.
     fn extend(&mut self, until: Time) {
-        let mut document = Scenario::clone(&self.version.document);
-        // The end of a branch does not affect others.
-        let moved = document.edit(self.version.branch, |branch| {
-            branch.until = until;
-            Ok(())
-        });
-        if moved.is_ok() {
-            self.shown = Rc::new(Scenario { until, ..Scenario::clone(&self.shown) });
-            self.version.document = Rc::new(document);
-        }
+        Rc::make_mut(&mut self.version.document).extend(self.version.branch, until);
+        Rc::make_mut(&mut self.shown).until = until;
     }
 }
 

@@ -77,6 +77,14 @@ fn an_option_follows_all_that_it_does_not_state() {
 }
 
 #[test]
+fn a_trial_that_is_played_on_keeps_its_end_in_the_text() {
+    let mut played = document(&["trial\n  at 2s crash bank\n  until 5s\n"]);
+    played.extend(BranchId::Trial(0), Time(20_000_000));
+    let read = parse(&played.to_text());
+    assert_eq!(read.branch(BranchId::Trial(0)).unwrap().until, Time(20_000_000));
+}
+
+#[test]
 fn the_design_as_drawn_can_have_a_name() {
     let mut named = document(&["baseline Today\n", KEY, "recommend Today\n"]);
     assert_eq!(parse(&named.to_text()).proposal.option_name(OptionId::AsDrawn), "Today");

@@ -209,6 +209,10 @@ fn usual_end(run: &Scenario) -> End {
     End { until: (run.last() + AFTERMATH).min(limits::UNTIL), goal: None }
 }
 
+fn end_line(run: &Scenario) -> Option<String> {
+    (run.end() != usual_end(run)).then(|| format!("until {}", run.end_in_words(&run.end())))
+}
+
 impl Variant {
     pub(super) fn new(name: String, lines: Vec<String>, design: &Scenario) -> Variant {
         Variant { run: Variant::derive(&lines, design), name, lines }
@@ -255,6 +259,13 @@ impl Question {
         Question { name, option, lines, run }
     }
 
+    pub(crate) fn extend(&mut self, until: Time) {
+        let Ok(run) = &mut self.run else { return };
+        run.until = until;
+        self.lines.retain(|line| !line.starts_with("until "));
+        self.lines.extend(end_line(run));
+    }
+
     /// The question that has the actions, notes, network, seed and end of a run of an option.
     pub(super) fn of(
         name: String,
@@ -270,9 +281,7 @@ impl Question {
             }
             lines.extend(sides::comments(run));
             lines.extend(actions);
-            if run.end() != usual_end(run) {
-                lines.push(format!("until {}", run.end_in_words(&run.end())));
-            }
+            lines.extend(end_line(run));
             Question::new(name.clone(), option, lines, document)
         };
 

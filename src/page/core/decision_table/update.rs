@@ -20,6 +20,7 @@ use crate::views::View;
 
 /// After a question is kept, the run goes back to this time, so that the next one begins early too.
 const NEXT_QUESTION_AT: Time = Time(2_000_000);
+const ASK_HINT: &str = "Drag a block away or press it, then keep that as a question";
 
 impl Model {
     pub(crate) fn execute_decision(&mut self, command: DecisionCommand) {
@@ -154,10 +155,7 @@ impl Model {
             return self.show_view(View::Break);
         }
         self.look_at(NEXT_QUESTION_AT, &|version| version.show_workload(option));
-        self.notify(Notice::info(
-            "Drag a block away or press it, then keep that as a question",
-            None,
-        ));
+        self.notify(Notice::info(ASK_HINT, None));
     }
 
     /// Whether the shown run has faults, and those are no question yet.
@@ -203,10 +201,17 @@ impl Model {
             self.seek(NEXT_QUESTION_AT);
             self.set_playing(is_playing);
             let show = Some(("Compare", Command::View(View::Compare)));
-            self.notices.withdraw(|notice| notice.action == show);
+            self.withdraw_question_notices();
             self.notify(Notice::info(&format!("“{name}” is a question now"), show));
             self.emit(Effect::Focus("scene".into()));
         }
+    }
+
+    /// They lead from one step to the next, so they are stale once that is taken.
+    pub(crate) fn withdraw_question_notices(&mut self) {
+        self.notices.withdraw(|notice| {
+            notice.text == ASK_HINT || matches!(notice.action, Some((_, Command::View(_))))
+        });
     }
 
     fn keep_finding(&mut self, cell: Cell, with_repair: bool) {

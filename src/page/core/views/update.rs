@@ -24,6 +24,7 @@ impl Model {
         self.execute(Command::Unselect);
         self.panes.active_mut().picture.set_cutting(false);
         self.set_playing(false);
+        self.withdraw_question_notices();
 
         let session = &self.panes.active().session;
         let has_actions = !session.scenario().setup.actions.is_empty();

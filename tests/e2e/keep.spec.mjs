@@ -186,7 +186,7 @@ test("unreadable values are reported, shown and kept", async ({ page }) => {
     localStorage["faultline.work.1-1"] = "\u0000 nonsense\n# kept 99";
     localStorage["faultline.work.2-2"] = "faultline 1\ntitle Older\npattern raft\nuntil 3s\n# kept 98\n";
     localStorage["faultline.work"] = "faultline 1\ntitle Of old\npattern raft\nuntil 3s\n# at 1.5s\n";
-    localStorage["faultline.work.8-8"] = '{"faultline_saved":4,"edited_ms":99999999999998,"panes":{"grid":[]}}';
+    localStorage["faultline.work.8-8"] = '{"faultline_saved":5,"edited_ms":99999999999998,"panes":{"grid":[]}}';
     localStorage["faultline.work.9-9"] = "faultline 9 from the future\n# kept 99999999999999";
   });
   await open(page);
@@ -199,7 +199,7 @@ test("unreadable values are reported, shown and kept", async ({ page }) => {
   await expect(rows(page)).toHaveText([
     "A scenario that cannot be read", "A scenario that cannot be read", "Of old", "A scenario that cannot be read", "Older",
   ]);
-  await expect(list(page)).toContainText("It was saved by a newer version of this page, in format 4");
+  await expect(list(page)).toContainText("It was saved by a newer version of this page, in format 5");
   // It is not lost: it can be downloaded and opened by a version that can read it.
   const { bytes } = await downloaded(page, () => list(page).locator("li").first().getByTitle("Download").click());
   const file = String(bytes);

@@ -191,6 +191,14 @@ export async function write(field, text) {
   await field.page().keyboard.type(text);
 }
 
+/** Adds a note at the present moment. */
+export async function addNote(page, text) {
+  await page.keyboard.press("t");
+  await page.locator("#note-text").fill(text);
+  await page.keyboard.press("Enter");
+  await expect(page.locator("#note-text")).toHaveCount(0);
+}
+
 /** A link that could be written by hand. */
 export const written = (text) => encodeURIComponent(text);
 

@@ -2,7 +2,7 @@
 // offers the release that made it, if the site has that release.
 
 import { test, expect, open, running } from "./fixtures.mjs";
-import { show, write, written } from "./page.mjs";
+import { addNote, show, written } from "./page.mjs";
 
 const STORY =
   "faultline 1\ntitle A story\npattern raft\nseed 1\nat 1s note - Early\nat 3s note - Late\nuntil 4s\n";
@@ -95,11 +95,10 @@ test("one release leads to another, which leaves newer work alone", { tag: "@chr
   await expect(page.getByLabel("Title")).toHaveValue("A story");
   expect(new Set(requested)).toEqual(new Set([`${host.url}releases.json`]));
 
-  await write(page.getByLabel("Title"), "Mine");
-  await page.keyboard.press("Tab");
+  await addNote(page, "Mine");
   const stored = () => page.evaluate(() => ({ ...localStorage }));
   const saved = async () => Object.entries(await stored()).filter(([key]) => key.startsWith("faultline.work."));
-  await expect.poll(async () => (await saved()).some(([, value]) => value.includes("title Mine"))).toBe(true);
+  await expect.poll(async () => (await saved()).some(([, value]) => value.includes("Mine"))).toBe(true);
   expect((await stored())["faultline.work.9-9"]).toBe(newer);
   await page.unrouteAll({ behavior: "ignoreErrors" });
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { downloaded, interceptDownloads } from "./downloads.mjs";
 import { test as base, expect, open, running } from "./fixtures.mjs";
-import { actions, choose, drag, middle, moment, RAFT, seek, turnTo, written } from "./page.mjs";
+import { actions, addNote, choose, drag, middle, moment, RAFT, seek, turnTo, written } from "./page.mjs";
 import { CHECKOUT } from "./scenarios.mjs";
 import { DIST } from "./server.mjs";
 
@@ -79,13 +79,6 @@ async function save(page, name) {
   await expect(page.locator("#share-dialog")).toContainText(/\.html, [\d.]+ MB/);
   await page.keyboard.press("Escape");
   return file;
-}
-
-async function addNote(page, text) {
-  await page.keyboard.press("t");
-  await page.locator("#note-text").fill(text);
-  await page.keyboard.press("Enter");
-  await expect(page.locator("#note-text")).toHaveCount(0);
 }
 
 async function dragAway(page, node) {

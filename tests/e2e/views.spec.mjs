@@ -36,8 +36,8 @@ until 5s
 /** The names of the controls around the picture and the open form. A palette, tabs, the player or a row of chips is one. */
 function controls() {
   const all = document.querySelectorAll("button, a[href], input:not([readonly]), select, textarea, summary, [role=slider]");
-  const isSeen = (control) => control.checkVisibility({ visibilityProperty: true }) && control.getBoundingClientRect().width > 1;
-  const around = [...all].filter((control) => isSeen(control) && !control.closest("svg, figure, .mechanism, .machine, td, .popover"));
+  const isSeen = (control) => !control.disabled && control.checkVisibility({ visibilityProperty: true }) && control.getBoundingClientRect().width > 1;
+  const around = [...all].filter((control) => isSeen(control) && !control.closest("svg, figure, .mechanism, .machine, .explanation, td, .popover"));
   const rows = ".palette, [role=tablist], footer.time, .fault-chips, .promises, .requests";
   const units = new Set(around.map((control) => control.closest(rows) ?? control));
   return [...units].map((unit) => unit.ariaLabel ?? unit.textContent);

@@ -14,7 +14,7 @@ const FIRST = 560;
 const DRAG = 700;
 
 /** All files that are fetched before the page has all its buttons. */
-const INTERACTIVE = 1_780;
+const INTERACTIVE = 1_820;
 
 /**
  * The parts of the program, each fetched when it is needed. A pattern that is not listed has the

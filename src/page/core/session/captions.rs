@@ -35,8 +35,8 @@ impl Version {
             return;
         }
 
-        // If the user's notes have taken all the room, the captions stay away.
-        let _ = Rc::make_mut(&mut self.document).edit(self.branch, |scenario| {
+        // They stay away from a trial, and if the user's notes have taken all the room.
+        let _ = Rc::make_mut(&mut self.document).edit_branch(self.branch, |scenario| {
             returning.iter().for_each(|caption| caption.restore(scenario));
             Ok(())
         });

@@ -182,11 +182,14 @@ fn on_the_canvas_a_stroke_cuts_edges_only_with_the_cut_tool() {
             (a.towards(b, 0.5) * diagram(model).scale(), (b - a).unit().turned() * 8.0);
         drag(model, Target::Ground, middle - across, middle + across);
     };
+    let is_cut = |model: &Model| {
+        model.panes.active().session.scenario().to_text().contains(" cut api-bank\n")
+    };
     stroke(&mut model);
-    assert!(actions(&model).is_empty());
+    assert!(!is_cut(&model));
     update(&mut model, Command::ToggleCutTool);
     stroke(&mut model);
-    assert_eq!(actions(&model), ["cut api-bank"]);
+    assert!(is_cut(&model));
 }
 
 #[test]

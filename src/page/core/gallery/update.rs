@@ -1,6 +1,5 @@
 //! The gallery of patterns, and the pictures in its cards and in the list of recent scenarios.
 
-use crate::comparison::command::ComparisonCommand;
 use crate::effect::Effect;
 use crate::gallery::STAGE;
 use crate::gallery::advice::FIRST_STEPS;
@@ -48,11 +47,16 @@ impl Model {
     fn open_from_gallery(&mut self, scenario: Option<Scenario>) {
         self.leave_gallery();
         let Some(scenario) = scenario else { return };
-        // A comparison is about the run that is left.
+        // A comparison is about the run that is left, and Undo brings back both of its panes.
         if self.panes.are_two() {
-            self.execute_comparison(ComparisonCommand::End);
+            self.leave();
         }
+        let closed = self.close_other_pane();
+        let left_document = self.panes.active().session.document_id();
         self.open_story(Rc::new(scenario));
+        if closed.is_some() {
+            self.set_aside(left_document, closed);
+        }
         // Otherwise the focus returns to the button that opens the gallery, and Space presses it.
         self.emit(Effect::Focus(STAGE.into()));
         if self.panels.tab == Tab::Design {

@@ -40,7 +40,7 @@ impl Scenario {
         let mut changed = self.clone();
         let result = match branch {
             BranchId::Trunk | BranchId::Branch(_) => {
-                let result = changed.edit_branch(branch, change)?;
+                let result = changed.change_branch(branch, change)?;
                 changed.follow_design(self);
                 result
             }
@@ -58,11 +58,21 @@ impl Scenario {
         change: impl FnOnce(&mut Scenario) -> Result<T, String>,
     ) -> Result<T, String> {
         let mut changed = self.clone();
-        let run = changed.branch_mut(branch).ok_or("There is no such branch")?;
-        let result = change(run)?;
-        places::prune(run);
+        let result = changed.change_branch(branch, change)?;
         changed.settle()?;
         *self = changed;
+        Ok(result)
+    }
+
+    /// Leaves the document half changed if it fails, so it is for a copy.
+    fn change_branch<T>(
+        &mut self,
+        branch: BranchId,
+        change: impl FnOnce(&mut Scenario) -> Result<T, String>,
+    ) -> Result<T, String> {
+        let run = self.branch_mut(branch).ok_or("There is no such branch")?;
+        let result = change(run)?;
+        places::prune(run);
         Ok(result)
     }
 

@@ -8,7 +8,7 @@ use kernel::time::{Duration, Time};
 use run::Sim;
 use run::faults::injected::{Fault, actions_without};
 use run::faults::{Episode, episodes, is_fault, is_request};
-use scenario::repair::ActiveFaults;
+use scenario::proposal;
 
 /// The lengths that a chip offers, besides leaving its fault unrepaired.
 pub const LENGTHS: [Duration; 7] = [
@@ -100,14 +100,7 @@ fn repairs(sim: &dyn Sim, fault: &Fault) -> Vec<Action> {
     let model = sim.fault_model();
     let mut indexes = Vec::from_iter(fault.episodes.iter().map(|episode| episode.action));
     indexes.dedup();
-    let repair = |timed: &Timed| match &timed.action {
-        Action::Input(node, text) => {
-            Vec::from_iter(model.undo(*node, text).map(|text| Action::Input(*node, text)))
-        }
-        Action::Cut(links) => vec![Action::Heal(links.clone())],
-        _ => ActiveFaults::after(std::slice::from_ref(timed), model.usual_link()).repairs(),
-    };
-    indexes.into_iter().flat_map(|index| repair(&sim.actions()[index])).collect()
+    indexes.into_iter().flat_map(|index| proposal::repairs(&sim.actions()[index], &model)).collect()
 }
 
 #[cfg(test)]

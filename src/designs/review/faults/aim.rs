@@ -1,5 +1,5 @@
 //! Finds the moment at which a node holds something: a lease, a lock, an event, a request as the leader, or a call
-//! whose effect must not be repeated.
+//! after which a crash breaks a promise. Those calls are the ones that the sequence diagram marks ([`dangers`]).
 //!
 //! A job that holds its lease for 50 ms in each minute would hardly ever be hit by a fault at a fixed time. A run with a
 //! fault is the same as one without until the fault begins, so a traced run without faults shows when to strike.
@@ -8,44 +8,44 @@ use std::ops::Range;
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use language::model::{Block, BlockId, Claim, FactId, Facts, Instruction, Kind, Query};
+use language::model::{Claim, Instruction, Kind, Query};
+use language::step_fault::{Step, operation_name};
 use pattern::telemetry::{Event, OperationKind, Source};
 
 use super::fault::{LONGEST, Scope};
 use super::plan::Plan;
 use super::survey::{self, Hold, POLL, WARM_UP};
 use super::timers;
+use crate::sequence::dangers;
 
 /// The most records between two looks at the run, and about the most in all. The node may never hold anything.
 const RECORDS: u32 = 300_000;
 
 /// What a node is caught with.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Grip {
+enum Grip<'a> {
     /// The grant that a call of this kind returns.
     Grant(OperationKind),
     Request,
     Event,
-    /// A call to this block, which takes effect although its caller never learns of that.
-    Call(BlockId),
-}
-
-/// The facts that an instruction states, as a step of their own or with its writes.
-fn facts(step: &Instruction) -> impl Iterator<Item = FactId> {
-    let own = if let Instruction::Fact(fact, _) = step { Some(*fact) } else { None };
-    let committed = timers::requests(step).iter().filter_map(|request| match &request.query {
-        Query::Write(write) => write.fact.as_ref().map(|(fact, _)| *fact),
-        _ => None,
-    });
-    own.into_iter().chain(committed)
+    /// This call, which takes effect although its caller never learns of that.
+    Call(&'a Step),
 }
 
 impl Plan {
     /// Finds the moments under some seeds.
     pub(super) fn aim(&mut self, seeds: Range<u64>) -> Result<(), String> {
+        let is_about_data = |claim: &Claim| {
+            !matches!(claim, Claim::Objective(_) | Claim::LevelBelow(..) | Claim::AgeBelow(..))
+        };
+        let fatal = match self.model.promises.iter().any(|own| is_about_data(&own.claim)) {
+            true => dangers::fatal_steps(&self.base)?,
+            false => Vec::new(),
+        };
+
         let holders = self.targets.iter().filter(|target| target.scope == Scope::Node);
         let holders: Vec<(NodeId, Grip)> = holders
-            .filter_map(|target| Some((target.nodes[0], self.grip(target.blocks[0])?)))
+            .filter_map(|target| Some((target.nodes[0], self.grip(target.blocks[0], &fatal)?)))
             // A follower gets no requests, so the search for one would never end.
             .filter(|&(node, _)| {
                 timers::failover(self.model.block_of(node)).is_none() || self.survey.leads(node)
@@ -58,7 +58,7 @@ impl Plan {
         Ok(())
     }
 
-    fn grip(&self, index: usize) -> Option<Grip> {
+    fn grip<'a>(&self, index: usize, fatal: &'a [(String, Step)]) -> Option<Grip<'a>> {
         let block = &self.model.blocks[index];
         let Kind::Service(service) = &block.kind else { return None };
         self.survey.parts[index].onset?;
@@ -75,28 +75,10 @@ impl Plan {
         } else if timers::session(&self.model, block).is_some() {
             Some(Grip::Event)
         } else {
-            // A busy service is caught in such a call at any moment, and nobody takes over from a single node.
-            let part = &self.survey.parts[index];
-            let is_rarely_caught = part.backlog <= 1 && part.running.len() > 1;
-            self.unrepeatable_callee(block).filter(|_| is_rarely_caught).map(Grip::Call)
+            let mut own = fatal.iter().filter(|(name, _)| *name == block.name);
+            own.find(|(_, step)| !step.is_delivery(block, &self.model))
+                .map(|(_, step)| Grip::Call(step))
         }
-    }
-
-    /// The first callee of a block that states a fact which is promised to happen at most once.
-    fn unrepeatable_callee(&self, block: &Block) -> Option<BlockId> {
-        let is_unrepeatable = |stated: FactId| {
-            self.model.promises.iter().any(|promise| match promise.claim {
-                Claim::Facts(Facts::AtMostOnce(fact) | Facts::ExactlyOnce(_, fact, _)) => {
-                    stated == fact
-                }
-                _ => false,
-            })
-        };
-        let requests = timers::steps(block).flat_map(timers::requests);
-        let mut callees = requests.map(|request| self.model.edge(request.edge).to);
-        callees.find(|callee| {
-            timers::steps(self.model.block(*callee)).flat_map(facts).any(is_unrepeatable)
-        })
     }
 
     /// Whether the long faults of a target begin at such a moment. Its brief ones do not.
@@ -112,6 +94,7 @@ impl Plan {
 
         let affordable = Duration::secs(u64::from(RECORDS) / self.survey.cost.max(1));
         let (mut holds, mut asked, mut now) = (Vec::new(), Vec::new(), WARM_UP);
+        let mut calls = Vec::new();
         while !holders.is_empty() && now <= WARM_UP + affordable.min(LONGEST) {
             now += POLL;
             replay.advance(now, RECORDS, &mut |at, node, event| {
@@ -121,9 +104,16 @@ impl Plan {
                     ((_, Grip::Grant(kind)), Event::Called { span, operation, .. }) => {
                         return asked.extend((operation.kind() == kind).then_some((node, span)));
                     }
-                    ((_, Grip::Call(callee)), Event::Called { operation, .. })
-                        if operation.block() == callee =>
-                    {
+                    ((_, Grip::Call(step)), Event::Called { operation, .. }) => {
+                        let callee = self.model.block(operation.block());
+                        let name = operation_name(callee, operation.kind());
+                        if callee.name != step.peer || name != Some(&step.operation) {
+                            return;
+                        }
+                        calls.push(node);
+                        if calls.iter().filter(|own| **own == node).count() < step.nth.into() {
+                            return;
+                        }
                         at + Duration::micros(1)
                     }
                     // Just before the grant arrives, since the node may use it in the same instant.

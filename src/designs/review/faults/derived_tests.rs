@@ -76,10 +76,22 @@ fn a_rare_call_is_aimed_at_wherever_its_fact_is_written() {
     for steps in ["write db[request] fact debited", "write db[request]; fact debited"] {
         let design = format!(
             "load users every 3s\n  do job.run\nservice job replicas=2\n  on run: ledger.debit
-service ledger\n  on debit: {steps}\nstore db\npromise debited at most once\n"
+service ledger\n  on debit: {steps}\nstore db\npromise debited at most once
+edge users -> job timeout=1s retries=2\n"
         );
         assert!(!plan(&design, 1).survey.holds.is_empty(), "{steps}");
     }
+}
+
+#[test]
+fn a_crash_is_aimed_between_two_effects_of_a_rare_request() {
+    tells(
+        "shop0 down for good",
+        "load buyers open 1/s\n  do shop.order\nservice shop replicas=2
+  on order: bank.charge; ledger.record\nservice ledger\n  on record: work 2ms; fact recorded
+external bank\n  on charge: work 5ms; fact charged\nedge shop -> bank idempotent
+promise charged => recorded within 20s\nedge buyers -> shop timeout=1s [retries=3|]",
+    );
 }
 
 #[test]

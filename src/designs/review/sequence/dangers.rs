@@ -8,7 +8,9 @@ use std::sync::Arc;
 use kernel::action::{Action, Timed};
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
+use language::input::Input;
 use language::model::{Arrivals, Kind, Load};
+use language::step_fault::{Mishap, Step, StepFault};
 use observer::story::Affected;
 use pattern::figure::sequence::Offer;
 use pattern::statistics::{DamageClass, Statistics, Victim};
@@ -35,21 +37,69 @@ pub struct Danger {
     pub is_grave: bool,
 }
 
+/// A trial whose fault has damaged data.
+struct Damage<'a> {
+    offer: &'a Offer,
+    /// The gravest.
+    victim: Victim,
+    /// When the request was sent.
+    start: Time,
+    run: &'a dyn Sim,
+}
+
 /// The dangers of a design, the gravest first.
 pub fn of(scenario: &Scenario) -> Result<Vec<Danger>, String> {
     let design = workload(scenario);
-    let mut sim = design.start()?;
-    let Some(healthy) = Follower::healthy(&design, &*sim, Time::NEVER) else {
-        return Ok(Vec::new());
+    let mut found = Vec::new();
+    try_steps(&design, &|_| true, &mut |Damage { offer, victim, start, run }| {
+        let affected = Some(Affected::Victims(vec![victim]));
+        let followed =
+            Follower::new(&design, run, affected, start, run.now()).map(Follower::finish);
+        let harm = followed.and_then(|followed| followed.sequences().pop()?.fate);
+        let is_grave = victim.property.is_some() || matches!(victim.damage, DamageClass::Lost(_));
+        found.extend(
+            harm.map(|harm| (rank(&victim), Danger { action: offer.action(), harm, is_grave })),
+        );
+    })?;
+    by_key(&mut found, |(rank, _)| *rank);
+    Ok(found.into_iter().map(|(_, danger)| danger).collect())
+}
+
+/// The steps after which a crash breaks a promise about data, each with the name of its block. A review aims at them.
+pub(crate) fn fatal_steps(design: &Scenario) -> Result<Vec<(String, Step)>, String> {
+    let crash = |offer: &Offer| match language::input_of(design.pattern, &offer.input) {
+        Some(Input::Step(StepFault { mishap: Mishap::Crash, step })) => Some(step),
+        _ => None,
     };
+    let mut steps = Vec::new();
+    try_steps(design, &|offer| crash(offer).is_some(), &mut |Damage { offer, victim, .. }| {
+        steps.extend(victim.property.and(crash(offer)).map(|step| (offer.block.clone(), step)));
+    })?;
+    Ok(steps)
+}
+
+fn try_steps(
+    design: &Scenario,
+    is_wanted: &dyn Fn(&Offer) -> bool,
+    report: &mut dyn FnMut(Damage),
+) -> Result<(), String> {
+    let mut sim = design.start()?;
+    let Some(healthy) = Follower::healthy(design, &*sim, Time::NEVER) else { return Ok(()) };
     let healthy = healthy.finish();
 
-    let (mut tried, mut found): (Vec<Offer>, Vec<(u64, Danger)>) = Default::default();
+    let mut tried = Vec::new();
     for (root, sequence) in healthy.best().into_iter().zip(healthy.sequences()) {
-        sim.seek(root.start - Duration(1))?;
-        let unprovoked = victims(&*trial(&design, &*sim, root.start, Vec::new())?);
+        let start = root.start;
+        sim.seek(start - Duration(1))?;
+        let unprovoked = victims(&*trial(design, &*sim, start, Vec::new())?);
+        let is_provoked = |victim: &Victim| {
+            unprovoked
+                .iter()
+                .all(|other| (other.damage, other.property) != (victim.damage, victim.property))
+        };
+
         for offer in sequence.rows.into_iter().flat_map(|row| row.faults) {
-            if tried.contains(&offer) {
+            if tried.contains(&offer) || !is_wanted(&offer) {
                 continue;
             }
             let mut blocks = healthy.system.model.blocks.iter();
@@ -58,34 +108,14 @@ pub fn of(scenario: &Scenario) -> Result<Vec<Danger>, String> {
                 .into_iter()
                 .flat_map(|block| block.ids());
             let inputs = nodes.map(|node| Action::Input(node, offer.input.clone())).collect();
-            let run = trial(&design, &*sim, root.start, inputs)?;
-
-            let is_provoked = |victim: &Victim| {
-                unprovoked
-                    .iter()
-                    .all(|other| (other.damage, other.property) != (victim.damage, victim.property))
-            };
+            let run = trial(design, &*sim, start, inputs)?;
             if let Some(victim) = victims(&*run).into_iter().filter(is_provoked).min_by_key(rank) {
-                let followed = Follower::new(
-                    &design,
-                    &*run,
-                    Some(Affected::Victims(vec![victim])),
-                    root.start,
-                    run.now(),
-                )
-                .map(Follower::finish);
-                let harm = followed.and_then(|followed| followed.sequences().pop()?.fate);
-                let is_grave =
-                    victim.property.is_some() || matches!(victim.damage, DamageClass::Lost(_));
-                found.extend(harm.map(|harm| {
-                    (rank(&victim), Danger { action: offer.action(), harm, is_grave })
-                }));
+                report(Damage { offer: &offer, victim, start, run: &*run });
             }
             tried.push(offer);
         }
     }
-    by_key(&mut found, |(rank, _)| *rank);
-    Ok(found.into_iter().map(|(_, danger)| danger).collect())
+    Ok(())
 }
 
 /// Lost data comes first, and then a broken promise.

@@ -236,11 +236,11 @@ fn a_timeout_without_a_declared_sentence_has_a_step() {
 }
 
 #[test]
-fn a_design_tells_its_fault_the_calls_that_fail_and_the_recovery() {
+fn a_design_tells_its_fault_the_failure_and_the_recovery() {
     let design = "pattern design\nload users open 50/s\n  do api.get\nservice api\n  on get: db.read\n\
                   service db\n  on read: work 1ms\nedge api -> db timeout=50ms\nat 1s crash db\nat 4s restart db\nuntil 9s";
     let said = sentences_of_design(design);
-    let expected = "db crashes. Calls from api to db fail. A request from users fails after 51 ms. \
+    let expected = "db crashes. A request from users fails after 51 ms. \
                     db restarts, and then requests succeed again.";
     assert_eq!(said.join(" "), expected);
 }
@@ -252,18 +252,8 @@ fn a_success_rate_does_not_recover_if_nothing_has_failed() {
          service web replicas=3\n  on show: work 10ms\nedge users -> front timeout=2s\n\
          edge front -> web timeout=500ms retries=1 check=500ms\nat 4s crash web1\nuntil 15s",
     );
-    assert!(said.contains(&"front retries its calls to web.".into()), "{said:?}");
+    assert_eq!(said[0], "web1 crashes.");
     assert!(said.iter().all(|sentence| !sentence.contains("success rate")), "{said:?}");
-}
-
-#[test]
-fn a_design_names_the_block_whose_queue_overflows() {
-    let said = sentences_of_design(
-        "pattern design\nload users open 30/s\n  do web.buy\nservice web workers=500\n  on buy: shop.buy\n\
-         service shop workers=8 queue=50\n  on buy: pay.charge\nservice pay\n  on charge: work 10ms\n\
-         edge shop -> pay timeout=500ms retries=2\nat 4s slow pay by 200ms\nuntil 16s",
-    );
-    assert!(said.contains(&"shop rejects requests, because its queue is full.".into()), "{said:?}");
 }
 
 #[test]
@@ -295,10 +285,7 @@ fn a_second_outage_of_a_design_follows_its_own_fault() {
     let design = "pattern design\nload users open 20/s\n  do write db\nstore db replicas=3 mode=majority\n\
                   edge users -> db timeout=300ms\nat 4s crash db0\nat 10s crash db1\nuntil 18s";
     let said = sentences_of_design(design);
-    assert_eq!(
-        said[said.len() - 3..],
-        ["db1 crashes.", "db loses its majority.", "Requests wait, and none succeeds."]
-    );
+    assert_eq!(said[said.len() - 2..], ["db1 crashes.", "Requests wait, and none succeeds."]);
 }
 
 #[test]
@@ -324,23 +311,6 @@ fn the_purpose_of_a_node_is_that_of_the_mode_that_runs() {
     };
     assert!(purpose("").contains("fail closed"), "{}", purpose(""));
     assert!(!purpose("without fail-closed\n").contains("fail closed"));
-}
-
-#[test]
-fn a_store_without_a_majority_says_so() {
-    let account = |store: &str| {
-        let text = format!(
-            "faultline 5\npattern design\nload users open 20/s\n  do api.book\nservice api\n  \
-             on book: write ledger[request] 1\nstore ledger mode=majority {store}\n\
-             edge api -> ledger timeout=300ms\nat 2s crash ledger0\nat 5s crash ledger1\nuntil 9s\n"
-        );
-        let scenario = Scenario::parse(&text, ALL).unwrap();
-        let (sim, _) = export::verdict::run_to(&scenario, &scenario.end()).unwrap();
-        Vec::from_iter(events(&scenario, &*sim).into_iter().map(|event| event.sentence)).join(" ")
-    };
-    let said = account("replicas=3");
-    assert!(said.contains("ledger loses its majority"), "{said}");
-    assert!(!account("replicas=5").contains("majority"), "{}", account("replicas=5"));
 }
 
 #[test]

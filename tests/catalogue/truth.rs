@@ -262,14 +262,6 @@ impl Told {
             Place::Arrows(arrows) => arrows
                 .iter()
                 .all(|arrow| is_named(event, &arrow.id.from) || is_named(event, &arrow.id.to)),
-            Place::Block { block, node, .. } => {
-                let design = self.scenario.architecture().unwrap();
-                let region = node.and_then(|node| design.region_of(node));
-                event.sentence.contains(&design.blocks[*block].label)
-                    || region.is_some_and(|region| {
-                        event.sentence.contains(&design.regions[region].whole.name)
-                    })
-            }
             Place::Partition | Place::Nowhere => true,
         };
         self.events().into_iter().find(|event| !is_right(event)).map(|event| event.sentence)

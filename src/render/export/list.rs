@@ -3,6 +3,7 @@
 use kernel::time::Time;
 use observer::story::report_of;
 use observer::{Headline, Story};
+use pattern::figure::sequence::Sequence;
 use review::why::{self, Chain};
 use run::Sim;
 use run::assessment::Assessment;
@@ -15,6 +16,8 @@ pub struct Account {
     pub list: Explanation,
     /// The line below its headline, without a full stop.
     pub reason: Option<String>,
+    /// The request that tells the story of a design.
+    pub request: Option<Sequence>,
 }
 
 /// What the command line prints of a run whose records were discarded.
@@ -26,6 +29,8 @@ pub struct Replay {
     pub headline: Headline,
     /// If the run has faults or such a result: the sentence below the headline, and the faults as a list.
     pub below: Vec<String>,
+    /// See [`Account::request`].
+    pub request: Option<Sequence>,
 }
 
 /// Replays a run up to its cursor, with at most some records. `results` are its final ones. A design's account needs none, so it is not replayed.
@@ -45,30 +50,31 @@ pub fn replay(
     let is_whole = told.now() == sim.now();
     let story =
         if is_whole { Story::tested(told, results) } else { Story::tested(told, &told.assess()) };
-    let Account { list, reason } = account(scenario, told, &story);
+    let Account { list, reason, request } = account(scenario, told, &story);
     if !is_whole {
         let headline = Headline::of(sim, results, report_of(sim).as_ref());
-        return Ok(Replay { list, until: told.now(), headline, below: Vec::new() });
+        return Ok(Replay { list, until: told.now(), headline, below: Vec::new(), request });
     }
 
     let faults = fault_lines(&story, told);
     let is_explained = !faults.is_empty() || story.result.is_some();
     let below = reason.into_iter().filter(|_| is_explained).chain(faults).collect();
-    Ok(Replay { list, until: told.now(), headline: story.headline(told), below })
+    Ok(Replay { list, until: told.now(), headline: story.headline(told), below, request })
 }
 
 /// The account of a story, which is that of the run at its cursor.
 pub fn of_story(scenario: &Scenario, sim: &dyn Sim, story: &Story) -> Account {
     let broken = story.broken.as_ref().filter(|_| sim.language().is_some());
-    // A run that is too large to be diagnosed still has the list from its metrics.
+    // A run that is too large to be diagnosed still has its faults and its result.
     let chain = broken.and_then(|broken| {
         let so_far = Scenario { until: sim.now(), ..scenario.clone() };
         why::quick_explanation(&so_far, broken.index).ok()?.map(why::confirmed_chain)
     });
-    with_chain(scenario, sim, story, chain.as_ref())
+    let request = review::sequence::of_story(scenario, sim, story).map(super::request::shortened);
+    Account { request, ..with_chain(scenario, sim, story, chain.as_ref()) }
 }
 
-/// The same with a chain of causes that is known already, or without any.
+/// The same with a chain of causes that is known already, or without any. It has no request.
 pub fn with_chain(
     scenario: &Scenario,
     sim: &dyn Sim,
@@ -90,16 +96,16 @@ pub fn with_chain(
             line = Some(tested_reason(&chain.cause, at));
         }
     }
-    Account { list, reason: line }
+    Account { list, reason: line, request: None }
 }
 
 /// The list of a chain, whose last step is the violation. The others fade once the story `is_over`.
-pub fn of_chain(chain: &Chain, is_over: bool) -> Explanation {
+fn of_chain(chain: &Chain, is_over: bool) -> Explanation {
     let event = |(number, step): (usize, &why::Step)| Event {
         at: step.at,
         kind: if number == chain.steps.len() { Kind::Harm } else { Kind::Failure },
         sentence: kernel::prose::with_full_stop(&step.text),
-        place: Place::Block { block: step.block, edge: step.edge, node: step.node },
+        place: Place::Nowhere,
         is_past: is_over,
     };
     Explanation { events: (1..).zip(&chain.steps).map(event).collect(), bystanders: Vec::new() }

@@ -9,6 +9,7 @@ use super::{Excerpt, objectives, request, sheet, svg};
 use kernel::time::Time;
 use observer::{Headline, Story};
 use pattern::architecture::Architecture;
+use pattern::figure::sequence::Sequence;
 use scenario::captions;
 use view::architecture::calls;
 use view::architecture::details::Details;
@@ -43,14 +44,14 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     }
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
     let story = Story::tested(sim, &objectives::assess(excerpt.scenario, sim));
-    let Account { list: explanation, reason } =
+    let Account { list: explanation, reason, request } =
         super::list::of_story(excerpt.scenario, sim, &story);
 
     let head = head(excerpt, &story, reason);
     let area =
         Rect { left: 0.0, top: head.bottom + 14.0, right: SIZE.0, bottom: SIZE.1 - LIST - 12.0 };
     let stage = match &design {
-        Some(design) => diagram(excerpt, design, &story, Rect { bottom: SIZE.1 - 12.0, ..area }),
+        Some(design) => diagram(excerpt, design, request, Rect { bottom: SIZE.1 - 12.0, ..area }),
         // The cause is the line below the headline.
         None => svg::stage(
             excerpt,
@@ -113,9 +114,13 @@ fn head(excerpt: &Excerpt, story: &Story, reason: Option<String>) -> Column {
     head
 }
 
-fn diagram(excerpt: &Excerpt, design: &Architecture, story: &Story, area: Rect) -> String {
+fn diagram(
+    excerpt: &Excerpt,
+    design: &Architecture,
+    sequence: Option<Sequence>,
+    area: Rect,
+) -> String {
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let sequence = review::sequence::of_story(excerpt.scenario, sim, story).map(request::shortened);
     let beside = Rect { left: area.right - REQUEST_WIDTH, right: area.right - MARGIN, ..area };
     let size = (if sequence.is_some() { beside.left } else { area.right }, area.height());
     let details = Details::of(excerpt.scenario);

@@ -95,6 +95,16 @@ fn a_verdict_in_a_terminal_has_a_mark_an_id_and_its_reason_on_a_line() {
 }
 
 #[test]
+fn a_design_in_a_terminal_numbers_the_request_that_was_harmed() {
+    let design = "pattern design\nload buyers open 5/s\n  do bank.charge\nexternal bank
+  on charge: work 20ms; fact charged\nedge buyers -> bank timeout=300ms retries=1
+at 1s input buyers lose response bank.charge\nuntil 3s\n";
+    let told = in_terminal(&["run", out(&["link", "-"], design).trim()]);
+    let (_, request) = told.split_once(": charged twice\n").expect(&told);
+    assert!(request.starts_with("   1  ") && request.contains("buyers ← bank: OK, lost"), "{told}");
+}
+
+#[test]
 fn a_run_in_a_terminal_is_its_numbered_list_and_the_headline_of_check() {
     let link = out(&["link", "-"], BROKEN);
     let told = in_terminal(&["run", link.trim()]);

@@ -46,7 +46,7 @@ pub use outcomes::{Kind, Tone};
 pub(crate) use price::Price;
 pub use reruns::{Attribution, Mark, Reruns};
 pub use results::{Declared, Shown, Trigger, declared_results, declared_safeguards};
-pub use steps::{CHAIN_MAX, STEPS_MAX, Step, StepKind, is_breaker_open};
+pub use steps::{STEPS_MAX, Step, StepKind};
 
 /// A run up to its cursor.
 #[derive(Clone)]

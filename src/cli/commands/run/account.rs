@@ -1,4 +1,4 @@
-//! A run for a person at a terminal: its captions and notes, its numbered list, and then its headline and what is broken.
+//! A run for a person at a terminal: its captions and notes, its numbered list or its request, and then its headline and what is broken.
 
 use std::io::{self, Write};
 use std::rc::Rc;
@@ -7,6 +7,7 @@ use console::Style;
 use export::list::{Replay, of_story, replay};
 use kernel::time::Time;
 use operations::verdicts::{self, Wording};
+use pattern::figure::sequence::{Row, Sequence, Shape};
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
 use run::syntax::shown;
@@ -31,16 +32,17 @@ pub fn print(
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
     let results = drain::results(scenario, sim);
-    let Replay { list, until, headline, below } =
+    let Replay { list, until, headline, below, request } =
         replay(scenario, sim, &results, RECORDS_MAX, of_story)?;
     let events = list.events;
 
     print_heading(scenario, layout, out)?;
     let width = text::clock(sim.now()).chars().count();
-    let mut print_line = |number: &str, at: Time, words: &str, style: Style| {
+    let digits = if request.is_some() { 2 } else { 1 };
+    let print_line = |number: &str, at: Time, words: &str, style: Style, out: &mut dyn Write| {
         let time = layout.styled(&format!("{:>width$}", text::clock(at)), Style::new().dim());
         layout.hanging(
-            &format!("  {number:1}  {time}  "),
+            &format!("  {number:>digits$}  {time}  "),
             &layout.styled(&shown(words), style),
             out,
         )
@@ -48,12 +50,22 @@ pub fn print(
     let mut notes = notes(scenario, sim).into_iter().peekable();
     for (number, event) in (1..).zip(&events) {
         while let Some((at, words)) = notes.next_if(|(at, _)| *at < event.at) {
-            print_line("", at, &words, Style::new().italic())?;
+            print_line("", at, &words, Style::new().italic(), out)?;
         }
-        print_line(&format!("{number}"), event.at, &event.sentence, style(event.kind))?;
+        // The numbers of a design are those of its request.
+        let number = if sim.language().is_some() { String::new() } else { format!("{number}") };
+        print_line(&number, event.at, &event.sentence, style(event.kind), out)?;
     }
-    notes.try_for_each(|(at, words)| print_line("", at, &words, Style::new().italic()))?;
-    print_line("", sim.now(), &text::capital(&format!("{last_step}.")), Style::new())?;
+    notes.try_for_each(|(at, words)| print_line("", at, &words, Style::new().italic(), out))?;
+    print_line("", sim.now(), &text::capital(&format!("{last_step}.")), Style::new(), out)?;
+    if let Some(request) = &request {
+        writeln!(out)?;
+        layout.hanging("", &layout.bold(&shown(&request.title())), out)?;
+        for (number, row) in request.numbered() {
+            let number = number.map_or(String::new(), |number| number.to_string());
+            print_line(&number, row.at, &in_words(request, row), Style::new(), out)?;
+        }
+    }
     writeln!(out)?;
     verdict::print_headline(&headline, layout, out)?;
     below.iter().try_for_each(|line| layout.hanging("  ", &shown(line), out))?;
@@ -81,6 +93,17 @@ fn print_heading(scenario: &Scenario, layout: Layout, out: &mut dyn Write) -> io
         layout.hanging("", &sentence, out)?;
     }
     writeln!(out)
+}
+
+/// `Shop → Bank: charge`. A response points back, so the caller always comes first.
+fn in_words(request: &Sequence, row: &Row) -> String {
+    let ([from, to], words) = (row.ends.map(|end| &request.lifelines[end]), row.words());
+    match row.shape {
+        Shape::Call { .. } => format!("{from} → {to}: {words}"),
+        Shape::Response { .. } => format!("{to} ← {from}: {words}"),
+        Shape::Note if from == to => format!("{from}: {words}"),
+        Shape::Note | Shape::Gap => words,
+    }
 }
 
 fn style(kind: Kind) -> Style {

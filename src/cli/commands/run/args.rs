@@ -48,8 +48,8 @@ pub struct Args {
 }
 
 const DESCRIPTION: &str = "
-In a terminal, it prints the page's numbered list, the headline, and the properties that are
-broken or pending. In a pipe or with --events, it prints one line for every record, then the
+In a terminal, it prints the page's numbered list or request, the headline, and the properties that
+are broken or pending. In a pipe or with --events, it prints one line for every record, then the
 status of each property at the end, and which actions had no effect.
 The exit status is 1 if the run does not end as the scenario expects.
 

@@ -40,6 +40,6 @@ pub(crate) fn ending(
     let _ = copy.seek_bounded(scenario.until - Duration::millis(1), RECORDS);
 
     let story = Story::tested(&*copy, &copy.assess());
-    let Account { list, reason } = export::list::with_chain(scenario, &*copy, &story, chain);
+    let Account { list, reason, .. } = export::list::with_chain(scenario, &*copy, &story, chain);
     (list, reason.map(|text| Note { at: copy.now(), node: None, text }))
 }

@@ -100,7 +100,7 @@ pub fn place(layout: &Layout, events: &[Event], reserved: &[Rect]) -> Vec<Mark> 
                 None,
                 &mut taken,
             ),
-            Place::Block { .. } | Place::Nowhere => {}
+            Place::Nowhere => {}
         }
     }
 

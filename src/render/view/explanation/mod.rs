@@ -1,4 +1,5 @@
-//! The numbered list: the steps of a [`Story`] as sentences. The page, pictures, slides and `faultline run` all show it.
+//! The numbered list: the steps of a [`Story`] as sentences. The page, pictures, slides and `faultline run` all show it
+//! for a pattern. A design shows one request instead, and these steps only frame that in a terminal and in Present.
 //!
 //! A two-phase commit whose coordinator is cut off at the worst moment gives:
 //!
@@ -11,8 +12,6 @@
 //!
 //! Nothing here knows any geometry: [`crate::arrows`] puts the numbers on the stage.
 
-mod design;
-mod impact;
 mod messages;
 mod steps;
 mod texts;
@@ -77,12 +76,6 @@ pub enum Place {
     Nodes(Vec<NodeId>),
     /// The partition that is still in force.
     Partition,
-    /// A block of a design, or an edge from it, or one of its nodes.
-    Block {
-        block: usize,
-        edge: Option<usize>,
-        node: Option<NodeId>,
-    },
     Nowhere,
 }
 
@@ -138,9 +131,10 @@ pub fn explain(
     story: &Story,
     cache: &mut Cache,
 ) -> Explanation {
-    let Some(architecture) = scenario.architecture() else { return of_pattern(sim, story, cache) };
+    if sim.language().is_none() {
+        return of_pattern(sim, story, cache);
+    }
     let events = told(sim, story, Narrator::of(scenario, sim.labels().nouns()), cache);
-    let events = design::with_calls(events, &architecture, sim, story);
     Explanation { events: finished(sim, story, events), bystanders: Vec::new() }
 }
 

@@ -15,7 +15,6 @@ pub mod story;
 use crate::stage::verdict::Severity;
 pub use gather::Evidence;
 use kernel::time::Time;
-pub(crate) use outcomes::FAILING_BELOW;
 pub use outcomes::Outcomes;
 
 /// What a step is about, the least important first. The more important one gives the step its sign.

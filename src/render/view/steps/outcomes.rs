@@ -11,7 +11,7 @@ use run::assessment::Assessment;
 use run::monitor::{self, Sample, Window};
 
 /// Below this success rate in per cent, failures are more than background noise.
-pub const FAILING_BELOW: f64 = 90.0;
+const FAILING_BELOW: f64 = 90.0;
 
 /// Failures with shorter breaks between them are one incident.
 const CALM: Duration = Duration::secs(2);

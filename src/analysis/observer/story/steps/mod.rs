@@ -26,10 +26,9 @@ use super::Story;
 use super::past::{Message, Past};
 use super::sentences::Sentences;
 use ancestors::Chain;
-pub use recovery::is_breaker_open;
 
 /// The most steps up to the result. The recovery is one more, so that a heal displaces none.
-pub const CHAIN_MAX: usize = 5;
+const CHAIN_MAX: usize = 5;
 pub const STEPS_MAX: usize = CHAIN_MAX + 1;
 /// Only this many of the latest faults get a step.
 const FAULTS_MAX: usize = 3;

@@ -135,6 +135,6 @@ impl Chain<'_> {
 }
 
 /// Whether any caller along an edge of a design has its circuit breaker open or half-open at the end of a sample.
-pub fn is_breaker_open(sample: &Sample, edge: usize) -> bool {
+fn is_breaker_open(sample: &Sample, edge: usize) -> bool {
     monitor::counters(sample, edge).iter().any(|counter| counter.subject == Counted::OpenBreakers)
 }

@@ -46,9 +46,7 @@ impl Model {
             // An event has the time of the sending, from which on its message can be inspected.
             Place::Arrows(arrows) => (event.at, Selection::Message(arrows[0].id)),
             Place::Nodes(nodes) => (event.at, Selection::Node(nodes[0])),
-            Place::Partition | Place::Block { .. } | Place::Nowhere => {
-                (event.at, Selection::Nothing)
-            }
+            Place::Partition | Place::Nowhere => (event.at, Selection::Nothing),
         };
 
         self.set_playing(false);

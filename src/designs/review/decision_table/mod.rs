@@ -137,6 +137,11 @@ impl DecisionTable {
         self.cells.iter().map(Cell::open_runs).sum()
     }
 
+    /// How many cells have such runs.
+    pub fn open_cells(&self) -> usize {
+        self.cells.iter().filter(|cell| cell.open_runs() > 0).count()
+    }
+
     /// How many promises an option keeps in all runs of its column, once these have ended.
     pub fn promises_kept(&self, column: usize) -> Option<Words> {
         let cells = self.cells.iter().skip(column).step_by(self.columns.len());

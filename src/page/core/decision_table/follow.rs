@@ -76,9 +76,12 @@ impl Model {
         self.decision.crew.end(Job::Decision, Status::Stopped, &mut self.effects);
     }
 
-    pub(crate) fn on_decision_workers(&mut self, event: WorkerEvent) {
-        if let Some((table, _)) = &mut self.decision.current {
-            self.decision.crew.drive(Job::Decision, Rc::make_mut(table), event, &mut self.effects);
-        }
+    /// True if the page has to be rendered: for a finished cell, and once a second for the progress of the others. A worker
+    /// waits for its next run while the page renders.
+    pub(crate) fn on_decision_workers(&mut self, event: WorkerEvent) -> bool {
+        let Some((table, _)) = &mut self.decision.current else { return false };
+        let (is_tick, before) = (event == WorkerEvent::Tick, table.open_cells());
+        self.decision.crew.drive(Job::Decision, Rc::make_mut(table), event, &mut self.effects);
+        is_tick || table.open_cells() < before || !self.decision.crew.is_running()
     }
 }

@@ -46,10 +46,13 @@ impl Model {
             }
             ReviewCommand::Traffic(command) => self.execute_traffic(command),
             ReviewCommand::Request(command) => self.execute_request(command),
-            ReviewCommand::Workers(Job::Decision, event) => self.on_decision_workers(event),
             ReviewCommand::Workers(Job::Dangers, event) => self.on_danger_workers(event),
             ReviewCommand::Workers(job, event) => {
-                if !self.on_review_workers(job, event) {
+                let is_news = match job {
+                    Job::Decision => self.on_decision_workers(event),
+                    _ => self.on_review_workers(job, event),
+                };
+                if !is_news {
                     return has_changed;
                 }
             }

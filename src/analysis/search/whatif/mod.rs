@@ -12,6 +12,7 @@ mod changes;
 mod difference;
 mod moments;
 mod offer;
+mod point;
 mod rivals;
 mod table;
 #[cfg(test)]

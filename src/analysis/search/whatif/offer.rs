@@ -22,6 +22,8 @@ pub struct Offer {
     pub row: usize,
     pub advice: Advice,
     pub sentence: String,
+    /// In microseconds, when both the run and this change of it have shown their result.
+    pub point: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,7 +106,13 @@ pub(super) fn best(own: &Trial, rows: &[&Trial]) -> Option<Offer> {
         _ if subject.is_worse || matches!(rank.point, Point::Relief(_)) => Advice::Try,
         _ => Advice::Fix,
     };
-    Some(Offer { row, advice, sentence: sentence(own, rows[row], subject) })
+    let [before, after] = [own, rows[row]].map(|trial| super::point::of(&trial.change.scenario));
+    Some(Offer {
+        row,
+        advice,
+        sentence: sentence(own, rows[row], subject),
+        point: before.max(after).0,
+    })
 }
 
 /// What a trial teaches, with the difference that shows it.

@@ -1,7 +1,7 @@
 //! Makes the invited act in each gallery card, follows the offer, and compares the run with what was announced.
 
 use super::command::WhatIfCommand;
-use super::{Answer, NextStep, Table};
+use super::{Answer, NextStep, Row, Table};
 use crate::command::{Command, Edit};
 use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::effect::Effect;
@@ -60,6 +60,10 @@ fn follow(model: &mut Model) -> Option<String> {
     follow_in(model, &table)
 }
 
+fn point(table: &Table, row: &Row) -> Time {
+    Time(table.offer.as_ref().map_or(row.until, |offer| offer.point.min(row.until)))
+}
+
 fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
     let NextStep::Offer(sentence, _, command) = model.next_step()? else { return None };
     let pattern = model.panes.active().session.info().id;
@@ -68,7 +72,7 @@ fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
 
     let row = &table.rows[table.offer.as_ref()?.row];
     let session = &model.panes.active().session;
-    assert_eq!(session.now(), Time(row.until), "{sentence} {:?}", &*model.notices);
+    assert_eq!(session.now(), point(table, row), "{sentence} {:?}", &*model.notices);
     let readings = Harms::of(session.scenario(), session.run()).readings;
     let is_said =
         |reading: &Reading| sentence.to_lowercase().contains(&reading.clause.to_lowercase());
@@ -76,6 +80,10 @@ fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
     let is_unbroken_rival = session.info().id != pattern
         && session.assessments().iter().all(|found| !found.result.is_broken());
     assert!(readings.iter().any(is_said) || is_unbroken_rival, "{sentence}");
+
+    let mut whole = session.run().fork();
+    whole.seek(Time(row.until)).unwrap();
+    let readings = Harms::of(session.scenario(), &*whole).readings;
     // All broken properties share one cell.
     let is_broken =
         |reading: &&Reading| matches!(reading.metric, Metric::Property(_)) && reading.value > 0;
@@ -107,7 +115,7 @@ fn differs_plainly(runs: [&Harms; 2], property: Option<&'static str>) -> bool {
     })
 }
 
-/// Compares the two runs of each card. The golden file has the headline after the act, the offer, and the headline after
+/// Compares the two runs of each card. The golden file has the pause, the headline there, the offer, and the headline after
 /// following that.
 fn check_cards(seconds: f64, golden: Option<&str>) {
     let (mut undecided, mut alike, mut said) = (Vec::new(), Vec::new(), String::new());
@@ -117,7 +125,9 @@ fn check_cards(seconds: f64, golden: Option<&str>) {
         assert_eq!(model.whatif.answer(), None, "{}", expected.id);
         perform(&mut model, &expected);
         let table = finish(&mut model);
-        update(&mut model, Command::Seek(Time(table.rows[0].until)));
+        let pause = point(&table, &table.rows[0]);
+        let after = pause.since(shown(&model).setup.actions.last().unwrap().at);
+        update(&mut model, Command::Seek(pause));
         arrive(&mut model);
         let (own, own_tally) = (headline(&model).1, tally(&model));
 
@@ -130,7 +140,10 @@ fn check_cards(seconds: f64, golden: Option<&str>) {
             alike.push(format!("{}: {:?}", expected.id, Vec::from_iter(harms)));
         }
         let (offer, other) = (offer.unwrap_or_default(), headline(&model).1);
-        said += &format!("{}\n{own}\n> {offer}\n{other}\n\n", expected.id);
+        said += &format!(
+            "{}, {after} after its last action\n{own}\n> {offer}\n{other}\n\n",
+            expected.id
+        );
     }
     if let Some(golden) = golden {
         compare_with_golden(golden, &said);
@@ -186,7 +199,8 @@ fn play(model: &mut Model) -> Time {
 fn playback_pauses_once_at_the_result_and_goes_on_with_the_next_act() {
     for is_healed in [false, true] {
         let mut model = split_brain();
-        let point = Time(finish(&mut model).rows[0].until);
+        let table = finish(&mut model);
+        let point = point(&table, &table.rows[0]);
         model.set_playing(true);
         assert_eq!((play(&mut model), model.playback.is_playing()), (point, false));
 

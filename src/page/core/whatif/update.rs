@@ -112,16 +112,17 @@ impl Model {
         is_outdated || has_paused
     }
 
-    /// Where a live run pauses once: at the end of the run that the offer is measured against, when the result of the user's
-    /// act has happened. Headline and offer count the same requests there.
+    /// Where a live run pauses once: when the result of the user's act has happened. Headline and offer count the same
+    /// harms from there to the end of the measured run, so a table that comes late pauses it at once.
     pub(crate) fn point(&self) -> Option<Time> {
         let pane = self.panes.active();
         let Some(Answer::Ready(table)) = self.whatif.answer() else { return None };
         let is_new = self.whatif.held.is_none_or(|(document, _)| document != self.moment().0);
         let is_own = self.whatif.opened(pane.session.scenario()).is_none();
-        let point = Time(table.rows.first()?.until);
-        (is_new && is_own && pane.is_live() && self.advises() && pane.session.now() <= point)
-            .then_some(point)
+        let (now, end) = (pane.session.now(), Time(table.rows.first()?.until));
+        let point = table.offer.as_ref().map_or(end, |offer| Time(offer.point).min(end));
+        (is_new && is_own && pane.is_live() && self.advises() && now <= end)
+            .then_some(point.max(now))
     }
 
     fn pause_at_point(&mut self) -> bool {
@@ -234,8 +235,9 @@ impl Model {
             Ok(row) => row,
             Err(mistake) => return self.notify(Notice::alert(mistake.to_string())),
         };
-        let until = row.until;
         let Some(Answer::Ready(table)) = self.whatif.answer() else { return };
+        let point = table.offer.as_ref().filter(|_| plays).map(|offer| Time(offer.point));
+        let until = point.map_or(row.until, |point| point.min(row.until));
         let mut rows = table.rows.iter().chain(&table.others);
         let Some(Row { label, is_moment, .. }) = rows.find(|row| row.scenario == text).cloned()
         else {

@@ -6,6 +6,7 @@
 
 use super::{Cluster, Step, reached};
 use crate::raft::log::{Entry, Index, Term};
+use crate::raft::machine::Op;
 use crate::raft::properties::server;
 use crate::raft::server::{Role, Server};
 use crate::raft::{MAX_SERVERS, Raft, Reads, Switch};
@@ -215,7 +216,10 @@ impl Causes {
         let (index, entry) = logs.conflict()?;
         let Commit { holders, synced, voters, inherited_in, .. } =
             *self.commits.iter().rfind(|commit| commit.index == index)?;
-        let op = entry.command.op;
+        let op = match entry.command.op {
+            Op::Get(key) => format!("a read of {key}"),
+            op => op.to_string(),
+        };
         let has_entry = |id: &NodeId| cluster.disk(*id).log.entry(index) == Some(entry);
 
         // The quorum was too small.

@@ -252,7 +252,9 @@ impl<'a> Narrator<'a> {
 
     fn clock(&self, node: NodeId, change: &ClockChange) -> String {
         let offset = change.offset.map(|offset| format!("an offset of {offset}"));
-        let drift = change.drift.map(|drift| format!("a drift of {drift}"));
+        let drift = change
+            .drift
+            .map(|drift| format!("a drift of {}", crate::stage::impairments::rate(drift)));
         let settings = joined(offset.into_iter().chain(drift).collect());
         format!("the clock of {} now has {settings}", self.names.of(node))
     }

@@ -86,7 +86,7 @@ fn clock(clock: &ClockFrame) -> Impairment {
 }
 
 /// Formats a drift: `-200ppm`, `+10%`.
-fn rate(drift: Drift) -> String {
+pub(crate) fn rate(drift: Drift) -> String {
     match drift.0 % 10_000 {
         0 if drift.0 != 0 => format!("{:+}%", drift.0 / 10_000),
         _ => drift.to_string(),

@@ -9,7 +9,9 @@ use crate::names::{has_word_prefix, one_line, split};
 use crate::words::has_word;
 
 /// How often a call is retried, unless its label has a number.
-const RETRIES: u16 = 2;
+pub const RETRIES: u16 = 2;
+/// The most retries that a label gives.
+pub const MAX_RETRIES: u16 = 10;
 /// The most events of one label.
 const MAX_EVENTS: usize = 8;
 
@@ -123,15 +125,38 @@ pub fn timeout(label: &str) -> Option<Duration> {
         .or_else(|| starts.find_map(|at| time(&last[at..])))
 }
 
+/// The number of repetitions in a text, and the word after it: `5 times`, `3x`, `max 3`.
+pub fn count(text: &str) -> Option<(u16, String)> {
+    const UNITS: &str = "time x retry retries tries attempt item iteration";
+    const TIMES: &str = "ms s sec second min minute h hour";
+    let words = split(text);
+    words.iter().enumerate().find_map(|(at, word)| {
+        let unit = words.get(at + 1).cloned().unwrap_or_default();
+        let is_announced = at > 0 && has_word(&words[at - 1], "retry retries max");
+        let is_count = unit.is_empty()
+            || word.contains('x') && !word.ends_with("xx")
+            || has_word(&unit, UNITS)
+            || is_announced && !has_word(&unit, TIMES);
+        let count = word.trim_matches('x').parse().ok()?;
+        is_count.then_some((count, unit))
+    })
+}
+
+/// How often a text lets a call be made again: `retry up to 5 times` says 5, and `5 attempts` says 4.
+pub fn retries(text: &str) -> Option<u16> {
+    // A larger number is a status, as in `retry on 503`.
+    let (count, unit) = count(text).filter(|(count, _)| *count <= 100)?;
+    let has_first = has_word(&unit, "attempt tries") || !has_word(text, "retry retries retried");
+    Some(count.saturating_sub(has_first.into()))
+}
+
 /// The retries and the timeout that an arrow's label mentions, or a comment on the safeguards that are left to the user.
 pub fn policy(label: &str) -> Policy {
-    let (words, mut policy) = (split(label), Policy::default());
+    let mut policy =
+        Policy { states_retries: has_word(label, "retry retries"), ..Policy::default() };
     let text = one_line(label, 60);
-    let retry = words.iter().position(|it| it == "retry" || it == "retries");
-    policy.states_retries = retry.is_some();
-    if let Some(at) = retry.filter(|_| !has_word(label, "no without never")) {
-        let near = [at.wrapping_sub(1), at + 1].into_iter().filter_map(|it| words.get(it));
-        let count = near.filter_map(|it| it.trim_matches('x').parse().ok()).find(|it| *it <= 10);
+    if policy.states_retries && !has_word(label, "no without never") {
+        let count = retries(label).filter(|count| *count <= MAX_RETRIES);
         policy.settings.push(Setting::new(keys::RETRIES, count.unwrap_or(RETRIES)));
         policy.states_retries = count.is_some();
         policy.why = format!("the arrow says “{text}”");
@@ -139,9 +164,7 @@ pub fn policy(label: &str) -> Policy {
     let timeout = timeout(label);
     if let Some(timeout) = timeout {
         policy.timeout = Some(timeout);
-        if policy.why.is_empty() {
-            policy.why = format!("the arrow says “{text}”");
-        }
+        policy.why = format!("the arrow says “{text}”");
     }
     let lost = match has_word(label, "breaker") {
         true => Some("circuit breaker"),

@@ -217,6 +217,11 @@ const SHAPES: &str = "\
     Shop->>Channel: write job|Mail->>Channel: read job|Mail->>DB: save => on channel.write: write db => !of their own
     Queue->>Mail: job|Mail->>DB: save|alt error|Mail-->>Queue: nack|Queue->>DLQ: lost|end => else publish dlq.lost => !lost fail => in place of
     Shop->>SQS: audit|Splunk->>SQS: poll => one end is left out: Splunk → SQS => !“poll”
+    loop Retry up to 5 times|Shop->>Pay: a|end => retries=5
+    loop retry, at most 5 attempts|Shop->>Pay: a|end => retries=4
+    loop retry 4x on conflict|Shop->>Pay: a|end => retries=4
+    loop retry on 503|Shop->>Pay: a|end => retries=2
+    loop 30 tries|Shop->>Pay: a|end => retries=10 => fewer retries than are drawn
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

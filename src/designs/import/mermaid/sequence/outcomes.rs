@@ -1,7 +1,8 @@
 //! Puts the outcomes of a call into one choice, which follows the call, however they are drawn.
 
-use super::wording::{Outcome, asks_for_retry, count, is_exhaustion, is_retry, likeness, outcome};
+use super::wording::{Outcome, asks_for_retry, is_exhaustion, is_retry, likeness, outcome};
 use super::{Branch, Fragment, Item, MAX_BRANCHES, Message, Operator, Reader, messages};
+use crate::mermaid::labels;
 use crate::words::has_word;
 
 const HAPPY_PATH: &str = "the drawn success";
@@ -63,7 +64,7 @@ impl Reader {
         let mut last = branches.remove(branches.iter().position(|it| is_exhaustion(&it.label))?);
         let attempts = Vec::from_iter(branches.extract_if(.., |branch| is_attempt(branch)));
         let retries = Vec::from_iter(attempts.iter().flat_map(texts).filter(|it| is_retry(it)));
-        let counted = retries.iter().copied().find(|it| count(it).is_some());
+        let counted = retries.iter().copied().find(|it| labels::retries(it).is_some());
         last.retry = Some(counted.unwrap_or(&last.label).clone());
         // The label of the failure says which call it is about.
         let is_error = |branch: &Branch| outcome(&branch.label) >= Some(Outcome::Error);

@@ -134,7 +134,7 @@ pub fn is_acknowledgement(text: &str) -> bool {
 }
 
 pub fn is_retry(text: &str) -> bool {
-    has_word_prefix(text, "retry retrie attempt backoff reintent tentativ повтор")
+    has_word_prefix(text, "retry retrie tries attempt backoff reintent tentativ повтор")
         || text.contains("重试")
 }
 
@@ -240,16 +240,4 @@ pub fn writes(text: &str) -> Option<bool> {
     let has = |words: &str| words.split(' ').any(|it| text.to_lowercase().contains(it));
     let assigns = || [" = ", "→", "->"].iter().any(|sign| text.contains(sign)).then_some(true);
     is_named.or(verbs).or_else(assigns).or_else(|| has("保存 写 更新 插入 删除 创建 登録 削除 сохран запис обнов guardar salvar speicher enregistr").then_some(true))
-}
-
-/// How often a loop runs, if its text says: `5 times`, `3x`.
-pub fn count(text: &str) -> Option<u16> {
-    let words = split(text);
-    let found = words.iter().enumerate().find_map(|(at, word)| {
-        let is_count = words
-            .get(at + 1)
-            .is_none_or(|unit| has_word(unit, "time x retries attempt item iteration"));
-        word.trim_matches('x').parse().ok().filter(|_| is_count)
-    });
-    found.filter(|it| *it > 0)
 }

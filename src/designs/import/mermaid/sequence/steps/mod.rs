@@ -21,12 +21,12 @@ use crate::graph::{Act, Arrow, Call, Graph, Meaning, Operation, Setting, Step, T
 use crate::kind::Kind;
 use crate::mermaid::{labels, list};
 use crate::names::one_line;
-use crate::words::has_word;
 use choices::{Decision, can_run_out, catch, mute_caught_rejections};
 
-/// How often a loop runs, and how many attempts a call has, unless the diagram says so.
+/// How often a loop runs, unless the diagram says so.
 const TIMES: u16 = 3;
 const RETRIED: &str = "Retries of the call that fails replace these branches and their messages";
+const CAPPED: &str = "The design has fewer retries than are drawn";
 const POLLED: &str =
     "These loops can run out without their response, and then go on with what follows";
 const HANDLED: &str = "What is drawn after these errors runs only if their call fails";
@@ -283,9 +283,11 @@ impl<'a> Builder<'a> {
     }
 
     fn set_retries(&mut self, scope: Scope, callee: Target, text: &str) {
-        let stated = wording::count(text);
-        let counts_retries = stated.is_some() && has_word(text, "retries");
-        let retries = stated.unwrap_or(TIMES).min(10) - u16::from(!counts_retries);
+        let stated = labels::retries(text);
+        let retries = stated.unwrap_or(labels::RETRIES).min(labels::MAX_RETRIES);
+        if stated > Some(retries) {
+            self.note(CAPPED, format!("{retries} for {}", quoted(text)));
+        }
         let policy = &mut self.arrow(scope, callee).policy;
         policy.settings.push(Setting::new(keys::RETRIES, retries));
         policy.states_retries |= stated.is_some();
@@ -301,7 +303,7 @@ impl<'a> Builder<'a> {
     ) {
         let label = &branch.label;
         self.decisions.extend(has_calls(nodes).then_some((branch.id, Decision::Hidden)));
-        let stated = wording::count(label);
+        let stated = labels::count(label).map(|(count, _)| count).filter(|count| *count > 0);
         if wording::is_retry(label) {
             let body = self.steps(nodes, scope);
             if let Some(first) = targets_of(&body).first() {

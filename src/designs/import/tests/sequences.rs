@@ -222,6 +222,9 @@ const SHAPES: &str = "\
     loop retry 4x on conflict|Shop->>Pay: a|end => retries=4
     loop retry on 503|Shop->>Pay: a|end => retries=2
     loop 30 tries|Shop->>Pay: a|end => retries=10 => fewer retries than are drawn
+    Shop->>Pay: a|alt timeout|loop retry 3 times|Shop->>Pay: retry it|end|Shop-->>User: 504|end => try pay.a else fail => retries=3 => !pay.it
+    Shop->>Pay: charge card|Shop->>Pay: b|Shop->>Pay: Retry the charge => pay.charge-card pay.b pay.charge-card
+    loop retry|Shop->>Pay: a|opt 500|Pay-->>Shop: error|end|end|opt all retries failed|Shop-->>User: 502|end => try pay.a else fail => !50%
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

@@ -383,7 +383,16 @@ impl<'a> Walker<'a, '_> {
     fn start(&mut self, message: &'a Message, mut frame: Frame<'a>) -> usize {
         self.state.current[frame.component] = self.frames.len();
         frame.message = Some(message);
-        self.frames.push(Frame { text: &message.text, path: self.path.clone(), ..frame });
+        // `Retry payment` is the operation of the earlier call that it resembles most.
+        let is_earlier = |it: &&Frame| {
+            it.component == frame.component && it.message.is_some_and(|it| it.from == message.from)
+        };
+        let mut text = &*message.text;
+        if wording::is_repetition(text) {
+            let earlier = self.frames.iter().filter(is_earlier).map(|it| it.text);
+            text = earlier.max_by_key(|it| wording::likeness(text, it)).unwrap_or(text);
+        }
+        self.frames.push(Frame { text, path: self.path.clone(), ..frame });
         self.frames.len() - 1
     }
 

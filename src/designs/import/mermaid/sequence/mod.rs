@@ -228,6 +228,9 @@ impl Reader {
                 self.items().extend(branches.into_iter().flat_map(|branch| branch.items))
             }
             Operator::Choice => self.add_choice(branches),
+            Operator::Loop if self.retries_failed_call(&branches[0]) => {
+                self.attempts.extend(branches)
+            }
             _ => self.items().push(Item::Fragment(Fragment { operator, branches })),
         }
         Some(())

@@ -1,6 +1,7 @@
 //! Puts the outcomes of a call into one choice, which follows the call, however they are drawn.
 
-use super::wording::{Outcome, asks_for_retry, is_exhaustion, is_retry, likeness, outcome};
+use super::wording::{Outcome, asks_for_retry, is_exhaustion, is_repetition, is_retry};
+use super::wording::{likeness, outcome};
 use super::{Branch, Fragment, Item, MAX_BRANCHES, Message, Operator, Reader, messages};
 use crate::mermaid::labels;
 use crate::words::has_word;
@@ -42,6 +43,22 @@ impl Reader {
             }
         }
         *self.items() = items;
+    }
+
+    /// Whether a loop in an error branch only tries the failed call again. The branch then notes its label.
+    pub(super) fn retries_failed_call(&mut self, attempts: &Branch) -> bool {
+        let Some(branch) = self.open.last_mut().and_then(|open| open.branches.last_mut()) else {
+            return false;
+        };
+        let is_again = |it: &Message| it.seems_response() || is_repetition(&it.text);
+        let is_retry = is_retry(&attempts.label)
+            && outcome(&branch.label) >= Some(Outcome::Error)
+            && messages(&branch.items).all(Message::seems_response)
+            && attempts.items.iter().all(|item| item.message().is_some_and(is_again));
+        if is_retry {
+            branch.retry = Some(attempts.label.clone());
+        }
+        is_retry
     }
 
     /// Moves `SMS fails` into the preceding `push fails`, if that branch is the first to call SMS.

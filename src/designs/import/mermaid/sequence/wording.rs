@@ -138,6 +138,11 @@ pub fn is_retry(text: &str) -> bool {
         || text.contains("重试")
 }
 
+/// Whether a message begins by saying that it repeats an earlier one.
+pub fn is_repetition(text: &str) -> bool {
+    split(text).first().is_some_and(|word| is_one_of(word, "retry resend"))
+}
+
 /// Whether a condition says that no retry is left.
 pub fn is_exhaustion(text: &str) -> bool {
     let is_limit = has_word(text, "max maximum limit exhausted exceeded all final after more");

@@ -112,10 +112,11 @@ pub fn catch(steps: &mut Vec<Step>, at: usize, mut handler: Vec<Step>, why: &str
     let body = match subject.act {
         Act::Try { body, handler: earlier, on_success: first } if subject.times == 1 => {
             on_success.splice(..0, first);
-            handler = match exits(&earlier) || targets_of(&earlier) == targets_of(&handler) {
-                true => one_of(vec![earlier, handler], SAME_FAILURE),
-                false => [earlier, handler].concat(),
-            };
+            if exits(&earlier) {
+                handler = one_of(vec![earlier, handler], SAME_FAILURE);
+            } else if targets_of(&earlier) != targets_of(&handler) {
+                handler.splice(..0, earlier);
+            }
             body
         }
         _ => vec![subject],

@@ -225,6 +225,11 @@ const SHAPES: &str = "\
     Shop->>Pay: a|alt timeout|loop retry 3 times|Shop->>Pay: retry it|end|Shop-->>User: 504|end => try pay.a else fail => retries=3 => !pay.it
     Shop->>Pay: charge card|Shop->>Pay: b|Shop->>Pay: Retry the charge => pay.charge-card pay.b pay.charge-card
     loop retry|Shop->>Pay: a|opt 500|Pay-->>Shop: error|end|end|opt all retries failed|Shop-->>User: 502|end => try pay.a else fail => !50%
+    Shop->>SNS: publish sold|SNS->>SQS: fan out|SQS->>Mail: trigger|Mail->>DB: save => on sns.sold: write db => stands for: SNS, SQS => !of their own => !as they are drawn
+    Shop->>SQS: sold|Mail->>SQS: poll (long)|SQS-->>Mail: batch|Mail->>DB: save => service mail on sqs.sold: write db store => !as they are drawn
+    Mail->>SQS: receive|SQS-->>Mail: OrderPaid|Mail->>DB: save => service mail on sqs.order-paid: write db broker
+    Shop->>Queue: render|Queue->>Pdf: render|Pdf->>Queue: completion|Queue->>Shop: render completed => on queue.completion
+    Shop->>Pay: a|alt ok|Mail->>Queue: status sent|else timeout|Shop->>Queue: retry later|Queue->>Shop: ask for status|end => on queue.retry-later
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

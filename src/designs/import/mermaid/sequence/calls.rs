@@ -16,6 +16,9 @@ use crate::words::has_word;
 /// How many messages are searched for the response to one, or compared with it.
 pub const LOOKAHEAD: usize = 200;
 
+/// Nested branches, from the outside.
+type Path<'a> = Vec<(&'a Fragment, &'a Branch)>;
+
 /// An activation. The first ones have the indexes of their participants, and hold what those do uncalled.
 #[derive(Default)]
 pub struct Frame<'a> {
@@ -32,8 +35,8 @@ pub struct Frame<'a> {
     pub is_awaited: bool,
     /// The frame of the same participant that it interrupts, as a callback does.
     interrupted: Option<usize>,
-    /// The branches in which it starts, from the outside.
-    pub path: Vec<(&'a Fragment, &'a Branch)>,
+    /// The branches in which it starts.
+    pub path: Path<'a>,
     /// Whether its caller, or one that waits for that, has already responded.
     pub is_late: bool,
 }
@@ -45,7 +48,7 @@ pub enum Node<'a> {
         is_sent: bool,
         why: String,
     },
-    /// A response that it gets.
+    /// A response that it gets. A broker also hears polls, and what a topic passes on.
     Heard(&'a Message),
     /// A response that it sends.
     Response(&'a Message),
@@ -67,13 +70,15 @@ struct Walker<'a, 'g> {
     graph: &'g mut Graph,
     frames: Vec<Frame<'a>>,
     state: State,
-    path: Vec<(&'a Fragment, &'a Branch)>,
+    path: Path<'a>,
     /// What follows each open fragment.
     later: Vec<&'a [Item]>,
     /// Who has called whom.
     called: BTreeSet<(usize, usize)>,
-    /// The frame that has published each event last.
-    publishers: BTreeMap<Target, usize>,
+    /// The frame in which its broker has got each event last.
+    publications: BTreeMap<Target, usize>,
+    /// For a broker and a consumer, the text of a poll whose response is still to come.
+    polls: BTreeMap<(usize, usize), &'a str>,
 }
 
 /// The frames of a diagram, each after its caller.
@@ -90,10 +95,17 @@ pub fn frames<'a>(graph: &mut Graph, items: &'a [Item]) -> Vec<Frame<'a>> {
         path: Vec::new(),
         later: Vec::new(),
         called: BTreeSet::new(),
-        publishers: BTreeMap::new(),
+        publications: BTreeMap::new(),
+        polls: BTreeMap::new(),
     };
     walker.walk(items);
     walker.frames
+}
+
+/// The different branches of one fragment at which two paths part.
+pub fn fork<'a>(a: &Path<'a>, b: &Path<'a>) -> Option<(Operator, &'a Branch, &'a Branch)> {
+    let (a, b) = a.iter().zip(b).find(|(a, b)| a.1.id != b.1.id)?;
+    std::ptr::eq(a.0, b.0).then_some((a.0.operator, a.1, b.1))
 }
 
 /// Corrects the kinds that names suggest, where the messages contradict them.
@@ -261,6 +273,12 @@ impl<'a> Walker<'a, '_> {
             self.deliver(from, to, message);
         } else if let Some(consumer) = self.failed_consumer(message) {
             self.call(message, consumer);
+        } else if sender == Kind::Broker && receiver == Kind::Broker && !self.is_dead(message) {
+            // A topic and its queue become one block, so the events keep their names.
+            let events = self.state.published.get(&from).cloned().unwrap_or_default();
+            self.state.published.insert(to, events);
+            self.frames[to].nodes.push(Node::Heard(message));
+            self.graph.connect(arrow(Meaning::Unknown));
         } else if sender.is_passive() || receiver == Kind::Load {
             self.called.insert((from, to));
             if receiver != Kind::Load {
@@ -272,6 +290,10 @@ impl<'a> Walker<'a, '_> {
             self.frames[self.state.current[from]].nodes.push(Node::Response(message));
         } else if !sender.is_service() || !wording::is_fetch(text) {
             self.call(message, self.state.current[from]);
+        } else if self.next_of(from).is_some_and(|next| next.from == to) {
+            // A poll and its response are one delivery.
+            self.polls.insert((to, from), text);
+            self.frames[to].nodes.push(Node::Heard(message));
         } else if self.state.published.contains_key(&to) || wording::event_name(text).is_some() {
             self.deliver(to, from, message);
         } else {
@@ -308,6 +330,12 @@ impl<'a> Walker<'a, '_> {
         later.filter(move |other| other.has_ends_of(message))
     }
 
+    /// The next message from or to a participant.
+    fn next_of(&self, participant: usize) -> Option<&'a Message> {
+        let mut later = self.later.iter().rev().flat_map(|items| messages(items)).take(LOOKAHEAD);
+        later.find(|it| [it.from, it.to].contains(&participant))
+    }
+
     fn will_respond(&self, frame: usize) -> bool {
         let call = self.frames[frame].message.filter(|_| !self.state.responded.contains(&frame));
         call.is_some_and(|call| self.exchange(call).next().is_some_and(|it| it.from == call.to))
@@ -325,7 +353,8 @@ impl<'a> Walker<'a, '_> {
             Kind::Load => is_dotted && has_called,
             Kind::Broker if self.graph.kind(to) == Kind::Broker => has_called,
             Kind::Broker => {
-                distance == Some(0) && is_open && (is_dotted || is_worded) && !is_consumption(text)
+                let is_delivery = is_consumption(text) || self.polls.contains_key(&(from, to));
+                distance == Some(0) && is_open && (is_dotted || is_worded) && !is_delivery
             }
             Kind::Store | Kind::Cache => has_called || is_dotted && distance.is_some(),
             _ if self.graph.kind(to) == Kind::Load => {
@@ -398,38 +427,53 @@ impl<'a> Walker<'a, '_> {
 
     /// Lets a service consume the events that a message names, or else those that were published last.
     fn deliver(&mut self, broker: usize, consumer: usize, message: &'a Message) {
-        let said = wording::event_words(&message.text);
+        let poll = self.polls.remove(&(broker, consumer)).unwrap_or_default();
+        let said = [&message.text, poll].map(wording::event_words).concat();
         let last = self.state.published.get(&broker).cloned().unwrap_or_default();
+        let publication = |event: &Target| self.publications.get(event).map(|at| &self.frames[*at]);
+        let publisher = |event: &Target| publication(event)?.caller;
         let rank = |event: &Target| {
             let words = Vec::from_iter(self.graph[*event].name.split('-'));
-            let shared = words.iter().filter(|word| said.iter().any(|own| own == *word)).count();
-            // A service rarely consumes what it has published, so that takes the whole name.
-            let publisher = self.publishers.get(event);
-            let is_foreign = publisher.is_some_and(|at| self.frames[*at].component != consumer);
-            let fits = is_foreign || said.is_empty() || shared == words.len();
+            let is_said = |word: &str| said.iter().any(|own| wording::is_akin(own, word));
+            let shared = words.iter().filter(|word| is_said(word)).count();
+            // A service rarely consumes what it has published, except to try again, or what another branch has.
+            // So that takes the whole name.
+            let is_foreign =
+                publisher(event).is_some_and(|at| self.frames[at].component != consumer);
+            let is_likely = publication(event).is_some_and(|it| {
+                let is_excluded =
+                    fork(&it.path, &self.path).is_some_and(|it| it.0 == Operator::Choice);
+                !is_excluded && (is_foreign || wording::is_retry(it.text))
+            });
+            let is_last = last.contains(event);
+            let fits =
+                is_likely || is_last && (is_foreign || said.is_empty()) || shared == words.len();
             // A word in common does not outweigh the order of the diagram.
             let named = if 2 * shared > words.len().min(said.len()) { shared } else { 0 };
-            let is_recent = last.iter().any(|it| self.publishers.get(it) == publisher);
-            let is_last = last.contains(event);
+            let is_recent = last.iter().any(|it| publisher(it) == publisher(event));
             (fits && (shared > 0 || is_last)).then_some((named, is_recent, shared, is_last))
         };
-        let best = self.graph.targets(broker).filter_map(|event| rank(&event)).max();
-        let mut events = Vec::from_iter(
-            self.graph.targets(broker).filter(|event| best.is_some() && rank(event) == best),
-        );
+        let mut events: BTreeSet<Target> = self.graph.targets(broker).chain(last.clone()).gather();
+        let best = events.iter().filter_map(rank).max();
+        events.retain(|event| best.is_some() && rank(event) == best);
+        let mut events = Vec::from_iter(events);
         if events.is_empty() {
-            let name = wording::event_name(&message.text).unwrap_or("message".into());
-            let event = self.graph.operation(broker, &name);
-            self.graph[event].is_entry = !self.publishers.contains_key(&event);
+            let name = wording::event_name(&message.text).or_else(|| wording::event_name(poll));
+            let event = self.graph.operation(broker, name.as_deref().unwrap_or("message"));
+            self.graph[event].is_entry = !self.publications.contains_key(&event);
             events.push(event);
         }
         self.start(message, Frame { component: consumer, events, ..Frame::default() });
     }
 
+    fn is_dead(&self, Message { to, text, .. }: &Message) -> bool {
+        self.graph.kind(*to) == Kind::Broker
+            && (is_dead_letter(text) || is_dead_letter(&self.graph.components[*to].title()))
+    }
+
     /// The consumer whose error branch has a broker move its event to a dead-letter queue.
-    fn failed_consumer(&self, &Message { from, to, ref text, .. }: &Message) -> Option<usize> {
-        let is_dead = is_dead_letter(text) || is_dead_letter(&self.graph.components[to].title());
-        (is_dead && self.graph.kind(to) == Kind::Broker).then_some(())?;
+    fn failed_consumer(&self, message: &Message) -> Option<usize> {
+        let from = self.is_dead(message).then_some(message.from)?;
         let depth = self.path.iter().rposition(|it| it.1.outcome() != Outcome::Success)?;
         self.frames.iter().rposition(|Frame { events, path, .. }| {
             let is_around = path.iter().zip(&self.path).all(|(a, b)| a.1.id == b.1.id);
@@ -456,7 +500,7 @@ impl<'a> Walker<'a, '_> {
                     }
                 });
                 let event = self.graph.operation(to, &name);
-                self.publishers.insert(event, caller);
+                self.publications.insert(event, self.frames.len());
                 // Redis also holds values, which nobody consumes.
                 let is_redis = self.graph.components[to].product() == Some("redis");
                 let last = self.state.published.entry(to).or_default();

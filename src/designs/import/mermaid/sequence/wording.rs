@@ -211,6 +211,11 @@ pub fn event_name(text: &str) -> Option<String> {
     name(&words[..words.len().min(4)].join("-"))
 }
 
+/// Whether two words are forms of one, as `complete` and `completion` are.
+pub fn is_akin(a: &str, b: &str) -> bool {
+    a == b || a.get(..7).is_some_and(|stem| b.starts_with(stem))
+}
+
 /// How many words of a condition a text has, counting `payment` and `pay` as one.
 pub fn likeness(condition: &str, text: &str) -> usize {
     let words = split(text);

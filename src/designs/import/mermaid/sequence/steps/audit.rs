@@ -11,6 +11,7 @@ use super::{Branch, Builder, Fragment, Frame, Item, LOOKAHEAD, Message, Node, Op
 use super::{messages, quoted};
 use crate::graph::{Act, Step, Target};
 use crate::kind::Kind;
+use crate::mermaid::sequence::calls::fork;
 
 /// The deepest nesting of calls and steps that is followed, which bounds the stack.
 const MAX_DEPTH: usize = 100;
@@ -59,7 +60,10 @@ impl<'a> Builder<'a> {
 
         for (at, frame) in frames.iter().enumerate() {
             // Branches that make the same call share one step.
-            let is_twin = |it| self.targets[it] == self.targets[at] && self.fork(it, at).is_some();
+            let is_twin = |it: usize| {
+                self.targets[it] == self.targets[at]
+                    && fork(&frames[it].path, &frame.path).is_some()
+            };
             let mut made = (0..frames.len()).filter(|it| self.drafts[*it].is_none());
             let is_made = made.any(|it| it == at || is_twin(it));
             known.extend(frame.message.filter(|_| is_made).map(from_ref));
@@ -86,13 +90,6 @@ impl<'a> Builder<'a> {
     pub(super) fn cite(&self, Message { from, to, text, .. }: &Message) -> String {
         let [from, to] = [from, to].map(|at| self.graph.components[*at].title());
         format!("{} ({from} → {to})", quoted(if text.is_empty() { "…" } else { text }))
-    }
-
-    /// The labels of the different branches of one fragment in which two frames start.
-    fn fork(&self, a: usize, b: usize) -> Option<(Operator, String, String)> {
-        let mut pairs = self.frames[a.min(b)].path.iter().zip(&self.frames[a.max(b)].path);
-        let (a, b) = pairs.find(|(a, b)| a.1.id != b.1.id)?;
-        std::ptr::eq(a.0, b.0).then(|| (a.0.operator, quoted(&a.1.label), quoted(&b.1.label)))
     }
 
     /// Follows some steps, and returns the past after the last.
@@ -172,8 +169,10 @@ impl<'a> Builder<'a> {
         let frames = self.frames;
         for &other in past.iter().rev().take(LOOKAHEAD) {
             let Frame { caller, is_awaited, is_late, .. } = frames[other];
-            match self.fork(other, at) {
-                Some((Operator::Choice, a, b)) => self.note(BOTH, format!("{a} and {b}")),
+            match fork(&frames[other.min(at)].path, &frames[other.max(at)].path) {
+                Some((Operator::Choice, a, b)) => {
+                    self.note(BOTH, format!("{} and {}", quoted(&a.label), quoted(&b.label)))
+                }
                 Some((Operator::Parallel, ..)) if is_awaited => self.note_call(SERIAL, at),
                 // What a call leads to moves with it.
                 None if other > at && caller < Some(at) => self.note_call(EARLY, other),
@@ -199,6 +198,8 @@ impl<'a> Builder<'a> {
         for node in nodes {
             if let Node::Fragment(_, lanes) = node {
                 lanes.iter().for_each(|lane| self.check_responses(frame, lane, is_second, known));
+            } else if let Node::Heard(message) = node {
+                known.insert(*message);
             } else if let Node::Response(message) = node {
                 let [from, to] = [message.from, message.to].map(|at| self.graph.kind(at));
                 // Only a delivery can be acknowledged.

@@ -230,6 +230,7 @@ const SHAPES: &str = "\
     Mail->>SQS: receive|SQS-->>Mail: OrderPaid|Mail->>DB: save => service mail on sqs.order-paid: write db broker
     Shop->>Queue: render|Queue->>Pdf: render|Pdf->>Queue: completion|Queue->>Shop: render completed => on queue.completion
     Shop->>Pay: a|alt ok|Mail->>Queue: status sent|else timeout|Shop->>Queue: retry later|Queue->>Shop: ask for status|end => on queue.retry-later
+    Shop->>Redis: GET price|Redis-->>Shop: 12|Shop->>Redis: enqueue mail|Mail->>Redis: fetch next job|Mail->>Redis: SET done => read redis-values publish redis.mail => on redis.mail: write redis-values => cache redis-values like=redis => fail separately
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

@@ -4,13 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::wording::{self, Outcome, is_acknowledgement, is_consumption, is_publication};
+use super::wording::{self, Outcome, is_acknowledgement, is_consumption};
 use super::{Branch, Fragment, Item, MAX_DEPTH, Message, Operator, messages};
 use crate::complete::is_dead_letter;
 use crate::gather::Gather;
 use crate::graph::{Arrow, Graph, Meaning, Target};
-use crate::kind::{Guess, Kind, NO_CLUE};
-use crate::names::{has_word_prefix, one_line, split};
+use crate::kind::Kind;
+use crate::names::one_line;
 use crate::words::has_word;
 
 /// How many messages are searched for the response to one, or compared with it.
@@ -83,7 +83,6 @@ struct Walker<'a, 'g> {
 
 /// The frames of a diagram, each after its caller.
 pub fn frames<'a>(graph: &mut Graph, items: &'a [Item]) -> Vec<Frame<'a>> {
-    revise_kinds(graph, items);
     let participants = 0..graph.components.len();
     let mut walker = Walker {
         graph,
@@ -106,76 +105,6 @@ pub fn frames<'a>(graph: &mut Graph, items: &'a [Item]) -> Vec<Frame<'a>> {
 pub fn fork<'a>(a: &Path<'a>, b: &Path<'a>) -> Option<(Operator, &'a Branch, &'a Branch)> {
     let (a, b) = a.iter().zip(b).find(|(a, b)| a.1.id != b.1.id)?;
     std::ptr::eq(a.0, b.0).then_some((a.0.operator, a.1, b.1))
-}
-
-/// Corrects the kinds that names suggest, where the messages contradict them.
-fn revise_kinds(graph: &mut Graph, items: &[Item]) {
-    find_queues(graph, items);
-    if let Some(Message { from, text, .. }) = messages(items).next()
-        && graph.kind(*from).is_passive()
-        && !graph.components[*from].guess.is_stated
-        && wording::is_request(text)
-    {
-        graph.components[*from].guess = Guess::new(Kind::Load, "it sends the first request");
-    }
-
-    let mut seen = BTreeSet::new();
-    let mut pairs = BTreeSet::new();
-    let dotted = messages(items).filter(|message| message.is_dotted);
-    let responses: BTreeSet<(usize, usize)> =
-        dotted.map(|message| (message.from, message.to)).gather();
-    for &Message { from, to, is_dotted, ref text, .. } in messages(items) {
-        let Guess { kind, is_stated, product, .. } = graph.components[from].guess;
-        let is_call = !is_dotted
-            && !pairs.contains(&(to, from))
-            && !has_word_prefix(text, "replic sync stream wal");
-        let acts = match kind {
-            Kind::Store => graph.kind(to) == Kind::Store || responses.contains(&(to, from)),
-            Kind::Broker => {
-                matches!(graph.kind(to), Kind::Store | Kind::Cache)
-                    && !has_word(&graph.components[from].title(), "queue topic stream")
-            }
-            _ => false,
-        };
-        if acts && !is_stated && product.is_none() && is_call {
-            let why = format!("it calls {}", graph.components[to].title());
-            graph.components[from].guess = Guess::new(Kind::Service, why);
-        }
-        pairs.insert((from, to));
-
-        seen.insert(from);
-        if seen.insert(to) && graph.kind(to) == Kind::Load {
-            let kind =
-                if graph.components[to].guess.is_stated { Kind::External } else { Kind::Service };
-            graph.components[to].guess =
-                Guess::new(kind, format!("{} calls it", graph.components[from].title()));
-        }
-    }
-}
-
-/// Makes a broker of what is used as a queue. A cache may hold other values too; anything else must be only a queue.
-fn find_queues(graph: &mut Graph, items: &[Item]) {
-    for at in 0..graph.components.len() {
-        let Guess { kind, is_stated, product, .. } = graph.components[at].guess;
-        let inbound = Vec::from_iter(messages(items).filter(|it| it.to == at));
-        let has = |test: fn(&str) -> bool| inbound.iter().any(|it| test(&it.text));
-        let is_unasked = |it: &Message| it.from == at && inbound.iter().all(|to| to.from != it.to);
-        let delivers = |it: &Message| product == Some("redis") || is_consumption(&it.text);
-        let mut pushes = messages(items).filter(|it| graph.kind(it.to).is_service());
-        let is_drained = has(is_consumption) || pushes.any(|it| is_unasked(it) && delivers(it));
-        let is_pure = has(is_publication)
-            && !has(|it| !(is_publication(it) || is_consumption(it) || is_acknowledgement(it)))
-            && inbound.iter().all(|it| !graph.kind(it.from).is_passive());
-        let name = split(&graph.components[at].title()).pop().unwrap_or_default();
-        let is_channel = has_word(&name, "channel buffer") && has(wording::is_fetch);
-        let is_queue =
-            is_channel || is_drained && is_pure || kind == Kind::Cache && (is_drained || is_pure);
-        if is_queue && !is_stated && kind != Kind::Broker {
-            let guess = Guess::new(Kind::Broker, "its messages use it as a queue");
-            graph.components[at].guess = Guess { product, ..guess };
-            graph.components[at].notes.retain(|note| note != NO_CLUE);
-        }
-    }
 }
 
 impl<'a> Walker<'a, '_> {
@@ -501,12 +430,7 @@ impl<'a> Walker<'a, '_> {
                 });
                 let event = self.graph.operation(to, &name);
                 self.publications.insert(event, self.frames.len());
-                // Redis also holds values, which nobody consumes.
-                let is_redis = self.graph.components[to].product() == Some("redis");
-                let last = self.state.published.entry(to).or_default();
-                if !is_redis || last.is_empty() || is_publication(text) {
-                    *last = vec![event];
-                }
+                self.state.published.insert(to, vec![event]);
                 Some(event)
             }
             _ => None,

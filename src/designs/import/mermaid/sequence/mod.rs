@@ -1,12 +1,13 @@
 //! Reads Mermaid's sequence diagrams.
 //!
 //! A diagram tells one story for all participants, whereas each operation of a design knows only its own calls.
-//! This module parses the story into a tree of [`Item`]s, which `outcomes` normalises. `calls` tells calls from responses,
-//! and gives each activation its own view of the tree. `steps` turns these views into operations, and names what those
-//! do differently. All that depends on the wording of a message or a condition is in `wording`.
+//! This module parses the story into a tree of [`Item`]s, which `outcomes` normalises. `participants` corrects kinds.
+//! `calls` tells calls from responses, and gives each activation its own view of the tree. `steps` turns these views into
+//! operations, and names what those do differently. All that depends on wording is in `wording`.
 
 mod calls;
 mod outcomes;
+mod participants;
 mod steps;
 mod wording;
 
@@ -102,7 +103,7 @@ pub fn read(diagram: &Diagram) -> Graph {
     while reader.close().is_some() {}
 
     // Groups come last, so that participants have the same indexes as their components.
-    let Reader { mut sketch, items, statements, boxed, working, attempts, .. } = reader;
+    let Reader { mut sketch, mut items, statements, boxed, working, attempts, .. } = reader;
     for (participant, title) in boxed {
         let group = sketch.group(&format!("box: {title}"), title);
         sketch.put(participant, group);
@@ -110,6 +111,7 @@ pub fn read(diagram: &Diagram) -> Graph {
     let mut graph = sketch.finish();
     graph.is_too_large |= statements > MAX_ARROWS;
     if !graph.is_too_large {
+        participants::revise(&mut graph, &mut items);
         let frames = calls::frames(&mut graph, &items);
         steps::add(&mut graph, &frames, &items, &attempts);
         let titles = Vec::from_iter(working.into_iter().map(|at| graph.components[at].title()));

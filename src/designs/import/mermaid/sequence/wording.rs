@@ -159,7 +159,7 @@ pub fn asks_for_retry(text: &str) -> bool {
 /// Whether a message puts something into a queue.
 pub fn is_publication(text: &str) -> bool {
     has_word(text, "enqueue requeue lpush rpush xadd publish produce")
-        || has_word(text, "add push queue dispatch submit") && has_word(text, JOBS)
+        || has_word(text, "add push queue dispatch submit send emit") && has_word(text, JOBS)
 }
 
 /// Whether a message takes something from a queue.
@@ -168,6 +168,8 @@ pub fn is_consumption(text: &str) -> bool {
     has_word_prefix(&verb, "consum subscrib listen poll pull dequeu receiv deliver")
         || has_word_prefix(text, "dequeue brpop blpop rpop lpop blmove bzpop xread")
         || has_word(&verb, "pop pick take claim process") && has_word(text, JOBS)
+        || has_word(&verb, "get fetch")
+            && split(text).last().is_some_and(|it| has_word(it, "job task"))
 }
 
 /// Whether a message to a broker asks for events. One that says `deliver` hands an event over.

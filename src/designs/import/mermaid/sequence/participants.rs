@@ -1,0 +1,126 @@
+//! Decides what each participant is by its messages, where its name alone would mislead.
+
+use std::collections::BTreeSet;
+
+use super::wording::{self, is_acknowledgement, is_consumption, is_publication};
+use super::{Item, Message, messages};
+use crate::gather::Gather;
+use crate::graph::{Component, Graph};
+use crate::kind::{Guess, Kind, NO_CLUE};
+use crate::names::{has_word_prefix, split};
+use crate::words::has_word;
+
+/// Corrects the kinds that names suggest, where the messages contradict them.
+pub fn revise(graph: &mut Graph, items: &mut [Item]) {
+    for at in 0..graph.components.len() {
+        find_queue(graph, items, at);
+    }
+    if let Some(Message { from, text, .. }) = messages(items).next()
+        && graph.kind(*from).is_passive()
+        && !graph.components[*from].guess.is_stated
+        && wording::is_request(text)
+    {
+        graph.components[*from].guess = Guess::new(Kind::Load, "it sends the first request");
+    }
+
+    let mut seen = BTreeSet::new();
+    let mut pairs = BTreeSet::new();
+    let dotted = messages(items).filter(|message| message.is_dotted);
+    let responses: BTreeSet<(usize, usize)> =
+        dotted.map(|message| (message.from, message.to)).gather();
+    for &Message { from, to, is_dotted, ref text, .. } in messages(items) {
+        let Guess { kind, is_stated, product, .. } = graph.components[from].guess;
+        let is_call = !is_dotted
+            && !pairs.contains(&(to, from))
+            && !has_word_prefix(text, "replic sync stream wal");
+        let acts = match kind {
+            Kind::Store => graph.kind(to) == Kind::Store || responses.contains(&(to, from)),
+            Kind::Broker => {
+                matches!(graph.kind(to), Kind::Store | Kind::Cache)
+                    && !has_word(&graph.components[from].title(), "queue topic stream")
+            }
+            _ => false,
+        };
+        if acts && !is_stated && product.is_none() && is_call {
+            let why = format!("it calls {}", graph.components[to].title());
+            graph.components[from].guess = Guess::new(Kind::Service, why);
+        }
+        pairs.insert((from, to));
+
+        seen.insert(from);
+        if seen.insert(to) && graph.kind(to) == Kind::Load {
+            let kind =
+                if graph.components[to].guess.is_stated { Kind::External } else { Kind::Service };
+            graph.components[to].guess =
+                Guess::new(kind, format!("{} calls it", graph.components[from].title()));
+        }
+    }
+}
+
+/// Makes a broker of what is used as a queue. A cache may hold other values too; anything else must be only a queue.
+fn find_queue(graph: &mut Graph, items: &mut [Item], at: usize) {
+    let Guess { kind, is_stated, product, .. } = graph.components[at].guess;
+    let inbound = Vec::from_iter(messages(items).filter(|it| it.to == at));
+    let has = |test: fn(&str) -> bool| inbound.iter().any(|it| test(&it.text));
+    let is_unasked = |it: &Message| it.from == at && inbound.iter().all(|to| to.from != it.to);
+    let delivers = |it: &Message| product == Some("redis") || is_consumption(&it.text);
+    let is_pushed = |it: &Message| graph.kind(it.to).is_service() && is_unasked(it) && delivers(it);
+    let is_drained = has(is_consumption) || messages(items).any(is_pushed);
+    let is_fed = has(is_publication);
+    let is_pure = is_fed
+        && !has(|it| !(is_publication(it) || is_consumption(it) || is_acknowledgement(it)))
+        && inbound.iter().all(|it| !graph.kind(it.from).is_passive());
+    let name = split(&graph.components[at].title()).pop().unwrap_or_default();
+    let is_channel = has_word(&name, "channel buffer") && has(wording::is_fetch);
+    let is_queue =
+        is_channel || is_drained && is_pure || kind == Kind::Cache && (is_drained || is_fed);
+    let has_values = (kind == Kind::Cache || product == Some("redis")) && is_fed && has(is_value);
+
+    if is_queue && !is_stated && kind != Kind::Broker {
+        let guess = Guess::new(Kind::Broker, "its messages use it as a queue");
+        graph.components[at].guess = Guess { product, ..guess };
+        graph.components[at].notes.retain(|note| note != NO_CLUE);
+    }
+    if has_values && graph.kind(at) == Kind::Broker {
+        let broker = graph.components[at].clone();
+        let label = format!("{} values", broker.title());
+        let id = format!("{}: values", broker.id);
+        let guess = Guess { product, ..Guess::new(Kind::Cache, "these messages are no events") };
+        graph.remark(format!(
+            "{} is both a queue and a cache, so it becomes two blocks, which fail separately; the cache is {label}",
+            broker.title()
+        ));
+        let cache = graph.component(&id);
+        graph.components[cache] = Component { id, label, guess, ..broker };
+        move_values(items, at, cache, &mut None);
+    }
+}
+
+/// Whether a message to a cache is about a value, and not about its queue.
+fn is_value(text: &str) -> bool {
+    !(is_publication(text) || is_consumption(text) || has_word(text, "ack acknowledge nack xack"))
+}
+
+/// Lets a cache get the messages to a broker that are about values, and respond to the `asker` of the latest.
+fn move_values(items: &mut [Item], broker: usize, cache: usize, asker: &mut Option<usize>) {
+    for item in items {
+        match item {
+            Item::Fragment(fragment) => {
+                let before = *asker;
+                for branch in &mut fragment.branches {
+                    *asker = before;
+                    move_values(&mut branch.items, broker, cache, asker);
+                }
+            }
+            Item::Message(Message { from, to, text, .. }) if *to == broker => {
+                *asker = is_value(text).then_some(*from);
+                *to = if asker.is_some() { cache } else { broker };
+            }
+            Item::Message(Message { from, to, text, .. }) => {
+                if *from == broker && *asker == Some(*to) && !is_consumption(text) {
+                    *from = cache;
+                }
+            }
+        }
+    }
+}

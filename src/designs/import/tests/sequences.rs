@@ -231,6 +231,10 @@ const SHAPES: &str = "\
     Shop->>Queue: render|Queue->>Pdf: render|Pdf->>Queue: completion|Queue->>Shop: render completed => on queue.completion
     Shop->>Pay: a|alt ok|Mail->>Queue: status sent|else timeout|Shop->>Queue: retry later|Queue->>Shop: ask for status|end => on queue.retry-later
     Shop->>Redis: GET price|Redis-->>Shop: 12|Shop->>Redis: enqueue mail|Mail->>Redis: fetch next job|Mail->>Redis: SET done => read redis-values publish redis.mail => on redis.mail: write redis-values => cache redis-values like=redis => fail separately
+    Shop->>Cache: find|Cache->>Pay: load|Pay-->>Cache: price => service cache on find: pay.load
+    Shop->>Warehouse: gRPC reserve => warehouse.grpc-reserve
+    Shop->>Alertmanager: alert|Alertmanager->>Pager: page => on alert: pager.page
+    Shop->>SNS: sold|SNS->>SQS: sold|SQS->>DB: insert => service sqs on sns.sold: write db
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

@@ -24,7 +24,7 @@ pub fn revise(graph: &mut Graph, items: &mut [Item]) {
     }
 
     let mut seen = BTreeSet::new();
-    let mut pairs = BTreeSet::new();
+    let mut pairs = BTreeSet::<(usize, usize)>::new();
     let dotted = messages(items).filter(|message| message.is_dotted);
     let responses: BTreeSet<(usize, usize)> =
         dotted.map(|message| (message.from, message.to)).gather();
@@ -33,17 +33,32 @@ pub fn revise(graph: &mut Graph, items: &mut [Item]) {
         let is_call = !is_dotted
             && !pairs.contains(&(to, from))
             && !has_word_prefix(text, "replic sync stream wal");
+        let is_answered = responses.contains(&(to, from));
+        let is_vague = !is_stated && product.is_none();
         let acts = match kind {
-            Kind::Store => graph.kind(to) == Kind::Store || responses.contains(&(to, from)),
+            Kind::Store => is_vague && (graph.kind(to) == Kind::Store || is_answered),
+            Kind::Cache => is_vague && is_answered,
+            // A queue behind a topic often stands for its consumer too.
             Kind::Broker => {
+                let is_fed =
+                    pairs.iter().any(|it| it.1 == from && graph.kind(it.0) == Kind::Broker);
+                let is_named = has_word(&graph.components[from].title(), "queue topic stream");
                 matches!(graph.kind(to), Kind::Store | Kind::Cache)
-                    && !has_word(&graph.components[from].title(), "queue topic stream")
+                    && (is_fed || is_vague && !is_named)
             }
+            // Without a monitoring product that passes a request on, the flow would fall apart.
+            Kind::Omitted => seen.contains(&from),
             _ => false,
         };
-        if acts && !is_stated && product.is_none() && is_call {
+        if acts && is_call {
             let why = format!("it calls {}", graph.components[to].title());
             graph.components[from].guess = Guess::new(Kind::Service, why);
+        }
+        let callee = &mut graph.components[to].guess;
+        let is_rpc =
+            has_word(text, "grpc rpc") || wording::is_request(text) && has_word(text, "api");
+        if is_rpc && callee.kind == Kind::Store && !callee.is_stated && callee.product.is_none() {
+            *callee = Guess::new(Kind::Service, "it is called through an API");
         }
         pairs.insert((from, to));
 

@@ -235,6 +235,10 @@ const SHAPES: &str = "\
     Shop->>Warehouse: gRPC reserve => warehouse.grpc-reserve
     Shop->>Alertmanager: alert|Alertmanager->>Pager: page => on alert: pager.page
     Shop->>SNS: sold|SNS->>SQS: sold|SQS->>DB: insert => service sqs on sns.sold: write db
+    Shop->>DB: find|alt found|Shop-->>User: row|else not found|Shop->>DB: insert|Shop-->>User: row|end => write db if 50% => !reject
+    Shop->>Pay: a|alt limit exhausted|Shop-->>User: 429|else pay is down|Shop->>Log: b|end => try pay.a else log.b => reject if 5%
+    Shop->>Redis: lock|alt locked|Shop->>DB: save|else Redis is down|Shop->>DB: insert|DB-->>Shop: conflict|end => redis else write db
+    Shop->>Pay: a|alt pay failed|Shop->>Log: b|else pay timeout|Shop->>Fax: c|end => takes one by chance: “pay failed” and “pay timeout”
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

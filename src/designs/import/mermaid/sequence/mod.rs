@@ -145,7 +145,14 @@ impl Branch {
                 Outcome::Error if !self.label.is_empty() => Outcome::Rejection,
                 drawn => drawn,
             });
-        outcome(&self.label).or(drawn).unwrap_or(Outcome::Success)
+        // What is only absent is often fetched or created, and nothing is refused.
+        let is_made_up = wording::is_absence(&self.label)
+            && messages(&self.items).any(|it| !it.seems_response())
+            && messages(&self.items).last().and_then(Message::outcome) <= Some(Outcome::Success);
+        match outcome(&self.label).or(drawn) {
+            Some(Outcome::Rejection) if is_made_up => Outcome::Success,
+            outcome => outcome.unwrap_or(Outcome::Success),
+        }
     }
 
     fn first_message(&self) -> Option<&Message> {

@@ -36,7 +36,7 @@ const TRANSPORT: &str = "publish emit send produce enqueue push consume deliver 
                          message event job task queue queued topic to from the a add lpush rpush xadd brpop blpop xread xreadgroup";
 
 /// What an HTTP status in a text says.
-fn status(text: &str) -> Option<Outcome> {
+pub fn status(text: &str) -> Option<Outcome> {
     let is_comparison = text.contains(['<', '>']) && !has_word(text, "status code");
     let words = split(text);
     let mut numbers = words.iter().enumerate().filter(|(at, _)| {
@@ -105,6 +105,11 @@ pub fn outcome_of_response(text: &str) -> Option<Outcome> {
         && !has_word_prefix(text, "fail err exception abort")
         && text.is_ascii();
     (!is_either && !is_undone).then_some(outcome)
+}
+
+/// Whether a condition says that something does not exist.
+pub fn is_absence(text: &str) -> bool {
+    has_word(text, "missing") || has_word(text, NEGATIONS) && has_word(text, "found exist")
 }
 
 pub fn is_request(text: &str) -> bool {

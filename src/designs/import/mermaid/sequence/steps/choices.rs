@@ -21,12 +21,14 @@ use super::{Builder, Scope, has_calls, one_of, quoted, response, targets_of};
 use crate::graph::{Act, Graph, Step, Target, fails, visit};
 use crate::mermaid::sequence::calls::Node;
 use crate::mermaid::sequence::wording::{self, Outcome};
-use crate::mermaid::sequence::{Branch, Fragment, Message, Operator};
+use crate::mermaid::sequence::{Branch, Fragment, Message, Operator, messages};
 
 /// The percentage of the requests that take an exceptional branch by chance.
 const EXCEPTIONS: u32 = 5;
 const BY_FAILURE: &str = "These branches follow any error of one call";
 const BY_CHANCE: &str = "These branches are taken by chance, by each participant on its own";
+const SHARED: &str =
+    "A design does not tell these failures of one call apart, and takes one by chance";
 const SKIPPED: &str = "These calls are drawn before an error branch, but its error skips them";
 const SAME_FAILURE: &str = "a design does not tell kinds of failure apart";
 
@@ -165,10 +167,13 @@ impl<'a> Builder<'a> {
 
     /// The participant that responds at the start of a lane, or whose failure the lane begins with.
     fn culprit(&self, lane: &mut Lane<'a>, is_called: impl Fn(usize) -> bool) -> Option<usize> {
+        // A call that is only refused is not the one that is down.
+        let least =
+            if lane.outcome == Outcome::Outage { Outcome::Rejection } else { Outcome::Success };
         match lane.nodes {
             [Node::Heard(message), ..] => Some(message.from),
             [Node::Call { .. }, Node::Heard(message), rest @ ..]
-                if message.outcome() > Some(Outcome::Success) && is_called(message.from) =>
+                if message.outcome() > Some(least) && is_called(message.from) =>
             {
                 lane.nodes = rest;
                 Some(message.from)
@@ -244,6 +249,14 @@ impl<'a> Builder<'a> {
             outcome: branch.outcome(),
         });
         let mut lanes = Vec::from_iter(lanes);
+        // Beside the branch of an outage, one that ends with a 4xx status is not about the failure of a call.
+        let has_outage = lanes.iter().any(|lane| lane.outcome == Outcome::Outage);
+        for lane in lanes.iter_mut().filter(|lane| has_outage && lane.outcome == Outcome::Error) {
+            let statuses = messages(&lane.branch.items).filter_map(|it| wording::status(&it.text));
+            if statuses.last() == Some(Outcome::Rejection) {
+                lane.outcome = Outcome::Rejection;
+            }
+        }
         let is_critical = fragment.operator == Operator::Critical;
         if is_critical {
             lanes[0].outcome = Outcome::Success;
@@ -275,6 +288,7 @@ impl<'a> Builder<'a> {
                 !has_calls(lane.nodes) && !(recovers && decision == Some(Decision::Raised));
             // Such a lane sends a bad request, and does not react to one.
             let is_provoked = matches!(lane.nodes, [Node::Call { .. }, Node::Heard(message), ..] if message.outcome() == Some(Outcome::Rejection));
+            let is_provoked = is_provoked && lane.outcome != Outcome::Outage;
             if lane.outcome == Outcome::Success || is_provoked && decision.is_none() {
                 by_chance.push(lane);
             } else if is_relay && (decision.is_some() || is_leaf && has_errors) {
@@ -330,6 +344,9 @@ impl<'a> Builder<'a> {
                 lists.push(handler);
             }
             let labels = Vec::from_iter(lanes.iter().map(|lane| quoted(&lane.branch.label)));
+            if lists.iter().any(|list| targets_of(list) != targets_of(&lists[0])) {
+                self.note(SHARED, labels.join(" and "));
+            }
             let why = format!("{} means that this fails", labels.join(" or "));
             let between = steps.iter().take(start).skip(at + 1).map(Step::calls);
             between.filter_map(|it| it.first()?.frame).for_each(|it| self.note_call(SKIPPED, it));

@@ -239,6 +239,7 @@ const SHAPES: &str = "\
     Shop->>Pay: a|alt limit exhausted|Shop-->>User: 429|else pay is down|Shop->>Log: b|end => try pay.a else log.b => reject if 5%
     Shop->>Redis: lock|alt locked|Shop->>DB: save|else Redis is down|Shop->>DB: insert|DB-->>Shop: conflict|end => redis else write db
     Shop->>Pay: a|alt pay failed|Shop->>Log: b|else pay timeout|Shop->>Fax: c|end => takes one by chance: “pay failed” and “pay timeout”
+    Shop->>DB: BEGIN|Shop->>DB: reset counter|Shop->>Redis: acquire lease|Shop->>DB: get lock => write db write db write redis read db
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

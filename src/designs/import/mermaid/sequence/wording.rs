@@ -251,7 +251,11 @@ pub fn writes(text: &str) -> Option<bool> {
                 &word,
                 "commit upsert remov invalidat incr decr deduct reserv rollback",
             )
-            || has_word(&word, "add cache log mark");
+            || has_word(&word, "add cache log mark begin reset acquire release lock unlock")
+            || has_word(
+                &word,
+                "expire evict revoke refresh register apply claim exec zincrby hincrby sadd",
+            );
         (writes || has_word_prefix(&word, READS)).then_some(writes)
     });
     let has = |words: &str| words.split(' ').any(|it| text.to_lowercase().contains(it));

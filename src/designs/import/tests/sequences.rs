@@ -240,6 +240,7 @@ const SHAPES: &str = "\
     Shop->>Redis: lock|alt locked|Shop->>DB: save|else Redis is down|Shop->>DB: insert|DB-->>Shop: conflict|end => redis else write db
     Shop->>Pay: a|alt pay failed|Shop->>Log: b|else pay timeout|Shop->>Fax: c|end => takes one by chance: “pay failed” and “pay timeout”
     Shop->>DB: BEGIN|Shop->>DB: reset counter|Shop->>Redis: acquire lease|Shop->>DB: get lock => write db write db write redis read db
+    Shop->>Bot: ask|Bot->>Shop: typing|Bot->>DB: load|Bot->>Shop: send reply => on ask: shop.typing read db => !send read
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

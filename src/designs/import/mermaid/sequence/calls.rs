@@ -297,8 +297,10 @@ impl<'a> Walker<'a, '_> {
             _ if distance.is_none() || !is_open => false,
             _ if is_dotted => true,
             _ if is_async && !is_awaited => false,
-            // A solid arrow back is a call only if a dotted response to it, or to the first call, is still to come.
-            _ => !self.exchange(message).next().is_some_and(|next| next.is_dotted),
+            // A solid arrow back is a call only if a clear response to it, or to the first call, is still to come.
+            _ => !self.exchange(message).next().is_some_and(|next| {
+                next.is_dotted || next.from == from && wording::is_response(&next.text)
+            }),
         }
     }
 

@@ -1,8 +1,8 @@
 //! The list of arrows, and the user's corrections of them.
 
-use super::{assert_phrases, sound, survives};
+use super::{assert_phrases, imported, sound, survives};
 use crate::ArrowKind::{self, Async, Consumes, Omitted, Optional, Required};
-use crate::{Connection, File, Options, Report, import_files};
+use crate::{Connection, Options, Report};
 
 const SHOP: &str = "services:
   shop: {image: a, ports: [80], depends_on: [db, redis, banners, bus], environment: [HELP_URL=https://help.example.org]}
@@ -27,18 +27,14 @@ fn every_choice_of_every_arrow_is_taken() {
     let trace = include_str!("examples/checkout.otlp.json");
     let diagram = "flowchart LR\nUser --> gw[API Gateway] --> Cart & Search\nCart -.-> Mail\nCart --> Kafka --> Audit";
     for text in [SHOP, diagram, trace] {
-        let files = [File::new("", text)];
-        let guessed = import_files(&files, &Options::default(), &|_| None).expect("it is read");
+        let guessed = imported(&[text], &Options::default()).expect("it is read");
         assert!(guessed.arrows.len() > 3, "{guessed:?}");
 
         for Connection { from, to, choices, .. } in &guessed.arrows {
             for kind in choices {
                 let options = options(&[(from, to, *kind)]);
-                let report = import_files(&files, &options, &|_| None).expect("it is a choice");
-                super::parsed(&crate::Imported {
-                    scenario: report.scenario.clone(),
-                    remarks: Vec::new(),
-                });
+                let report = imported(&[text], &options).expect("it is a choice");
+                super::parsed(&report.scenario);
                 assert_eq!(kinds(&report, from, to), [*kind], "{from} → {to}\n{}", report.scenario);
             }
         }
@@ -91,8 +87,7 @@ fn an_impossible_correction_is_refused_with_its_reason() {
         (("shop", "shop", Required), "cannot call itself"),
         (("shop", "baners", Optional), "There is no part “baners”"),
     ] {
-        let error = import_files(&[File::new("", SHOP)], &options(&[correction]), &|_| None)
-            .expect_err(words);
+        let error = imported(&[SHOP], &options(&[correction])).expect_err(words);
         assert!(error.contains(words), "{error}");
     }
 }

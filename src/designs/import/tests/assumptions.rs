@@ -1,7 +1,7 @@
 //! A design assumes what no file states, and nothing else.
 
 use super::kubernetes::{app, calling, object};
-use crate::{File, Options, import_files};
+use crate::Options;
 
 /// Checks for the start of each statement that it assumes some aspects, and not those that begin with `!`.
 #[track_caller]
@@ -20,8 +20,7 @@ pub fn assert_assumed(scenario: &str, statements: &[(&str, &str)]) {
 
 #[track_caller]
 fn assumes(texts: &[&str], statements: &[(&str, &str)]) {
-    let files: Vec<File> = texts.iter().map(|text| File::new("", *text)).collect();
-    let report = import_files(&files, &Options::default(), &|_| None).expect("it can be read");
+    let report = super::imported(texts, &Options::default()).expect("it can be read");
     assert_assumed(&report.scenario, statements);
 }
 

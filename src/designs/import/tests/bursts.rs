@@ -1,8 +1,8 @@
 //! An imported design keeps its promises when one request makes many calls at once, and grows only then.
 
-use super::guarantees::breach;
-use crate::graph::{Act, Call, Component, Graph, Step};
-use crate::kind::{Guess, Kind};
+use super::guarantees::{add, breach};
+use crate::graph::{Act, Call, Graph, Step};
+use crate::kind::Kind;
 use crate::{Options, report};
 
 /// What the entry can call. Each of them leads to one write of the same store.
@@ -14,10 +14,6 @@ struct Paths {
     event: Call,
 }
 
-fn awaited(call: Call) -> Step {
-    Act::Call(vec![call]).into()
-}
-
 fn sent(call: Call, times: u16) -> Step {
     Step { times, ..Act::Send(call).into() }
 }
@@ -25,17 +21,9 @@ fn sent(call: Call, times: u16) -> Step {
 /// The design of an entry with these steps, which must meet the guarantees.
 fn checked_design(write_time: &str, steps: fn(Paths) -> Vec<Step>) -> String {
     let mut graph = Graph::default();
-    let parts = [
-        ("api", Kind::Service),
-        ("orders", Kind::Service),
-        ("data", Kind::Store),
-        ("events", Kind::Broker),
-    ];
-    let [api, orders, data, events] = parts.map(|(name, kind)| {
-        let guess = Guess { is_stated: true, ..Guess::new(kind, "") };
-        graph.components.push(Component { guess, ..Component::new(name) });
-        graph.components.len() - 1
-    });
+    let [api, orders] = ["api", "orders"].map(|name| add(&mut graph, name, Kind::Service));
+    let data = add(&mut graph, "data", Kind::Store);
+    let events = add(&mut graph, "events", Kind::Broker);
 
     let write = graph.operation(data, "write");
     let save = graph.operation(orders, "save");
@@ -49,9 +37,9 @@ fn checked_design(write_time: &str, steps: fn(Paths) -> Vec<Step>) -> String {
     };
     for (target, steps) in [
         (write, vec![Act::Work(write_time.parse().expect("a delay")).into()]),
-        (save, vec![awaited(write.into())]),
+        (save, vec![Call::from(write).into()]),
         (forward, vec![sent(write.into(), 1)]),
-        (graph.consumer(orders, event), vec![awaited(write.into())]),
+        (graph.consumer(orders, event), vec![Call::from(write).into()]),
         (graph.operation(api, "handle"), steps(paths)),
     ] {
         graph[target].steps = steps;
@@ -73,27 +61,26 @@ fn assert_promise(design: &str, within: &str) {
 
 #[test]
 fn a_service_has_workers_for_a_burst_that_waits_for_a_lock() {
-    let design = checked_design("5ms", |to| vec![sent(to.service, 40), awaited(to.relay)]);
+    let design = checked_design("5ms", |to| vec![sent(to.service, 40), to.relay.into()]);
     assert_promise(&design, "100ms");
 }
 
 #[test]
 fn a_write_waits_for_those_that_other_services_sent() {
-    let design = checked_design("8ms", |to| vec![sent(to.relay, 40), awaited(to.service)]);
+    let design = checked_design("8ms", |to| vec![sent(to.relay, 40), to.service.into()]);
     assert_promise(&design, "500ms");
 }
 
 #[test]
 fn a_write_waits_for_one_that_was_sent_before() {
-    let design = checked_design("900ms", |to| vec![sent(to.direct, 1), awaited(to.service)]);
+    let design = checked_design("900ms", |to| vec![sent(to.direct, 1), to.service.into()]);
     assert_promise(&design, "2s");
 }
 
 #[test]
 fn a_write_waits_for_those_of_consumers() {
-    let design = checked_design("80ms", |to| {
-        vec![Step { times: 3, ..awaited(to.event) }, awaited(to.direct)]
-    });
+    let design =
+        checked_design("80ms", |to| vec![Step { times: 3, ..to.event.into() }, to.direct.into()]);
     assert_promise(&design, "500ms");
 }
 
@@ -110,7 +97,7 @@ fn alternatives_and_consecutive_writes_do_not_wait() {
     });
     assert_promise(&either, "100ms");
 
-    let both = checked_design("80ms", |to| vec![awaited(to.direct), awaited(to.service)]);
+    let both = checked_design("80ms", |to| vec![to.direct.into(), to.service.into()]);
     assert_promise(&both, "200ms");
     assert!(!both.contains("workers="), "{both}");
 }

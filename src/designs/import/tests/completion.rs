@@ -1,11 +1,10 @@
 //! What is guessed from arrows and names, whatever their format.
 
-use crate::{File, Kind, Options, Report, import_files};
+use crate::{Kind, Options, Report};
 
 fn corrected(arrows: &str, kinds: &[(&str, Kind)]) -> Result<Report, String> {
     let kinds = kinds.iter().map(|(name, kind)| (name.to_string(), *kind)).collect();
-    let files = [File::new("", format!("flowchart LR\n{arrows}"))];
-    import_files(&files, &Options { kinds, ..Options::default() }, &|_| None)
+    super::imported(&[&format!("flowchart LR\n{arrows}")], &Options { kinds, ..Options::default() })
 }
 
 #[track_caller]

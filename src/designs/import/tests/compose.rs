@@ -1,5 +1,6 @@
 //! Tests of Compose files: the specification, and the guesses about containers.
 
+use super::assert_phrases;
 use crate::container::addresses;
 use crate::{File, Kind, Options, Report, import_files};
 
@@ -47,11 +48,7 @@ fn variables_are_interpolated_in_all_forms() {
         let file = format!("name: '{name}'\nservices:\n  web: {{build: .}}");
         let env = "# note\nexport A=a # why\nEMPTY=\nB=\"${A} b\"\nC='$A'\n";
         let report = with(&[("compose.yml", &file), (".env", env)], 1);
-        assert!(
-            report.scenario.contains(&format!("title {title}\n")),
-            "{name}: {}",
-            report.scenario
-        );
+        assert_phrases(&report, &[&format!("title {title}\n")]);
     }
 }
 
@@ -74,15 +71,10 @@ fn later_files_merge_reset_and_override() {
         ("environment: {X_HOST: !reset null}", "a"),
     ] {
         let later = format!("services:\n  web:\n    {change}");
-        assert_eq!(
-            callees(&with(&[("a.yml", base), ("b.yml", &later)], 2), "web"),
-            expected,
-            "{change}"
-        );
-        assert_eq!(
-            callees(&with(&[("a.yml", &format!("{base}\n---\n{later}"))], 1), "web"),
-            expected
-        );
+        let joined = format!("{base}\n---\n{later}");
+        for files in [&[("a.yml", base), ("b.yml", &later)][..], &[("a.yml", &joined)]] {
+            assert_eq!(callees(&with(files, files.len()), "web"), expected, "{change}");
+        }
     }
 }
 
@@ -206,11 +198,7 @@ fn workers_jobs_proxies_and_clusters_have_their_roles() {
         (callees(&report, "edge"), callees(&report, "web")),
         ("web".into(), "db kafka1 redis".into())
     );
-    assert!(
-        report.scenario.contains("on redis.message")
-            && remarks(&report, "stands for: kafka1, kafka2"),
-        "{report:?}"
-    );
+    assert_phrases(&report, &["on redis.message", "stands for: kafka1, kafka2"]);
     assert!(remarks(&report, "order the start: web → edge, jobs → web"), "{report:?}");
 }
 
@@ -262,12 +250,7 @@ fn replicas_schedulers_and_shared_networks_are_recognised() {
   beat: {build: ., depends_on: [main]}",
     );
     assert!(remarks(&report, "The block main stands for: main, spare"), "{report:?}");
-    assert!(report.scenario.contains("cron beat-schedule every"), "{}", report.scenario);
-    assert!(
-        report.scenario.contains(" -> api ") && !report.scenario.contains("api-users"),
-        "{}",
-        report.scenario
-    );
+    assert_phrases(&report, &["cron beat-schedule every", " -> api ", "!api-users"]);
 }
 
 #[test]
@@ -279,11 +262,7 @@ fn a_worker_finds_the_only_redis_and_build_tools_are_left_out() {
   chrome: {image: selenium/standalone-chrome}
   redis: {image: redis}",
     );
-    assert!(
-        super::unmarked(&report.scenario).contains("service jobs\n  on redis.message"),
-        "{}",
-        report.scenario
-    );
+    assert_phrases(&report, &["service jobs\n  on redis.message"]);
     assert_eq!([kind(&report, "css"), kind(&report, "chrome")], [Kind::Omitted; 2]);
 }
 
@@ -299,7 +278,7 @@ fn workers_without_settings_share_the_queue_and_store_of_their_application() {
     assert_eq!(kind(&report, "redis"), Kind::Broker);
     assert_eq!(callees(&report, "worker"), "db");
     assert_eq!(callees(&report, "beat"), "redis");
-    assert!(report.scenario.contains("on redis.message"), "{}", report.scenario);
+    assert_phrases(&report, &["on redis.message"]);
 }
 
 #[test]
@@ -412,10 +391,10 @@ fn a_worker_gets_the_only_queue_or_else_polls() {
   db: {image: postgres}";
     let report = services(text);
     assert_eq!(callees(&report, "worker"), "db");
-    assert!(report.scenario.contains("cron worker-schedule"), "{}", report.scenario);
+    assert_phrases(&report, &["cron worker-schedule"]);
     let report = services(&format!("{text}\n  redis: {{image: redis}}"));
     assert_eq!(callees(&report, "api"), "db redis");
-    assert!(report.scenario.contains("on redis.message"), "{}", report.scenario);
+    assert_phrases(&report, &["on redis.message"]);
 }
 
 #[test]

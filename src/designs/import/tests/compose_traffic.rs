@@ -1,12 +1,7 @@
 //! What the Compose specification says about traffic: networks, optional dependencies, modes, and all the rest.
 
-use super::{assert_phrases, sound, survives};
+use super::{services_give as gives, sound, survives};
 use crate::Options;
-
-#[track_caller]
-fn gives(services: &str, phrases: &[&str]) {
-    assert_phrases(&sound(&format!("services:\n{services}"), &Options::default()), phrases);
-}
 
 #[test]
 fn only_services_with_a_common_network_call_each_other() {

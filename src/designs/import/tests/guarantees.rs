@@ -193,12 +193,18 @@ proptest! {
     }
 }
 
+/// Adds a component whose kind is stated.
+pub fn add(graph: &mut Graph, name: &str, kind: Kind) -> usize {
+    let at = graph.component(name);
+    graph.components[at].guess = Guess::stated(kind, "");
+    at
+}
+
 /// A cache, and a service that repeats a write with a measured latency to a block of some kind.
 fn writer(kind: Kind, delay: &str, times: u16, act: fn(Call) -> Act) -> Graph {
     let mut graph = Graph::default();
     for (name, kind) in [("api", Kind::Service), ("data", kind), ("memo", Kind::Cache)] {
-        let guess = Guess { is_stated: true, ..Guess::new(kind, "") };
-        graph.components.push(Component { guess, ..Component::new(name) });
+        add(&mut graph, name, kind);
     }
 
     let write = graph.operation(1, "write");

@@ -1,7 +1,7 @@
 //! Tests of Kubernetes manifests, alone and together with a trace.
 
-use super::{parsed, unmarked};
-use crate::{File, Imported, Options, import, import_files};
+use super::{assert_holds, imported, unmarked};
+use crate::{Imported, Options, import};
 
 /// An object whose `metadata` may go on after its name.
 pub fn object(kind: &str, name: &str, rest: &str) -> String {
@@ -23,16 +23,9 @@ pub fn calling(name: &str, key: &str, value: &str) -> String {
 
 /// Imports some files, and checks that the design keeps its promises.
 pub fn read(texts: &[&str]) -> Imported {
-    let files: Vec<File> = texts.iter().map(|it| File::new("", *it)).collect();
-    let report = import_files(&files, &Options::default(), &|_| None).expect("it can be read");
-    let imported = Imported { scenario: report.scenario, remarks: report.remarks };
-    let scenario = parsed(&imported);
-    let mut run = scenario.start().expect("it starts");
-    run.seek(scenario.until).expect("it ends");
-    for property in run.properties() {
-        assert!(format!("{:?}", property.status).starts_with("Holds"), "{}", imported.scenario);
-    }
-    imported
+    let report = imported(texts, &Options::default()).expect("it can be read");
+    assert_holds(&report.scenario);
+    Imported { scenario: report.scenario, remarks: report.remarks }
 }
 
 /// Asserts that a line with this start has the words, or lacks those that begin with `!`.

@@ -1,25 +1,20 @@
 //! Tests of Mermaid's diagrams, and of the kinds that names suggest.
 
-use crate::{File, Kind, Options, Report, import_files, words};
+use crate::{Kind, Options, Report, words};
 
 fn report(text: &str, diagram: Option<usize>) -> Result<Report, String> {
-    let options = Options { diagram, ..Options::default() };
-    import_files(&[File::new("", text)], &options, &|_| None)
+    super::imported(&[text], &Options { diagram, ..Options::default() })
 }
 
 /// Asserts that the design has these pieces in this order, apart from comments and indentation.
 #[track_caller]
 fn has(text: &str, pieces: &[&str]) -> Report {
     let report = report(text, None).expect("it is a diagram");
-    let design = super::unmarked(&report.scenario);
-    let lines = design.lines().filter_map(|it| it.split('#').next());
-    let code = lines.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ").replace(";", "");
+    let code = super::code(&super::unmarked(&report.scenario)).replace(";", "");
     let mut rest = &*code;
     for piece in pieces {
-        rest = rest
-            .split_once(piece)
-            .unwrap_or_else(|| panic!("no {piece} in\n{}", report.scenario))
-            .1;
+        let found = rest.split_once(piece);
+        rest = found.unwrap_or_else(|| panic!("no {piece} in\n{}", report.scenario)).1;
     }
     report
 }

@@ -70,19 +70,21 @@ fn ingress(name: &str, annotations: &str, path: &str, service: &str) -> String {
     object("Ingress", &format!("{name}, annotations: {{{annotations}}}"), &spec)
 }
 
+/// Asserts that the edge from the shop to the stock has some [words](expect), and returns the design.
+#[track_caller]
+fn edge_has(manifests: &[&str], words: &str) -> Imported {
+    let design = read(manifests);
+    expect(&design, "edge shop -> stock", words);
+    design
+}
+
 /// Asserts that the design has each text, or lacks those that begin with `!`. Comments and line breaks do not count.
 #[track_caller]
 fn has(design: &Imported, texts: &[&str]) {
-    let code = design.scenario.lines().filter_map(|line| line.split('#').next());
-    let code = Vec::from_iter(code.flat_map(str::split_whitespace)).join(" ");
+    let code = super::code(&design.scenario);
     for text in texts {
-        let lacking = text.strip_prefix('!');
-        assert_eq!(
-            code.contains(lacking.unwrap_or(text)),
-            lacking.is_none(),
-            "{text}: {}",
-            design.scenario
-        );
+        let has = code.contains(text.trim_start_matches('!'));
+        assert!(has != text.starts_with('!'), "{text}: {}", design.scenario);
     }
 }
 
@@ -147,7 +149,7 @@ fn a_route_of_the_gateway_api_may_be_for_a_mesh() {
         ("istio.io/dataplane-mode: ambient", "!3s"),
     ] {
         let namespace = object("Namespace", &format!("default, labels: {{{labels}}}"), "");
-        expect(&read(&[&namespace, &shop(), &stock(""), &route]), "edge shop -> stock", words);
+        edge_has(&[&namespace, &shop(), &stock(""), &route], words);
     }
 }
 
@@ -201,7 +203,7 @@ fn a_rule_is_looked_up_by_namespace_and_host() {
         (for_pods("'*.local'", "shop") + &limit("web", "host: stock.depot.svc", 3), "pool=3"),
         (for_pods("stock.depot.svc", "other") + &limit("depot", "host: stock", 2), "!pool"),
     ] {
-        expect(&read(&[&apps, &rules]), "edge shop -> stock", words);
+        edge_has(&[&apps, &rules], words);
     }
 
     let ambient = object("Namespace", "web, labels: {istio.io/dataplane-mode: ambient}", "")
@@ -210,11 +212,7 @@ fn a_rule_is_looked_up_by_namespace_and_host() {
         + &limit("depot", "host: stock", 2);
     for (traffic, words) in [("service", "pool=2"), ("workload", "!pool")] {
         let name = format!("way, namespace: depot, labels: {{istio.io/waypoint-for: {traffic}}}");
-        expect(
-            &read(&[&apps, &ambient, &object("Gateway", &name, "")]),
-            "edge shop -> stock",
-            words,
-        );
+        edge_has(&[&apps, &ambient, &object("Gateway", &name, "")], words);
     }
 }
 
@@ -234,9 +232,10 @@ fn policies_hold_only_for_callers_with_a_proxy() {
         ("istio.io/dataplane-mode: ambient", "", ignored),
     ] {
         let namespace = object("Namespace", &format!("default, labels: {{{of_namespace}}}"), "");
-        let design =
-            read(&[&namespace, &client("shop", of_pod, "http://stock"), &stock(""), &policies]);
-        expect(&design, "edge shop -> stock", words);
+        edge_has(
+            &[&namespace, &client("shop", of_pod, "http://stock"), &stock(""), &policies],
+            words,
+        );
     }
     remarked(&read(&[&shop(), &stock(""), &policies]), "assumes one: shop");
 
@@ -260,37 +259,28 @@ fn the_policy_of_a_port_replaces_that_of_its_host() {
         ("http://stock", both, "pool=50 eject=5"),
         ("stock", one, "pool=2 !eject"),
     ] {
-        expect(
-            &read(&[&client("shop", "", url), &stock(ports), &policy]),
-            "edge shop -> stock",
-            words,
-        );
+        edge_has(&[&client("shop", "", url), &stock(ports), &policy], words);
     }
     let redirected = route("{route: [{destination: {host: stock, port: {number: 81}}}]}");
-    expect(&read(&[&shop(), &stock(both), &policy, &redirected]), "edge shop -> stock", "pool=2");
+    edge_has(&[&shop(), &stock(both), &policy, &redirected], "pool=2");
     remarked(&read(&[&client("shop", "", "stock"), &stock(both), &policy]), "which port is called");
 }
 
 #[test]
 fn rules_after_a_catch_all_get_no_requests() {
     let later = "{match: [{uri: {prefix: /v2}}], route: [{destination: {host: next}}]}";
+    let matching = |conditions: &str| {
+        let rules = format!("{{match: [{conditions}], {TO_STOCK}}}, {later}");
+        read(&[&shop(), &stock(""), &route(&rules)])
+    };
     for conditions in ["", "{uri: {prefix: /}}", "{name: all, uri: {regex: '.*'}}", "{port: 1}, {}"]
     {
-        let design = read(&[
-            &shop(),
-            &stock(""),
-            &route(&format!("{{match: [{conditions}], {TO_STOCK}}}, {later}")),
-        ]);
+        let design = matching(conditions);
         has(&design, &["!next"]);
         remarked(&design, "the rules after rule 1 of VirtualService stock");
     }
     for conditions in ["{uri: {exact: /}}", "{uri: {prefix: /}, method: {exact: GET}}"] {
-        let design = read(&[
-            &shop(),
-            &stock(""),
-            &route(&format!("{{match: [{conditions}], {TO_STOCK}}}, {later}")),
-        ]);
-        has(&design, &["if 50%: stock.handle", "next.handle"]);
+        has(&matching(conditions), &["if 50%: stock.handle", "next.handle"]);
     }
 
     // The Gateway API has no order, except among equal rules.
@@ -329,78 +319,33 @@ fn a_direct_call_stays_beside_a_route_to_the_same_block() {
 fn traffic_policies_become_settings() {
     let zoned = client("shop", "", "http://stock")
         .replace("spec: {containers", "spec: {nodeSelector: {zone: eu-1a}, containers");
-    let limit = "connectionPool: {tcp: {maxConnections: 4}";
-    let local = "loadBalancer: {localityLbSetting:";
-    for (port, policy, words, remark) in [
-        ("name: http", "retryBudget: {percent: 12.5}".into(), "budget=12.5%", "in flight"),
-        (
-            "name: http",
-            "retryBudget: {minRetryConcurrency: 5}".into(),
-            "budget=20%",
-            "minRetryConcurrency",
-        ),
-        (
-            "name: http",
-            format!("{limit}, http: {{http1MaxPendingRequests: 2}}}}"),
-            "pool=4 bulkhead=6",
-            "",
-        ),
-        (
-            "name: grpc-api",
-            format!("{limit}, http: {{http2MaxRequests: 9}}}}"),
-            "!pool bulkhead=9",
-            "multiplex",
-        ),
-        ("name: http, appProtocol: kubernetes.io/h2c", format!("{limit}}}"), "!pool", "multiplex"),
-        (
-            "name: http",
-            format!("{limit}, http: {{h2UpgradePolicy: UPGRADE}}}}"),
-            "!pool",
-            "multiplex",
-        ),
-        ("name: grpc", format!("{limit}, http: {{maxConcurrentStreams: 10}}}}"), "pool=40", ""),
-        ("name: http", "loadBalancer: {warmupDurationSecs: 9s}".into(), "slow-start=9s", ""),
-        (
-            "name: http",
-            "loadBalancer: {simple: RANDOM, warmupDurationSecs: 9s}".into(),
-            "!slow-start",
-            "",
-        ),
-        ("name: http", String::new(), "retry-on=refused !overload", ""),
-        ("name: grpc", String::new(), "retry-on=refused,overload", ""),
-        ("name: tcp-api", format!("{limit}}}"), "pool=4 !retries", ""),
-        (
-            "name: http",
-            "outlierDetection: {minHealthPercent: 30}".into(),
-            "route=zone panic=30%",
-            "",
-        ),
-        (
-            "name: http",
-            "outlierDetection: {consecutiveGatewayErrors: 2}".into(),
-            "eject=2 eject-on=refused,reset,timeout,overload",
-            "",
-        ),
-        ("name: http", format!("{local} {{enabled: true}}}}"), "!route=", "no effect without"),
-        (
-            "name: http",
-            format!("outlierDetection: {{}}, {local} {{enabled: false}}}}"),
-            "!route=",
-            "",
-        ),
-        (
-            "name: http",
-            format!("outlierDetection: {{}}, {local} {{distribute: [{{from: a}}]}}}}"),
-            "!route=",
-            "distribute",
-        ),
-    ] {
-        let design = read(&[
-            &zoned,
-            &stock(&format!("{{port: 80, {port}}}")),
-            &rule(&format!("trafficPolicy: {{{policy}}}")),
-        ]);
-        expect(&design, "edge shop -> stock", words);
+    // The port, the policy, the words of the edge, and a remark.
+    let cases = "\
+        http | retryBudget: {percent: 12.5} | budget=12.5% | in flight
+        http | retryBudget: {minRetryConcurrency: 5} | budget=20% | minRetryConcurrency
+        http | LIMIT, http: {http1MaxPendingRequests: 2}} | pool=4 bulkhead=6 |
+        grpc-api | LIMIT, http: {http2MaxRequests: 9}} | !pool bulkhead=9 | multiplex
+        http, appProtocol: kubernetes.io/h2c | LIMIT} | !pool | multiplex
+        http | LIMIT, http: {h2UpgradePolicy: UPGRADE}} | !pool | multiplex
+        grpc | LIMIT, http: {maxConcurrentStreams: 10}} | pool=40 |
+        http | loadBalancer: {warmupDurationSecs: 9s} | slow-start=9s |
+        http | loadBalancer: {simple: RANDOM, warmupDurationSecs: 9s} | !slow-start |
+        http | | retry-on=refused !overload |
+        grpc | | retry-on=refused,overload |
+        tcp-api | LIMIT} | pool=4 !retries |
+        http | outlierDetection: {minHealthPercent: 30} | route=zone panic=30% |
+        http | outlierDetection: {consecutiveGatewayErrors: 2} | eject=2 eject-on=refused,reset,timeout,overload |
+        http | LOCAL {enabled: true}} | !route= | no effect without
+        http | outlierDetection: {}, LOCAL {enabled: false}} | !route= |
+        http | outlierDetection: {}, LOCAL {distribute: [{from: a}]}} | !route= | distribute"
+        .replace("LIMIT", "connectionPool: {tcp: {maxConnections: 4}")
+        .replace("LOCAL", "loadBalancer: {localityLbSetting:");
+    for case in cases.lines() {
+        let cells = Vec::from_iter(case.split('|').map(str::trim));
+        let [port, policy, words, remark] = cells[..] else { panic!("{case}") };
+        let stock = stock(&format!("{{port: 80, name: {port}}}"));
+        let design =
+            edge_has(&[&zoned, &stock, &rule(&format!("trafficPolicy: {{{policy}}}"))], words);
         if !remark.is_empty() {
             remarked(&design, remark);
         }

@@ -34,7 +34,7 @@ use kernel::ids::Seed;
 use kernel::rng::{Purpose, Rng};
 use scenario::Scenario;
 
-use crate::{File, Imported, Options, Report, import, import_files};
+use crate::{File, Options, Report, import, import_files};
 
 /// The examples, by name.
 fn examples() -> Vec<(PathBuf, String)> {
@@ -46,38 +46,64 @@ fn examples() -> Vec<(PathBuf, String)> {
     files.into_iter().map(|path| (path.clone(), fs::read_to_string(&path).expect("text"))).collect()
 }
 
+/// Imports files without names, which refer to no others.
+fn imported(texts: &[&str], options: &Options) -> Result<Report, String> {
+    import_files(&Vec::from_iter(texts.iter().map(|text| File::new("", *text))), options, &|_| None)
+}
+
 /// Reads a scenario that was written here, which must be in its canonical form.
-fn parsed(imported: &Imported) -> Scenario {
-    let text = &imported.scenario;
+fn parsed(text: &str) -> Scenario {
     let scenario = Scenario::parse(text, catalogue::ALL);
     let scenario = scenario.unwrap_or_else(|error| panic!("{error}\n{text}"));
-    assert_eq!(scenario.to_text(), *text);
+    assert_eq!(scenario.to_text(), text);
     scenario
+}
+
+/// The status and the name of each property of a scenario at its end.
+fn statuses(scenario: &Scenario) -> Vec<String> {
+    let mut run = scenario.start().expect("it starts");
+    run.seek(scenario.until).expect("it ends");
+    run.properties().into_iter().map(|it| format!("{:?} {}", it.status, it.name)).collect()
+}
+
+#[track_caller]
+fn assert_holds(text: &str) {
+    let statuses = statuses(&parsed(text));
+    assert!(statuses.iter().all(|status| status.starts_with("Holds")), "{statuses:?}\n{text}");
 }
 
 /// The properties of a scenario that are violated or stuck at its end.
 fn broken(text: &str) -> Vec<String> {
-    let scenario =
-        Scenario::parse(text, catalogue::ALL).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    let mut run = scenario.start().expect("it starts");
-    run.seek(scenario.until).expect("it ends");
-
-    let statuses = run
-        .properties()
-        .into_iter()
-        .map(|property| format!("{:?} {}", property.status, property.name));
+    let scenario = Scenario::parse(text, catalogue::ALL);
+    let mut statuses = statuses(&scenario.unwrap_or_else(|error| panic!("{error}\n{text}")));
+    statuses.retain(|status| status.starts_with("Violated") || status.starts_with("Stuck"));
     statuses
-        .filter(|status| status.starts_with("Violated") || status.starts_with("Stuck"))
-        .collect()
 }
 
 /// The import of a text, whose design must keep its promises while nothing fails.
 #[track_caller]
 fn sound(text: &str, options: &Options) -> Report {
-    let report = import_files(&[File::new("", text)], options, &|_| None);
-    let report = report.unwrap_or_else(|error| panic!("{error}\n{text}"));
+    let report = imported(&[text], options).unwrap_or_else(|error| panic!("{error}\n{text}"));
     assert_eq!(broken(&report.scenario), [""; 0], "{}", report.scenario);
     report
+}
+
+/// The [`sound`] import of a text without options, which must have some [phrases](assert_phrases).
+#[track_caller]
+fn gives(text: &str, phrases: &[&str]) -> Report {
+    let report = sound(text, &Options::default());
+    assert_phrases(&report, phrases);
+    report
+}
+
+#[track_caller]
+fn flowchart_gives(lines: &str, phrases: &[&str]) -> Report {
+    gives(&format!("flowchart LR\n{lines}"), phrases)
+}
+
+#[track_caller]
+fn services_give(services: &str, phrases: &[&str]) {
+    gives(&format!("services:\n{services}"), phrases);
 }
 
 /// Whether a design keeps its promises while a node is down.
@@ -93,6 +119,12 @@ fn unmarked(scenario: &str) -> String {
         .filter_map(|line| line.split("; from: ").next()?.split("  # from: ").next())
         .map(|line| Vec::from_iter(line.split(' ').filter(is_kept)).join(" ") + "\n")
         .collect()
+}
+
+/// A design in one line, without comments.
+fn code(scenario: &str) -> String {
+    let lines = scenario.lines().filter_map(|line| line.split('#').next());
+    Vec::from_iter(lines.flat_map(str::split_whitespace)).join(" ")
 }
 
 /// Checks that the remarks and the design have each phrase, except those that begin with `!`.
@@ -118,13 +150,7 @@ fn examples_become_designs_that_keep_their_promise() {
             fs::write(&golden, &found).expect("it can be written");
         }
         assert_eq!(found, fs::read_to_string(&golden).unwrap_or_default(), "{golden:?}");
-        let scenario = parsed(&imported);
-        let mut run = scenario.start().expect("it starts");
-        run.seek(scenario.until).expect("it ends");
-        for property in run.properties() {
-            let status = format!("{:?}", property.status);
-            assert!(status.starts_with("Holds"), "{path:?}: {} {status}", property.name);
-        }
+        assert_holds(&imported.scenario);
     }
 }
 
@@ -161,7 +187,7 @@ fn damaged_examples_are_refused_in_a_sentence_or_give_designs() {
         }
         match import(&pieces.concat()) {
             Ok(imported) => {
-                parsed(&imported);
+                parsed(&imported.scenario);
                 read += 1;
             }
             Err(sentence) => {
@@ -217,7 +243,7 @@ fn replicas_are_reduced_until_all_nodes_fit() {
     let text = format!("services:\n{}", (0..60).map(service).collect::<String>());
     let imported = import(&text).expect("it is a Compose file");
     assert!(imported.remarks.iter().any(|it| it.contains("at most 1000 nodes")), "{imported:?}");
-    let nodes = parsed(&imported).names().expect("it has nodes").0.len();
+    let nodes = parsed(&imported.scenario).names().expect("it has nodes").0.len();
     assert!((900..=1_000).contains(&nodes), "{nodes}");
 }
 

@@ -1,6 +1,6 @@
 //! Roles are the same in every format: queues and workers, proxies, shared settings, links, and profiles.
 
-use super::{assert_phrases, sound};
+use super::{assert_phrases, flowchart_gives, gives, sound, survives};
 use crate::{Kind, Options, Report};
 
 /// A container: its name, its image, its command, whether it is exposed, and its variables.
@@ -39,11 +39,6 @@ fn both_give(containers: &[Container], phrases: &[&str]) {
     formats(containers).iter().for_each(|report| assert_phrases(report, phrases));
 }
 
-#[track_caller]
-fn diagram_gives(arrows: &str, phrases: &[&str]) {
-    assert_phrases(&sound(&format!("flowchart LR\n{arrows}"), &Options::default()), phrases);
-}
-
 #[test]
 fn redis_is_the_queue_of_a_worker() {
     let queue = ["broker jobs", "publish jobs.message", "on jobs.message", "load users", "!-users"];
@@ -61,9 +56,9 @@ fn redis_is_the_queue_of_a_worker() {
     }
     for arrows in ["jobs --> w[Mail Worker]", "w[Mail Worker] --> jobs"] {
         let arrows = format!("users --> shop --> jobs[Redis]\n{arrows}");
-        diagram_gives(&arrows, &["on redis.message", "!-users"]);
+        flowchart_gives(&arrows, &["on redis.message", "!-users"]);
     }
-    diagram_gives(
+    flowchart_gives(
         "User --> Shop --> R[\"Redis<br/>(cache and jobs)\"] --> Worker",
         &["on redis.message"],
     );
@@ -85,8 +80,11 @@ fn a_cache_stays_one_if_the_worker_gets_its_work_elsewhere() {
     let memcached = Container("fast", "memcached", "", false, "");
     both_give(&[shop("A_HOST=fast"), worker("worker", "A_HOST=fast"), memcached], &["cache fast"]);
 
-    diagram_gives("User --> Shop --> Kafka --> Worker --> Redis\nShop --> Redis", &["cache redis"]);
-    diagram_gives("User --> Shop --> Worker --> Redis\nShop --> Redis", &["cache redis"]);
+    flowchart_gives(
+        "User --> Shop --> Kafka --> Worker --> Redis\nShop --> Redis",
+        &["cache redis"],
+    );
+    flowchart_gives("User --> Shop --> Worker --> Redis\nShop --> Redis", &["cache redis"]);
 
     let options = Options { kinds: vec![("redis".into(), Kind::Cache)], ..Options::default() };
     assert_phrases(
@@ -123,11 +121,11 @@ fn workers_of_one_queue_compete_and_subscribers_of_a_topic_do_not() {
         &["on bus.message:", "!group="],
     );
 
-    diagram_gives(
+    flowchart_gives(
         "User --> Shop --> q[Job Queue] --> a[Mail Worker] & b[PDF Worker]",
         &["group=workers"],
     );
-    diagram_gives("User --> Shop --> Kafka --> a[Service A] & b[Service B]", &["!group="]);
+    flowchart_gives("User --> Shop --> Kafka --> a[Service A] & b[Service B]", &["!group="]);
 }
 
 #[test]
@@ -158,7 +156,7 @@ fn a_shared_list_of_addresses_makes_no_cycles() {
     let text = "x-all: &all {A_URL: 'http://a', B_URL: 'http://b'}\nservices:
   shop: {image: s, ports: [80], environment: *all}
   a: {image: a, environment: *all, depends_on: [b]}\n  b: {image: b, environment: *all}";
-    assert_phrases(&sound(text, &Options::default()), &["edge a -> b", "!edge b -> a"]);
+    gives(text, &["edge a -> b", "!edge b -> a"]);
 }
 
 #[test]
@@ -195,7 +193,7 @@ fn an_address_is_a_call_or_is_named_in_a_remark() {
         Container("docs", "b", "", false, ""),
     ];
     both_give(&declared, &["edge shop -> docs"]);
-    diagram_gives(
+    flowchart_gives(
         "User --> Shop -->|links to| Blog\nUser --> Blog",
         &["!edge shop -> blog", "Shop → Blog"],
     );
@@ -224,7 +222,7 @@ fn an_external_proxy_waits_and_a_webhook_does_not() {
         let text = format!(
             "C4Context\nPerson(p, \"Buyer\")\nSystem_Ext(x, \"Other\")\nSystem(s, \"Shop\")\n{relations}"
         );
-        assert_phrases(&sound(&text, &Options::default()), phrases);
+        super::gives(&text, phrases);
     };
     gives(
         "Rel(p, x, \"\")\nRel(x, s, \"\")",
@@ -247,9 +245,9 @@ fn a_scheduled_job_does_not_replace_the_users() {
     let text =
         "services:\n  shop: {image: a}\n  cron: {image: b, environment: [RUN_URL=http://shop/run]}";
     let phrases = ["only a scheduled job calls shop", "promise users", "cron cron-schedule"];
-    assert_phrases(&sound(text, &Options::default()), &phrases);
-    diagram_gives("job[Scheduler] -->|every 15min| Shop", &["promise users", "every 15min"]);
-    diagram_gives("job[Scheduler] --> Report", &["!load "]);
+    gives(text, &phrases);
+    flowchart_gives("job[Scheduler] -->|every 15min| Shop", &["promise users", "every 15min"]);
+    flowchart_gives("job[Scheduler] --> Report", &["!load "]);
 }
 
 #[test]
@@ -275,7 +273,7 @@ fn products_get_their_profiles() {
         &[Container("shop", "a", "", true, "A_URL=mysql://a.rds.example.org/a")],
         &["!like="],
     );
-    diagram_gives(
+    flowchart_gives(
         "Shop --> a[(PostgreSQL)] & Kafka & b[(Orders)]",
         &["like=postgres", "like=kafka", "store orders  #"],
     );
@@ -283,7 +281,7 @@ fn products_get_their_profiles() {
 
 #[test]
 fn a_topic_and_its_queue_are_no_replicas() {
-    diagram_gives(
+    flowchart_gives(
         "Shop --> t[Order Topic] --> q[Mail Queue] --> Mailer",
         &["broker order-topic", "!replicas="],
     );
@@ -293,11 +291,7 @@ fn a_topic_and_its_queue_are_no_replicas() {
 fn a_cache_that_hangs_does_not_break_the_promise_by_a_placeholder() {
     let text = "services:\n  shop: {image: a, depends_on: [db, redis]}\n  db: {image: postgres}\n  redis: {image: redis}";
     let report = sound(text, &Options::default());
-    assert!(
-        super::survives(&report, "redis") && !super::survives(&report, "db"),
-        "{}",
-        report.scenario
-    );
+    assert!(survives(&report, "redis") && !survives(&report, "db"), "{}", report.scenario);
 }
 
 #[test]
@@ -313,8 +307,7 @@ fn nginx_and_haproxy_get_their_profiles() {
     assert_phrases(&compose("traefik", "a"), &["!like="]);
     assert_phrases(&compose("haproxy", "redis"), &["!like=haproxy"]);
 
-    let diagram = sound("graph LR\n users --> HAProxy --> shop & admin", &Options::default());
-    assert_phrases(&diagram, &["like=haproxy"]);
+    gives("graph LR\n users --> HAProxy --> shop & admin", &["like=haproxy"]);
 }
 
 #[test]
@@ -322,12 +315,9 @@ fn the_client_beside_a_scheduler_and_a_worker_is_the_application() {
     let service = |name| format!("  {name}: {{image: wiki, environment: {{REDIS_HOST: queue}}}}\n");
     let services = ["wiki", "wiki-celery-beat", "wiki-celery-mail"].map(service).concat();
     let text = format!("services:\n  queue: {{image: redis}}\n{services}");
-    let report = sound(&text, &Options::default());
-    assert_phrases(&report, &["load users", "do wiki.handle", "promise users"]);
-
-    let with_shop =
-        sound(&format!("{text}  shop: {{image: shop, ports: ['80']}}\n"), &Options::default());
-    assert_phrases(&with_shop, &["do shop.handle", "!wiki.handle"]);
+    gives(&text, &["load users", "do wiki.handle", "promise users"]);
+    let with_shop = format!("{text}  shop: {{image: shop, ports: ['80']}}\n");
+    gives(&with_shop, &["do shop.handle", "!wiki.handle"]);
 }
 
 #[test]
@@ -347,6 +337,6 @@ fn the_public_host_of_the_system_is_no_third_party() {
     ] {
         let text = format!("{workload}\n---\napiVersion: v1\nkind: {kind}\nmetadata: {{name: main}}\nspec: {{{spec}}}\n");
         let phrases = ["own public address: API_URL of ui", "!external notes", "external mail"];
-        assert_phrases(&sound(&text, &Options::default()), &phrases);
+        gives(&text, &phrases);
     }
 }

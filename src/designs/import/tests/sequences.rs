@@ -5,8 +5,8 @@ use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::guarantees::{breach, config};
-use super::{assert_phrases, sound, survives, unmarked};
-use crate::{File, Options, Report, import_files};
+use super::{assert_phrases, code, imported, sound, survives, unmarked};
+use crate::{Options, Report};
 
 /// Imports statements that are separated by `|`. The design, without comments and work, must have each phrase.
 #[track_caller]
@@ -14,9 +14,7 @@ fn drawn(statements: &str, phrases: &[&str]) -> Report {
     let text = format!("sequenceDiagram\n{}", statements.replace('|', "\n"));
     let report = sound(&text, &Options::default());
     let design = unmarked(&report.scenario).replace("work 2..5ms", "").replace(';', " ");
-    let words =
-        design.lines().filter_map(|line| line.split('#').next()).flat_map(str::split_whitespace);
-    let code = Vec::from_iter(words).join(" ").replace("try:", "try").replace("else:", "else");
+    let code = code(&design).replace("try:", "try").replace("else:", "else");
     assert_phrases(&Report { scenario: code, ..report.clone() }, phrases);
     report
 }
@@ -272,7 +270,7 @@ proptest! {
     #[test]
     fn any_sequence_keeps_its_promises(statements in vec(statement(), 0..50)) {
         let text = format!("sequenceDiagram\nUser->>Shop: buy\n{}", statements.join("\n"));
-        match import_files(&[File::new("", &*text)], &Options::default(), &|_| None) {
+        match imported(&[&text], &Options::default()) {
             Ok(report) => prop_assert_eq!(breach(&report, &[]), None, "{}\n{}", text, report.scenario),
             Err(sentence) => prop_assert!(sentence.contains("no service"), "{text}\n{sentence}"),
         }

@@ -38,7 +38,7 @@ fn assert_gives(texts: &[String], phrases: &[&str]) {
     let files: Vec<File> = texts.iter().enumerate().map(file).collect();
     let report = import_files(&files, &Options::default(), &|_| None).expect("they are traces");
     super::assert_phrases(&report, phrases);
-    parsed(&crate::Imported { scenario: report.scenario, remarks: report.remarks });
+    parsed(&report.scenario);
 }
 
 #[test]

@@ -1,13 +1,8 @@
 //! Files are read as their specifications say, and as they were typed before a wiki got them.
 
 use super::kubernetes::{app, calling, expect, object, read, remarked};
-use super::{assert_phrases, sound};
+use super::{assert_phrases, services_give as gives};
 use crate::{File, Options, import, import_files};
-
-#[track_caller]
-fn gives(services: &str, phrases: &[&str]) {
-    assert_phrases(&sound(&format!("services:\n{services}"), &Options::default()), phrases);
-}
 
 #[test]
 fn compose_files_apply_in_the_order_given() {

@@ -1,6 +1,6 @@
 //! Standbys and regions of diagrams, judged by what the imported design does when a part is lost.
 
-use super::{assert_phrases, broken, sound, survives};
+use super::{assert_phrases, broken, flowchart_gives, gives, sound, survives};
 use crate::{ArrowKind, Connection, Options, Report};
 
 const REGIONS: &str = "flowchart LR
@@ -15,17 +15,15 @@ const REGIONS: &str = "flowchart LR
   glb -.->|failover| b
   dbA -. replication .-> dbB";
 
-fn flowchart(lines: &str) -> Report {
-    sound(&format!("flowchart LR\n{lines}"), &Options::default())
-}
-
 #[test]
 fn a_standby_gets_requests_only_after_a_failure() {
     for label in
         ["failover", "Fail-over", "hot standby", "fallback", "backup", "DR", "if primary fails"]
     {
-        let report = flowchart(&format!("lb --> a[Web 1]\nlb -.->|{label}| b[Web 2]"));
-        assert_phrases(&report, &["!if 50%", "!equal shares", "!replicas=2"]);
+        let report = flowchart_gives(
+            &format!("lb --> a[Web 1]\nlb -.->|{label}| b[Web 2]"),
+            &["!if 50%", "!equal shares", "!replicas=2"],
+        );
         assert!(survives(&report, "web-1"), "{label}");
 
         // A standby that got any request would break the promise with its errors.
@@ -55,7 +53,7 @@ fn a_standby_replaces_what_it_is_drawn_for() {
             Some("stock"),
         ),
     ] {
-        let report = flowchart(lines);
+        let report = flowchart_gives(lines, &[]);
         assert!(survives(&report, replaced), "{}", report.scenario);
         assert!(needed.is_none_or(|node| !survives(&report, node)), "{}", report.scenario);
     }
@@ -64,7 +62,8 @@ fn a_standby_replaces_what_it_is_drawn_for() {
 #[test]
 fn standbys_are_tried_in_turn() {
     for second in ["lb -.->|failover| grey", "green -.->|failover| grey"] {
-        let report = flowchart(&format!("lb --> blue\nlb -.->|failover| green\n{second}"));
+        let report =
+            flowchart_gives(&format!("lb --> blue\nlb -.->|failover| green\n{second}"), &[]);
         let faults = "at 1s crash blue\nat 2s crash green\n";
         assert_eq!(broken(&format!("{}{faults}", report.scenario)), [""; 0], "{second}");
     }
@@ -72,20 +71,22 @@ fn standbys_are_tried_in_turn() {
 
 #[test]
 fn backends_that_stand_by_for_each_other_both_get_requests() {
-    let report = flowchart("lb --> blue & green\nblue <-.->|failover| green");
-    assert_phrases(&report, &["if 50%"]);
+    let report = flowchart_gives("lb --> blue & green\nblue <-.->|failover| green", &["if 50%"]);
     assert!(survives(&report, "blue") && survives(&report, "green"));
 }
 
 #[test]
 fn a_replica_that_stands_by_serves_no_reads_and_is_promoted() {
     for arrow in ["api -.->|failover| b", "a -.->|failover| b"] {
-        let report =
-            flowchart(&format!("api --> a[(Orders primary)]\nb[(Orders replica)]\n{arrow}"));
-        assert_phrases(&report, &["replicas=2", "election=arbiter", "!reads=any", "!try"]);
+        flowchart_gives(
+            &format!("api --> a[(Orders primary)]\nb[(Orders replica)]\n{arrow}"),
+            &["replicas=2", "election=arbiter", "!reads=any", "!try"],
+        );
     }
-    let manual = flowchart("api --> a[(Orders)] -.->|manual failover| b[(Spare)]");
-    assert_phrases(&manual, &["replicas=2", "promote=manual"]);
+    flowchart_gives(
+        "api --> a[(Orders)] -.->|manual failover| b[(Spare)]",
+        &["replicas=2", "promote=manual"],
+    );
 }
 
 #[test]
@@ -97,7 +98,7 @@ fn the_same_words_can_mean_something_else() {
         "api --> stock\napi -->|no fallback| price",
         "Users --> lb -->|failover routing| gateway --> api",
     ] {
-        assert_phrases(&flowchart(lines), &["!standby", "!replicas=2", "!no call"]);
+        flowchart_gives(lines, &["!standby", "!replicas=2", "!no call"]);
     }
 }
 
@@ -115,8 +116,8 @@ fn what_is_outside_all_regions_outlives_each() {
     let stateless = stateless.replace("dbA -. replication .-> dbB", "");
     let by_group = stateless.replace("glb -.->|failover| b", "east -.->|failover| west");
     for text in [stateless, by_group] {
-        let report = sound(&text, &Options::default());
-        assert_phrases(&report, &["put in the region “outside”: Rider app, Global load balancer"]);
+        let report =
+            gives(&text, &["put in the region “outside”: Rider app, Global load balancer"]);
         for fault in
             ["crash region us-east-1", "isolate region us-east-1", "crash region us-west-2"]
         {
@@ -129,8 +130,7 @@ fn what_is_outside_all_regions_outlives_each() {
 fn the_replica_of_a_standby_region_is_promoted() {
     let isolated =
         |report: &Report| broken(&format!("{}at 1s isolate region us-east-1\n", report.scenario));
-    let report = sound(REGIONS, &Options::default());
-    assert_phrases(&report, &["!reads=any"]);
+    let report = gives(REGIONS, &["!reads=any"]);
     assert_eq!(isolated(&report), [""; 0]);
 
     let manual = sound(&REGIONS.replace("failover", "manual failover"), &Options::default());
@@ -139,15 +139,19 @@ fn the_replica_of_a_standby_region_is_promoted() {
 
 #[test]
 fn users_and_third_parties_need_no_region() {
-    let report = flowchart("Users --> api --> Stripe\nsubgraph eu-west-1\napi\nend");
-    assert_phrases(&report, &["region eu-west-1", "!outside"]);
+    flowchart_gives(
+        "Users --> api --> Stripe\nsubgraph eu-west-1\napi\nend",
+        &["region eu-west-1", "!outside"],
+    );
 }
 
 #[test]
 fn a_promise_allows_for_a_broker_in_two_regions() {
     let regions = "subgraph us-east-1\nKafka\nend\nsubgraph us-west-2\nb[Kafka 2]\nend";
-    let report = flowchart(&format!("api --> Kafka -.->|failover| b\n{regions}"));
-    assert_phrases(&report, &["replicas=2", "region=us-east-1,us-west-2"]);
+    flowchart_gives(
+        &format!("api --> Kafka -.->|failover| b\n{regions}"),
+        &["replicas=2", "region=us-east-1,us-west-2"],
+    );
 }
 
 #[test]
@@ -160,7 +164,7 @@ fn groups_name_regions_in_words() {
         ("Multi-region services", "!region="),
         ("Web site", "!region="),
     ] {
-        assert_phrases(&flowchart(&format!("subgraph g[\"{title}\"]\napi --> db\nend")), &[region]);
+        flowchart_gives(&format!("subgraph g[\"{title}\"]\napi --> db\nend"), &[region]);
     }
 }
 
@@ -173,7 +177,7 @@ fn a_replica_is_no_shard_and_no_service() {
         "api --> Primary -->|replicates| Standby",
         "api --> Database & r[Read replica]",
     ] {
-        assert_phrases(&flowchart(lines), &["\nstore ", "replicas=2", "!shards="]);
+        flowchart_gives(lines, &["\nstore ", "replicas=2", "!shards="]);
     }
 }
 
@@ -185,8 +189,10 @@ fn an_orchestrator_of_failovers_is_the_arbiter() {
         ("Patroni --- a & b", "arbiter=Patroni"),
         ("Watchdog -->|promote| b\nWatchdog -->|switch| api", "arbiter=Watchdog"),
     ] {
-        let report = flowchart(&format!("{store}\n{lines}"));
-        assert_phrases(&report, &[name, "election=arbiter", "!reads=any", "!-users"]);
+        flowchart_gives(
+            &format!("{store}\n{lines}"),
+            &[name, "election=arbiter", "!reads=any", "!-users"],
+        );
     }
-    assert_phrases(&flowchart(&format!("{store}\no[Saga orchestrator] --> a")), &["!arbiter="]);
+    flowchart_gives(&format!("{store}\no[Saga orchestrator] --> a"), &["!arbiter="]);
 }

@@ -1,28 +1,23 @@
 //! What files state reaches the design, and who gets users. The review's tests have the spellings of each setting.
 
 use super::kubernetes::{app, expect, object, read};
-use super::{assert_phrases, sound};
+use super::{assert_phrases, gives};
 use crate::{File, Options, import_files};
-
-#[track_caller]
-fn check(text: &str, phrases: &[&str]) {
-    assert_phrases(&sound(text, &Options::default()), phrases);
-}
 
 #[test]
 fn only_exposed_entries_get_users() {
     for port in ["ports: [80]", "expose: [80]", "environment: [VIRTUAL_HOST=shop.test]"] {
         let text = format!("services:\n  web: {{image: a, {port}}}\n  feeds: {{image: b}}");
-        check(&text, &["edge users -> web", "edge background -> feeds", "!users -> feeds"]);
+        gives(&text, &["edge users -> web", "edge background -> feeds", "!users -> feeds"]);
     }
     let job = |nth| object("CronJob", &format!("dump{nth}"), "spec: {schedule: '@daily'}");
-    check(&(app("web", "", "") + &String::from_iter((0..12).map(job))), &["!users -> dump"]);
+    gives(&(app("web", "", "") + &String::from_iter((0..12).map(job))), &["!users -> dump"]);
 }
 
 #[test]
 fn a_placeholder_rate_fits_the_stated_workers() {
     let web = "image: a, command: gunicorn -w 1, environment: [PAY_URL=https://pay.com]";
-    check(&format!("services:\n  web: {{{web}}}"), &["workers=1", "!open 10/s"]);
+    gives(&format!("services:\n  web: {{{web}}}"), &["workers=1", "!open 10/s"]);
 }
 
 #[test]
@@ -56,7 +51,7 @@ fn addresses_in_a_build_context_or_in_the_variables_of_a_proxy_are_guesses() {
 fn calls_pass_a_chain_of_junctions() {
     let text = "architecture-beta\nservice web\nservice a(database)\nservice b(database)\njunction j\njunction k
         web:R -- L:j\nj:R -- L:k\nj:T --> B:a\nk:T --> B:b";
-    check(text, &["edge web -> a", "edge web -> b"]);
+    gives(text, &["edge web -> a", "edge web -> b"]);
 }
 
 #[test]

@@ -16,6 +16,10 @@ struct Shop {
 }
 
 impl Shop {
+    fn new(seed: u64) -> Shop {
+        Shop { rng: Rng::stream(Seed(seed), Purpose::Faults), text: String::new(), spans: 0 }
+    }
+
     fn draw(&mut self, delay: &str) -> u64 {
         delay.parse::<language::quantity::Delay>().expect("a delay").draw(&mut self.rng).0
     }
@@ -89,8 +93,7 @@ impl Shop {
 }
 
 fn shop(requests: u32) -> String {
-    let rng = Rng::stream(Seed(3), Purpose::Faults);
-    let mut shop = Shop { rng, text: String::new(), spans: 0 };
+    let mut shop = Shop::new(3);
     for request in 0..requests {
         shop.request(request + 1, 50_000 * u64::from(request));
     }
@@ -102,7 +105,7 @@ fn a_trace_gives_calls_in_their_order_and_times() {
     let imported = import(&shop(1_500)).expect("it is a trace");
     let text = &imported.scenario;
     println!("{text}{:?}", imported.remarks);
-    parsed(&imported);
+    parsed(&imported.scenario);
     for line in [
         "load users open 20/s",
         "  do api.post-orders",
@@ -140,8 +143,7 @@ fn assert_medians_agree(imported: &Imported) {
     let mut latencies = Vec::new();
     for seed in 1..=seeds {
         let scenario = text.replace("\nseed 1\n", &format!("\nseed {seed}\n"));
-        let mut sim =
-            parsed(&Imported { scenario, remarks: Vec::new() }).start().expect("it starts");
+        let mut sim = parsed(&scenario).start().expect("it starts");
         sim.seek(Time(seconds * 1_000_000)).expect("it runs");
         let at = |record: kernel::ids::RecordId| sim.records()[record.index()].at;
         for span in sim.spans().iter() {
@@ -171,8 +173,7 @@ type Planned = (&'static str, &'static str, bool);
 
 /// Imports 200 requests of the service `web`, each with the calls that `plan` gives for its number.
 fn generated(plan: fn(u32) -> Vec<Planned>) -> Imported {
-    let mut shop =
-        Shop { rng: Rng::stream(Seed(4), Purpose::Faults), text: String::new(), spans: 0 };
+    let mut shop = Shop::new(4);
     for trace in 1..=200 {
         let start = 100_000 * u64::from(trace);
         let (mut from, mut end, mut calls) = (start, start + shop.draw("2..4ms"), Vec::new());
@@ -268,8 +269,7 @@ fn zipkin_shares_an_id_between_client_and_server() {
 
 #[test]
 fn errors_are_tolerated_or_retried_as_in_the_trace() {
-    let mut shop =
-        Shop { rng: Rng::stream(Seed(4), Purpose::Faults), text: String::new(), spans: 0 };
+    let mut shop = Shop::new(4);
     for trace in 1..=100 {
         let start = 100_000 * u64::from(trace);
         let web = shop.span((trace, 0), "web", ("GET /", 2), (start, start + 40_000), &[]);
@@ -293,8 +293,7 @@ fn errors_are_tolerated_or_retried_as_in_the_trace() {
 
 #[test]
 fn a_pool_keeps_its_width_and_all_its_calls() {
-    let mut shop =
-        Shop { rng: Rng::stream(Seed(4), Purpose::Faults), text: String::new(), spans: 0 };
+    let mut shop = Shop::new(4);
     for trace in 1..=50 {
         let start = 100_000 * u64::from(trace);
         let (mut free, mut calls) = ([start + 100_000; 3], Vec::new());
@@ -333,7 +332,7 @@ fn zipkin(spans: &[ZipkinSpan]) -> String {
     });
     let text = format!("[{}]", spans.collect::<Vec<_>>().join(","));
     let imported = import(&text).expect("it is a trace");
-    parsed(&imported);
+    parsed(&imported.scenario);
     imported.scenario + &imported.remarks.join("\n")
 }
 

@@ -239,6 +239,8 @@ const SHAPES: &str = "\
     Shop->>Pay: a|alt pay failed|Shop->>Log: b|else pay timeout|Shop->>Fax: c|end => takes one by chance: “pay failed” and “pay timeout”
     Shop->>DB: BEGIN|Shop->>DB: reset counter|Shop->>Redis: acquire lease|Shop->>DB: get lock => write db write db write redis read db
     Shop->>Bot: ask|Bot->>Shop: typing|Bot->>DB: load|Bot->>Shop: send reply => on ask: shop.typing read db => !send read
+    Shop->>Stock: hold|Shop->>Pay: a|Pay-->>Shop: declined|Shop->>Stock: release => try pay.a else stock.release fail
+    Shop->>Pay: a|alt ok|Shop->>DB: save|else timeout|Shop->>Log: find duplicate|end => else log.find-duplicate return
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

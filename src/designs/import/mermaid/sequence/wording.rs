@@ -118,6 +118,11 @@ pub fn is_request(text: &str) -> bool {
         .any(|method| text.starts_with(method))
 }
 
+/// Whether a call tells of a failure, or undoes an earlier step.
+pub fn undoes(text: &str) -> bool {
+    outcome(text) >= Some(Outcome::Error) || has_word_prefix(text, "cancel reject declin restor")
+}
+
 /// Whether a message is worded as a response.
 pub fn is_response(text: &str) -> bool {
     let begins_with_error =

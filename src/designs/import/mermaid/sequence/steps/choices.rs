@@ -139,18 +139,19 @@ pub fn catch(steps: &mut Vec<Step>, at: usize, mut handler: Vec<Step>, why: &str
 }
 
 impl<'a> Builder<'a> {
+    pub(super) fn undoes(&self, nodes: &[Node]) -> bool {
+        nodes.iter().any(|it| matches!(it, Node::Call { frame, .. } if wording::undoes(self.frames[*frame].text)))
+    }
+
     /// The steps after a failure. Without a clear response, they make up for it if they call something and undo nothing.
     pub(super) fn handler(&mut self, nodes: &'a [Node<'a>], scope: Scope<'a>) -> Vec<Step> {
         let own = response(nodes);
         let ends = own.is_some() || scope.is_last;
         let mut steps = self.steps(nodes, Scope { is_handler: true, is_last: ends, ..scope });
-        let undoes = nodes.iter().any(|node| {
-            matches!(node, Node::Call { frame, .. } if wording::outcome(self.frames[*frame].text) > Some(Outcome::Success))
-        });
         let has_failed = match own.or(scope.response).and_then(Message::outcome) {
             Some(outcome) => outcome != Outcome::Success,
             // A consumer that fails would get its event again.
-            None => scope.frame.events.is_empty() && (undoes || steps.is_empty()),
+            None => scope.frame.events.is_empty() && (self.undoes(nodes) || steps.is_empty()),
         };
         let is_moved =
             |it: &Node| matches!(it, Node::Call { frame, .. } if self.is_dead_letter(*frame));

@@ -224,7 +224,12 @@ impl<'a> Builder<'a> {
                 }
                 // A diagram without a choice can show just the failure, and what follows it.
                 Node::Heard(message)
-                    if message.outcome() >= Some(Outcome::Error)
+                    if message.outcome()
+                        >= Some(if self.undoes(rest) {
+                            Outcome::Rejection
+                        } else {
+                            Outcome::Error
+                        })
                         && matches!(nodes[..at].last(), Some(Node::Call { .. }))
                         && (has_calls(rest) || response(rest).is_some())
                         && self.graph.kind(scope.frame.component) != Kind::Load

@@ -241,6 +241,8 @@ const SHAPES: &str = "\
     Shop->>Bot: ask|Bot->>Shop: typing|Bot->>DB: load|Bot->>Shop: send reply => on ask: shop.typing read db => !send read
     Shop->>Stock: hold|Shop->>Pay: a|Pay-->>Shop: declined|Shop->>Stock: release => try pay.a else stock.release fail
     Shop->>Pay: a|alt ok|Shop->>DB: save|else timeout|Shop->>Log: find duplicate|end => else log.find-duplicate return
+    Queue->>Mail: job|Mail-->>Queue: seen before => !queue.seen => acknowledgements: “seen before”
+    Queue->>Mail: job|alt new|Mail->>DB: save|else duplicate|Mail-->>Queue: Acknowledge|end => !reject
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

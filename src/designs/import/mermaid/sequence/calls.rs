@@ -215,7 +215,7 @@ impl<'a> Walker<'a, '_> {
             }
         } else if receiver != Kind::Broker {
             self.call(message, self.state.current[from]);
-        } else if is_acknowledgement(text) {
+        } else if is_acknowledgement(text) || self.ends_delivery(message) {
             self.frames[self.state.current[from]].nodes.push(Node::Response(message));
         } else if !sender.is_service() || !wording::is_fetch(text) {
             self.call(message, self.state.current[from]);
@@ -395,6 +395,18 @@ impl<'a> Walker<'a, '_> {
             events.push(event);
         }
         self.start(message, Frame { component: consumer, events, ..Frame::default() });
+    }
+
+    /// Whether a dotted phrase such as `already done` goes back to the broker that has delivered, and ends there.
+    fn ends_delivery(&self, message @ Message { from, to, text, .. }: &Message) -> bool {
+        let is_phrase = text.contains(' ') && !has_word(text, "event publish produce enqueue");
+        let events = &self.frames[self.state.current[*from]].events;
+        message.is_dotted
+            && !message.is_async
+            && is_phrase
+            && !self.is_dead(message)
+            && events.iter().any(|event| event.component == *to)
+            && self.next_of(*to).is_none_or(|next| next.to == *to)
     }
 
     fn is_dead(&self, Message { to, text, .. }: &Message) -> bool {

@@ -16,7 +16,7 @@ pub enum Outcome {
 }
 
 const SUCCESSES: &str = "ok success successful successfully succeed succeeded valid found available accepted approved \
-                         authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack";
+                         authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack acknowledge";
 const OUTAGES: &str = "timeout timedout timesout down unavailable unreachable unresponsive unhealthy outage offline crash dberror \
                        crashes crashed noresponse noreply noanswer notrespond notresponding notreachable nothealthy databaseerror \
                        deadlineexceeded connectionrefused connectionlost networkerror circuitopen breakeropen nack 5xx";

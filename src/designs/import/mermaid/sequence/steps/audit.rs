@@ -11,13 +11,14 @@ use super::{Branch, Builder, Fragment, Frame, Item, LOOKAHEAD, Message, Node, Op
 use super::{messages, quoted};
 use crate::graph::{Act, Step, Target};
 use crate::kind::Kind;
-use crate::mermaid::sequence::calls::fork;
+use crate::mermaid::sequence::{calls::fork, wording::is_acknowledgement};
 
 /// The deepest nesting of calls and steps that is followed, which bounds the stack.
 const MAX_DEPTH: usize = 100;
 const OWN_LOAD: &str = "Nothing drawn starts these, so they run under a load of their own";
 const LEFT_OUT: &str = "The design does not send these messages as they are drawn";
 const SOLID: &str = "Solid arrows back to a caller that waits are taken for responses";
+const ACKNOWLEDGED: &str = "These messages to a broker are taken for acknowledgements";
 const SECOND: &str = "These messages follow a response, and are taken for a part of it";
 const EARLY: &str = "These calls are made earlier than they are drawn";
 const LATE: &str = "These calls are drawn after the response, but it waits for them";
@@ -210,6 +211,9 @@ impl<'a> Builder<'a> {
                 let is_plain = message.seems_response() || matches!(to, Kind::Load | Kind::Broker);
                 if from.is_service() && (is_second || !is_plain) {
                     self.note(if is_second { SECOND } else { SOLID }, self.cite(message));
+                }
+                if to == Kind::Broker && !is_acknowledgement(&message.text) {
+                    self.note(ACKNOWLEDGED, self.cite(message));
                 }
                 is_second = true;
             }

@@ -190,26 +190,6 @@ fn spacers_and_networks_are_left_out() {
 }
 
 #[test]
-fn a_solid_arrow_back_is_a_call_only_if_it_gets_a_response() {
-    let start = "sequenceDiagram\n Web->>API: order\n API->>Web: token\n";
-    assert!(has(start, &[]).remarks.concat().ends_with("responses: “token” (API → Web)"));
-    has(&format!("{start} Web-->>API: here"), &["on order: work 2..5ms web.token"]);
-}
-
-#[test]
-fn a_consumer_gets_the_event_that_it_names() {
-    let text = "sequenceDiagram\n API->>Queue: enqueue OrderPaid message\n API->>Queue: enqueue StockLow message\n \
-                Mail->>Queue: dequeue OrderPaid";
-    has(text, &["service mail on queue.order-paid"]);
-}
-
-#[test]
-fn a_webhook_is_sent_and_a_notification_is_no_response() {
-    let text = "sequenceDiagram\n User->>Web: buy\n Web->>API: pay\n API->>Stripe: charge\n Stripe->>API: webhook\n API->>User: e-mail";
-    assert!(has(text, &["send api.webhook"]).remarks.concat().contains("API → User"));
-}
-
-#[test]
 fn the_third_of_some_numbered_nodes_is_no_bucket() {
     has("graph LR\n S1[Cart] --> S2[Prices] --> S3[Stock]", &["service stock"]);
     has("graph LR\n api --> S3[Pictures]", &["store pictures"]);
@@ -316,12 +296,6 @@ fn a_consumer_does_not_get_its_own_events() {
     let design = has(text, &["on kafka.order-paid", "service pay"]).scenario;
     assert_eq!(design.matches("on kafka.").count(), 2, "{design}");
     assert!(design.contains("does not say which events"), "{design}");
-}
-
-#[test]
-fn a_call_after_the_response_of_its_branch_is_sent() {
-    let text = "sequenceDiagram\n User->>api: buy\n alt slow\n api-->>User: 202\n api->>pay: later\n else\n api->>pay: now\n end";
-    assert!(!has(text, &["send pay.later", "pay.now"]).scenario.contains("send pay.now"));
 }
 
 #[test]

@@ -243,6 +243,11 @@ const SHAPES: &str = "\
     Shop->>Pay: a|alt ok|Shop->>DB: save|else timeout|Shop->>Log: find duplicate|end => else log.find-duplicate return
     Queue->>Mail: job|Mail-->>Queue: seen before => !queue.seen => acknowledgements: “seen before”
     Queue->>Mail: job|alt new|Mail->>DB: save|else duplicate|Mail-->>Queue: Acknowledge|end => !reject
+    Shop->>Queue: enqueue OrderPaid message|Shop->>Queue: enqueue StockLow message|Mail->>Queue: dequeue OrderPaid => service mail on queue.order-paid
+    Shop->>API: pay|API->>Stripe: charge|Stripe->>API: webhook|API->>User: e-mail => send api.webhook => API → User
+    alt slow|Shop-->>User: 202|Shop->>Pay: later|else|Shop->>Pay: now|end => send pay.later => pay.now => !send pay.now
+    Shop->>API: order|API->>Shop: token => responses: “token” (API → Shop)
+    Shop->>API: order|API->>Shop: token|Shop-->>API: here => on order: shop.token
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

@@ -8,13 +8,18 @@ pub fn object(kind: &str, name: &str, rest: &str) -> String {
     format!("---\napiVersion: v1\nkind: {kind}\nmetadata: {{name: {name}}}\n{rest}\n")
 }
 
+/// An object with the fields of its `spec`.
+pub fn specified(kind: &str, name: &str, fields: &str) -> String {
+    object(kind, name, &format!("spec: {{{fields}}}"))
+}
+
 /// A Deployment with further fields of its `spec` and of its container, and its Service.
 pub fn app(name: &str, spec: &str, container: &str) -> String {
     let app = name.split(',').next().unwrap_or(name);
     let pod = format!("spec: {{containers: [{{name: main, {container}}}]}}");
     let template = format!("template: {{metadata: {{labels: {{app: {app}}}}}, {pod}}}");
-    object("Deployment", name, &format!("spec: {{{template}, {spec}}}"))
-        + &object("Service", name, &format!("spec: {{selector: {{app: {app}}}}}"))
+    specified("Deployment", name, &format!("{template}, {spec}"))
+        + &specified("Service", name, &format!("selector: {{app: {app}}}"))
 }
 
 pub fn calling(name: &str, key: &str, value: &str) -> String {
@@ -66,7 +71,7 @@ fn a_service_has_all_its_dns_names() {
 fn undeclared_hosts_become_guessed_blocks() {
     expect(&read(&[&calling("shop", "PAY_ADDR", "pay:8080")]), "service pay", "guess");
     expect(&read(&[&calling("shop", "DB_HOST", "orders")]), "store orders", "guess");
-    let rds = object("Service", "db", "spec: {type: ExternalName, externalName: x.example.com}");
+    let rds = specified("Service", "db", "type: ExternalName, externalName: x.example.com");
     expect(&read(&[&calling("shop", "DB_HOST", "db"), &rds]), "store db", "");
 }
 
@@ -114,7 +119,7 @@ fn a_list_counts_each_pod_once() {
 fn a_wide_selector_does_not_join_applications() {
     let apps =
         (app("web", "", "") + &app("api", "", "")).replace("labels: {", "labels: {of: shop, ");
-    let design = read(&[&apps, &object("Service", "metrics", "spec: {selector: {of: shop}}")]);
+    let design = read(&[&apps, &specified("Service", "metrics", "selector: {of: shop}")]);
     expect(&design, "service web", "!replicas");
     expect(&design, "service api", "!replicas");
 }
@@ -141,7 +146,7 @@ fn schedules_give_their_mean_interval() {
         ("0 3 * * 1", "24h"),
         ("*/0 x", "1h"),
     ] {
-        let job = object("CronJob", "report", &format!("spec: {{schedule: '{schedule}'}}"));
+        let job = specified("CronJob", "report", &format!("schedule: '{schedule}'"));
         expect(&read(&[&job, &app("web", "", "")]), "cron report-schedule", every);
     }
 }
@@ -152,16 +157,10 @@ fn autoscalers_have_the_defaults_of_kubernetes() {
         let spec = format!("spec: {{scaleTargetRef: {{name: web}}, maxReplicas: 9, {spec}}}");
         read(&[&app("web", "", ""), &object("HorizontalPodAutoscaler", "web", &spec)])
     };
-    expect(
-        &scaled(""),
-        "service web",
-        "autoscale=1..9 80% scale-up-min=0 scale-up-to=4 !cooldown !guess",
-    );
-    expect(
-        &scaled("minReplicas: 2, targetCPUUtilizationPercentage: 50"),
-        "service web",
-        "=2..9 50%",
-    );
+    let words = "autoscale=1..9 80% scale-up-min=0 scale-up-to=4 !cooldown !guess";
+    expect(&scaled(""), "service web", words);
+    let words = "=2..9 50%";
+    expect(&scaled("minReplicas: 2, targetCPUUtilizationPercentage: 50"), "service web", words);
     expect(&scaled("metrics: [{resource: {name: memory}}]"), "service web", "guess");
     let fast = "behavior: {scaleDown: {stabilizationWindowSeconds: 0}}, targetCPUUtilizationPercentage: 400";
     expect(&scaled(fast), "service web", "cooldown=1s 100% !scale-up");
@@ -172,18 +171,12 @@ fn the_life_cycle_comes_from_probes_hooks_and_the_strategy() {
     let pod =
         "readinessProbe: {initialDelaySeconds: 20}, lifecycle: {preStop: {sleep: {seconds: 90}}}";
     let design = read(&[&app("web", "replicas: 4, strategy: {type: Recreate}", pod)]);
-    expect(
-        &design,
-        "service web",
-        "start=20..30s drain=30s rollout=replace batch=100% !no-readiness",
-    );
+    let words = "start=20..30s drain=30s rollout=replace batch=100% !no-readiness";
+    expect(&design, "service web", words);
     expect(&design, "edge users -> web", "check=10s check-timeout=1s fall=3");
 
-    expect(
-        &read(&[&app("web", "replicas: 10", "")]),
-        "service web",
-        "batch=3 unavailable=2 !rollout",
-    );
+    let words = "batch=3 unavailable=2 !rollout";
+    expect(&read(&[&app("web", "replicas: 10", "")]), "service web", words);
     let in_place = "replicas: 10, strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 4}}";
     expect(&read(&[&app("web", in_place, "")]), "service web", "rollout=replace batch=4");
 }
@@ -192,24 +185,17 @@ fn the_life_cycle_comes_from_probes_hooks_and_the_strategy() {
 fn routes_of_the_mesh_are_policies_or_choices() {
     let apps = calling("web", "API_URL", "http://api") + &app("api", "", "") + &app("next", "", "");
     let routed = |rule: &str| {
-        let ingress = object("Ingress", "in", "spec: {defaultBackend: {service: {name: api}}}");
+        let ingress = specified("Ingress", "in", "defaultBackend: {service: {name: api}}");
         read(&[
             &apps,
             &ingress,
-            &object(
-                "VirtualService",
-                "api",
-                &format!("spec: {{hosts: [api], http: [{{{rule}}}]}}"),
-            ),
+            &specified("VirtualService", "api", &format!("hosts: [api], http: [{{{rule}}}]")),
         ])
     };
     let to_api = "route: [{destination: {host: api}}]";
     let design = routed(&format!("{to_api}, timeout: 1m30s"));
-    expect(
-        &design,
-        "edge web -> api",
-        "timeout=90s deadline=90s retries=2 retry-on=refused,overload",
-    );
+    let words = "timeout=90s deadline=90s retries=2 retry-on=refused,overload";
+    expect(&design, "edge web -> api", words);
     let on_errors = routed(&format!("{to_api}, retries: {{attempts: 1, retryOn: 'reset,500'}}"));
     expect(&on_errors, "edge web -> api", "retry-on=refused,reset,timeout,error");
     expect(&design, "edge ingress -> api", "!retries !deadline");
@@ -272,7 +258,7 @@ fn manifests_give_the_structure_and_a_trace_the_times() {
         app("basket", "replicas: 5", "env: [{name: OTEL_SERVICE_NAME, value: cart}]"),
         app("shipping", "replicas: 0", ""),
         object("VirtualService", "pay", route),
-        object("Ingress", "in", "spec: {defaultBackend: {service: {name: frontend}}}"),
+        specified("Ingress", "in", "defaultBackend: {service: {name: frontend}}"),
     ];
     let (alone, design) = (read(&[trace]), read(&[trace, &manifests.concat()]));
     expect(&design, "service frontend", "replicas=3");
@@ -317,10 +303,10 @@ fn a_frontend_calls_the_backend_that_nothing_else_reaches() {
 #[test]
 fn the_services_of_an_elected_primary_lead_to_its_stateful_set() {
     let pod = "{metadata: {labels: {app: pg}}, spec: {containers: [{name: pg, image: postgres}]}}";
-    let database = object("StatefulSet", "pg", &format!("spec: {{template: {pod}}}"))
-        + &object("Service", "pg", "spec: {ports: [{port: 5432}]}")
-        + &object("Service", "pg-config", "spec: {clusterIP: None}")
-        + &object("Service", "leader", "spec: {selector: {app: pg, role: primary}}");
+    let database = specified("StatefulSet", "pg", &format!("template: {pod}"))
+        + &specified("Service", "pg", "ports: [{port: 5432}]")
+        + &specified("Service", "pg-config", "clusterIP: None")
+        + &specified("Service", "leader", "selector: {app: pg, role: primary}");
     for host in ["pg", "leader"] {
         let design = read(&[&database, &calling("shop", "DB_HOST", host)]);
         expect(&design, "edge shop -> pg", "");
@@ -332,8 +318,7 @@ fn the_services_of_an_elected_primary_lead_to_its_stateful_set() {
 fn an_agent_on_each_machine_gets_no_requests() {
     let daemon = |ports: &str| {
         let pod = format!("{{volumes: [{{hostPath: {{path: /var}}}}], containers: [{{{ports}}}]}}");
-        let daemon =
-            object("DaemonSet", "gleaner", &format!("spec: {{template: {{spec: {pod}}}}}"));
+        let daemon = specified("DaemonSet", "gleaner", &format!("template: {{spec: {pod}}}"));
         read(&[&daemon, &app("shop", "", "")])
     };
     remarked(&daemon("name: a"), "an agent on each machine");

@@ -6,13 +6,13 @@ fn report(text: &str, diagram: Option<usize>) -> Result<Report, String> {
     super::imported(&[text], &Options { diagram, ..Options::default() })
 }
 
-/// Asserts that the design has these pieces in this order, apart from comments and indentation.
+/// Asserts that the design has these pieces in this order, apart from comments and indentation. `…` separates pieces too.
 #[track_caller]
 fn has(text: &str, pieces: &[&str]) -> Report {
     let report = report(text, None).expect("it is a diagram");
     let code = super::code(&super::unmarked(&report.scenario)).replace(";", "");
     let mut rest = &*code;
-    for piece in pieces {
+    for piece in pieces.iter().flat_map(|it| it.split(" … ")) {
         let found = rest.split_once(piece);
         rest = found.unwrap_or_else(|| panic!("no {piece} in\n{}", report.scenario)).1;
     }
@@ -50,25 +50,10 @@ fn kinds_come_from_whole_words() {
 
 #[test]
 fn all_forms_of_links_are_read() {
-    for link in [
-        "-->",
-        "---",
-        "==>",
-        "-.-",
-        "<-->",
-        "--o",
-        "x--x",
-        "---->",
-        "-- uses -->",
-        "-. uses .->",
-        "== \"uses -- it\" ==>",
-        "-->|\"uses|it\"|",
-        "L_a_b@-->",
-    ] {
-        let report = has(
-            &format!("graph TD;web {link} api;L_a_b@{{ animate: true }}"),
-            &["service web", "api.handle"],
-        );
+    let links = r#"-->,---,==>,-.-,<-->,--o,x--x,---->,-- uses -->,-. uses .->,== "uses -- it" ==>,-->|"uses|it"|,L_a_b@-->"#;
+    for link in links.split(',') {
+        let text = format!("graph TD;web {link} api;L_a_b@{{ animate: true }}");
+        let report = has(&text, &["service web", "api.handle"]);
         assert!(!report.remarks.iter().any(|it| it.contains("understood")), "{link}");
     }
     assert_eq!(names(&has("flowchart\n web e1@--> api\n e1@{ animate: true }", &[])), "web api");
@@ -98,16 +83,8 @@ fn a_line_that_is_not_understood_is_named_and_adds_nothing() {
 fn arrows_of_a_subgraph_apply_to_its_members() {
     let text = "graph LR\n web --> back\n subgraph back\n orders\n subgraph inner\n stock --> prices\n end\n end\n back --> data\n \
                 subgraph data [Databases]\n main\n end\n subgraph Legend\n x[Service]\n end";
-    let report = has(
-        text,
-        &[
-            "orders.handle stock.handle service orders",
-            "read main",
-            "prices.handle service prices",
-            "read main",
-            "store main",
-        ],
-    );
+    let pieces = "orders.handle stock.handle service orders … read main … prices.handle service prices … read main … store main";
+    let report = has(text, &[pieces]);
     assert_eq!(report.remarks, ["Left out, because it is a legend or a note: Service"]);
 }
 
@@ -150,19 +127,8 @@ fn c4_states_kinds() {
     let text = "C4Container\n title Shop\n Person(u, \"Buyer\")\n System_Boundary(s, \"Shop\") {\n Container(a, \"API\", \"Go, gRPC\")\n \
                 ContainerDb(d, \"Orders\")\n ContainerDb(c, \"Sessions\", $techn=\"Redis\")\n }\n System_Ext(m, \"Mail\")\n \
                 Rel_D(u, a, \"orders\")\n Rel_Back(m, a, \"Uses\")\n Rel(a, d,\n \"writes\")\n BiRel(c, a, \"Uses\")\n UpdateLayoutConfig($x=\"1\")";
-    let report = has(
-        text,
-        &[
-            "title Shop",
-            "load buyer",
-            "api.orders",
-            "mail.call",
-            "write orders",
-            "store orders",
-            "cache sessions",
-            "external mail",
-        ],
-    );
+    let pieces = "title Shop … load buyer … api.orders … mail.call … write orders … store orders … cache sessions … external mail";
+    let report = has(text, &[pieces]);
     assert_eq!((&*names(&report), report.remarks.len()), ("buyer api orders sessions mail", 0));
 }
 
@@ -175,10 +141,8 @@ fn a_junction_fans_out() {
 
 #[test]
 fn one_arrow_can_publish_and_consume() {
-    has(
-        "graph LR\n api -->|publishes and consumes| Kafka",
-        &["publish kafka.message", "on kafka.message"],
-    );
+    let text = "graph LR\n api -->|publishes and consumes| Kafka";
+    has(text, &["publish kafka.message", "on kafka.message"]);
 }
 
 #[test]
@@ -213,15 +177,8 @@ fn names_lose_types_and_ports_and_namesakes_get_their_ids() {
 #[test]
 fn labels_give_replicas_and_retries() {
     let text = "graph LR\n web[Web<br>×4] -->|REST, 3 retries| api[API<br>x64] -->|SQL, timeout 2s| db[(Orders<br>3 nodes)]";
-    let pieces = [
-        "web replicas=4",
-        "service api on",
-        "orders replicas=3",
-        "web -> api",
-        "retries=3",
-        "api -> orders",
-    ];
-    assert!(has(text, &pieces).scenario.contains("api -> orders timeout=2s"));
+    let pieces = "web replicas=4 … service api on … orders replicas=3 … web -> api … retries=3 … api -> orders";
+    assert!(has(text, &[pieces]).scenario.contains("api -> orders timeout=2s"));
 }
 
 #[test]
@@ -234,10 +191,8 @@ fn arrows_name_their_events() {
 
 #[test]
 fn a_store_is_only_read_if_a_label_says_so() {
-    has(
-        "graph LR\n api --> a[(Read-only copy)]\n api -->|читает| db",
-        &["read read-only-copy read db store"],
-    );
+    let text = "graph LR\n api --> a[(Read-only copy)]\n api -->|читает| db";
+    has(text, &["read read-only-copy read db store"]);
 }
 
 #[test]
@@ -282,10 +237,8 @@ fn links_and_groups_tell_kinds() {
     has("graph LR\n api -->|publish| Redis\n worker -->|consume jobs| Redis", &["broker redis"]);
     has("graph LR\n api --> s[Slack Web API]", &["external slack-web-api"]);
     has("graph LR\n subgraph API Gateway\n r[REST API]\n end\n r --> shop & mail", &["if 50%"]);
-    has(
-        "graph LR\n api -->|logs, metrics| sink\n api -->|Kafka| mail",
-        &["send sink.", "send mail."],
-    );
+    let text = "graph LR\n api -->|logs, metrics| sink\n api -->|Kafka| mail";
+    has(text, &["send sink.", "send mail."]);
     let text = "graph LR\n api --> db & p[External: Datadog] & h[Helm chart]\n db --- v[Persistent volume]";
     assert_eq!(has(text, &[]).parts.iter().filter(|it| it.kind == Kind::Omitted).count(), 3);
 }
@@ -340,10 +293,8 @@ fn a_gateway_checks_tokens_and_remembers_addresses() {
 fn schedulers_have_periods() {
     has("graph LR\n sweeper -->|every 30s| db", &["sweeper-schedule", "30s"]);
     has("graph LR\n Scheduler --> db", &["cron scheduler-schedule every 5s"]);
-    has(
-        "C4Container\n Container(a, \"Sweeper\", \"Go\", \"Runs every minute\")",
-        &["sweeper-schedule"],
-    );
+    let text = "C4Container\n Container(a, \"Sweeper\", \"Go\", \"Runs every minute\")";
+    has(text, &["sweeper-schedule"]);
 }
 
 #[test]
@@ -363,10 +314,8 @@ fn libraries_plans_ports_and_fields_are_not_taken_for_more() {
 
 #[test]
 fn an_external_database_is_a_store_and_a_lost_trigger_is_named() {
-    has(
-        "C4Container\n System_Ext(p, \"PostgreSQL\")\n Rel(api, p, \"Data storage\")",
-        &["read postgresql"],
-    );
+    let text = "C4Container\n System_Ext(p, \"PostgreSQL\")\n Rel(api, p, \"Data storage\")";
+    has(text, &["read postgresql"]);
     let text = "graph LR\n api --> b[(Bucket)] -->|triggers| resize";
     assert!(has(text, &[]).scenario.contains("do not start it"));
 }

@@ -1,6 +1,6 @@
 //! Tests of Istio, the Gateway API and Ingresses, against what their specifications say.
 
-use super::kubernetes::{app, calling, expect, object, read, remarked};
+use super::kubernetes::{app, calling, expect, object, read, remarked, specified};
 use crate::Imported;
 
 const TO_STOCK: &str = "route: [{destination: {host: stock}}]";
@@ -10,18 +10,14 @@ fn pods(name: &str, replicas: u16, labels: &str, container: &str) -> String {
     let template = format!(
         "{{metadata: {{labels: {{{labels}}}}}, spec: {{containers: [{{name: main, {container}}}]}}}}"
     );
-    object("Deployment", name, &format!("spec: {{replicas: {replicas}, template: {template}}}"))
+    specified("Deployment", name, &format!("replicas: {replicas}, template: {template}"))
 }
 
 /// A caller of an address, with further labels.
 fn client(name: &str, labels: &str, url: &str) -> String {
     let app = name.split(',').next().unwrap_or(name);
-    pods(
-        name,
-        1,
-        &format!("app: {app}, {labels}"),
-        &format!("env: [{{name: STOCK_URL, value: '{url}'}}]"),
-    )
+    let env = format!("env: [{{name: STOCK_URL, value: '{url}'}}]");
+    pods(name, 1, &format!("app: {app}, {labels}"), &env)
 }
 
 fn shop() -> String {
@@ -31,11 +27,7 @@ fn shop() -> String {
 /// The Service `stock` with its ports, and three Pods.
 fn stock(ports: &str) -> String {
     pods("stock", 3, "app: stock", "")
-        + &object(
-            "Service",
-            "stock",
-            &format!("spec: {{selector: {{app: stock}}, ports: [{ports}]}}"),
-        )
+        + &specified("Service", "stock", &format!("selector: {{app: stock}}, ports: [{ports}]"))
 }
 
 /// One Pod of v1 and three of v2 behind the Service `stock`, with their subsets.
@@ -44,24 +36,20 @@ fn versions() -> String {
                    {name: v2, labels: {version: v2}, trafficPolicy: {loadBalancer: {simple: RANDOM}}}]";
     pods("stock-v1", 1, "app: stock, version: v1", "")
         + &pods("stock-v2", 3, "app: stock, version: v2", "")
-        + &object("Service", "stock", "spec: {selector: {app: stock}}")
+        + &specified("Service", "stock", "selector: {app: stock}")
         + &rule(&format!("{subsets}, trafficPolicy: {{outlierDetection: {{}}}}"))
 }
 
 fn route(rules: &str) -> String {
-    object("VirtualService", "stock", &format!("spec: {{hosts: [stock], http: [{rules}]}}"))
+    specified("VirtualService", "stock", &format!("hosts: [stock], http: [{rules}]"))
 }
 
 fn rule(fields: &str) -> String {
-    object("DestinationRule", "stock", &format!("spec: {{host: stock, {fields}}}"))
+    specified("DestinationRule", "stock", &format!("host: stock, {fields}"))
 }
 
 fn http_route(rules: &str) -> String {
-    object(
-        "HTTPRoute",
-        "shop",
-        &format!("spec: {{parentRefs: [{{name: edge}}], rules: [{rules}]}}"),
-    )
+    specified("HTTPRoute", "shop", &format!("parentRefs: [{{name: edge}}], rules: [{rules}]"))
 }
 
 fn ingress(name: &str, annotations: &str, path: &str, service: &str) -> String {
@@ -138,10 +126,10 @@ fn a_trace_gives_its_times_to_the_version_with_most_requests() {
 #[test]
 fn a_route_of_the_gateway_api_may_be_for_a_mesh() {
     let rules = "rules: [{backendRefs: [{name: stock}], timeouts: {request: 3s}}]";
-    let route = object(
+    let route = specified(
         "HTTPRoute",
         "stock",
-        &format!("spec: {{parentRefs: [{{kind: Service, name: stock}}], {rules}}}"),
+        &format!("parentRefs: [{{kind: Service, name: stock}}], {rules}"),
     );
     for (labels, words) in [
         ("", "timeout=3s"),
@@ -156,11 +144,8 @@ fn a_route_of_the_gateway_api_may_be_for_a_mesh() {
 #[test]
 fn a_workload_selector_confines_a_rule_to_its_callers() {
     let own = "workloadSelector: {matchLabels: {app: reports}}, trafficPolicy: {connectionPool: {tcp: {maxConnections: 2}}}";
-    let general = object(
-        "DestinationRule",
-        "all",
-        "spec: {host: stock, trafficPolicy: {outlierDetection: {}}}",
-    );
+    let general =
+        specified("DestinationRule", "all", "host: stock, trafficPolicy: {outlierDetection: {}}");
     let design =
         read(&[&shop(), &client("reports", "", "http://stock"), &stock(""), &general, &rule(own)]);
     expect(&design, "edge reports -> stock", "pool=2 !eject");
@@ -177,14 +162,9 @@ fn a_rule_is_looked_up_by_namespace_and_host() {
     let apps = client("shop, namespace: web", "", "http://stock.depot")
         + &app("stock, namespace: depot", "", "");
     let limit = |namespace: &str, fields: &str, connections: u16| {
-        let policy = format!(
-            "trafficPolicy: {{connectionPool: {{tcp: {{maxConnections: {connections}}}}}}}"
-        );
-        object(
-            "DestinationRule",
-            &format!("r{connections}, namespace: {namespace}"),
-            &format!("spec: {{{fields}, {policy}}}"),
-        )
+        let pool = format!("connectionPool: {{tcp: {{maxConnections: {connections}}}}}");
+        let name = format!("r{connections}, namespace: {namespace}");
+        specified("DestinationRule", &name, &format!("{fields}, trafficPolicy: {{{pool}}}"))
     };
     let for_pods = |host: &str, app: &str| {
         limit("web", &format!("host: {host}, workloadSelector: {{matchLabels: {{app: {app}}}}}"), 5)
@@ -397,53 +377,37 @@ fn a_gateway_asks_its_authorization_server_first() {
 
 #[test]
 fn unknown_fields_are_named() {
-    let to_stock = "backendRefs: [{name: stock}]";
-    for (manifest, words) in [
-        (rule("trafficPolicy: {novelty: 1}"), "trafficPolicy.novelty in DestinationRule stock"),
-        (
-            rule(
-                "subsets: [{name: a, trafficPolicy: {portLevelSettings: [{connectionPool: {tcp: {connectTimeout: 1s}}}]}}]",
-            ),
-            "tcp.connectTimeout",
-        ),
-        (rule("trafficPolicy: {loadBalancer: {simple: PASSTHROUGH}}"), "loadBalancer.simple"),
-        (
-            route(&format!("{{{TO_STOCK}, mirror: {{host: shadow}}}}")),
-            "http.mirror in VirtualService stock",
-        ),
-        (route(&format!("{{{TO_STOCK}, timeout: soon}}")), "http.timeout"),
-        (
-            http_route(&format!(
-                "{{{to_stock}, filters: [{{type: ExtensionRef, extensionRef: {{name: x}}}}]}}"
-            )),
-            "filters.extensionRef",
-        ),
-        (
-            http_route(&format!("{{{to_stock}, sessionPersistence: {{idleTimeout: 1m}}}}")),
-            "idleTimeout",
-        ),
-        (
-            ingress("in", "example.com/novelty: on", "/", "stock"),
-            "example.com/novelty in Ingress in",
-        ),
-        (
-            object(
-                "Service",
-                "near",
-                "spec: {selector: {app: stock}, internalTrafficPolicy: Local}",
-            ),
-            "internalTrafficPolicy",
-        ),
-        (object("PeerAuthentication", "all", "spec: {mtls: {mode: STRICT}}"), "mtls.mode"),
-        (
-            ["a", "b", "c", "d"]
-                .map(|name| app(name, "", "resources: {limits: {cpu: 1}}"))
-                .concat(),
-            "containers.resources.limits in Deployment a and Deployment b and 2 more",
-        ),
-    ] {
-        remarked(&read(&[&stock(""), &manifest]), words);
-    }
+    let names = |manifest: &str, words| remarked(&read(&[&stock(""), manifest]), words);
+    let policy = |fields: &str| rule(&format!("trafficPolicy: {{{fields}}}"));
+    names(&policy("novelty: 1"), "trafficPolicy.novelty in DestinationRule stock");
+    names(&policy("loadBalancer: {simple: PASSTHROUGH}"), "loadBalancer.simple");
+    let port = "portLevelSettings: [{connectionPool: {tcp: {connectTimeout: 1s}}}]";
+    names(
+        &rule(&format!("subsets: [{{name: a, trafficPolicy: {{{port}}}}}]")),
+        "tcp.connectTimeout",
+    );
+
+    let routed = |fields: &str| route(&format!("{{{TO_STOCK}, {fields}}}"));
+    names(&routed("mirror: {host: shadow}"), "http.mirror in VirtualService stock");
+    names(&routed("timeout: soon"), "http.timeout");
+    let routed =
+        |fields: &str| http_route(&format!("{{backendRefs: [{{name: stock}}], {fields}}}"));
+    names(
+        &routed("filters: [{type: ExtensionRef, extensionRef: {name: x}}]"),
+        "filters.extensionRef",
+    );
+    names(&routed("sessionPersistence: {idleTimeout: 1m}"), "idleTimeout");
+
+    let annotated = ingress("in", "example.com/novelty: on", "/", "stock");
+    names(&annotated, "example.com/novelty in Ingress in");
+    let near = specified("Service", "near", "selector: {app: stock}, internalTrafficPolicy: Local");
+    names(&near, "internalTrafficPolicy");
+    names(&specified("PeerAuthentication", "all", "mtls: {mode: STRICT}"), "mtls.mode");
+    let apps = ["a", "b", "c", "d"].map(|name| app(name, "", "resources: {limits: {cpu: 1}}"));
+    names(
+        &apps.concat(),
+        "containers.resources.limits in Deployment a and Deployment b and 2 more",
+    );
 }
 
 #[test]

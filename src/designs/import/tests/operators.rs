@@ -1,19 +1,23 @@
 //! Tests of databases and brokers in Kubernetes: plain Pods, and the clusters of CloudNativePG and Strimzi.
 
-use super::kubernetes::{app, calling, expect, object, read, remarked};
+use super::kubernetes::{app, calling, expect, object, read, remarked, specified};
 
 fn postgres(spec: &str) -> String {
-    object("Cluster", "db", &format!("spec: {{{spec}}}")).replace("v1", "postgresql.cnpg.io/v1")
+    specified("Cluster", "db", spec).replace("v1", "postgresql.cnpg.io/v1")
 }
 
 fn strimzi(kind: &str, name: &str, spec: &str) -> String {
     let name = format!("{name}, labels: {{strimzi.io/cluster: events}}");
-    object(kind, &name, &format!("spec: {{{spec}}}")).replace("v1", "kafka.strimzi.io/v1")
+    specified(kind, &name, spec).replace("v1", "kafka.strimzi.io/v1")
 }
 
 #[test]
 fn pods_replicate_only_if_something_configures_it() {
     let config = object("ConfigMap", "setup", "data: {start.sh: pg_basebackup -h db-0.db}");
+    let called = |replicas: u16, container: &str| {
+        let db = app("db", &format!("replicas: {replicas}"), container);
+        read(&[&calling("shop", "DB_HOST", "db"), &db, &config])
+    };
     let factor = |factor: u16| {
         format!(
             "image: apache/kafka, env: [{{name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: '{factor}'}}]"
@@ -35,22 +39,10 @@ fn pods_replicate_only_if_something_configures_it() {
         (factor(3), "broker db", "replicas=3"),
         (factor(1), "broker db", "!replicas="),
     ] {
-        let design = read(&[
-            &calling("shop", "DB_HOST", "db"),
-            &app("db", "replicas: 3", &container),
-            &config,
-        ]);
-        expect(&design, start, words);
+        expect(&called(3, &container), start, words);
     }
-    let plain =
-        read(&[&calling("shop", "DB_HOST", "db"), &app("db", "replicas: 3", "image: postgres")]);
-    remarked(&plain, "the design has one node: Deployment db");
-    let patroni = app("db", "replicas: 2", "image: zalando/spilo");
-    expect(
-        &read(&[&calling("shop", "DB_HOST", "db"), &patroni]),
-        "store db",
-        "election=arbiter !manual",
-    );
+    remarked(&called(3, "image: postgres"), "the design has one node: Deployment db");
+    expect(&called(2, "image: zalando/spilo"), "store db", "election=arbiter !manual");
 }
 
 #[test]
@@ -92,9 +84,9 @@ fn cloudnativepg_makes_services_and_a_secret() {
     expect(&design, "store db", "reads=any");
     assert!(!design.scenario.contains("write db"), "{}", design.scenario);
 
-    let pooler = object("Pooler", "pool", "spec: {cluster: {name: db}}")
-        .replace("v1", "postgresql.cnpg.io/v1");
-    let listed = object("Service", "db-rw", "spec: {selector: {cnpg.io/cluster: db}}");
+    let pooler =
+        specified("Pooler", "pool", "cluster: {name: db}").replace("v1", "postgresql.cnpg.io/v1");
+    let listed = specified("Service", "db-rw", "selector: {cnpg.io/cluster: db}");
     let design = read(&[&calling("shop", "DB_HOST", "pool"), &cluster, &pooler, &listed]);
     assert_eq!(design.scenario.matches("\nstore ").count(), 1, "{}", design.scenario);
     remarked(&design, "Pooler pool");

@@ -1,8 +1,5 @@
 //! What OpenTelemetry's conventions say about resources, batches and databases.
 
-use super::{assert_phrases, sound};
-use crate::Options;
-
 /// A span. Times are in milliseconds, and attributes are written as `key=value`.
 #[derive(Clone, Copy, Default)]
 struct Span<'a> {
@@ -24,6 +21,18 @@ const SERVER: Span = Span {
     attributes: "",
     links: &[],
 };
+
+/// A short span below [`SERVER`]. Those with greater ids come later.
+fn child(id: u64, kind: u8, length: u64, attributes: &str) -> Span<'_> {
+    Span {
+        id,
+        parent: 1,
+        kind,
+        times: (2 * length * id, 2 * length * id + length),
+        attributes,
+        ..SERVER
+    }
+}
 
 /// Checks the import of thirty traces with these spans, ten a second.
 #[track_caller]
@@ -55,7 +64,7 @@ fn gives(spans: &[Span], phrases: &[&str]) {
             links.join(",")
         );
     }
-    assert_phrases(&sound(&text, &Options::default()), phrases);
+    super::gives(&text, phrases);
 }
 
 #[test]
@@ -84,38 +93,24 @@ fn instances_are_in_their_zones() {
             (1..).zip(&resources).map(|(id, resource)| Span { id, resource, ..SERVER }).collect();
         gives(&spans, phrases);
     };
+    let resources = &["eu-west-1a", "eu-west-1c"];
     zones(
-        &["eu-west-1a", "eu-west-1c"],
+        resources,
         &["region eu-west-1 zones=3", "replicas=2", "zone=eu-west-1a,eu-west-1c", "!other names"],
     );
-    zones(
-        &["us-east1-b host.name=a", "us-east1-b host.name=b"],
-        &["replicas=2", "zone=us-east1b", "us-east1-b is us-east1b"],
-    );
-    zones(
-        &["1 cloud.region=westeurope", "2 cloud.region=westeurope"],
-        &["zone=westeurope-a,westeurope-b"],
-    );
-    zones(
-        &["a cloud.region=north", "b cloud.region=south"],
-        &["are left out: north, south", "!zone="],
-    );
-    zones(
-        &["a deployment.environment.name=live", "a deployment.environment.name=test"],
-        &["one system here: live, test"],
-    );
+    let resources = &["us-east1-b host.name=a", "us-east1-b host.name=b"];
+    zones(resources, &["replicas=2", "zone=us-east1b", "us-east1-b is us-east1b"]);
+    let resources = &["1 cloud.region=westeurope", "2 cloud.region=westeurope"];
+    zones(resources, &["zone=westeurope-a,westeurope-b"]);
+    let resources = &["a cloud.region=north", "b cloud.region=south"];
+    zones(resources, &["are left out: north, south", "!zone="]);
+    let resources = &["a deployment.environment.name=live", "a deployment.environment.name=test"];
+    zones(resources, &["one system here: live, test"]);
 }
 
 #[test]
 fn every_link_of_a_batch_is_an_event() {
-    let publish = |id, attributes| Span {
-        id,
-        parent: 1,
-        kind: 4,
-        times: (2 * id, 2 * id + 1),
-        attributes,
-        ..SERVER
-    };
+    let publish = |id, attributes| child(id, 4, 1, attributes);
     let placed = "messaging.system=kafka messaging.destination.name=placed";
     let paid = "messaging.system=kafka messaging.destination.name=paid";
     let mail = Span {
@@ -129,15 +124,9 @@ fn every_link_of_a_batch_is_an_event() {
 
     let two_topics =
         [SERVER, publish(2, placed), publish(3, paid), Span { links: &[2, 3], ..mail }];
-    gives(
-        &two_topics,
-        &[
-            "on kafka.placed: work 12ms",
-            "on kafka.paid: work 12ms",
-            "process batches",
-            "like=kafka",
-        ],
-    );
+    let phrases =
+        ["on kafka.placed: work 12ms", "on kafka.paid: work 12ms", "process batches", "like=kafka"];
+    gives(&two_topics, &phrases);
 
     // One write for three messages.
     let attributes = "db.system.name=mysql db.namespace=outbox db.operation.name=INSERT";
@@ -149,14 +138,10 @@ fn every_link_of_a_batch_is_an_event() {
 
     let single = Span { parent: 2, links: &[2, 77], ..mail };
     gives(&[SERVER, publish(2, placed), single], &["on kafka.placed: work 24ms", "!batches"]);
-    gives(
-        &[SERVER, publish(2, "messaging.system=kafka messaging.batch.message_count=5")],
-        &["publish batches"],
-    );
-    gives(
-        &[SERVER, Span { kind: 2, attributes: "", links: &[1], ..mail }],
-        &["which is no call here: mail"],
-    );
+    let spans = &[SERVER, publish(2, "messaging.system=kafka messaging.batch.message_count=5")];
+    gives(spans, &["publish batches"]);
+    let spans = &[SERVER, Span { kind: 2, attributes: "", links: &[1], ..mail }];
+    gives(spans, &["which is no call here: mail"]);
 }
 
 #[test]
@@ -165,15 +150,7 @@ fn databases_on_one_server_are_one_store() {
         let attributes = [("orders", first), ("stock", second)].map(|(name, server)| {
             format!("db.system.name=postgresql db.namespace={name} server.address={server}")
         });
-        let query = |id: u64, attributes| Span {
-            id,
-            parent: 1,
-            kind: 3,
-            times: (4 * id, 4 * id + 2),
-            attributes,
-            ..SERVER
-        };
-        gives(&[SERVER, query(2, &attributes[0]), query(3, &attributes[1])], phrases);
+        gives(&[SERVER, child(2, 3, 2, &attributes[0]), child(3, 3, 2, &attributes[1])], phrases);
     };
     let (shared, apart) = (
         ["one server for the databases orders, stock", "!store orders"],

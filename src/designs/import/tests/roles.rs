@@ -58,10 +58,8 @@ fn redis_is_the_queue_of_a_worker() {
         let arrows = format!("users --> shop --> jobs[Redis]\n{arrows}");
         flowchart_gives(&arrows, &["on redis.message", "!-users"]);
     }
-    flowchart_gives(
-        "User --> Shop --> R[\"Redis<br/>(cache and jobs)\"] --> Worker",
-        &["on redis.message"],
-    );
+    let lines = "User --> Shop --> R[\"Redis<br/>(cache and jobs)\"] --> Worker";
+    flowchart_gives(lines, &["on redis.message"]);
 }
 
 #[test]
@@ -80,10 +78,8 @@ fn a_cache_stays_one_if_the_worker_gets_its_work_elsewhere() {
     let memcached = Container("fast", "memcached", "", false, "");
     both_give(&[shop("A_HOST=fast"), worker("worker", "A_HOST=fast"), memcached], &["cache fast"]);
 
-    flowchart_gives(
-        "User --> Shop --> Kafka --> Worker --> Redis\nShop --> Redis",
-        &["cache redis"],
-    );
+    let lines = "User --> Shop --> Kafka --> Worker --> Redis\nShop --> Redis";
+    flowchart_gives(lines, &["cache redis"]);
     flowchart_gives("User --> Shop --> Worker --> Redis\nShop --> Redis", &["cache redis"]);
 
     let options = Options { kinds: vec![("redis".into(), Kind::Cache)], ..Options::default() };
@@ -121,10 +117,8 @@ fn workers_of_one_queue_compete_and_subscribers_of_a_topic_do_not() {
         &["on bus.message:", "!group="],
     );
 
-    flowchart_gives(
-        "User --> Shop --> q[Job Queue] --> a[Mail Worker] & b[PDF Worker]",
-        &["group=workers"],
-    );
+    let lines = "User --> Shop --> q[Job Queue] --> a[Mail Worker] & b[PDF Worker]";
+    flowchart_gives(lines, &["group=workers"]);
     flowchart_gives("User --> Shop --> Kafka --> a[Service A] & b[Service B]", &["!group="]);
 }
 
@@ -193,10 +187,8 @@ fn an_address_is_a_call_or_is_named_in_a_remark() {
         Container("docs", "b", "", false, ""),
     ];
     both_give(&declared, &["edge shop -> docs"]);
-    flowchart_gives(
-        "User --> Shop -->|links to| Blog\nUser --> Blog",
-        &["!edge shop -> blog", "Shop → Blog"],
-    );
+    let lines = "User --> Shop -->|links to| Blog\nUser --> Blog";
+    flowchart_gives(lines, &["!edge shop -> blog", "Shop → Blog"]);
 }
 
 #[test]
@@ -273,18 +265,14 @@ fn products_get_their_profiles() {
         &[Container("shop", "a", "", true, "A_URL=mysql://a.rds.example.org/a")],
         &["!like="],
     );
-    flowchart_gives(
-        "Shop --> a[(PostgreSQL)] & Kafka & b[(Orders)]",
-        &["like=postgres", "like=kafka", "store orders  #"],
-    );
+    let lines = "Shop --> a[(PostgreSQL)] & Kafka & b[(Orders)]";
+    flowchart_gives(lines, &["like=postgres", "like=kafka", "store orders  #"]);
 }
 
 #[test]
 fn a_topic_and_its_queue_are_no_replicas() {
-    flowchart_gives(
-        "Shop --> t[Order Topic] --> q[Mail Queue] --> Mailer",
-        &["broker order-topic", "!replicas="],
-    );
+    let lines = "Shop --> t[Order Topic] --> q[Mail Queue] --> Mailer";
+    flowchart_gives(lines, &["broker order-topic", "!replicas="]);
 }
 
 #[test]

@@ -77,18 +77,12 @@ fn odd_spans_are_neither_dropped_nor_changed_without_a_word() {
     gives("1 0 - get 2 0 2000", &["all spans that name no service"]);
     gives("1 0 web get 2 0 2000\n1 0 web put 2 0 2000", &["on get", "on put"]);
     gives("1 0 web get 2 0 9000\n2 1 database SELECT 2 1000 5000", &["read database"]);
-    gives(
-        "1 0 web get 2 0 9000\n2 1 web out 4 1000 5000\n3 2 mail post 3 2000 3000",
-        &["send mail"],
-    );
-    gives(
-        "1 0 web get 2 0 9000\n2 1 web a 3 100 5000 error=true\n3 2 web b 3 200 4000",
-        &["failed in 1"],
-    );
-    gives(
-        "1 0 web get 2 0 9000\n2 1 web a 3 100 5000\n3 2 web b 2 200 4000",
-        &["cannot call itself"],
-    );
+    let lines = "1 0 web get 2 0 9000\n2 1 web out 4 1000 5000\n3 2 mail post 3 2000 3000";
+    gives(lines, &["send mail"]);
+    let lines = "1 0 web get 2 0 9000\n2 1 web a 3 100 5000 error=true\n3 2 web b 3 200 4000";
+    gives(lines, &["failed in 1"]);
+    let lines = "1 0 web get 2 0 9000\n2 1 web a 3 100 5000\n3 2 web b 2 200 4000";
+    gives(lines, &["cannot call itself"]);
     let idle = r#"{"resource":{"attributes":{"service.name":"spare"}}}"#;
     assert_gives(&[trace(0, "1 0 web get 2 0 900") + idle], &["have no spans: spare"]);
 }

@@ -248,6 +248,7 @@ const SHAPES: &str = "\
     alt slow|Shop-->>User: 202|Shop->>Pay: later|else|Shop->>Pay: now|end => send pay.later => pay.now => !send pay.now
     Shop->>API: order|API->>Shop: token => responses: “token” (API → Shop)
     Shop->>API: order|API->>Shop: token|Shop-->>API: here => on order: shop.token
+    Queue->>Mail: job|alt new|Mail->>DB: save|else duplicate|Mail-->>Queue: already done|end => return if 5% write db
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

@@ -22,6 +22,7 @@ use crate::graph::{Act, Graph, Step, Target, fails, visit};
 use crate::mermaid::sequence::calls::Node;
 use crate::mermaid::sequence::wording::{self, Outcome};
 use crate::mermaid::sequence::{Branch, Fragment, Message, Operator, messages};
+use crate::words::has_word;
 
 /// The percentage of the requests that take an exceptional branch by chance.
 const EXCEPTIONS: u32 = 5;
@@ -395,10 +396,17 @@ impl<'a> Builder<'a> {
         };
         let usual = lanes.iter().filter(|lane| is_usual(lane)).count() + usize::from(is_optional);
         let all_respond = !is_optional && lanes.iter().all(|lane| response(lane.nodes).is_some());
+        let is_acknowledged = |message: &Message| {
+            let is_to_broker = scope.frame.events.iter().any(|event| event.component == message.to);
+            is_to_broker
+                && message.outcome() < Some(Outcome::Error)
+                && !has_word(&message.text, "reject")
+        };
         let exit = |lane: &Lane| match response(lane.nodes) {
             Some(message)
                 if lane.outcome != Outcome::Success
-                    && message.outcome() != Some(Outcome::Success) =>
+                    && message.outcome() != Some(Outcome::Success)
+                    && !is_acknowledged(message) =>
             {
                 Some(if scope.is_handler && lane.outcome >= Outcome::Error {
                     Act::Fail

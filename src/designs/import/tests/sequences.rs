@@ -170,6 +170,11 @@ fn a_consumer_fails_only_if_it_asks_for_the_event_again() {
 }
 
 #[test]
+fn a_client_that_gets_a_response_has_asked() {
+    drawn("Shop->>DB: load|Shop-->>Client: 200", &["do shop.handle", "request is added", "!send"]);
+}
+
+#[test]
 fn each_flow_has_a_load() {
     drawn(
         "Kafka->>Pay: OrderPlaced|Pay->>Kafka: PaymentMade|Kafka->>Pay: OrderCancelled|loop every 2s|Sweeper->>DB: delete|end",

@@ -28,7 +28,7 @@ const IGNORED: &str = "note activate deactivate autonumber destroy link links pr
 const COLOURS: &str =
     "transparent aqua blue green red yellow orange purple pink gray grey white black";
 
-#[derive(PartialEq)]
+#[derive(Default, PartialEq)]
 struct Message {
     from: usize,
     to: usize,

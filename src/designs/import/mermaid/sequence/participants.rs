@@ -11,7 +11,8 @@ use crate::names::{has_word_prefix, split};
 use crate::words::has_word;
 
 /// Corrects the kinds that names suggest, where the messages contradict them.
-pub fn revise(graph: &mut Graph, items: &mut [Item]) {
+pub fn revise(graph: &mut Graph, items: &mut Vec<Item>) {
+    add_request(graph, items);
     for at in 0..graph.components.len() {
         find_queue(graph, items, at);
     }
@@ -70,6 +71,21 @@ pub fn revise(graph: &mut Graph, items: &mut [Item]) {
                 Guess::new(kind, format!("{} calls it", graph.components[from].title()));
         }
     }
+}
+
+/// A diagram may begin inside a service, and show its client only with the response.
+fn add_request(graph: &mut Graph, items: &mut Vec<Item>) -> Option<()> {
+    let entry = messages(items).next().filter(|it| graph.kind(it.from).is_service())?.from;
+    let is_client = |at: usize| {
+        graph.kind(at) == Kind::Load || has_word(&graph.components[at].title(), "client")
+    };
+    let first = messages(items).find(|it| is_client(it.from) || is_client(it.to))?;
+    let is_answered = first.from == entry && first.is_dotted && wording::is_response(&first.text);
+    let from = is_answered.then_some(first.to)?;
+    let [client, service] = [from, entry].map(|at| graph.components[at].title());
+    graph.remark(format!("{client} gets a response from {service}, so its request is added"));
+    items.insert(0, Item::Message(Message { from, to: entry, ..Message::default() }));
+    Some(())
 }
 
 /// Makes a broker of what is used as a queue. A cache may hold other values too; anything else must be only a queue.

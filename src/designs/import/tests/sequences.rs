@@ -265,8 +265,9 @@ fn each_shape_is_modelled_or_named_in_a_remark() {
 
 fn statement() -> impl Strategy<Value = String> {
     let words = |list: &'static str| select(Vec::from_iter(list.split('|')));
-    let participant = || words("User|Web|Shop|Shop|Pay|Pay|Stripe|DB|Redis|Kafka|Grafana");
-    let text = words("get|save|ok|error|404|503|refund|timeout 100ms|ack|consume|");
+    let participant = || words("User|Web|Shop|Shop|Pay|Pay|Stripe|DB|Redis|Kafka|SQS|Grafana");
+    let text =
+        words("get|save|ok|error|404|503|refund|timeout 100ms|ack|consume|enqueue|retry it|");
     let message = (participant(), words("->>|->>|-->>|-)|--x"), participant(), text);
     let fragment = (
         words("alt|alt|opt|else|else|loop|par|break|critical"),

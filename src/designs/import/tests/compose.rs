@@ -95,10 +95,8 @@ fn referenced_files_are_read_from_their_own_folders() {
     ];
     for given in [1, 2] {
         let report = with(&files, given);
-        assert_eq!(
-            (callees(&report, "web"), kind(&report, "main")),
-            ("main other".into(), Kind::Store)
-        );
+        assert_eq!(callees(&report, "web"), "main other");
+        assert_eq!(kind(&report, "main"), Kind::Store);
         assert!(remarks(&report, "p/gone.yml"), "{report:?}");
     }
 }
@@ -118,10 +116,8 @@ fn cycles_and_empty_projects_are_refused() {
 
 #[test]
 fn profiles_and_replicas_decide_what_runs() {
-    let files = [(
-        "a.yml",
-        "services:\n  web: {build: .}\n  old: {build: ., scale: 0}\n  beta: {build: ., profiles: [new]}",
-    )];
+    let text = "services:\n  web: {build: .}\n  old: {build: ., scale: 0}\n  beta: {build: ., profiles: [new]}";
+    let files = [("a.yml", text)];
     let report = with(&files, 1);
     assert_eq!(["old", "beta"].map(|it| kind(&report, it)), [Kind::Omitted; 2]);
     assert_eq!(report.profiles, ["new"]);
@@ -194,10 +190,7 @@ fn workers_jobs_proxies_and_clusters_have_their_roles() {
   kafka1: {image: apache/kafka}
   kafka2: {image: apache/kafka}",
     );
-    assert_eq!(
-        (callees(&report, "edge"), callees(&report, "web")),
-        ("web".into(), "db kafka1 redis".into())
-    );
+    assert_eq!(["edge", "web"].map(|it| callees(&report, it)), ["web", "db kafka1 redis"]);
     assert_phrases(&report, &["on redis.message", "stands for: kafka1, kafka2"]);
     assert!(remarks(&report, "order the start: web → edge, jobs → web"), "{report:?}");
 }
@@ -231,11 +224,8 @@ fn proxies_find_their_backends_in_configurations_and_labels() {
         labelled("nginxproxy/nginx-proxy", "environment: {VIRTUAL_HOST: shop.example.org}"),
         labelled("lucaslorentz/caddy-docker-proxy", "labels: {caddy: shop.example.org}"),
     ] {
-        assert_eq!(
-            callees(&with(&[("compose.yml", &file), ("site.conf", config)], 1), "front"),
-            "shop",
-            "{file}"
-        );
+        let report = with(&[("compose.yml", &file), ("site.conf", config)], 1);
+        assert_eq!(callees(&report, "front"), "shop", "{file}");
     }
 }
 

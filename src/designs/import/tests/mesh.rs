@@ -151,10 +151,8 @@ fn a_workload_selector_confines_a_rule_to_its_callers() {
     expect(&design, "edge reports -> stock", "pool=2 !eject");
     expect(&design, "edge shop -> stock", "!pool eject=5");
 
-    remarked(
-        &read(&[&shop(), &stock(""), &rule(own)]),
-        "no call in the design: DestinationRule stock",
-    );
+    let design = read(&[&shop(), &stock(""), &rule(own)]);
+    remarked(&design, "no call in the design: DestinationRule stock");
 }
 
 #[test]
@@ -360,14 +358,10 @@ fn a_gateway_asks_its_authorization_server_first() {
     let guarded = |url: &str| {
         ingress("in", &format!("nginx.ingress.kubernetes.io/auth-url: '{url}'"), "/", "stock")
     };
-    has(
-        &read(&[&apps, &guarded("http://auth.default.svc.cluster.local/check")]),
-        &["auth.authorize; stock.handle"],
-    );
-    has(
-        &read(&[&stock(""), &guarded("https://sso.example.org/check")]),
-        &["external sso-example-org", "sso-example-org.authorize"],
-    );
+    let design = read(&[&apps, &guarded("http://auth.default.svc.cluster.local/check")]);
+    has(&design, &["auth.authorize; stock.handle"]);
+    let design = read(&[&stock(""), &guarded("https://sso.example.org/check")]);
+    has(&design, &["external sso-example-org", "sso-example-org.authorize"]);
     for url in ["https://$host/oauth2/auth", "https://shop.example.com/oauth2/auth"] {
         let design = read(&[&apps, &guarded(url), &ingress("login", "", "/oauth2", "auth")]);
         has(&design, &["auth.authorize if 50%", "auth.handle"]);

@@ -67,14 +67,11 @@ fn a_cache_stays_one_if_the_worker_gets_its_work_elsewhere() {
     let cache = || Container("redis", "redis", "", false, "");
     let worker = |name, variables| Container(name, "acme/other", "", true, variables);
     let shop = |variables| Container("shop", "acme/shop", "", true, variables);
-    both_give(
-        &[shop("PDF_URL=http://pdf-worker"), worker("pdf-worker", "REDIS_HOST=redis"), cache()],
-        &["cache redis"],
-    );
-    both_give(
-        &[shop("REDIS_HOST=redis"), worker("worker-api", "REDIS_HOST=redis"), cache()],
-        &["cache redis"],
-    );
+    for (address, name) in
+        [("PDF_URL=http://pdf-worker", "pdf-worker"), ("REDIS_HOST=redis", "worker-api")]
+    {
+        both_give(&[shop(address), worker(name, "REDIS_HOST=redis"), cache()], &["cache redis"]);
+    }
     let memcached = Container("fast", "memcached", "", false, "");
     both_give(&[shop("A_HOST=fast"), worker("worker", "A_HOST=fast"), memcached], &["cache fast"]);
 
@@ -200,11 +197,8 @@ fn a_password_is_no_host() {
         ("jdbc:sqlserver://db:1433;user=sa;password=p@ss", "db"),
     ] {
         let found = crate::container::addresses("DATABASE_URL", value);
-        assert_eq!(
-            Vec::from_iter(found.iter().map(|address| &*address.host)).join(" "),
-            hosts,
-            "{value}"
-        );
+        let found = Vec::from_iter(found.iter().map(|address| &*address.host));
+        assert_eq!(found.join(" "), hosts, "{value}");
     }
 }
 
@@ -257,14 +251,9 @@ fn products_get_their_profiles() {
         gives(other, "", &["!like="]);
     }
 
-    both_give(
-        &[Container("shop", "a", "", true, "A_URL=mysql://far.example.org/a")],
-        &["like=mysql"],
-    );
-    both_give(
-        &[Container("shop", "a", "", true, "A_URL=mysql://a.rds.example.org/a")],
-        &["!like="],
-    );
+    let remote = |variable| [Container("shop", "a", "", true, variable)];
+    both_give(&remote("A_URL=mysql://far.example.org/a"), &["like=mysql"]);
+    both_give(&remote("A_URL=mysql://a.rds.example.org/a"), &["!like="]);
     let lines = "Shop --> a[(PostgreSQL)] & Kafka & b[(Orders)]";
     flowchart_gives(lines, &["like=postgres", "like=kafka", "store orders  #"]);
 }

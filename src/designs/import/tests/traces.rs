@@ -76,13 +76,7 @@ impl Shop {
             ("db.name", "orders"),
             ("db.statement", "INSERT INTO orders"),
         ];
-        self.span(
-            (trace, api),
-            "api",
-            ("INSERT orders", 3),
-            (answered, answered + write + 1_000),
-            &database,
-        );
+        self.span((trace, api), "api", ("INSERT orders", 3), (answered, end), &database);
         let topic =
             [("messaging.system", "kafka"), ("messaging.destination.name", "orders-placed")];
         let sent =
@@ -259,10 +253,8 @@ fn zipkin_shares_an_id_between_client_and_server() {
         span(query, "CLIENT", "cart", 4_000, 9_000, r#","remoteEndpoint":{"serviceName":"mysql"}"#),
     ];
     let text = import(&format!("[[{}]]", spans.join(","))).expect("it is a trace").scenario;
-    assert!(
-        text.contains("work 8ms; cart.get") && text.contains("work 11ms; read mysql"),
-        "{text}"
-    );
+    assert!(text.contains("work 8ms; cart.get"), "{text}");
+    assert!(text.contains("work 11ms; read mysql"), "{text}");
     let old = span(call, "", "web", 1, 1, r#","binaryAnnotations":[]"#);
     assert!(import(&format!("[{old}]")).is_err_and(|it| it.contains("Zipkin's format v1")));
 }

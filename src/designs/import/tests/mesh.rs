@@ -1,6 +1,6 @@
 //! Tests of Istio, the Gateway API and Ingresses, against what their specifications say.
 
-use super::kubernetes::{app, calling, expect, object, read, remarked};
+use super::kubernetes::{app, calling, expect, object, read, remarked, specified};
 use crate::Imported;
 
 const TO_STOCK: &str = "route: [{destination: {host: stock}}]";
@@ -10,18 +10,14 @@ fn pods(name: &str, replicas: u16, labels: &str, container: &str) -> String {
     let template = format!(
         "{{metadata: {{labels: {{{labels}}}}}, spec: {{containers: [{{name: main, {container}}}]}}}}"
     );
-    object("Deployment", name, &format!("spec: {{replicas: {replicas}, template: {template}}}"))
+    specified("Deployment", name, &format!("replicas: {replicas}, template: {template}"))
 }
 
 /// A caller of an address, with further labels.
 fn client(name: &str, labels: &str, url: &str) -> String {
     let app = name.split(',').next().unwrap_or(name);
-    pods(
-        name,
-        1,
-        &format!("app: {app}, {labels}"),
-        &format!("env: [{{name: STOCK_URL, value: '{url}'}}]"),
-    )
+    let env = format!("env: [{{name: STOCK_URL, value: '{url}'}}]");
+    pods(name, 1, &format!("app: {app}, {labels}"), &env)
 }
 
 fn shop() -> String {
@@ -31,11 +27,7 @@ fn shop() -> String {
 /// The Service `stock` with its ports, and three Pods.
 fn stock(ports: &str) -> String {
     pods("stock", 3, "app: stock", "")
-        + &object(
-            "Service",
-            "stock",
-            &format!("spec: {{selector: {{app: stock}}, ports: [{ports}]}}"),
-        )
+        + &specified("Service", "stock", &format!("selector: {{app: stock}}, ports: [{ports}]"))
 }
 
 /// One Pod of v1 and three of v2 behind the Service `stock`, with their subsets.
@@ -44,24 +36,20 @@ fn versions() -> String {
                    {name: v2, labels: {version: v2}, trafficPolicy: {loadBalancer: {simple: RANDOM}}}]";
     pods("stock-v1", 1, "app: stock, version: v1", "")
         + &pods("stock-v2", 3, "app: stock, version: v2", "")
-        + &object("Service", "stock", "spec: {selector: {app: stock}}")
+        + &specified("Service", "stock", "selector: {app: stock}")
         + &rule(&format!("{subsets}, trafficPolicy: {{outlierDetection: {{}}}}"))
 }
 
 fn route(rules: &str) -> String {
-    object("VirtualService", "stock", &format!("spec: {{hosts: [stock], http: [{rules}]}}"))
+    specified("VirtualService", "stock", &format!("hosts: [stock], http: [{rules}]"))
 }
 
 fn rule(fields: &str) -> String {
-    object("DestinationRule", "stock", &format!("spec: {{host: stock, {fields}}}"))
+    specified("DestinationRule", "stock", &format!("host: stock, {fields}"))
 }
 
 fn http_route(rules: &str) -> String {
-    object(
-        "HTTPRoute",
-        "shop",
-        &format!("spec: {{parentRefs: [{{name: edge}}], rules: [{rules}]}}"),
-    )
+    specified("HTTPRoute", "shop", &format!("parentRefs: [{{name: edge}}], rules: [{rules}]"))
 }
 
 fn ingress(name: &str, annotations: &str, path: &str, service: &str) -> String {
@@ -70,19 +58,21 @@ fn ingress(name: &str, annotations: &str, path: &str, service: &str) -> String {
     object("Ingress", &format!("{name}, annotations: {{{annotations}}}"), &spec)
 }
 
+/// Asserts that the edge from the shop to the stock has some [words](expect), and returns the design.
+#[track_caller]
+fn edge_has(manifests: &[&str], words: &str) -> Imported {
+    let design = read(manifests);
+    expect(&design, "edge shop -> stock", words);
+    design
+}
+
 /// Asserts that the design has each text, or lacks those that begin with `!`. Comments and line breaks do not count.
 #[track_caller]
 fn has(design: &Imported, texts: &[&str]) {
-    let code = design.scenario.lines().filter_map(|line| line.split('#').next());
-    let code = Vec::from_iter(code.flat_map(str::split_whitespace)).join(" ");
+    let code = super::code(&design.scenario);
     for text in texts {
-        let lacking = text.strip_prefix('!');
-        assert_eq!(
-            code.contains(lacking.unwrap_or(text)),
-            lacking.is_none(),
-            "{text}: {}",
-            design.scenario
-        );
+        let has = code.contains(text.trim_start_matches('!'));
+        assert!(has != text.starts_with('!'), "{text}: {}", design.scenario);
     }
 }
 
@@ -136,10 +126,10 @@ fn a_trace_gives_its_times_to_the_version_with_most_requests() {
 #[test]
 fn a_route_of_the_gateway_api_may_be_for_a_mesh() {
     let rules = "rules: [{backendRefs: [{name: stock}], timeouts: {request: 3s}}]";
-    let route = object(
+    let route = specified(
         "HTTPRoute",
         "stock",
-        &format!("spec: {{parentRefs: [{{kind: Service, name: stock}}], {rules}}}"),
+        &format!("parentRefs: [{{kind: Service, name: stock}}], {rules}"),
     );
     for (labels, words) in [
         ("", "timeout=3s"),
@@ -147,27 +137,22 @@ fn a_route_of_the_gateway_api_may_be_for_a_mesh() {
         ("istio.io/dataplane-mode: ambient", "!3s"),
     ] {
         let namespace = object("Namespace", &format!("default, labels: {{{labels}}}"), "");
-        expect(&read(&[&namespace, &shop(), &stock(""), &route]), "edge shop -> stock", words);
+        edge_has(&[&namespace, &shop(), &stock(""), &route], words);
     }
 }
 
 #[test]
 fn a_workload_selector_confines_a_rule_to_its_callers() {
     let own = "workloadSelector: {matchLabels: {app: reports}}, trafficPolicy: {connectionPool: {tcp: {maxConnections: 2}}}";
-    let general = object(
-        "DestinationRule",
-        "all",
-        "spec: {host: stock, trafficPolicy: {outlierDetection: {}}}",
-    );
+    let general =
+        specified("DestinationRule", "all", "host: stock, trafficPolicy: {outlierDetection: {}}");
     let design =
         read(&[&shop(), &client("reports", "", "http://stock"), &stock(""), &general, &rule(own)]);
     expect(&design, "edge reports -> stock", "pool=2 !eject");
     expect(&design, "edge shop -> stock", "!pool eject=5");
 
-    remarked(
-        &read(&[&shop(), &stock(""), &rule(own)]),
-        "no call in the design: DestinationRule stock",
-    );
+    let design = read(&[&shop(), &stock(""), &rule(own)]);
+    remarked(&design, "no call in the design: DestinationRule stock");
 }
 
 #[test]
@@ -175,14 +160,9 @@ fn a_rule_is_looked_up_by_namespace_and_host() {
     let apps = client("shop, namespace: web", "", "http://stock.depot")
         + &app("stock, namespace: depot", "", "");
     let limit = |namespace: &str, fields: &str, connections: u16| {
-        let policy = format!(
-            "trafficPolicy: {{connectionPool: {{tcp: {{maxConnections: {connections}}}}}}}"
-        );
-        object(
-            "DestinationRule",
-            &format!("r{connections}, namespace: {namespace}"),
-            &format!("spec: {{{fields}, {policy}}}"),
-        )
+        let pool = format!("connectionPool: {{tcp: {{maxConnections: {connections}}}}}");
+        let name = format!("r{connections}, namespace: {namespace}");
+        specified("DestinationRule", &name, &format!("{fields}, trafficPolicy: {{{pool}}}"))
     };
     let for_pods = |host: &str, app: &str| {
         limit("web", &format!("host: {host}, workloadSelector: {{matchLabels: {{app: {app}}}}}"), 5)
@@ -201,7 +181,7 @@ fn a_rule_is_looked_up_by_namespace_and_host() {
         (for_pods("'*.local'", "shop") + &limit("web", "host: stock.depot.svc", 3), "pool=3"),
         (for_pods("stock.depot.svc", "other") + &limit("depot", "host: stock", 2), "!pool"),
     ] {
-        expect(&read(&[&apps, &rules]), "edge shop -> stock", words);
+        edge_has(&[&apps, &rules], words);
     }
 
     let ambient = object("Namespace", "web, labels: {istio.io/dataplane-mode: ambient}", "")
@@ -210,11 +190,7 @@ fn a_rule_is_looked_up_by_namespace_and_host() {
         + &limit("depot", "host: stock", 2);
     for (traffic, words) in [("service", "pool=2"), ("workload", "!pool")] {
         let name = format!("way, namespace: depot, labels: {{istio.io/waypoint-for: {traffic}}}");
-        expect(
-            &read(&[&apps, &ambient, &object("Gateway", &name, "")]),
-            "edge shop -> stock",
-            words,
-        );
+        edge_has(&[&apps, &ambient, &object("Gateway", &name, "")], words);
     }
 }
 
@@ -234,9 +210,10 @@ fn policies_hold_only_for_callers_with_a_proxy() {
         ("istio.io/dataplane-mode: ambient", "", ignored),
     ] {
         let namespace = object("Namespace", &format!("default, labels: {{{of_namespace}}}"), "");
-        let design =
-            read(&[&namespace, &client("shop", of_pod, "http://stock"), &stock(""), &policies]);
-        expect(&design, "edge shop -> stock", words);
+        edge_has(
+            &[&namespace, &client("shop", of_pod, "http://stock"), &stock(""), &policies],
+            words,
+        );
     }
     remarked(&read(&[&shop(), &stock(""), &policies]), "assumes one: shop");
 
@@ -260,37 +237,28 @@ fn the_policy_of_a_port_replaces_that_of_its_host() {
         ("http://stock", both, "pool=50 eject=5"),
         ("stock", one, "pool=2 !eject"),
     ] {
-        expect(
-            &read(&[&client("shop", "", url), &stock(ports), &policy]),
-            "edge shop -> stock",
-            words,
-        );
+        edge_has(&[&client("shop", "", url), &stock(ports), &policy], words);
     }
     let redirected = route("{route: [{destination: {host: stock, port: {number: 81}}}]}");
-    expect(&read(&[&shop(), &stock(both), &policy, &redirected]), "edge shop -> stock", "pool=2");
+    edge_has(&[&shop(), &stock(both), &policy, &redirected], "pool=2");
     remarked(&read(&[&client("shop", "", "stock"), &stock(both), &policy]), "which port is called");
 }
 
 #[test]
 fn rules_after_a_catch_all_get_no_requests() {
     let later = "{match: [{uri: {prefix: /v2}}], route: [{destination: {host: next}}]}";
+    let matching = |conditions: &str| {
+        let rules = format!("{{match: [{conditions}], {TO_STOCK}}}, {later}");
+        read(&[&shop(), &stock(""), &route(&rules)])
+    };
     for conditions in ["", "{uri: {prefix: /}}", "{name: all, uri: {regex: '.*'}}", "{port: 1}, {}"]
     {
-        let design = read(&[
-            &shop(),
-            &stock(""),
-            &route(&format!("{{match: [{conditions}], {TO_STOCK}}}, {later}")),
-        ]);
+        let design = matching(conditions);
         has(&design, &["!next"]);
         remarked(&design, "the rules after rule 1 of VirtualService stock");
     }
     for conditions in ["{uri: {exact: /}}", "{uri: {prefix: /}, method: {exact: GET}}"] {
-        let design = read(&[
-            &shop(),
-            &stock(""),
-            &route(&format!("{{match: [{conditions}], {TO_STOCK}}}, {later}")),
-        ]);
-        has(&design, &["if 50%: stock.handle", "next.handle"]);
+        has(&matching(conditions), &["if 50%: stock.handle", "next.handle"]);
     }
 
     // The Gateway API has no order, except among equal rules.
@@ -329,78 +297,33 @@ fn a_direct_call_stays_beside_a_route_to_the_same_block() {
 fn traffic_policies_become_settings() {
     let zoned = client("shop", "", "http://stock")
         .replace("spec: {containers", "spec: {nodeSelector: {zone: eu-1a}, containers");
-    let limit = "connectionPool: {tcp: {maxConnections: 4}";
-    let local = "loadBalancer: {localityLbSetting:";
-    for (port, policy, words, remark) in [
-        ("name: http", "retryBudget: {percent: 12.5}".into(), "budget=12.5%", "in flight"),
-        (
-            "name: http",
-            "retryBudget: {minRetryConcurrency: 5}".into(),
-            "budget=20%",
-            "minRetryConcurrency",
-        ),
-        (
-            "name: http",
-            format!("{limit}, http: {{http1MaxPendingRequests: 2}}}}"),
-            "pool=4 bulkhead=6",
-            "",
-        ),
-        (
-            "name: grpc-api",
-            format!("{limit}, http: {{http2MaxRequests: 9}}}}"),
-            "!pool bulkhead=9",
-            "multiplex",
-        ),
-        ("name: http, appProtocol: kubernetes.io/h2c", format!("{limit}}}"), "!pool", "multiplex"),
-        (
-            "name: http",
-            format!("{limit}, http: {{h2UpgradePolicy: UPGRADE}}}}"),
-            "!pool",
-            "multiplex",
-        ),
-        ("name: grpc", format!("{limit}, http: {{maxConcurrentStreams: 10}}}}"), "pool=40", ""),
-        ("name: http", "loadBalancer: {warmupDurationSecs: 9s}".into(), "slow-start=9s", ""),
-        (
-            "name: http",
-            "loadBalancer: {simple: RANDOM, warmupDurationSecs: 9s}".into(),
-            "!slow-start",
-            "",
-        ),
-        ("name: http", String::new(), "retry-on=refused !overload", ""),
-        ("name: grpc", String::new(), "retry-on=refused,overload", ""),
-        ("name: tcp-api", format!("{limit}}}"), "pool=4 !retries", ""),
-        (
-            "name: http",
-            "outlierDetection: {minHealthPercent: 30}".into(),
-            "route=zone panic=30%",
-            "",
-        ),
-        (
-            "name: http",
-            "outlierDetection: {consecutiveGatewayErrors: 2}".into(),
-            "eject=2 eject-on=refused,reset,timeout,overload",
-            "",
-        ),
-        ("name: http", format!("{local} {{enabled: true}}}}"), "!route=", "no effect without"),
-        (
-            "name: http",
-            format!("outlierDetection: {{}}, {local} {{enabled: false}}}}"),
-            "!route=",
-            "",
-        ),
-        (
-            "name: http",
-            format!("outlierDetection: {{}}, {local} {{distribute: [{{from: a}}]}}}}"),
-            "!route=",
-            "distribute",
-        ),
-    ] {
-        let design = read(&[
-            &zoned,
-            &stock(&format!("{{port: 80, {port}}}")),
-            &rule(&format!("trafficPolicy: {{{policy}}}")),
-        ]);
-        expect(&design, "edge shop -> stock", words);
+    // The port, the policy, the words of the edge, and a remark.
+    let cases = "\
+        http | retryBudget: {percent: 12.5} | budget=12.5% | in flight
+        http | retryBudget: {minRetryConcurrency: 5} | budget=20% | minRetryConcurrency
+        http | LIMIT, http: {http1MaxPendingRequests: 2}} | pool=4 bulkhead=6 |
+        grpc-api | LIMIT, http: {http2MaxRequests: 9}} | !pool bulkhead=9 | multiplex
+        http, appProtocol: kubernetes.io/h2c | LIMIT} | !pool | multiplex
+        http | LIMIT, http: {h2UpgradePolicy: UPGRADE}} | !pool | multiplex
+        grpc | LIMIT, http: {maxConcurrentStreams: 10}} | pool=40 |
+        http | loadBalancer: {warmupDurationSecs: 9s} | slow-start=9s |
+        http | loadBalancer: {simple: RANDOM, warmupDurationSecs: 9s} | !slow-start |
+        http | | retry-on=refused !overload |
+        grpc | | retry-on=refused,overload |
+        tcp-api | LIMIT} | pool=4 !retries |
+        http | outlierDetection: {minHealthPercent: 30} | route=zone panic=30% |
+        http | outlierDetection: {consecutiveGatewayErrors: 2} | eject=2 eject-on=refused,reset,timeout,overload |
+        http | LOCAL {enabled: true}} | !route= | no effect without
+        http | outlierDetection: {}, LOCAL {enabled: false}} | !route= |
+        http | outlierDetection: {}, LOCAL {distribute: [{from: a}]}} | !route= | distribute"
+        .replace("LIMIT", "connectionPool: {tcp: {maxConnections: 4}")
+        .replace("LOCAL", "loadBalancer: {localityLbSetting:");
+    for case in cases.lines() {
+        let cells = Vec::from_iter(case.split('|').map(str::trim));
+        let [port, policy, words, remark] = cells[..] else { panic!("{case}") };
+        let stock = stock(&format!("{{port: 80, name: {port}}}"));
+        let design =
+            edge_has(&[&zoned, &stock, &rule(&format!("trafficPolicy: {{{policy}}}"))], words);
         if !remark.is_empty() {
             remarked(&design, remark);
         }
@@ -435,14 +358,10 @@ fn a_gateway_asks_its_authorization_server_first() {
     let guarded = |url: &str| {
         ingress("in", &format!("nginx.ingress.kubernetes.io/auth-url: '{url}'"), "/", "stock")
     };
-    has(
-        &read(&[&apps, &guarded("http://auth.default.svc.cluster.local/check")]),
-        &["auth.authorize; stock.handle"],
-    );
-    has(
-        &read(&[&stock(""), &guarded("https://sso.example.org/check")]),
-        &["external sso-example-org", "sso-example-org.authorize"],
-    );
+    let design = read(&[&apps, &guarded("http://auth.default.svc.cluster.local/check")]);
+    has(&design, &["auth.authorize; stock.handle"]);
+    let design = read(&[&stock(""), &guarded("https://sso.example.org/check")]);
+    has(&design, &["external sso-example-org", "sso-example-org.authorize"]);
     for url in ["https://$host/oauth2/auth", "https://shop.example.com/oauth2/auth"] {
         let design = read(&[&apps, &guarded(url), &ingress("login", "", "/oauth2", "auth")]);
         has(&design, &["auth.authorize if 50%", "auth.handle"]);
@@ -452,53 +371,37 @@ fn a_gateway_asks_its_authorization_server_first() {
 
 #[test]
 fn unknown_fields_are_named() {
-    let to_stock = "backendRefs: [{name: stock}]";
-    for (manifest, words) in [
-        (rule("trafficPolicy: {novelty: 1}"), "trafficPolicy.novelty in DestinationRule stock"),
-        (
-            rule(
-                "subsets: [{name: a, trafficPolicy: {portLevelSettings: [{connectionPool: {tcp: {connectTimeout: 1s}}}]}}]",
-            ),
-            "tcp.connectTimeout",
-        ),
-        (rule("trafficPolicy: {loadBalancer: {simple: PASSTHROUGH}}"), "loadBalancer.simple"),
-        (
-            route(&format!("{{{TO_STOCK}, mirror: {{host: shadow}}}}")),
-            "http.mirror in VirtualService stock",
-        ),
-        (route(&format!("{{{TO_STOCK}, timeout: soon}}")), "http.timeout"),
-        (
-            http_route(&format!(
-                "{{{to_stock}, filters: [{{type: ExtensionRef, extensionRef: {{name: x}}}}]}}"
-            )),
-            "filters.extensionRef",
-        ),
-        (
-            http_route(&format!("{{{to_stock}, sessionPersistence: {{idleTimeout: 1m}}}}")),
-            "idleTimeout",
-        ),
-        (
-            ingress("in", "example.com/novelty: on", "/", "stock"),
-            "example.com/novelty in Ingress in",
-        ),
-        (
-            object(
-                "Service",
-                "near",
-                "spec: {selector: {app: stock}, internalTrafficPolicy: Local}",
-            ),
-            "internalTrafficPolicy",
-        ),
-        (object("PeerAuthentication", "all", "spec: {mtls: {mode: STRICT}}"), "mtls.mode"),
-        (
-            ["a", "b", "c", "d"]
-                .map(|name| app(name, "", "resources: {limits: {cpu: 1}}"))
-                .concat(),
-            "containers.resources.limits in Deployment a and Deployment b and 2 more",
-        ),
-    ] {
-        remarked(&read(&[&stock(""), &manifest]), words);
-    }
+    let names = |manifest: &str, words| remarked(&read(&[&stock(""), manifest]), words);
+    let policy = |fields: &str| rule(&format!("trafficPolicy: {{{fields}}}"));
+    names(&policy("novelty: 1"), "trafficPolicy.novelty in DestinationRule stock");
+    names(&policy("loadBalancer: {simple: PASSTHROUGH}"), "loadBalancer.simple");
+    let port = "portLevelSettings: [{connectionPool: {tcp: {connectTimeout: 1s}}}]";
+    names(
+        &rule(&format!("subsets: [{{name: a, trafficPolicy: {{{port}}}}}]")),
+        "tcp.connectTimeout",
+    );
+
+    let routed = |fields: &str| route(&format!("{{{TO_STOCK}, {fields}}}"));
+    names(&routed("mirror: {host: shadow}"), "http.mirror in VirtualService stock");
+    names(&routed("timeout: soon"), "http.timeout");
+    let routed =
+        |fields: &str| http_route(&format!("{{backendRefs: [{{name: stock}}], {fields}}}"));
+    names(
+        &routed("filters: [{type: ExtensionRef, extensionRef: {name: x}}]"),
+        "filters.extensionRef",
+    );
+    names(&routed("sessionPersistence: {idleTimeout: 1m}"), "idleTimeout");
+
+    let annotated = ingress("in", "example.com/novelty: on", "/", "stock");
+    names(&annotated, "example.com/novelty in Ingress in");
+    let near = specified("Service", "near", "selector: {app: stock}, internalTrafficPolicy: Local");
+    names(&near, "internalTrafficPolicy");
+    names(&specified("PeerAuthentication", "all", "mtls: {mode: STRICT}"), "mtls.mode");
+    let apps = ["a", "b", "c", "d"].map(|name| app(name, "", "resources: {limits: {cpu: 1}}"));
+    names(
+        &apps.concat(),
+        "containers.resources.limits in Deployment a and Deployment b and 2 more",
+    );
 }
 
 #[test]

@@ -4,17 +4,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::wording::{self, Outcome, is_acknowledgement, is_consumption, is_publication};
+use super::wording::{self, Outcome, is_acknowledgement, is_consumption};
 use super::{Branch, Fragment, Item, MAX_DEPTH, Message, Operator, messages};
 use crate::complete::is_dead_letter;
 use crate::gather::Gather;
 use crate::graph::{Arrow, Graph, Meaning, Target};
-use crate::kind::{Guess, Kind, NO_CLUE};
-use crate::names::{has_word_prefix, one_line, split};
+use crate::kind::Kind;
+use crate::names::one_line;
 use crate::words::has_word;
 
 /// How many messages are searched for the response to one, or compared with it.
 pub const LOOKAHEAD: usize = 200;
+
+/// Nested branches, from the outside.
+type Path<'a> = Vec<(&'a Fragment, &'a Branch)>;
 
 /// An activation. The first ones have the indexes of their participants, and hold what those do uncalled.
 #[derive(Default)]
@@ -32,8 +35,8 @@ pub struct Frame<'a> {
     pub is_awaited: bool,
     /// The frame of the same participant that it interrupts, as a callback does.
     interrupted: Option<usize>,
-    /// The branches in which it starts, from the outside.
-    pub path: Vec<(&'a Fragment, &'a Branch)>,
+    /// The branches in which it starts.
+    pub path: Path<'a>,
     /// Whether its caller, or one that waits for that, has already responded.
     pub is_late: bool,
 }
@@ -45,7 +48,7 @@ pub enum Node<'a> {
         is_sent: bool,
         why: String,
     },
-    /// A response that it gets.
+    /// A response that it gets. A broker also hears polls, and what a topic passes on.
     Heard(&'a Message),
     /// A response that it sends.
     Response(&'a Message),
@@ -67,18 +70,19 @@ struct Walker<'a, 'g> {
     graph: &'g mut Graph,
     frames: Vec<Frame<'a>>,
     state: State,
-    path: Vec<(&'a Fragment, &'a Branch)>,
+    path: Path<'a>,
     /// What follows each open fragment.
     later: Vec<&'a [Item]>,
     /// Who has called whom.
     called: BTreeSet<(usize, usize)>,
-    /// The frame that has published each event last.
-    publishers: BTreeMap<Target, usize>,
+    /// The frame in which its broker has got each event last.
+    publications: BTreeMap<Target, usize>,
+    /// For a broker and a consumer, the text of a poll whose response is still to come.
+    polls: BTreeMap<(usize, usize), &'a str>,
 }
 
 /// The frames of a diagram, each after its caller.
 pub fn frames<'a>(graph: &mut Graph, items: &'a [Item]) -> Vec<Frame<'a>> {
-    revise_kinds(graph, items);
     let participants = 0..graph.components.len();
     let mut walker = Walker {
         graph,
@@ -90,80 +94,17 @@ pub fn frames<'a>(graph: &mut Graph, items: &'a [Item]) -> Vec<Frame<'a>> {
         path: Vec::new(),
         later: Vec::new(),
         called: BTreeSet::new(),
-        publishers: BTreeMap::new(),
+        publications: BTreeMap::new(),
+        polls: BTreeMap::new(),
     };
     walker.walk(items);
     walker.frames
 }
 
-/// Corrects the kinds that names suggest, where the messages contradict them.
-fn revise_kinds(graph: &mut Graph, items: &[Item]) {
-    find_queues(graph, items);
-    if let Some(Message { from, text, .. }) = messages(items).next()
-        && graph.kind(*from).is_passive()
-        && !graph.components[*from].guess.is_stated
-        && wording::is_request(text)
-    {
-        graph.components[*from].guess = Guess::new(Kind::Load, "it sends the first request");
-    }
-
-    let mut seen = BTreeSet::new();
-    let mut pairs = BTreeSet::new();
-    let dotted = messages(items).filter(|message| message.is_dotted);
-    let responses: BTreeSet<(usize, usize)> =
-        dotted.map(|message| (message.from, message.to)).gather();
-    for &Message { from, to, is_dotted, ref text, .. } in messages(items) {
-        let Guess { kind, is_stated, product, .. } = graph.components[from].guess;
-        let is_call = !is_dotted
-            && !pairs.contains(&(to, from))
-            && !has_word_prefix(text, "replic sync stream wal");
-        let acts = match kind {
-            Kind::Store => graph.kind(to) == Kind::Store || responses.contains(&(to, from)),
-            Kind::Broker => {
-                matches!(graph.kind(to), Kind::Store | Kind::Cache)
-                    && !has_word(&graph.components[from].title(), "queue topic stream")
-            }
-            _ => false,
-        };
-        if acts && !is_stated && product.is_none() && is_call {
-            let why = format!("it calls {}", graph.components[to].title());
-            graph.components[from].guess = Guess::new(Kind::Service, why);
-        }
-        pairs.insert((from, to));
-
-        seen.insert(from);
-        if seen.insert(to) && graph.kind(to) == Kind::Load {
-            let kind =
-                if graph.components[to].guess.is_stated { Kind::External } else { Kind::Service };
-            graph.components[to].guess =
-                Guess::new(kind, format!("{} calls it", graph.components[from].title()));
-        }
-    }
-}
-
-/// Makes a broker of what is used as a queue. A cache may hold other values too; anything else must be only a queue.
-fn find_queues(graph: &mut Graph, items: &[Item]) {
-    for at in 0..graph.components.len() {
-        let Guess { kind, is_stated, product, .. } = graph.components[at].guess;
-        let inbound = Vec::from_iter(messages(items).filter(|it| it.to == at));
-        let has = |test: fn(&str) -> bool| inbound.iter().any(|it| test(&it.text));
-        let is_unasked = |it: &Message| it.from == at && inbound.iter().all(|to| to.from != it.to);
-        let delivers = |it: &Message| product == Some("redis") || is_consumption(&it.text);
-        let mut pushes = messages(items).filter(|it| graph.kind(it.to).is_service());
-        let is_drained = has(is_consumption) || pushes.any(|it| is_unasked(it) && delivers(it));
-        let is_pure = has(is_publication)
-            && !has(|it| !(is_publication(it) || is_consumption(it) || is_acknowledgement(it)))
-            && inbound.iter().all(|it| !graph.kind(it.from).is_passive());
-        let name = split(&graph.components[at].title()).pop().unwrap_or_default();
-        let is_channel = has_word(&name, "channel buffer") && has(wording::is_fetch);
-        let is_queue =
-            is_channel || is_drained && is_pure || kind == Kind::Cache && (is_drained || is_pure);
-        if is_queue && !is_stated && kind != Kind::Broker {
-            let guess = Guess::new(Kind::Broker, "its messages use it as a queue");
-            graph.components[at].guess = Guess { product, ..guess };
-            graph.components[at].notes.retain(|note| note != NO_CLUE);
-        }
-    }
+/// The different branches of one fragment at which two paths part.
+pub fn fork<'a>(a: &Path<'a>, b: &Path<'a>) -> Option<(Operator, &'a Branch, &'a Branch)> {
+    let (a, b) = a.iter().zip(b).find(|(a, b)| a.1.id != b.1.id)?;
+    std::ptr::eq(a.0, b.0).then_some((a.0.operator, a.1, b.1))
 }
 
 impl<'a> Walker<'a, '_> {
@@ -261,6 +202,12 @@ impl<'a> Walker<'a, '_> {
             self.deliver(from, to, message);
         } else if let Some(consumer) = self.failed_consumer(message) {
             self.call(message, consumer);
+        } else if sender == Kind::Broker && receiver == Kind::Broker && !self.is_dead(message) {
+            // A topic and its queue become one block, so the events keep their names.
+            let events = self.state.published.get(&from).cloned().unwrap_or_default();
+            self.state.published.insert(to, events);
+            self.frames[to].nodes.push(Node::Heard(message));
+            self.graph.connect(arrow(Meaning::Unknown));
         } else if sender.is_passive() || receiver == Kind::Load {
             self.called.insert((from, to));
             if receiver != Kind::Load {
@@ -268,10 +215,14 @@ impl<'a> Walker<'a, '_> {
             }
         } else if receiver != Kind::Broker {
             self.call(message, self.state.current[from]);
-        } else if is_acknowledgement(text) {
+        } else if is_acknowledgement(text) || self.ends_delivery(message) {
             self.frames[self.state.current[from]].nodes.push(Node::Response(message));
         } else if !sender.is_service() || !wording::is_fetch(text) {
             self.call(message, self.state.current[from]);
+        } else if self.next_of(from).is_some_and(|next| next.from == to) {
+            // A poll and its response are one delivery.
+            self.polls.insert((to, from), text);
+            self.frames[to].nodes.push(Node::Heard(message));
         } else if self.state.published.contains_key(&to) || wording::event_name(text).is_some() {
             self.deliver(to, from, message);
         } else {
@@ -308,6 +259,12 @@ impl<'a> Walker<'a, '_> {
         later.filter(move |other| other.has_ends_of(message))
     }
 
+    /// The next message from or to a participant.
+    fn next_of(&self, participant: usize) -> Option<&'a Message> {
+        let mut later = self.later.iter().rev().flat_map(|items| messages(items)).take(LOOKAHEAD);
+        later.find(|it| [it.from, it.to].contains(&participant))
+    }
+
     fn will_respond(&self, frame: usize) -> bool {
         let call = self.frames[frame].message.filter(|_| !self.state.responded.contains(&frame));
         call.is_some_and(|call| self.exchange(call).next().is_some_and(|it| it.from == call.to))
@@ -325,7 +282,8 @@ impl<'a> Walker<'a, '_> {
             Kind::Load => is_dotted && has_called,
             Kind::Broker if self.graph.kind(to) == Kind::Broker => has_called,
             Kind::Broker => {
-                distance == Some(0) && is_open && (is_dotted || is_worded) && !is_consumption(text)
+                let is_delivery = is_consumption(text) || self.polls.contains_key(&(from, to));
+                distance == Some(0) && is_open && (is_dotted || is_worded) && !is_delivery
             }
             Kind::Store | Kind::Cache => has_called || is_dotted && distance.is_some(),
             _ if self.graph.kind(to) == Kind::Load => {
@@ -339,8 +297,10 @@ impl<'a> Walker<'a, '_> {
             _ if distance.is_none() || !is_open => false,
             _ if is_dotted => true,
             _ if is_async && !is_awaited => false,
-            // A solid arrow back is a call only if a dotted response to it, or to the first call, is still to come.
-            _ => !self.exchange(message).next().is_some_and(|next| next.is_dotted),
+            // A solid arrow back is a call only if a clear response to it, or to the first call, is still to come.
+            _ => !self.exchange(message).next().is_some_and(|next| {
+                next.is_dotted || next.from == from && wording::is_response(&next.text)
+            }),
         }
     }
 
@@ -383,44 +343,80 @@ impl<'a> Walker<'a, '_> {
     fn start(&mut self, message: &'a Message, mut frame: Frame<'a>) -> usize {
         self.state.current[frame.component] = self.frames.len();
         frame.message = Some(message);
-        self.frames.push(Frame { text: &message.text, path: self.path.clone(), ..frame });
+        // `Retry payment` is the operation of the earlier call that it resembles most.
+        let is_earlier = |it: &&Frame| {
+            it.component == frame.component && it.message.is_some_and(|it| it.from == message.from)
+        };
+        let mut text = &*message.text;
+        if wording::is_repetition(text) {
+            let earlier = self.frames.iter().filter(is_earlier).map(|it| it.text);
+            text = earlier.max_by_key(|it| wording::likeness(text, it)).unwrap_or(text);
+        }
+        self.frames.push(Frame { text, path: self.path.clone(), ..frame });
         self.frames.len() - 1
     }
 
     /// Lets a service consume the events that a message names, or else those that were published last.
     fn deliver(&mut self, broker: usize, consumer: usize, message: &'a Message) {
-        let said = wording::event_words(&message.text);
+        let poll = self.polls.remove(&(broker, consumer)).unwrap_or_default();
+        let said = [&message.text, poll].map(wording::event_words).concat();
         let last = self.state.published.get(&broker).cloned().unwrap_or_default();
+        let publication = |event: &Target| self.publications.get(event).map(|at| &self.frames[*at]);
+        let publisher = |event: &Target| publication(event)?.caller;
         let rank = |event: &Target| {
             let words = Vec::from_iter(self.graph[*event].name.split('-'));
-            let shared = words.iter().filter(|word| said.iter().any(|own| own == *word)).count();
-            // A service rarely consumes what it has published, so that takes the whole name.
-            let publisher = self.publishers.get(event);
-            let is_foreign = publisher.is_some_and(|at| self.frames[*at].component != consumer);
-            let fits = is_foreign || said.is_empty() || shared == words.len();
+            let is_said = |word: &str| said.iter().any(|own| wording::is_akin(own, word));
+            let shared = words.iter().filter(|word| is_said(word)).count();
+            // A service rarely consumes what it has published, except to try again, or what another branch has.
+            // So that takes the whole name.
+            let is_foreign =
+                publisher(event).is_some_and(|at| self.frames[at].component != consumer);
+            let is_likely = publication(event).is_some_and(|it| {
+                let is_excluded =
+                    fork(&it.path, &self.path).is_some_and(|it| it.0 == Operator::Choice);
+                !is_excluded && (is_foreign || wording::is_retry(it.text))
+            });
+            let is_last = last.contains(event);
+            let fits =
+                is_likely || is_last && (is_foreign || said.is_empty()) || shared == words.len();
             // A word in common does not outweigh the order of the diagram.
             let named = if 2 * shared > words.len().min(said.len()) { shared } else { 0 };
-            let is_recent = last.iter().any(|it| self.publishers.get(it) == publisher);
-            let is_last = last.contains(event);
+            let is_recent = last.iter().any(|it| publisher(it) == publisher(event));
             (fits && (shared > 0 || is_last)).then_some((named, is_recent, shared, is_last))
         };
-        let best = self.graph.targets(broker).filter_map(|event| rank(&event)).max();
-        let mut events = Vec::from_iter(
-            self.graph.targets(broker).filter(|event| best.is_some() && rank(event) == best),
-        );
+        let mut events: BTreeSet<Target> = self.graph.targets(broker).chain(last.clone()).gather();
+        let best = events.iter().filter_map(rank).max();
+        events.retain(|event| best.is_some() && rank(event) == best);
+        let mut events = Vec::from_iter(events);
         if events.is_empty() {
-            let name = wording::event_name(&message.text).unwrap_or("message".into());
-            let event = self.graph.operation(broker, &name);
-            self.graph[event].is_entry = !self.publishers.contains_key(&event);
+            let name = wording::event_name(&message.text).or_else(|| wording::event_name(poll));
+            let event = self.graph.operation(broker, name.as_deref().unwrap_or("message"));
+            self.graph[event].is_entry = !self.publications.contains_key(&event);
             events.push(event);
         }
         self.start(message, Frame { component: consumer, events, ..Frame::default() });
     }
 
+    /// Whether a dotted phrase such as `already done` goes back to the broker that has delivered, and ends there.
+    fn ends_delivery(&self, message @ Message { from, to, text, .. }: &Message) -> bool {
+        let is_phrase = text.contains(' ') && !has_word(text, "event publish produce enqueue");
+        let events = &self.frames[self.state.current[*from]].events;
+        message.is_dotted
+            && !message.is_async
+            && is_phrase
+            && !self.is_dead(message)
+            && events.iter().any(|event| event.component == *to)
+            && self.next_of(*to).is_none_or(|next| next.to == *to)
+    }
+
+    fn is_dead(&self, Message { to, text, .. }: &Message) -> bool {
+        self.graph.kind(*to) == Kind::Broker
+            && (is_dead_letter(text) || is_dead_letter(&self.graph.components[*to].title()))
+    }
+
     /// The consumer whose error branch has a broker move its event to a dead-letter queue.
-    fn failed_consumer(&self, &Message { from, to, ref text, .. }: &Message) -> Option<usize> {
-        let is_dead = is_dead_letter(text) || is_dead_letter(&self.graph.components[to].title());
-        (is_dead && self.graph.kind(to) == Kind::Broker).then_some(())?;
+    fn failed_consumer(&self, message: &Message) -> Option<usize> {
+        let from = self.is_dead(message).then_some(message.from)?;
         let depth = self.path.iter().rposition(|it| it.1.outcome() != Outcome::Success)?;
         self.frames.iter().rposition(|Frame { events, path, .. }| {
             let is_around = path.iter().zip(&self.path).all(|(a, b)| a.1.id == b.1.id);
@@ -447,13 +443,8 @@ impl<'a> Walker<'a, '_> {
                     }
                 });
                 let event = self.graph.operation(to, &name);
-                self.publishers.insert(event, caller);
-                // Redis also holds values, which nobody consumes.
-                let is_redis = self.graph.components[to].product() == Some("redis");
-                let last = self.state.published.entry(to).or_default();
-                if !is_redis || last.is_empty() || is_publication(text) {
-                    *last = vec![event];
-                }
+                self.publications.insert(event, self.frames.len());
+                self.state.published.insert(to, vec![event]);
                 Some(event)
             }
             _ => None,

@@ -1,12 +1,13 @@
 //! Reads Mermaid's sequence diagrams.
 //!
 //! A diagram tells one story for all participants, whereas each operation of a design knows only its own calls.
-//! This module parses the story into a tree of [`Item`]s, which `outcomes` normalises. `calls` tells calls from responses,
-//! and gives each activation its own view of the tree. `steps` turns these views into operations, and names what those
-//! do differently. All that depends on the wording of a message or a condition is in `wording`.
+//! This module parses the story into a tree of [`Item`]s, which `outcomes` normalises. `participants` corrects kinds.
+//! `calls` tells calls from responses, and gives each activation its own view of the tree. `steps` turns these views into
+//! operations, and names what those do differently. All that depends on wording is in `wording`.
 
 mod calls;
 mod outcomes;
+mod participants;
 mod steps;
 mod wording;
 
@@ -27,7 +28,7 @@ const IGNORED: &str = "note activate deactivate autonumber destroy link links pr
 const COLOURS: &str =
     "transparent aqua blue green red yellow orange purple pink gray grey white black";
 
-#[derive(PartialEq)]
+#[derive(Default, PartialEq)]
 struct Message {
     from: usize,
     to: usize,
@@ -102,7 +103,7 @@ pub fn read(diagram: &Diagram) -> Graph {
     while reader.close().is_some() {}
 
     // Groups come last, so that participants have the same indexes as their components.
-    let Reader { mut sketch, items, statements, boxed, working, attempts, .. } = reader;
+    let Reader { mut sketch, mut items, statements, boxed, working, attempts, .. } = reader;
     for (participant, title) in boxed {
         let group = sketch.group(&format!("box: {title}"), title);
         sketch.put(participant, group);
@@ -110,6 +111,7 @@ pub fn read(diagram: &Diagram) -> Graph {
     let mut graph = sketch.finish();
     graph.is_too_large |= statements > MAX_ARROWS;
     if !graph.is_too_large {
+        participants::revise(&mut graph, &mut items);
         let frames = calls::frames(&mut graph, &items);
         steps::add(&mut graph, &frames, &items, &attempts);
         let titles = Vec::from_iter(working.into_iter().map(|at| graph.components[at].title()));
@@ -143,7 +145,14 @@ impl Branch {
                 Outcome::Error if !self.label.is_empty() => Outcome::Rejection,
                 drawn => drawn,
             });
-        outcome(&self.label).or(drawn).unwrap_or(Outcome::Success)
+        // What is only absent is often fetched or created, and nothing is refused.
+        let is_made_up = wording::is_absence(&self.label)
+            && messages(&self.items).any(|it| !it.seems_response())
+            && messages(&self.items).last().and_then(Message::outcome) <= Some(Outcome::Success);
+        match outcome(&self.label).or(drawn) {
+            Some(Outcome::Rejection) if is_made_up => Outcome::Success,
+            outcome => outcome.unwrap_or(Outcome::Success),
+        }
     }
 
     fn first_message(&self) -> Option<&Message> {
@@ -228,6 +237,9 @@ impl Reader {
                 self.items().extend(branches.into_iter().flat_map(|branch| branch.items))
             }
             Operator::Choice => self.add_choice(branches),
+            Operator::Loop if self.retries_failed_call(&branches[0]) => {
+                self.attempts.extend(branches)
+            }
             _ => self.items().push(Item::Fragment(Fragment { operator, branches })),
         }
         Some(())

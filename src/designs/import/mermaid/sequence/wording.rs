@@ -16,7 +16,7 @@ pub enum Outcome {
 }
 
 const SUCCESSES: &str = "ok success successful successfully succeed succeeded valid found available accepted approved \
-                         authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack";
+                         authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack acknowledge";
 const OUTAGES: &str = "timeout timedout timesout down unavailable unreachable unresponsive unhealthy outage offline crash dberror \
                        crashes crashed noresponse noreply noanswer notrespond notresponding notreachable nothealthy databaseerror \
                        deadlineexceeded connectionrefused connectionlost networkerror circuitopen breakeropen nack 5xx";
@@ -36,7 +36,7 @@ const TRANSPORT: &str = "publish emit send produce enqueue push consume deliver 
                          message event job task queue queued topic to from the a add lpush rpush xadd brpop blpop xread xreadgroup";
 
 /// What an HTTP status in a text says.
-fn status(text: &str) -> Option<Outcome> {
+pub fn status(text: &str) -> Option<Outcome> {
     let is_comparison = text.contains(['<', '>']) && !has_word(text, "status code");
     let words = split(text);
     let mut numbers = words.iter().enumerate().filter(|(at, _)| {
@@ -107,10 +107,20 @@ pub fn outcome_of_response(text: &str) -> Option<Outcome> {
     (!is_either && !is_undone).then_some(outcome)
 }
 
+/// Whether a condition says that something does not exist.
+pub fn is_absence(text: &str) -> bool {
+    has_word(text, "missing") || has_word(text, NEGATIONS) && has_word(text, "found exist")
+}
+
 pub fn is_request(text: &str) -> bool {
     ["GET /", "POST /", "PUT /", "PATCH /", "DELETE /"]
         .iter()
         .any(|method| text.starts_with(method))
+}
+
+/// Whether a call tells of a failure, or undoes an earlier step.
+pub fn undoes(text: &str) -> bool {
+    outcome(text) >= Some(Outcome::Error) || has_word_prefix(text, "cancel reject declin restor")
 }
 
 /// Whether a message is worded as a response.
@@ -134,8 +144,13 @@ pub fn is_acknowledgement(text: &str) -> bool {
 }
 
 pub fn is_retry(text: &str) -> bool {
-    has_word_prefix(text, "retry retrie attempt backoff reintent tentativ повтор")
+    has_word_prefix(text, "retry retrie tries attempt backoff reintent tentativ повтор")
         || text.contains("重试")
+}
+
+/// Whether a message begins by saying that it repeats an earlier one.
+pub fn is_repetition(text: &str) -> bool {
+    split(text).first().is_some_and(|word| is_one_of(word, "retry resend"))
 }
 
 /// Whether a condition says that no retry is left.
@@ -154,7 +169,7 @@ pub fn asks_for_retry(text: &str) -> bool {
 /// Whether a message puts something into a queue.
 pub fn is_publication(text: &str) -> bool {
     has_word(text, "enqueue requeue lpush rpush xadd publish produce")
-        || has_word(text, "add push queue dispatch submit") && has_word(text, JOBS)
+        || has_word(text, "add push queue dispatch submit send emit") && has_word(text, JOBS)
 }
 
 /// Whether a message takes something from a queue.
@@ -163,6 +178,8 @@ pub fn is_consumption(text: &str) -> bool {
     has_word_prefix(&verb, "consum subscrib listen poll pull dequeu receiv deliver")
         || has_word_prefix(text, "dequeue brpop blpop rpop lpop blmove bzpop xread")
         || has_word(&verb, "pop pick take claim process") && has_word(text, JOBS)
+        || has_word(&verb, "get fetch")
+            && split(text).last().is_some_and(|it| has_word(it, "job task"))
 }
 
 /// Whether a message to a broker asks for events. One that says `deliver` hands an event over.
@@ -206,6 +223,11 @@ pub fn event_name(text: &str) -> Option<String> {
     name(&words[..words.len().min(4)].join("-"))
 }
 
+/// Whether two words are forms of one, as `complete` and `completion` are.
+pub fn is_akin(a: &str, b: &str) -> bool {
+    a == b || a.get(..7).is_some_and(|stem| b.starts_with(stem))
+}
+
 /// How many words of a condition a text has, counting `payment` and `pay` as one.
 pub fn likeness(condition: &str, text: &str) -> usize {
     let words = split(text);
@@ -234,22 +256,14 @@ pub fn writes(text: &str) -> Option<bool> {
                 &word,
                 "commit upsert remov invalidat incr decr deduct reserv rollback",
             )
-            || has_word(&word, "add cache log mark");
+            || has_word(&word, "add cache log mark begin reset acquire release lock unlock")
+            || has_word(
+                &word,
+                "expire evict revoke refresh register apply claim exec zincrby hincrby sadd",
+            );
         (writes || has_word_prefix(&word, READS)).then_some(writes)
     });
     let has = |words: &str| words.split(' ').any(|it| text.to_lowercase().contains(it));
     let assigns = || [" = ", "→", "->"].iter().any(|sign| text.contains(sign)).then_some(true);
     is_named.or(verbs).or_else(assigns).or_else(|| has("保存 写 更新 插入 删除 创建 登録 削除 сохран запис обнов guardar salvar speicher enregistr").then_some(true))
-}
-
-/// How often a loop runs, if its text says: `5 times`, `3x`.
-pub fn count(text: &str) -> Option<u16> {
-    let words = split(text);
-    let found = words.iter().enumerate().find_map(|(at, word)| {
-        let is_count = words
-            .get(at + 1)
-            .is_none_or(|unit| has_word(unit, "time x retries attempt item iteration"));
-        word.trim_matches('x').parse().ok().filter(|_| is_count)
-    });
-    found.filter(|it| *it > 0)
 }

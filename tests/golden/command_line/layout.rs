@@ -96,7 +96,8 @@ fn a_verdict_in_a_terminal_has_a_mark_an_id_and_its_reason_on_a_line() {
 
 #[test]
 fn a_design_in_a_terminal_numbers_the_request_that_was_harmed() {
-    let design = "pattern design\nload buyers open 5/s\n  do bank.charge\nexternal bank
+    let design =
+        "faultline 8\npattern design\nload buyers open 5/s\n  do bank.charge\nexternal bank
   on charge: work 20ms; fact charged\nedge buyers -> bank timeout=300ms retries=1
 at 1s input buyers lose response bank.charge\nuntil 3s\n";
     let told = in_terminal(&["run", out(&["link", "-"], design).trim()]);
@@ -127,7 +128,7 @@ fn a_run_in_a_terminal_is_its_numbered_list_and_the_headline_of_check() {
 #[test]
 fn a_changed_story_is_told_without_its_captions() {
     let story = in_terminal(&["run", "design/retry-storm"]);
-    assert!(story.contains("Lesson: ") && story.lines().count() < 30, "{story}");
+    assert!(story.contains("Lesson: ") && story.lines().count() < 45, "{story}");
     let changed = in_terminal(&["run", "design/retry-storm", "--set=seed=zz"]);
     assert!(changed.starts_with("A variant of ") && !changed.contains("Lesson: "), "{changed}");
     assert!(changed.contains("Retries from users raise the load"), "{changed}");

@@ -1,19 +1,12 @@
 //! A fault is marked only as reruns have shown.
 
 use observer::{Reruns, Story};
-use run::Sim;
 use scenario::Scenario;
 
-use crate::common::scenario;
-
-fn at_end(scenario: &Scenario) -> Box<dyn Sim> {
-    let mut sim = scenario.start().unwrap();
-    sim.seek(scenario.until).unwrap();
-    sim
-}
+use crate::common::{finished, scenario};
 
 fn line(scenario: &Scenario) -> String {
-    let sim = at_end(scenario);
+    let sim = finished(scenario);
     let story = Story::tested(&*sim, &sim.assess());
     view::narration::faults(&story, &*sim).unwrap_or_default()
 }
@@ -84,13 +77,13 @@ fn a_second_drag_is_a_fault_of_its_own() {
 fn dragging_a_node_back_is_no_fault() {
     let actions = "at 2s isolate stock orders\nat 3s isolate orders\nat 4s heal\nuntil 8s";
     let healed = scenario(&format!("{SHOP}{actions}"));
-    assert_eq!(run::faults::injected::injected(&*at_end(&healed)).len(), 1);
+    assert_eq!(run::faults::injected::injected(&*finished(&healed)).len(), 1);
 }
 
 #[test]
 fn no_fault_is_blamed_before_the_reruns_are_in_or_beyond_their_budget() {
     let short = scenario(&format!("{SHARDS}at 2s crash r0\nat 3s crash k0\nuntil 8s"));
-    let (sim, mut reruns) = (at_end(&short), Reruns::default());
+    let (sim, mut reruns) = (finished(&short), Reruns::default());
     let mut answers = std::iter::repeat_with(|| {
         let mut story = Story::of(&*sim, &sim.assess(), observer::observe(&*sim).as_ref());
         (reruns.test(&mut story, &*sim, 20), story.attribution)

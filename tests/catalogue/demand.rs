@@ -5,16 +5,15 @@ use observer::{Headline, Kind, Service, Tone};
 use run::Sim;
 use scenario::Scenario;
 
+use crate::common::finished;
+
 fn parse(lines: &str) -> Result<Scenario, String> {
     Scenario::parse(&format!("faultline 5\n{lines}\n"), catalogue::ALL)
         .map_err(|error| error.message)
 }
 
 fn run(lines: &str) -> Box<dyn Sim> {
-    let scenario = parse(lines).unwrap();
-    let mut sim = scenario.start().unwrap();
-    sim.seek(scenario.until).unwrap();
-    sim
+    finished(&parse(lines).unwrap())
 }
 
 fn headline(lines: &str) -> String {

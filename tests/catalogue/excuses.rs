@@ -1,7 +1,7 @@
 //! Faults excuse only what they cause, and a node that is cut off is judged as a crashed one is.
 
-use super::{assessment, is_tested};
-use crate::common::{run, scenario, stories};
+use super::is_tested;
+use crate::common::{assessment, run, scenario, stories};
 use catalogue::ALL;
 use faultline::prelude::{NodeId, Time, ms, secs};
 use kernel::action::Action;

@@ -16,7 +16,7 @@ use view::geometry::{Rect, nearest_on};
 use view::layout::Layout;
 use view::stage::flight::is_visible;
 
-use crate::common::{run, stories};
+use crate::common::{finished, run, stories};
 use crate::drag::gestures;
 use crate::is_asked;
 
@@ -25,8 +25,7 @@ const STAGES: [(f64, f64); 3] = [(760.0, 380.0), (470.0, 480.0), (390.0, 240.0)]
 
 fn started(lines: &str) -> (Scenario, Box<dyn Sim>) {
     let scenario = Scenario::parse(&format!("faultline 5\n{lines}\n"), ALL).expect(lines);
-    let mut sim = scenario.start().expect("it starts");
-    sim.seek(scenario.until).expect("it runs");
+    let sim = finished(&scenario);
     (scenario, sim)
 }
 

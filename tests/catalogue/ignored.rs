@@ -2,7 +2,7 @@
 
 use super::conformance::UNUSED;
 use super::is_tested;
-use crate::common::{run, scenario, seeds, stories};
+use crate::common::{finished, run, scenario, seeds, stories};
 use catalogue::ALL;
 use faultline::prelude::{NodeId, Time, Unused, percent, secs};
 use kernel::action::Action;
@@ -32,12 +32,6 @@ fn values(param: &ParamInfo) -> Vec<Value> {
 fn with(base: &Scenario, key: &str, value: Value) -> Option<Scenario> {
     let mut changed = base.clone();
     changed.set_param(key, &value.to_string()).ok().map(|_| changed)
-}
-
-fn finished(scenario: &Scenario) -> Box<dyn Sim> {
-    let mut sim = scenario.start().unwrap();
-    sim.seek(scenario.until).unwrap();
-    sim
 }
 
 /// A scenario in each mode of a declaration.

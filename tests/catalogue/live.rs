@@ -10,7 +10,7 @@ use scenario::Scenario;
 use scenario::sandbox::{self, Mode};
 use scenario::traffic;
 
-use crate::common::{pattern, scenario};
+use crate::common::{pattern, run_to, scenario};
 use crate::is_tested;
 
 /// The live runs of the patterns. Designs have loads, whose timeouts are part of the design.
@@ -24,9 +24,7 @@ fn live_run(id: &str) -> Scenario {
 }
 
 fn run_for(scenario: &Scenario, seconds: u64) -> Box<dyn Sim> {
-    let mut sim = scenario.start().unwrap();
-    sim.seek(Time::ZERO + Duration::secs(seconds)).unwrap();
-    sim
+    run_to(scenario, Time::ZERO + Duration::secs(seconds))
 }
 
 #[test]

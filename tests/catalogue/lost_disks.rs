@@ -1,7 +1,6 @@
 //! A node that has lost its disk uses numbers again. Properties must not take a new operation or epoch for an old one.
 
-use super::assessment;
-use crate::common::run;
+use crate::common::{assessment, run};
 use kernel::history::{Call, Outcome};
 use run::assessment::PropertyResult::Holds;
 

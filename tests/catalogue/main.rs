@@ -39,8 +39,6 @@ mod undecided;
 use std::path::{Path, PathBuf};
 
 use catalogue::{ALL, FAMILIES};
-use run::Sim;
-use run::assessment::Assessment;
 use run::entry::Entry;
 use run::frame::PropertyStatus;
 use scenario::Scenario;
@@ -75,15 +73,9 @@ fn is_tested(entry: &Entry) -> bool {
     is_asked(entry.info.id) || is_variant(entry) && is_asked("design")
 }
 
-fn assessment(sim: &dyn Sim, id: &str) -> Assessment {
-    sim.assess().into_iter().find(|found| found.property.id == id).expect("it is declared")
-}
-
 /// The ids of the properties that are violated or stuck at the end of a story, also outside the fault model.
 fn broken(story: &Scenario) -> Vec<&'static str> {
-    let mut sim = story.start().expect("the story starts");
-    sim.seek(story.until).expect("the story ends");
-    let failed = sim.properties().into_iter().filter(|it| {
+    let failed = common::finished(story).properties().into_iter().filter(|it| {
         matches!(it.status, PropertyStatus::Violated(_) | PropertyStatus::Stuck { .. })
     });
     failed.map(|it| it.id).collect()

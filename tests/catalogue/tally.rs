@@ -9,7 +9,7 @@ use run::Sim;
 use scenario::Scenario;
 use scenario::sandbox::Mode;
 
-use crate::common::{run, seeds};
+use crate::common::{finished, run, seeds};
 
 const ORDER: &str = "external bank\n  on pay: fact paid\n  on refund: work 1ms\nstore db\nservice api\n  on go: bank.pay";
 const DOWN: &str = "edge api -> db timeout=200ms\nat 2s crash db\nat 4s restart db\nuntil 8s";
@@ -192,8 +192,7 @@ fn sound_designs_show_no_damage() {
     for (name, design) in sound {
         for seed in 0..seeds(40) {
             let scenario = under_faults(&design, &mut Rng::stream(Seed(seed), Purpose::Faults));
-            let mut sim = scenario.start().unwrap();
-            sim.seek(scenario.until).unwrap();
+            let sim = finished(&scenario);
             let found = Headline::of(&*sim, &sim.assess(), None);
             assert_ne!(found.kind, Kind::Data, "{name}: {found}\n{}", scenario.to_text());
             runs += 1;

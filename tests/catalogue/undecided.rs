@@ -1,7 +1,6 @@
 //! Linearizability is pending, and does not hold, when a history is beyond the limits of the checker.
 
-use super::assessment;
-use crate::common::run;
+use crate::common::{assessment, run};
 use run::assessment::Assessment;
 use run::assessment::PropertyResult::{Holds, Pending};
 

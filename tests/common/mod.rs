@@ -1,4 +1,4 @@
-//! Functions for several tests: patterns, scenarios and stories by name, and the number of seeds.
+//! Functions for several tests: patterns, scenarios and stories by name, their runs, and the number of seeds.
 //!
 //! Each test binary uses some of them.
 #![allow(dead_code)]
@@ -6,7 +6,9 @@
 pub mod program;
 
 use catalogue::ALL;
+use kernel::time::Time;
 use run::Sim;
+use run::assessment::{Assessment, PropertyResult};
 use run::entry::Entry;
 use scenario::{Scenario, stories};
 
@@ -55,11 +57,34 @@ pub fn is_soak() -> bool {
     seeds(100) > 100
 }
 
+/// Runs a scenario up to a time.
+#[track_caller]
+pub fn run_to(scenario: &Scenario, time: Time) -> Box<dyn Sim> {
+    let mut sim = scenario.start().expect("it starts");
+    sim.seek(time).expect("it arrives");
+    sim
+}
+
+/// Runs a scenario to its end.
+#[track_caller]
+pub fn finished(scenario: &Scenario) -> Box<dyn Sim> {
+    run_to(scenario, scenario.until)
+}
+
 /// Runs a scenario with these lines to its end.
 #[track_caller]
 pub fn run(lines: &str) -> Box<dyn Sim> {
-    let scenario = scenario(lines);
-    let mut sim = scenario.start().expect("it starts");
-    sim.seek(scenario.until).expect("it ends");
-    sim
+    finished(&scenario(lines))
+}
+
+/// How the property with this id stands in a run.
+#[track_caller]
+pub fn assessment(sim: &dyn Sim, id: &str) -> Assessment {
+    sim.assess().into_iter().find(|found| found.property.id == id).expect("it is declared")
+}
+
+/// The result of a property at the end of a scenario with these lines.
+#[track_caller]
+pub fn result(lines: &str, id: &str) -> PropertyResult {
+    assessment(run(lines).as_ref(), id).result
 }

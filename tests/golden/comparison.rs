@@ -1,7 +1,7 @@
 //! Comparisons of two runs: faults transferred from one pattern to another, statistics, and the
 //! first difference of two patterns.
 
-use crate::common::{pattern, scenario};
+use crate::common::{pattern, run_to, scenario};
 use catalogue::ALL;
 use compare::statistics::{RunStatistics, Statistic, Unit, statistics};
 use compare::{Side, VisibleDifference, visible_difference};
@@ -9,12 +9,6 @@ use kernel::time::Time;
 use run::Sim;
 use run::syntax;
 use scenario::{Counterparts, Scenario};
-
-fn run(scenario: &Scenario, until: Time) -> Box<dyn Sim> {
-    let mut sim = scenario.start().expect("a run");
-    sim.seek(until).expect("short");
-    sim
-}
 
 /// The statistics of both runs.
 fn counted(a: &dyn Sim, b: &dyn Sim) -> Vec<Statistic> {
@@ -77,7 +71,7 @@ fn nodes_of_one_name_stand_for_each_other_and_inputs_go_where_they_are_understoo
 fn every_message_sent_is_delivered_lost_or_on_its_way() {
     for entry in ALL {
         let scenario = search::trial(entry, [], ALL).expect("a trial");
-        let sim = run(&scenario, Time(2_000_000).min(scenario.until));
+        let sim = run_to(&scenario, Time(2_000_000).min(scenario.until));
         let counted = counted(&*sim, &*sim);
         let value = |what: &str| of(&counted, what).sides[0].expect("counted");
         let flying = sim.frame().flights.len() as u64;
@@ -108,7 +102,7 @@ fn what_is_counted_as_time_goes_on_is_what_is_counted_at_once() {
 fn a_crashed_leader_is_time_without_one() {
     let calm = scenario("pattern raft\nseed k3f9\nuntil 3s\n");
     let crashed = scenario("pattern raft\nseed k3f9\nat 1s crash n3\nuntil 3s\n");
-    let (a, b) = (run(&calm, calm.until), run(&crashed, crashed.until));
+    let (a, b) = (run_to(&calm, calm.until), run_to(&crashed, crashed.until));
     let counted = counted(&*a, &*b);
     let alone = of(&counted, "Without a leader");
     let [Some(calm), Some(crashed)] = alone.sides else { panic!("Raft has leaders") };
@@ -123,7 +117,7 @@ fn runs_of_two_patterns_first_differ_for_their_users() {
     let commit = scenario("pattern two-phase-commit\nseed 3\nat 0.8s crash k0\nuntil 3s\n");
     let saga = search::trial(pattern("saga-orchestration"), [], ALL).expect("a trial");
     let (saga, _) = commit.same_faults(saga).expect("well");
-    let (a, b) = (run(&commit, commit.until), run(&saga, commit.until));
+    let (a, b) = (run_to(&commit, commit.until), run_to(&saga, commit.until));
     let Some(VisibleDifference::Answered { at, client, sides, .. }) = visible_difference(&*a, &*b)
     else {
         panic!("a crashed coordinator breaks no promise of either")
@@ -139,7 +133,7 @@ fn a_violation_on_one_side_is_the_first_difference_of_two_patterns() {
     let split = scenario(
         "pattern split-brain\nwithout quorum\nseed 1\nat 1s partition n0 n1 | n2 n3 n4\nuntil 4s\n",
     );
-    let (a, b) = (run(&raft, raft.until), run(&split, split.until));
+    let (a, b) = (run_to(&raft, raft.until), run_to(&split, split.until));
     match visible_difference(&*a, &*b) {
         Some(VisibleDifference::Violated { side, .. }) => assert_eq!(side, Side::B),
         other => panic!("{other:?}"),

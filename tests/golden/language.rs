@@ -1,6 +1,6 @@
 //! Every pattern of the catalogue in the scenario language and in links.
 
-use crate::common::{self, stories};
+use crate::common::{self, run_to, stories};
 use catalogue::ALL;
 use kernel::REVISION;
 use kernel::action::Action;
@@ -68,8 +68,7 @@ fn every_pattern_starts_as_it_comes_and_understands_its_own_examples() {
 fn a_story_in_a_link_is_the_same_run_at_the_same_moment() {
     for story in printed() {
         let at = Time(story.until.0 / 2);
-        let mut sim = story.start().expect("it starts");
-        sim.seek(at).expect("it runs");
+        let sim = run_to(&story, at);
         let stamp = Stamp { engine: REVISION, digest: sim.digest() };
         let selected = Some("n0".into());
         let moment = LinkTarget { at, branch: None, selected, stamp: Some(stamp) };
@@ -81,8 +80,7 @@ fn a_story_in_a_link_is_the_same_run_at_the_same_moment() {
         let scenario = common::scenario(&opened.text);
         assert_eq!(scenario, story);
         let moment = opened.moment.expect("it names one");
-        let mut again = scenario.start().expect("it starts");
-        again.seek(moment.at).expect("it runs");
+        let again = run_to(&scenario, moment.at);
         assert_eq!(moment.stamp.map(|it| it.digest), Some(again.digest()), "{}", story.title);
     }
 }
@@ -93,11 +91,7 @@ fn a_note_or_a_later_end_changes_nothing_that_happens() {
         let mut longer = story.clone();
         longer.until = Time(story.until.0 + 1_000_000);
         longer.note(Time(1_000), None, "A remark").expect("there is room");
-        let digest = |scenario: &Scenario| {
-            let mut sim = scenario.start().expect("it starts");
-            sim.seek(story.until).expect("it runs");
-            sim.digest()
-        };
+        let digest = |scenario: &Scenario| run_to(scenario, story.until).digest();
         assert_eq!(digest(&longer), digest(&story), "{}", story.title);
     }
 }

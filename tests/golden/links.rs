@@ -14,6 +14,8 @@ use scenario::link::{
 };
 use scenario::stories::is_edited;
 
+use crate::common::run_to;
+
 const TEXT: &str = "\
 faultline 1
 title Split brain: the minority leader cannot commit
@@ -300,8 +302,7 @@ fn every_published_link_opens() {
             if let Some(LinkTarget { at, stamp: Some(stamp), .. }) = link.moment
                 && (5..=REVISION).contains(&stamp.engine)
             {
-                let mut sim = scenario.start().expect("it starts");
-                sim.seek(at).expect("it runs");
+                let sim = run_to(&scenario, at);
                 assert_eq!(sim.digest(), stamp.digest, "{}: the run differs", path.display());
             }
             opened += 1;

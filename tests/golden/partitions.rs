@@ -2,6 +2,8 @@
 
 use scenario::Scenario;
 
+use crate::common::{self, run_to};
+
 /// The actions of a pattern after a parameter has changed.
 fn after(header: &str, action: &str, (key, value): (&str, &str)) -> String {
     let text = format!("faultline 1\npattern {header}\nat 1s {action}\n");
@@ -33,9 +35,7 @@ fn a_side_that_was_moved_stays_cut_off_when_the_sizes_change() {
     let mut scenario = Scenario::parse(text, catalogue::ALL).unwrap();
     for nodes in ["4", "7", "5"] {
         scenario.set_param("nodes", nodes).unwrap();
-        let mut sim =
-            Scenario::parse(&scenario.to_text(), catalogue::ALL).unwrap().start().unwrap();
-        sim.seek(kernel::time::Time(1_000_000)).unwrap();
+        let sim = run_to(&common::scenario(&scenario.to_text()), kernel::time::Time(1_000_000));
         let said = run::faults::in_force(&*sim).unwrap();
         assert!(said.starts_with("n0, n1 and n2 are cut off from"), "{nodes}: {said}");
     }
@@ -59,8 +59,7 @@ fn no_larger_cluster_bridges_the_cut_of_its_first_node() {
             if !is_valid || names.0.len() <= nodes.len() {
                 continue;
             }
-            let mut sim = larger.start().unwrap();
-            sim.seek(kernel::time::Time(1)).unwrap();
+            let sim = run_to(&larger, kernel::time::Time(1));
             let (frame, alone) = (sim.frame(), names.find(&first).unwrap());
             let reached =
                 names.ids().filter(|other| *other != alone && !frame.blocks(alone, *other));

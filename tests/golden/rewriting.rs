@@ -2,7 +2,8 @@
 
 use catalogue::ALL;
 use operations::save::rewrite;
-use scenario::Scenario;
+
+use crate::common;
 
 const TYPED: &str = "\
 # Our shop, under faultline 3
@@ -37,10 +38,6 @@ at 1s    crash db
 until 5s
 ";
 
-fn parse(text: &str) -> Scenario {
-    Scenario::parse(text, ALL).unwrap_or_else(|error| panic!("{error}\n{text}"))
-}
-
 #[test]
 fn only_the_lines_concerned_change() {
     for (old, new) in [
@@ -60,14 +57,14 @@ fn only_the_lines_concerned_change() {
     ] {
         let typed = TYPED.replace("fact paid\n", "fact paid\n    on refund: wait 1ms\n");
         let expected = typed.replacen(old, new, 1);
-        assert_eq!(rewrite(&typed, &parse(&expected), ALL), expected, "{new}");
+        assert_eq!(rewrite(&typed, &common::scenario(&expected), ALL), expected, "{new}");
     }
 }
 
 #[test]
 fn the_version_the_line_ends_and_an_expected_output_stay() {
     let edit = |text: &str| text.replace("service api", "service api replicas=2");
-    let edited = parse(&edit(TYPED));
+    let edited = common::scenario(&edit(TYPED));
     for typed in [
         format!("\u{feff}{}", TYPED.replace('\n', "\r\n")),
         TYPED.replacen('\n', "\r\n", 14),
@@ -79,12 +76,12 @@ fn the_version_the_line_ends_and_an_expected_output_stay() {
     }
 
     let older = TYPED.replace("\nfaultline 3", "\nfaultline 2");
-    assert_eq!(rewrite(&older, &parse(&edit(&older)), ALL), edit(&older));
+    assert_eq!(rewrite(&older, &common::scenario(&edit(&older)), ALL), edit(&older));
 }
 
 #[test]
 fn what_cannot_be_merged_is_printed() {
-    let edited = parse(&TYPED.replace("at 1s", "at 2s"));
+    let edited = common::scenario(&TYPED.replace("at 1s", "at 2s"));
     assert_eq!(rewrite(TYPED, &edited, ALL), edited.to_text());
 }
 
@@ -97,7 +94,7 @@ fn the_comment_of_a_changed_line_stays_as_typed() {
     ] {
         let typed = TYPED.replace("service api", &format!("service api{comment}"));
         let expected = typed.replace("service api", "service api workers=8");
-        assert_eq!(rewrite(&typed, &parse(&expected), ALL), expected);
+        assert_eq!(rewrite(&typed, &common::scenario(&expected), ALL), expected);
     }
 }
 
@@ -105,5 +102,5 @@ fn the_comment_of_a_changed_line_stays_as_typed() {
 fn an_edge_that_is_declared_twice_stays() {
     let typed = TYPED.replace("external ads\n", "external ads\nedge users -> api retries=1\n");
     let expected = typed.replace("service api", "service api workers=8");
-    assert_eq!(rewrite(&typed, &parse(&expected), ALL), expected);
+    assert_eq!(rewrite(&typed, &common::scenario(&expected), ALL), expected);
 }

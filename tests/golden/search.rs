@@ -1,7 +1,7 @@
 //! Search and shrinking: the findings do not depend on the division of the seeds, shrunk scenarios
 //! still violate the same property, and the limits of both.
 
-use crate::common::{self, pattern};
+use crate::common::{self, finished, pattern};
 use crate::shell::Shell;
 use catalogue::ALL;
 use kernel::action::{Action, Ppm};
@@ -43,9 +43,7 @@ fn breaks(scenario: &Scenario) -> Vec<&'static str> {
 
 /// How many commands begin in a run, by clients or as inputs for servers.
 fn commands(scenario: &Scenario) -> usize {
-    let mut sim = scenario.start().expect("the scenario is valid");
-    sim.seek(scenario.until).expect("the run does not run away");
-    sim.history().len()
+    finished(scenario).history().len()
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Runs of patterns in which a tick, or a silent success, would be wrong.
 
-use crate::common::run;
+use crate::common::{assessment, run};
 use catalogue::ALL;
 use kernel::history::Outcome;
 use scenario::Scenario;
@@ -8,8 +8,7 @@ use scenario::Scenario;
 /// The result of a property at the end of a scenario, followed by what is wrong or missing.
 #[track_caller]
 fn result(property: &str, lines: &str) -> String {
-    let found = run(lines).assess().into_iter().find(|it| it.property.id == property);
-    let found = found.expect("there is such a property");
+    let found = assessment(run(lines).as_ref(), property);
     let name = found.result.name();
     found.violation.map_or(name.into(), |it| format!("{name}: {}", it.message))
 }

@@ -2,7 +2,7 @@
 //! keeps its guarantees under faults, replicas catch up when the faults are over, and the
 //! incremental check of a run agrees with the check of a whole history.
 
-use crate::common::{pattern, scenario, seeds, stories};
+use crate::common::{finished, pattern, scenario, seeds, stories};
 use check::history::of_run;
 use check::session;
 use check::session::GUARANTEES;
@@ -39,8 +39,7 @@ const ENDINGS: &[(&str, &[&str])] = &[
 
 /// All properties that a story violates, with known limitations, in the pattern's order.
 fn breaches(story: &Scenario) -> Vec<&'static str> {
-    let mut sim = story.start().expect("the story is in order");
-    sim.seek(story.until).expect("the story does not run away");
+    let sim = finished(story);
     let known = (pattern("session").properties)(&Setup::default()).into_iter().map(|(id, _)| id);
     known.filter(|id| violation_of(sim.as_ref(), id).is_some()).collect()
 }
@@ -88,8 +87,7 @@ fn a_cache_answers_where_no_server_does() {
          at 0.6s input c0 get t\nuntil 2s",
     );
     assert_eq!(find_violations(&cut_off, Some("available")), []);
-    let mut sim = cut_off.start().expect("it starts");
-    sim.seek(cut_off.until).expect("it ends");
+    let sim = finished(&cut_off);
     let answers: Vec<_> = sim.history().iter().filter_map(|it| it.answer.clone()).collect();
     assert_eq!(answers[1].1, Outcome::Listed(vec![1]));
 }
@@ -105,8 +103,7 @@ fn replicas_catch_up_when_the_faults_are_over() {
         let mut quiet = search.scenario(seed).to_text();
         quiet = quiet.replace("\nuntil 10s", "\nat 5s cut c0-p0 c1-p0 c2-p0\nuntil 10s");
         let quiet = scenario(&quiet);
-        let mut sim = quiet.start().expect("it starts");
-        sim.seek(quiet.until).expect("it ends");
+        let sim = finished(&quiet);
         let frame = sim.frame();
         let states: Vec<u8> = frame.nodes[..3].iter().map(|node| node.state).collect();
         assert_eq!(states, [Replicated as u8, Current as u8, Current as u8], "seed {seed}");

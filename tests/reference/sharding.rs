@@ -1,7 +1,7 @@
 //! Sharding: with every strategy, all properties hold while the membership changes under faults;
 //! moves hardly delay clients; and the load of a shard follows its keys.
 
-use crate::common::{self, scenario, seeds};
+use crate::common::{self, finished, scenario, seeds};
 use kernel::ids::NodeId;
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
@@ -11,12 +11,6 @@ use search::random::{Options, RandomSearch};
 
 fn story(title: &str) -> Scenario {
     common::story("sharding", title)
-}
-
-fn run(scenario: &Scenario) -> Box<dyn Sim> {
-    let mut sim = scenario.start().expect("it starts");
-    sim.seek(scenario.until).expect("it ends");
-    sim
 }
 
 fn node(sim: &dyn Sim, name: &str) -> NodeId {
@@ -51,7 +45,7 @@ fn latencies(sim: &dyn Sim) -> Vec<Duration> {
 /// waits for a key.
 #[test]
 fn clients_go_on_while_keys_move() {
-    let sim = run(&story("Hash ring"));
+    let sim = finished(&story("Hash ring"));
     let latencies = latencies(sim.as_ref());
     let longest = latencies.iter().max().expect("clients ask");
     assert!(latencies.len() > 25 && *longest < Duration::millis(200), "{longest}");
@@ -59,7 +53,7 @@ fn clients_go_on_while_keys_move() {
 
 #[test]
 fn a_scan_takes_as_long_as_the_slowest_shard() {
-    let sim = run(&story("Scatter-gather"));
+    let sim = finished(&story("Scatter-gather"));
     let ended = |name| {
         let client = node(sim.as_ref(), name);
         let moves = sim.records().iter().filter(|it| matches!(it.what, EventKind::Moved { .. }));
@@ -86,8 +80,8 @@ fn load(sim: &dyn Sim, from: Time) -> Vec<usize> {
 
 #[test]
 fn a_hot_range_stays_hot_and_a_directory_spreads_it() {
-    let range = load(run(&story("Hot shard")).as_ref(), Time(2_200_000));
+    let range = load(finished(&story("Hot shard")).as_ref(), Time(2_200_000));
     assert!(range[0] > 70 && range[4] < 15, "{range:?}");
-    let directory = load(run(&story("Directory")).as_ref(), Time(2_200_000));
+    let directory = load(finished(&story("Directory")).as_ref(), Time(2_200_000));
     assert!(directory.iter().all(|share| *share < 50), "{directory:?}");
 }

@@ -15,19 +15,18 @@ use run::faults::{self, Kind, Target};
 use scenario::Scenario;
 use scenario::repair::ActiveFaults;
 
+use crate::common;
+
 const NODES: u16 = 3;
 const DESIGN: &str = "design; load users open 1/s;   do api.get; service api;   on get: work 1ms";
 
 /// A scenario from the name of its pattern on, with `; ` between its lines.
 fn parse(lines: &str) -> Scenario {
-    let text = format!("faultline 3\npattern {}\n", lines.replace("; ", "\n"));
-    Scenario::parse(&text, catalogue::ALL).unwrap_or_else(|error| panic!("{lines}: {error:?}"))
+    common::scenario(&format!("faultline 3\npattern {}\n", lines.replace("; ", "\n")))
 }
 
 fn after_five_seconds(lines: &str) -> Box<dyn Sim> {
-    let mut sim = parse(lines).start().unwrap();
-    sim.seek(Time(5_000_000)).unwrap();
-    sim
+    common::run_to(&parse(lines), Time(5_000_000))
 }
 
 fn link() -> impl Strategy<Value = Link> {

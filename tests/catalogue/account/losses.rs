@@ -1,12 +1,12 @@
 //! Pending means in flight: work that is lost is a violation, and work behind a lasting fault is blocked.
 
-use catalogue::ALL;
 use kernel::time::{Duration, Time};
 use run::assessment::{Assessment, PropertyResult};
 use run::assessment::{label, loss};
 use run::condition::Condition;
 use run::watch::{Watch, WatchResult};
-use scenario::Scenario;
+
+use crate::common;
 
 const DEPOSED: &str =
     "kafka acks=1\nrequire weak-acks-lose\nat 2s partition p0 b0 | c0 b1 b2 k0 k1 g0";
@@ -17,14 +17,11 @@ fn at(seconds: u64) -> Time {
 
 fn run_to(seconds: u64, lines: &str) -> Box<dyn run::Sim> {
     let text = format!("faultline 3\npattern {lines}\nuntil 60s\n");
-    let mut sim = Scenario::parse(&text, ALL).expect("a scenario").start().expect("a run");
-    sim.seek(at(seconds)).expect("it is short");
-    sim
+    common::run_to(&common::scenario(&text), at(seconds))
 }
 
 fn assess(property: &str, seconds: u64, lines: &str) -> Assessment {
-    let mut results = run_to(seconds, lines).assess().into_iter();
-    results.find(|result| result.property.id == property).expect("there is such a property")
+    common::assessment(run_to(seconds, lines).as_ref(), property)
 }
 
 #[test]

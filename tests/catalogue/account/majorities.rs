@@ -1,10 +1,8 @@
 //! Majority protocols under lasting faults: when they are stuck, why requests wait, and what their disks prove.
 
-use crate::assessment;
-use crate::common::run;
+use crate::common::{assessment, run};
 use observer::{Harm, Report};
 use run::assessment::PropertyResult::{Holds, Limitation, Pending, Stuck};
-use scenario::Scenario;
 
 /// Only n1 still hears the leader, and n1, n2 and n3 are a connected majority.
 const BRIDGE: &str = "at 10ms input n0 timeout\nat 1s cut n0-n2 n0-n3 n0-n4 n4-n1 n4-n2 n4-n3";
@@ -56,9 +54,7 @@ fn a_required_property_has_no_limitation() {
     let text = format!(
         "faultline 3\npattern raft pre_vote=on\nrequire commands-answered\n{BRIDGE}\nuntil 10s\n"
     );
-    let scenario = Scenario::parse(&text, catalogue::ALL).expect("a scenario");
-    let mut sim = scenario.start().expect("a run");
-    sim.seek(scenario.until).expect("it is short");
+    let sim = run(&text);
     assert_eq!(assessment(sim.as_ref(), "commands-answered").result, Stuck);
 }
 

@@ -1,13 +1,12 @@
 //! Replicated stores and transactions: what counts as a request, and what a wipe loses.
 
-use catalogue::ALL;
 use kernel::time::{Duration, Time};
 use observer::{Harm, Report, Service};
-use scenario::Scenario;
+
+use crate::common::scenario;
 
 fn start(lines: &str) -> Box<dyn run::Sim> {
-    let text = format!("faultline 1\npattern {lines}\nuntil 8s\n");
-    Scenario::parse(&text, ALL).expect("a scenario").start().expect("a run")
+    scenario(&format!("pattern {lines}\nuntil 8s\n")).start().expect("a run")
 }
 
 fn report(lines: &str) -> Report {

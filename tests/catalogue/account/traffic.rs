@@ -1,8 +1,8 @@
 //! What the users of balancers, breakers, limiters and shards got, in the ledger and in pictures.
 
-use catalogue::ALL;
 use observer::{Harm, Report, Service};
-use scenario::Scenario;
+
+use crate::common::run;
 
 const DEAD_BALANCER: &str = "load-balancer clients=2 servers=3\nat 0.6s crash b0";
 
@@ -11,10 +11,7 @@ fn text(seconds: u64, lines: &str) -> String {
 }
 
 fn report(seconds: u64, lines: &str) -> Report {
-    let scenario = Scenario::parse(&text(seconds, lines), ALL).expect("a scenario");
-    let mut sim = scenario.start().expect("a run");
-    sim.seek(scenario.until).expect("it is short");
-    observer::observe(sim.as_ref()).expect("there are requests")
+    observer::observe(run(&text(seconds, lines)).as_ref()).expect("there are requests")
 }
 
 fn service(seconds: u64, lines: &str) -> Service {

@@ -1,7 +1,6 @@
 //! Work that is given up, destroyed or left behind: each shows in the verdicts, the headline or the metrics.
 
-use crate::assessment;
-use crate::common::run;
+use crate::common::{assessment, run};
 use compare::statistics::{RunStatistics, statistics};
 use observer::Headline;
 use run::assessment::PropertyResult::{Holds, Limitation, Pending};

@@ -1,13 +1,11 @@
 //! The requests of designs in the ledger, and those that still wait in success rates and percentiles.
 
-use catalogue::ALL;
 use kernel::time::Duration;
 use pattern::ledger;
 use pattern::statistics::{outcomes, outcomes_of_loads};
 use run::Sim;
-use scenario::Scenario;
 
-use crate::common::program::out;
+use crate::common::{self, program::out};
 
 const SHOP: &str = "load users open 50/s
   do api.buy
@@ -29,10 +27,7 @@ fn text(design: &str) -> String {
 }
 
 fn run(design: &str) -> Box<dyn Sim> {
-    let scenario = Scenario::parse(&text(design), ALL).expect("a scenario");
-    let mut sim = scenario.start().expect("a run");
-    sim.seek(scenario.until).expect("it ends");
-    sim
+    common::run(&text(design))
 }
 
 #[test]

@@ -8,6 +8,7 @@ use proptest::prelude::*;
 use scenario::{Note, Scenario};
 
 use super::played::Played;
+use crate::common::finished;
 
 const SHORT: &str = "faultline 1\npattern raft nodes=3 clients=1\nseed 1\nuntil 0.45s\n";
 
@@ -58,8 +59,7 @@ fn words() -> impl Strategy<Value = String> {
 /// Exports the run with these texts as its title and as notes.
 fn export(title: &str, note: &str, format: &str) -> String {
     let mut scenario = Scenario::parse(SHORT, ALL).expect("a scenario");
-    let mut sim = scenario.start().expect("it starts");
-    sim.seek(scenario.until).expect("it is short");
+    let sim = finished(&scenario);
     scenario.title = title.into();
     for node in [None, Some(NodeId(0))] {
         scenario.notes.push(Note { at: Time(400_000), node, text: note.into() });

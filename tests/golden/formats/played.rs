@@ -1,11 +1,12 @@
 //! Runs to export: from a text, or with random faults.
 
-use catalogue::ALL;
 use export::{Excerpt, FORMATS};
 use kernel::time::Time;
 use run::Sim;
 use scenario::Scenario;
 use search::random::{Options, RandomSearch};
+
+use crate::common::{finished, run_to, scenario};
 
 /// A scenario and its run to the scenario's end.
 pub struct Played {
@@ -15,21 +16,16 @@ pub struct Played {
 
 impl Played {
     pub fn of(text: &str) -> Played {
-        Played::up_to(Scenario::parse(text, ALL).expect("a scenario"), None)
+        let scenario = scenario(text);
+        Played { sim: finished(&scenario), scenario }
     }
 
     /// A schedule of faults drawn from a seed, with clients at work; its first seconds.
     pub fn with_faults(seed: u64, seconds: u64) -> Played {
-        let base = "faultline 1\npattern raft nodes=3 clients=2 request_every=100ms\n";
-        let base = Scenario::parse(base, ALL).expect("a scenario");
+        let base = scenario("pattern raft nodes=3 clients=2 request_every=100ms\n");
         let search = RandomSearch::new(base, 0..1, Options::default()).expect("valid options");
-        Played::up_to(search.scenario(seed), Some(Time(seconds * 1_000_000)))
-    }
-
-    fn up_to(scenario: Scenario, until: Option<Time>) -> Played {
-        let mut sim = scenario.start().expect("it starts");
-        sim.seek(until.unwrap_or(scenario.until)).expect("it is short");
-        Played { scenario, sim }
+        let scenario = search.scenario(seed);
+        Played { sim: run_to(&scenario, Time(seconds * 1_000_000)), scenario }
     }
 
     pub fn excerpt(&mut self, from: Time) -> Excerpt<'_> {

@@ -9,7 +9,7 @@ use pattern::architecture::Kind;
 use scenario::Scenario;
 
 use super::played::Played;
-use crate::common::stories;
+use crate::common::{run_to, scenario, stories};
 
 const SHOP: &str = "faultline 3
 pattern design
@@ -41,8 +41,7 @@ struct Summary {
 
 fn summary(played: &Played) -> Summary {
     let design = played.scenario.architecture().expect("a design");
-    let mut start = played.scenario.start().expect("it starts");
-    start.seek(Time::ZERO).expect("it boots");
+    let start = run_to(&played.scenario, Time::ZERO);
     let (mut blocks, mut idle, mut requests) = (BTreeMap::new(), BTreeSet::new(), 0);
     let metrics = played.sim.statistics().into_iter().zip(start.statistics());
     for (block, (metrics, at_start)) in design.blocks.iter().zip(metrics) {
@@ -90,23 +89,19 @@ fn assert_round_trips(scenarios: impl Iterator<Item = Scenario>) {
     assert!(differences.is_empty(), "{}", differences.join("\n"));
 }
 
-fn parse(text: &str) -> Scenario {
-    Scenario::parse(text, ALL).expect("a scenario")
-}
-
 #[test]
 fn every_kind_of_block_comes_back() {
-    assert_round_trips([parse(SHOP)].into_iter());
+    assert_round_trips([scenario(SHOP)].into_iter());
 }
 
 #[test]
 fn awkward_names_come_back() {
-    assert_round_trips([parse(include_str!("awkward.faultline"))].into_iter());
+    assert_round_trips([scenario(include_str!("awkward.faultline"))].into_iter());
 }
 
 #[test]
 fn the_rate_of_sampled_requests_comes_back() {
-    assert_round_trips([parse(super::omissions::BUSY)].into_iter());
+    assert_round_trips([scenario(super::omissions::BUSY)].into_iter());
 }
 
 #[test]

@@ -1,14 +1,12 @@
 //! Cache invalidation under faults that no story has, each with and without its remedy.
 
-use crate::common::run;
+use crate::common;
 use run::assessment::PropertyResult::{self, Holds, Violated};
 
 #[track_caller]
 fn result(header: &str, actions: &str, id: &str) -> PropertyResult {
-    let sim = run(&format!(
-        "pattern cache-invalidation every=0ms{header}\nnetwork latency=10ms\n{actions}"
-    ));
-    sim.assess().into_iter().find(|it| it.property.id == id).expect("it is declared").result
+    let pattern = format!("pattern cache-invalidation every=0ms{header}");
+    common::result(&format!("{pattern}\nnetwork latency=10ms\n{actions}"), id)
 }
 
 #[test]

@@ -1,14 +1,10 @@
 //! Raft, and the services that replicate their logs with it: ZooKeeper, etcd and the groups of shards.
 
-use crate::common::{pattern, run, scenario, seeds};
+use crate::common::{assessment, pattern, run, scenario, seeds};
 use kernel::ids::NodeId;
 use run::Sim;
 use run::assessment::PropertyResult::{self, Holds, Limitation, NotExercised, Pending, Stuck};
 use search::random::{Options, RandomSearch};
-
-fn result(sim: &dyn Sim, id: &str) -> PropertyResult {
-    sim.assess().into_iter().find(|it| it.property.id == id).expect("it is declared").result
-}
 
 /// The times of the events whose text has all these parts, in milliseconds.
 fn times(sim: &mut dyn Sim, parts: &[&str]) -> Vec<u64> {
@@ -33,7 +29,7 @@ fn a_leading_server_that_hears_nobody_is_replaced_about_as_fast_as_in_etcd() {
             "pattern etcd-election heartbeat=500ms ttl=15s\nseed {seed}\n\
              at {at}ms cut s1>s0 s2>s0\nuntil 45s"
         ));
-        assert_eq!(result(sim.as_ref(), "leader-found"), Holds);
+        assert_eq!(assessment(sim.as_ref(), "leader-found").result, Holds);
         assert_eq!(times(sim.as_mut(), &["s0", "Leader → Follower"]).len(), 1);
         times(sim.as_mut(), &["Candidate → Leader"])[1] - at
     };
@@ -68,7 +64,7 @@ fn candidates_get_away_from_a_server_that_is_deaf_mute_or_cut_off() {
                 "pattern {pattern}\nseed {seed}\nat 2s cut {cut}\nat 2s crash c0\nuntil 20s"
             );
             let mut sim = run(&text);
-            assert_eq!(result(sim.as_ref(), "leader-found"), Holds, "{text}");
+            assert_eq!(assessment(sim.as_ref(), "leader-found").result, Holds, "{text}");
             let last = times(sim.as_mut(), &["→ Joining"]).pop();
             assert!(last.is_none_or(|at| at < 8_000), "sessions keep ending: {text}");
         }
@@ -96,7 +92,7 @@ fn clients_of_shards_get_away_from_a_server_that_is_deaf_mute_or_cut_off() {
 #[test]
 fn an_election_that_had_a_leader_once_is_stuck_without_one() {
     let sim = run("pattern etcd-election\nwithout keep-alive\nuntil 120s");
-    assert_eq!(result(sim.as_ref(), "leader-found"), Stuck);
+    assert_eq!(assessment(sim.as_ref(), "leader-found").result, Stuck);
     assert!(field(sim.as_ref(), 3, "leases") == "1");
 }
 
@@ -108,7 +104,7 @@ fn the_leader_notices_the_crash_of_a_server_only_if_the_failover_is_long_for_its
              at {}ms crash s0\nuntil 10s",
             3_000 + seed * 23
         ));
-        assert_eq!(result(sim.as_ref(), "leader-found"), Holds);
+        assert_eq!(assessment(sim.as_ref(), "leader-found").result, Holds);
         !times(sim.as_mut(), &["c0", "Leader → Joining"]).is_empty()
     };
     let count = |timeout| (1..=60).filter(|seed| notices(timeout, *seed)).count();
@@ -134,7 +130,10 @@ fn raft_loses_committed_entries_with_all_its_disks() {
     let sim = run(
         "pattern raft nodes=3\nseed 1\nat 1s wipe n0 n1 n2\nat 1.1s restart n0 n1 n2\nuntil 4s",
     );
-    assert_eq!(result(sim.as_ref(), "state-machine-safety"), PropertyResult::OutsideFaultModel);
+    assert_eq!(
+        assessment(sim.as_ref(), "state-machine-safety").result,
+        PropertyResult::OutsideFaultModel
+    );
 }
 
 #[test]
@@ -158,7 +157,7 @@ fn a_client_of_raft_gets_past_a_minority_that_sends_it_back_to_its_old_leader() 
     let sim = run(
         "pattern raft\nat 0.05s input n0 timeout\nat 1s cut n0-n2 n0-n3 n0-n4 n1-n2 n1-n3 n1-n4\nuntil 10s",
     );
-    assert_eq!(result(sim.as_ref(), "commands-answered"), Holds);
+    assert_eq!(assessment(sim.as_ref(), "commands-answered").result, Holds);
 }
 
 #[test]
@@ -167,7 +166,7 @@ fn only_raft_with_pre_vote_and_check_quorum_promises_to_replace_a_deaf_leader() 
         let sim = run(&format!(
             "pattern raft nodes=3 {options}\nat 0.05s input n0 timeout\nat 1s {fault}\nuntil 10s"
         ));
-        ["leader-elected", "commands-answered"].map(|id| result(sim.as_ref(), id))
+        ["leader-elected", "commands-answered"].map(|id| assessment(sim.as_ref(), id).result)
     };
     for fault in ["crash n0", "pause n0", "cut n0>n1 n0>n2", "cut n0-n1 n0-n2"] {
         assert_eq!(after("", fault), [Holds; 2], "{fault}");
@@ -187,7 +186,7 @@ fn a_clock_that_is_set_back_does_not_extend_a_lease() {
         run("pattern raft nodes=3 request_every=0ms reads=lease\nat 0.05s input n0 timeout\n\
          at 0.3s input c0 put x=1\nat 2s partition n0 c0 | n1 n2\nat 2s clock n0 offset=-1500ms\n\
          at 3s input n1 put x=2\nat 3.3s input c0 get x\nat 4s heal\nuntil 6s");
-    assert_eq!(result(sim.as_ref(), "linearizable"), Holds);
+    assert_eq!(assessment(sim.as_ref(), "linearizable").result, Holds);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Deletes, repair and staleness of quorums, the modes of CAP, and the other options of the patterns of consistency.
 
-use crate::common::{run, scenario, seeds};
+use crate::common::{assessment, result, run, scenario, seeds};
 use kernel::history::Outcome;
 use run::Sim;
 use run::assessment::PropertyResult::{
@@ -8,11 +8,6 @@ use run::assessment::PropertyResult::{
 };
 use search::random::{Options, RandomSearch};
 use view::figure::{describe, draw};
-
-#[track_caller]
-fn result(sim: &dyn Sim, id: &str) -> PropertyResult {
-    sim.assess().into_iter().find(|it| it.property.id == id).expect("it is declared").result
-}
 
 /// What the nodes with these names store.
 fn stored(sim: &dyn Sim, names: &[&str]) -> Vec<String> {
@@ -44,7 +39,7 @@ fn no_fault_brings_a_deleted_value_back() {
             let trial = search.scenario(seed);
             let sim = run(&trial.to_text());
             assert!(sim.assess().iter().all(|it| it.result != Violated), "{trial}");
-            exercised += u64::from(result(sim.as_ref(), "stays-deleted") == Holds);
+            exercised += u64::from(assessment(sim.as_ref(), "stays-deleted").result == Holds);
         }
         assert!(exercised * 2 > seeds(200), "{options}: {exercised}");
     }
@@ -71,8 +66,8 @@ fn a_hint_on_a_node_that_is_down_keeps_the_tombstone() {
              at 0.6s input c0 delete x\nat 3s restart n3\nuntil 6s"
         )
     };
-    assert_eq!(result(run(&lines("")).as_ref(), "stays-deleted"), Holds);
-    assert_eq!(result(run(&lines("without grace-period\n")).as_ref(), "stays-deleted"), Violated);
+    assert_eq!(result(&lines(""), "stays-deleted"), Holds);
+    assert_eq!(result(&lines("without grace-period\n"), "stays-deleted"), Violated);
 }
 
 #[test]
@@ -83,7 +78,7 @@ at 0.1s input c0 put x=1
 at 0.2s link n0>n2 latency=10ms
 at 0.3s input c0 delete x
 until 4s");
-    assert_eq!(result(sim.as_ref(), "stays-deleted"), OutsideFaultModel);
+    assert_eq!(assessment(sim.as_ref(), "stays-deleted").result, OutsideFaultModel);
 }
 
 #[test]
@@ -141,7 +136,7 @@ fn each_mode_of_cap_gives_up_one_thing_and_violates_nothing() {
             "pattern cap every=0ms mode={mode}\nat 0.1s partition n0 n1 c0 | n2 c1\n\
              at 0.2s input c0 put x=1\nat 0.5s input c0 get x\nat 0.6s input c1 get x\nuntil 2s"
         ));
-        assert_eq!(ids.map(|id| result(sim.as_ref(), id)), expected, "{mode}");
+        assert_eq!(ids.map(|id| assessment(sim.as_ref(), id).result), expected, "{mode}");
     }
 }
 

@@ -1,12 +1,7 @@
 //! A primary with replicas: what each mode costs, and which failures it survives.
 
-use crate::common::run;
+use crate::common::{result, run};
 use run::assessment::PropertyResult::{self, Holds, NotExercised, Pending};
-
-#[track_caller]
-fn result(lines: &str, id: &str) -> PropertyResult {
-    run(lines).assess().into_iter().find(|it| it.property.id == id).expect("it is declared").result
-}
 
 /// A chain of t servers needs t + 1 messages in a row, and a primary that waits four, however many replicas it
 /// has (van Renesse and Schneider 2004).

@@ -1,6 +1,6 @@
 //! Locks, elections and failure detectors in runs that are easily judged wrongly, each from both sides.
 
-use crate::common::{pattern, run, stories, story};
+use crate::common::{assessment, finished, pattern, run, stories, story};
 use kernel::action::Action;
 use kernel::record::EventKind;
 use kernel::time::Time;
@@ -11,8 +11,7 @@ use run::assessment::PropertyResult::{
 
 #[track_caller]
 fn assess(property: &str, lines: &str) -> Assessment {
-    let found = run(lines).assess().into_iter().find(|it| it.property.id == property);
-    found.unwrap_or_else(|| panic!("no property {property}"))
+    assessment(run(lines).as_ref(), property)
 }
 
 #[test]
@@ -129,8 +128,7 @@ fn a_limitation_blames_no_fault_that_its_story_lacks() {
             ("partition", has(|it| matches!(it, Action::Partition(_)))),
             (" cut", has(|action| matches!(action, Action::Cut(_) | Action::Partition(_)))),
         ];
-        let mut sim = story.start().expect("it starts");
-        sim.seek(story.until).expect("it ends");
+        let sim = finished(&story);
         for it in sim.assess().into_iter().filter(|it| it.result == Limitation) {
             // A worker's partitions of data are no fault.
             let reason = it.reason.expect("a reason").replace("its partitions", "");

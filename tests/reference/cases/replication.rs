@@ -1,24 +1,12 @@
 //! Verdicts of the patterns of replication and of the Paxos family, at settings and faults that no story has.
 
-use crate::common::{run, scenario, seeds};
+use crate::common::{assessment, result, run, scenario, seeds};
 use kernel::history::{Call, Outcome};
 use kernel::record::EventKind;
-use run::Sim;
 use run::assessment::PropertyResult::{
     Holds, Limitation, NotApplicable, NotExercised, OutsideFaultModel, Pending, Stuck, Violated,
 };
-use run::assessment::{Assessment, PropertyResult};
 use search::random::{Options, RandomSearch};
-
-#[track_caller]
-fn assessed(sim: &dyn Sim, id: &str) -> Assessment {
-    sim.assess().into_iter().find(|it| it.property.id == id).expect("the property is declared")
-}
-
-#[track_caller]
-fn result(lines: &str, id: &str) -> PropertyResult {
-    assessed(run(lines).as_ref(), id).result
-}
 
 #[test]
 fn a_run_ends_although_a_replica_reuses_the_numbers_of_its_titles() {
@@ -34,7 +22,7 @@ at 2901ms partition n2 | n0 n1
 at 3008ms wipe n0
 at 3009ms restart n0
 until 4.5s");
-    assert_eq!(assessed(sim.as_ref(), "counts-once").result, Holds);
+    assert_eq!(assessment(sim.as_ref(), "counts-once").result, Holds);
 }
 
 #[test]
@@ -82,7 +70,7 @@ fn quorums_run_as_written_and_a_stale_read_names_them() {
     let lines =
         |quorums| format!("pattern quorum {quorums} request_every=0ms\n{READ_AT_A_STALE_REPLICA}");
     let sim = run(&lines("read_quorum=1"));
-    let stale = assessed(sim.as_ref(), "reads-see-writes");
+    let stale = assessment(sim.as_ref(), "reads-see-writes");
     assert_eq!((stale.result, sim.remarks()), (OutsideFaultModel, &[][..]));
     assert!(
         stale.reason.expect("a reason").starts_with("read_quorum=1 plus write_quorum=2 is not")
@@ -100,7 +88,7 @@ fn quorums_that_shrink_without_the_safeguard_say_so() {
         sim.remarks(),
         ["read_quorum=2 runs as read_quorum=1, so that the quorums need not overlap"]
     );
-    assert_eq!(assessed(sim.as_ref(), "reads-see-writes").result, Violated);
+    assert_eq!(assessment(sim.as_ref(), "reads-see-writes").result, Violated);
 }
 
 #[test]
@@ -147,7 +135,7 @@ fn a_read_that_is_given_up_counts_in_the_latency() {
     let latency = sim.info().metrics.iter().position(|it| it.name == "read latency");
     let is_timeout = |what: &EventKind| matches!(*what, EventKind::Measured { metric, value: 1_000 } if Some(metric.into()) == latency);
     assert!(sim.records().iter().any(|it| is_timeout(&it.what)));
-    assert_eq!(assessed(sim.as_ref(), "read-your-writes").result, NotExercised);
+    assert_eq!(assessment(sim.as_ref(), "read-your-writes").result, NotExercised);
 }
 
 #[test]
@@ -173,7 +161,7 @@ fn a_seat_is_sold_exactly_once_under_any_faults() {
     for seed in 0..seeds(1_200) {
         let trial = search.scenario(seed);
         let sim = run(&trial.to_text());
-        assert_ne!(assessed(sim.as_ref(), "linearizable").result, Violated, "{trial}");
+        assert_ne!(assessment(sim.as_ref(), "linearizable").result, Violated, "{trial}");
         let count = |outcome: Outcome| {
             let swaps =
                 sim.history().iter().filter(|it| matches!(it.call, Call::CompareAndSet(..)));
@@ -211,8 +199,8 @@ fn a_proposer_that_hears_nobody_does_not_stop_the_others() {
 #[test]
 fn a_leader_that_hears_nobody_stops_multi_paxos_but_not_kraft() {
     let sim = run("pattern multi-paxos\nat 1s cut n1>n0 n2>n0\nuntil 8s");
-    assert_eq!(assessed(sim.as_ref(), "partial-connectivity").result, Limitation);
-    assert_eq!(assessed(sim.as_ref(), "commands-answered").result, Pending);
+    assert_eq!(assessment(sim.as_ref(), "partial-connectivity").result, Limitation);
+    assert_eq!(assessment(sim.as_ref(), "commands-answered").result, Pending);
     for seed in 0..seeds(40) {
         // A session ends only under a leader that stays for 2 s.
         let lines = format!(

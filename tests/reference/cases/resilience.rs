@@ -1,21 +1,11 @@
 //! Retries, limiters, balancers, deadlines, service discovery and tracing.
 
-use crate::common::{run, scenario, seeds};
+use crate::common::{assessment, result, run, scenario, seeds};
 use kernel::record::EventKind;
 use kernel::time::Time;
 use run::Sim;
-use run::assessment::{Assessment, PropertyResult};
+use run::assessment::PropertyResult::{Holds, Violated};
 use view::charts::series::ChartData;
-
-#[track_caller]
-fn assess(sim: &dyn Sim, id: &str) -> Assessment {
-    sim.assess().into_iter().find(|it| it.property.id == id).expect("the property is declared")
-}
-
-#[track_caller]
-fn result(lines: &str, id: &str) -> PropertyResult {
-    assess(run(lines).as_ref(), id).result
-}
 
 /// The highest value of a series in the first chart.
 fn peak(sim: &dyn Sim, series: &str) -> Option<u64> {
@@ -41,9 +31,9 @@ fn work_after_the_deadline_is_found_however_many_services_ago_it_passed() {
              network latency=10ms\nat 0.1s input u0 request\nuntil 4s"
         ))
     };
-    let late = assess(chain("without deadlines\n").as_ref(), "nothing-too-late");
-    assert_eq!((late.result, late.broken_at()), (PropertyResult::Violated, Some(Time(2_240_000))));
-    assert_eq!(assess(chain("").as_ref(), "nothing-too-late").result, PropertyResult::Holds);
+    let late = assessment(chain("without deadlines\n").as_ref(), "nothing-too-late");
+    assert_eq!((late.result, late.broken_at()), (Violated, Some(Time(2_240_000))));
+    assert_eq!(assessment(chain("").as_ref(), "nothing-too-late").result, Holds);
 }
 
 #[test]
@@ -52,7 +42,7 @@ fn a_request_without_time_left_is_not_begun() {
         run("pattern timeout users=1 every=0ms\nnetwork latency=10ms\nat 0.1s input u0 request\n\
          at 0.115s pause g0\nat 2s resume g0\nuntil 3s");
     assert_eq!(sent(sim.as_ref(), "o0", "Error"), [Time(2_010_000)]);
-    assert_eq!(assess(sim.as_ref(), "user-still-waits").result, PropertyResult::Holds);
+    assert_eq!(assessment(sim.as_ref(), "user-still-waits").result, Holds);
 }
 
 #[test]
@@ -77,7 +67,7 @@ fn every_limiter_admits_neither_too_much_nor_too_little_at_any_rate() {
             );
             let sim = run(&lines);
             for id in ["buckets-bound", "windows-bound", "shared-limit", "rejects-only-excess"] {
-                assert_eq!(assess(sim.as_ref(), id).result, PropertyResult::Holds, "{id}\n{lines}");
+                assert_eq!(assessment(sim.as_ref(), id).result, Holds, "{id}\n{lines}");
             }
             let leaked = sent(sim.as_ref(), "l0", "Admitted");
             let exact = (0..7 * limit).map(|nth: u64| Time(100 + (nth * micros).div_ceil(limit)));
@@ -89,7 +79,7 @@ fn every_limiter_admits_neither_too_much_nor_too_little_at_any_rate() {
 #[test]
 fn windows_are_on_the_clock_of_their_limiter() {
     let lines = "pattern rate-limiter every=100ms\nat 0s clock f0 offset=+500ms\nuntil 5s";
-    assert_eq!(result(lines, "windows-bound"), PropertyResult::Holds);
+    assert_eq!(result(lines, "windows-bound"), Holds);
 }
 
 #[test]
@@ -100,7 +90,7 @@ fn a_request_in_flight_is_not_stuck() {
     let mut sim = healed.start().expect("it starts");
     for millis in (12_000..20_000).step_by(70) {
         sim.seek(Time(millis * 1_000)).expect("it arrives");
-        assert_eq!(assess(sim.as_ref(), "answered").result, PropertyResult::Holds, "{millis}");
+        assert_eq!(assessment(sim.as_ref(), "answered").result, Holds, "{millis}");
     }
 }
 
@@ -112,7 +102,7 @@ fn a_skew_is_measured_from_the_call_and_not_from_the_span_of_its_service() {
         )
     };
     assert_eq!(result(&skewed("2ms"), "clocks-agree"), PropertyResult::Limitation);
-    assert_eq!(result(&skewed("400us"), "clocks-agree"), PropertyResult::Holds);
+    assert_eq!(result(&skewed("400us"), "clocks-agree"), Holds);
 }
 
 #[test]
@@ -121,7 +111,7 @@ fn a_response_from_before_a_restart_is_not_taken_for_a_new_one() {
         "pattern tracing every=0ms clients=2 user=500ms timeout=2s\nnetwork latency=1ms\nat 0s input c0 get\n\
          at 0.1s crash g0\nat 0.2s restart g0\nat 0.3s input c1 get\nuntil 2s",
     );
-    assert_eq!(assess(sim.as_ref(), "nested").result, PropertyResult::Holds);
+    assert_eq!(assessment(sim.as_ref(), "nested").result, Holds);
 }
 
 #[test]
@@ -136,11 +126,7 @@ fn jitter_makes_no_herd_and_its_absence_always_does() {
                 result(&lines, "retries-spread")
             };
             let results = (restart(""), restart("without jitter\n"));
-            assert_eq!(
-                results,
-                (PropertyResult::Holds, PropertyResult::Violated),
-                "{clients}, seed {seed}"
-            );
+            assert_eq!(results, (Holds, Violated), "{clients}, seed {seed}");
         }
     }
 }
@@ -175,7 +161,7 @@ fn three_attempts_in_each_layer_multiply() {
 fn a_call_through_services_is_found_to_be_executed_twice() {
     let sim = run("pattern retry clients=12 base=100ms every=0ms hops=3\nat 0s cut s0>o0\n\
          at 0.1s input c11 call\nat 0.5s heal\nuntil 3s");
-    let violation = assess(sim.as_ref(), "effect-once").violation.expect("it is repeated");
+    let violation = assessment(sim.as_ref(), "effect-once").violation.expect("it is repeated");
     assert_eq!(violation.message, "s0 executes call 1 of c11 twice");
 }
 
@@ -184,14 +170,14 @@ fn ten_thousand_clients_ride_out_a_restart_for_a_minute() {
     let sim = run("pattern retry clients=10000 start=0ms..60s every=60s workers=64 queue=1000 \
          service=4..6ms\nat 10s input s0 restart\nuntil 60s");
     for id in ["retries-spread", "calls-end", "calls-succeed"] {
-        assert_eq!(assess(sim.as_ref(), id).result, PropertyResult::Holds, "{id}");
+        assert_eq!(assessment(sim.as_ref(), id).result, Holds, "{id}");
     }
 }
 
 #[test]
 fn a_long_healthy_past_does_not_hide_a_missing_retry_budget() {
     let lines = "pattern retry clients=1 base=50ms every=100ms timeout=100ms\nwithout budget\nat 55s crash s0\nuntil 58s";
-    assert_eq!(result(lines, "retries-budgeted"), PropertyResult::Violated);
+    assert_eq!(result(lines, "retries-budgeted"), Violated);
 }
 
 #[test]
@@ -209,7 +195,7 @@ fn a_retry_storm_is_stuck_and_a_budget_ends_it() {
         )
     };
     assert_eq!(result(&storm("without budget\n"), "calls-succeed"), PropertyResult::Stuck);
-    assert_eq!(result(&storm(""), "calls-succeed"), PropertyResult::Holds);
+    assert_eq!(result(&storm(""), "calls-succeed"), Holds);
 }
 
 /// The example in resilience4j's documentation: with a minimum of ten calls, nine failures leave the circuit closed.
@@ -238,7 +224,7 @@ fn a_queued_fallback_processes_every_order_that_it_has_promised() {
 fn a_clock_that_is_set_does_not_move_the_reset_timeout() {
     let lines = "pattern circuit-breaker reset=1s\nat 1s input d0 fail\nat 1.8s input d0 recover\n\
                  at 1.9s clock a0 offset=-60s\nuntil 4s";
-    assert_eq!(result(lines, "closes-again"), PropertyResult::Holds);
+    assert_eq!(result(lines, "closes-again"), Holds);
 }
 
 #[test]
@@ -251,11 +237,7 @@ fn with_one_of_two_servers_dead_every_strategy_uses_the_other() {
             sent(sim.as_ref(), "b0", "Error").iter().all(|at| *at < Time(4_100_000)),
             "{balancing}"
         );
-        assert_eq!(
-            assess(sim.as_ref(), "requests-served").result,
-            PropertyResult::Holds,
-            "{balancing}"
-        );
+        assert_eq!(assessment(sim.as_ref(), "requests-served").result, Holds, "{balancing}");
     }
 }
 

@@ -1,16 +1,10 @@
 //! Transactions and messaging, beside their stories: lost disks, failing clients, and settings in which
 //! nothing gets done.
 
-use crate::common::run;
+use crate::common::{result, run};
 use kernel::history::Outcome;
 use kernel::record::EventKind;
 use run::assessment::PropertyResult::{self, Holds, NotApplicable, OutsideFaultModel};
-
-#[track_caller]
-fn result(lines: &str, id: &str) -> PropertyResult {
-    let mut all = run(lines).assess().into_iter();
-    all.find(|it| it.property.id == id).unwrap_or_else(|| panic!("no property {id}")).result
-}
 
 #[test]
 fn confirmed_work_that_is_lost_with_a_disk_is_reported() {

@@ -2,7 +2,7 @@
 //! steps agrees.
 
 use super::{explore, miniature, steps};
-use crate::common::{self, pattern};
+use crate::common::{self, finished, pattern};
 use run::exploration::{Bounds, Budget, ErrorTrace, ExplorationEnd};
 use run::frame::PropertyStatus;
 use scenario::Scenario;
@@ -33,8 +33,7 @@ fn without_a_safeguard_its_property_is_violated_in_so_many_steps() {
         // The same scenario as text has the same run.
         let written = Scenario { setup, until, ..explored };
         let read = common::scenario(&written.to_text());
-        let mut sim = read.start().expect("it can be run");
-        sim.seek(read.until).expect("it does not run away");
+        let sim = finished(&read);
         let frame = sim.frame();
         let status = frame.properties.into_iter().find(|it| it.id == breaks);
         match status.map(|it| it.status) {

@@ -1,15 +1,9 @@
 //! How long it takes heartbeats to detect a failure, and how many messages they need, compared with
 //! the formulas.
 
-use crate::common;
+use crate::common::run;
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
-use run::Sim;
-
-fn run(lines: &str) -> Box<dyn Sim> {
-    let text = format!("faultline 1\n{lines}\n");
-    common::run(&text)
-}
 
 /// The metric that counts workers declared dead.
 const DEATHS: u8 = 2;

@@ -13,8 +13,7 @@ use scenario::Scenario;
 
 /// The scenario with these lines and a seed.
 fn scenario(lines: &str, seed: u64) -> Scenario {
-    let text = format!("faultline 1\n{lines}\n");
-    let mut scenario = common::scenario(&text);
+    let mut scenario = common::scenario(lines);
     scenario.setup.seed = Seed(seed);
     scenario
 }
@@ -94,8 +93,7 @@ fn attempts_at_independent_failures_are_a_geometric_sum() {
          queue=1000 reserve=1000 share=100% every=100ms start=0ms..100ms calls=200",
         7,
     );
-    let mut sim = scenario.start().expect("it starts");
-    sim.seek(kernel::time::Time(25_000_000)).expect("it ends");
+    let sim = common::run_to(&scenario, kernel::time::Time(25_000_000));
     let attempts = sim
         .records()
         .iter()

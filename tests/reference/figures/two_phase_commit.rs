@@ -8,9 +8,7 @@ use transactions::two_phase_commit::message::Kind;
 
 /// The records of a scenario with these lines.
 fn records(lines: &str) -> Records {
-    let text = format!("faultline 1\n{lines}\n");
-    let sim = common::run(&text);
-    sim.records().clone()
+    common::run(lines).records().clone()
 }
 
 fn sent(records: &Records, kind: Kind) -> usize {

@@ -1,7 +1,7 @@
 //! The answers to Raft's clients under random faults: their history is linearizable, key by key;
 //! without a safeguard, some histories are not.
 
-use crate::common::{self, seeds};
+use crate::common::{self, run_to, seeds};
 use check::history::of_run;
 use check::linearizability::{CheckResult, check_history};
 use check::model::Register;
@@ -17,11 +17,7 @@ fn runs(without: &str) -> impl Iterator<Item = Box<dyn Sim>> + use<> {
     let scenario = common::scenario(&text);
     let search =
         RandomSearch::new(scenario, 0..0, Options::default()).expect("the options are valid");
-    (0..).map(move |seed| {
-        let mut sim = search.scenario(seed).start().expect("the scenario is valid");
-        sim.seek(Time(8_000_000)).expect("the run does not run away");
-        sim
-    })
+    (0..).map(move |seed| run_to(&search.scenario(seed), Time(8_000_000)))
 }
 
 /// Checks the whole history at the end.

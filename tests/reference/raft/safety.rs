@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::hash::Hash;
 
-use crate::common::{self, pattern, seeds};
+use crate::common::{self, finished, pattern, seeds};
 use consensus::raft::Raft;
 use consensus::raft::properties::Audit;
 use kernel::digest::Digest;
@@ -129,8 +129,7 @@ fn members_come_and_go_under_faults_too() {
     let mut changed = 0;
     let search = search(CHANGING, &[], 50);
     for scenario in (0..50).map(|seed| search.scenario(seed)) {
-        let mut sim = scenario.start().expect("the scenario is valid");
-        sim.seek(scenario.until).expect("the run does not run away");
+        let mut sim = finished(&scenario);
         let lines = sim.lines(0..sim.position());
         changed += lines.iter().filter(|it| it.to_string().contains("puts members")).count();
     }
@@ -214,8 +213,7 @@ fn snapshots_hide_no_violation() {
 fn when_the_faults_end_new_commands_are_answered() {
     let search = search(&format!("{FIVE}\nat 5.1s input c0 put q=7"), &[], 1);
     for scenario in (0..seeds(500)).map(|seed| search.scenario(seed)) {
-        let mut sim = scenario.start().expect("the scenario is valid");
-        sim.seek(scenario.until).expect("the run does not run away");
+        let sim = finished(&scenario);
         let history = sim.history();
         let new = history.iter().find(|it| it.call == Call::Write(Key(b'q'), 7));
         let answer = new.and_then(|it| it.answer.clone()).map(|(_, outcome)| outcome);

@@ -1,7 +1,7 @@
 //! Raft's stories, beyond the tests for every pattern's: the texts of their notes, and the number
 //! of elections.
 
-use crate::common;
+use crate::common::{self, finished, run_to};
 use consensus::raft::server::State;
 use kernel::history::{Operation, Outcome};
 use kernel::ids::Seed;
@@ -15,9 +15,7 @@ fn story(title: &str) -> Scenario {
 }
 
 fn end(story: &Scenario) -> Frame {
-    let mut sim = story.start().expect("the story is in order");
-    sim.seek(story.until).expect("the story does not run away");
-    sim.frame()
+    finished(story).frame()
 }
 
 /// The note at this time agrees with the page.
@@ -72,8 +70,7 @@ fn the_story_of_figure_7_has_the_logs_of_the_paper() {
 /// How many servers became leader in a part of the story with the given seed.
 fn elections(story: &mut Scenario, seed: u64, from: Time, to: Time) -> usize {
     story.setup.seed = Seed(seed);
-    let mut sim = story.start().expect("the story is in order");
-    sim.seek(to).expect("the story does not run away");
+    let sim = run_to(&story, to);
     let won = |what: EventKind| {
         what == EventKind::Moved { from: State::Candidate as u8, to: State::Leader as u8 }
     };
@@ -118,8 +115,7 @@ fn pre_votes_and_quorum_checks_protect_reachable_leaders() {
 
 /// How many commands were both requested and executed in a part of the story.
 fn answers(story: &Scenario, from: Time, to: Time) -> usize {
-    let mut sim = story.start().expect("the story is in order");
-    sim.seek(to).expect("the story does not run away");
+    let sim = run_to(story, to);
     let done = |it: &&Operation| matches!(it.answer, Some((_, Outcome::Done(_))));
     let asked = |it: &&Operation| sim.records()[it.invoked.index()].at > from;
     sim.history().iter().filter(done).filter(asked).count()

@@ -1,7 +1,7 @@
 //! The expected figures of variants of Raft: how soon a crash is detected with tuned timeouts, and
 //! how soon an entry is committed with weighted quorums. These are means over many fixed seeds.
 
-use crate::common;
+use crate::common::{self, finished};
 use consensus::raft::server::State;
 use kernel::history::Outcome;
 use kernel::ids::{NodeId, Seed};
@@ -16,14 +16,11 @@ const SEEDS: u64 = 200;
 
 /// Runs a scenario to its end with several seeds.
 fn runs(lines: &str) -> impl Iterator<Item = Box<dyn Sim>> + use<> {
-    let text = format!("faultline 1\n{lines}\n");
-    let scenario = common::scenario(&text);
+    let scenario = common::scenario(lines);
     (0..SEEDS).map(move |seed| {
         let mut scenario = scenario.clone();
         scenario.setup.seed = Seed(seed);
-        let mut sim = scenario.start().expect("the scenario is valid");
-        sim.seek(scenario.until).expect("the run does not run away");
-        sim
+        finished(&scenario)
     })
 }
 

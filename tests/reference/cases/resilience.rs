@@ -4,7 +4,7 @@ use crate::common::{assessment, result, run, scenario, seeds};
 use kernel::record::EventKind;
 use kernel::time::Time;
 use run::Sim;
-use run::assessment::PropertyResult::{Holds, Violated};
+use run::assessment::PropertyResult::{Holds, Limitation, Stuck, Violated};
 use view::charts::series::ChartData;
 
 /// The highest value of a series in the first chart.
@@ -101,7 +101,7 @@ fn a_skew_is_measured_from_the_call_and_not_from_the_span_of_its_service() {
             "pattern tracing cache_hits=0%\nnetwork latency=500us\nat 0s clock d0 offset=-{by}\nuntil 1s"
         )
     };
-    assert_eq!(result(&skewed("2ms"), "clocks-agree"), PropertyResult::Limitation);
+    assert_eq!(result(&skewed("2ms"), "clocks-agree"), Limitation);
     assert_eq!(result(&skewed("400us"), "clocks-agree"), Holds);
 }
 
@@ -183,7 +183,7 @@ fn a_long_healthy_past_does_not_hide_a_missing_retry_budget() {
 #[test]
 fn a_call_is_found_to_be_executed_twice_after_many_others() {
     let lines = "pattern retry clients=1 every=10ms timeout=2s service=1ms\nat 1s cut s0>c0\nat 1.02s heal\nuntil 6s";
-    assert_eq!(result(lines, "effect-once"), PropertyResult::Limitation);
+    assert_eq!(result(lines, "effect-once"), Limitation);
 }
 
 #[test]
@@ -194,7 +194,7 @@ fn a_retry_storm_is_stuck_and_a_budget_ends_it() {
              every=200ms queue=200 service=12ms\n{without}at 2s pause s0\nat 3s resume s0\nuntil 15s"
         )
     };
-    assert_eq!(result(&storm("without budget\n"), "calls-succeed"), PropertyResult::Stuck);
+    assert_eq!(result(&storm("without budget\n"), "calls-succeed"), Stuck);
     assert_eq!(result(&storm(""), "calls-succeed"), Holds);
 }
 

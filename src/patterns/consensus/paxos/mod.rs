@@ -122,6 +122,7 @@ impl Pattern for Paxos {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Ballots,
         state: view::state,
         view: view::node,
@@ -134,10 +135,6 @@ impl Pattern for Paxos {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.proposers, self.acceptors]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 }
 

@@ -139,6 +139,7 @@ impl Pattern for CacheInvalidation {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Values,
         state: view::state,
         view: view::node,
@@ -165,10 +166,6 @@ impl Pattern for CacheInvalidation {
     fn topology(&self) -> Vec<u16> {
         let databases = self.source().0;
         vec![1, databases, self.clients]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     /// State diagrams show each state or transition listed here only if its condition holds.

@@ -81,6 +81,7 @@ impl Pattern for Causal {
         info: &INFO,
         properties: properties::ALL,
         input: Input,
+        parse: Input::parse,
         figure: figure::Clocks,
         state: view::state,
         view: view::node,
@@ -92,10 +93,6 @@ impl Pattern for Causal {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.replicas]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     /// State diagrams show each state or transition listed here only if its condition holds.

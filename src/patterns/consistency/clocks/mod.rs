@@ -132,6 +132,7 @@ impl Pattern for Clocks {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Timestamps,
         state: view::state,
         view: view::node,
@@ -162,10 +163,6 @@ impl Pattern for Clocks {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.nodes]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     /// State diagrams show each state or transition listed here only if its condition holds.

@@ -88,6 +88,7 @@ impl Pattern for Bully {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Elections,
         state: view::state,
         view: view::node,
@@ -98,9 +99,5 @@ impl Pattern for Bully {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.nodes]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 }

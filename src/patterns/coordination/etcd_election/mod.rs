@@ -101,6 +101,7 @@ impl Pattern for EtcdElection {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Election,
         state: view::state,
         view: view::node,
@@ -123,10 +124,6 @@ impl Pattern for EtcdElection {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.servers, self.candidates]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {

@@ -120,6 +120,7 @@ impl Pattern for Fencing {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Leases,
         state: view::state,
         view: view::node,
@@ -131,10 +132,6 @@ impl Pattern for Fencing {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, self.workers]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {

@@ -136,6 +136,7 @@ impl Pattern for Heartbeat {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Verdicts,
         view: view::node,
         observe: Audit::observe,
@@ -146,10 +147,6 @@ impl Pattern for Heartbeat {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.workers]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn state(&self, node: &Node) -> u8 {

@@ -155,6 +155,7 @@ impl Pattern for RedisLock {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Locks,
         state: view::state,
         view: view::node,
@@ -168,10 +169,6 @@ impl Pattern for RedisLock {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.servers(), 1, self.workers]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {

@@ -116,6 +116,7 @@ impl Pattern for Redlock {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Keys,
         state: view::state,
         view: view::node,
@@ -134,10 +135,6 @@ impl Pattern for Redlock {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.masters, self.clients]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {

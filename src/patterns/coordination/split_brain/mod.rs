@@ -90,6 +90,7 @@ impl Pattern for SplitBrain {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Versions,
         state: view::state,
         view: view::node,
@@ -101,10 +102,6 @@ impl Pattern for SplitBrain {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.nodes]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {

@@ -100,6 +100,7 @@ impl Pattern for ZookeeperElection {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Election,
         state: view::state,
         view: view::node,
@@ -122,10 +123,6 @@ impl Pattern for ZookeeperElection {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.servers, self.candidates]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {

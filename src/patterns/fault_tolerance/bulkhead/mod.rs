@@ -127,6 +127,7 @@ impl Pattern for Bulkhead {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::ThreadPools,
         state: Node::state,
         view: view::node,
@@ -151,10 +152,6 @@ impl Pattern for Bulkhead {
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
         view::label(node)
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -119,6 +119,7 @@ impl Pattern for CascadingFailure {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::ThreadPools,
         state: Node::state,
         view: view::node,
@@ -144,10 +145,6 @@ impl Pattern for CascadingFailure {
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
         view::label(node)
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

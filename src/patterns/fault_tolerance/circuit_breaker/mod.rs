@@ -245,6 +245,7 @@ impl Pattern for CircuitBreaker {
         info: &INFO,
         properties: properties::ALL,
         input: Input,
+        parse: Input::parse,
         figure: figure::Circuit,
         state: view::state,
         view: view::node,
@@ -287,10 +288,6 @@ impl Pattern for CircuitBreaker {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, self.users]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -215,6 +215,7 @@ impl Pattern for Retry {
         info: &INFO,
         properties: properties::ALL,
         input: Input,
+        parse: Input::parse,
         figure: figure::Attempts,
         state: view::state,
         view: view::node,
@@ -249,10 +250,6 @@ impl Pattern for Retry {
     fn topology(&self) -> Vec<u16> {
         let service = |nth| u16::from(nth < self.hops);
         vec![1, self.clients, service(1), service(2), service(3)]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -125,6 +125,7 @@ impl Pattern for Timeout {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Deadlines,
         state: Node::state,
         view: view::node,
@@ -134,10 +135,6 @@ impl Pattern for Timeout {
     fn topology(&self) -> Vec<u16> {
         let service = |index| u16::from(index < self.services);
         vec![1, 1, service(2), service(3), self.users]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -193,6 +193,7 @@ impl Pattern for Delivery {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Partitions,
         state: view::state,
         view: view::node,
@@ -209,10 +210,6 @@ impl Pattern for Delivery {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, self.groups * self.consumers, self.groups]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -198,6 +198,7 @@ impl Pattern for Kafka {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Topics,
         state: view::state,
         view: view::node,
@@ -238,10 +239,6 @@ impl Pattern for Kafka {
     fn topology(&self) -> Vec<u16> {
         let readers = u16::from(self.pipeline != Pipeline::Off);
         vec![1, 1, self.brokers, self.consumers, self.consumers.min(1), readers]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {

@@ -164,6 +164,7 @@ impl Pattern for ServiceDiscovery {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Lists,
         state: view::state,
         view: view::node,
@@ -220,10 +221,6 @@ impl Pattern for ServiceDiscovery {
             Mode::Mesh => SIDECARS[..usize::from(self.clients)].get(index).copied(),
             _ => None,
         }
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 }
 

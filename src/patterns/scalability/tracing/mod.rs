@@ -150,6 +150,7 @@ impl Pattern for Tracing {
         info: &INFO,
         properties: properties::ALL,
         input: Input,
+        parse: Input::parse,
         figure: figure::Traces,
         state: view::state,
         view: view::node,
@@ -159,10 +160,6 @@ impl Pattern for Tracing {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, 1, 1, 1, 1, self.clients]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 }
 

@@ -157,6 +157,7 @@ impl Pattern for SagaChoreography {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Sagas,
         state: view::state,
         view: view::node,
@@ -181,10 +182,6 @@ impl Pattern for SagaChoreography {
     fn label(&self, node: NodeId) -> Option<&'static str> {
         let step = node.0.checked_sub(self.clients).filter(|step| *step < self.services)?;
         Some(self.words(step).name)
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -185,6 +185,7 @@ impl Pattern for SagaOrchestration {
         info: &INFO,
         properties: properties::ALL,
         input: Input,
+        parse: Input::parse,
         figure: figure::Sagas,
         state: view::state,
         view: view::node,
@@ -226,10 +227,6 @@ impl Pattern for SagaOrchestration {
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
         self.step_of(node).map(|step| self.words(step).word)
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -117,6 +117,7 @@ impl Pattern for Tcc {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Reservations,
         state: view::state,
         view: view::node,
@@ -132,10 +133,6 @@ impl Pattern for Tcc {
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
         SERVICES.get(usize::from(node.0.checked_sub(self.coordinators)?)).copied()
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -112,6 +112,7 @@ impl Pattern for ThreePhaseCommit {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Phases,
         state: view::state,
         view: view::node,
@@ -123,10 +124,6 @@ impl Pattern for ThreePhaseCommit {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.participants]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -13,6 +13,7 @@
 ///         properties: properties::PROPERTIES,
 ///         message: Packet,
 ///         input: Input,                 // `input: Request = LIST` if its list is not `ALL`
+///         parse: Input::parse,          // fn(&str) -> Result<Input, String>
 ///         figure: figure::Elections,
 ///         state: view::state,           // fn(&Node) -> u8
 ///         view: view::node,             // fn(&Self, &Node, &Disk) -> NodeView
@@ -44,6 +45,7 @@ macro_rules! wiring {
         properties: $properties:expr,
         $(message: $message:ty,)?
         $(input: $input:ty $(= $inputs:expr)?,)?
+        $(parse: $parse:path,)?
         $(figure: $figure:ty,)?
         $(state: $state:path,)?
         $(view: $view:path,)?
@@ -85,6 +87,10 @@ macro_rules! wiring {
         fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut $crate::Cx<Self>) {
             $handlers::on_timer(node, timer, &mut $crate::context::Context::new(self, disk, cx));
         }
+
+        $(fn parse_input(&self, text: &str) -> Result<Self::Input, String> {
+            $parse(text)
+        })?
 
         $(fn state(&self, node: &Node) -> u8 {
             $state(node)

@@ -1,13 +1,9 @@
-//! The requests of a client. It waits for one answer at a time, and further requests queue. And the
-//! workload: the requests that a client makes by itself at intervals.
+//! The requests of a client. It waits for one answer at a time, and further requests queue.
 //!
-//! Servers that handle one request at a time use [`Requests`] too. Patterns whose clients send
-//! several requests at once use [`Workload`] alone.
+//! Servers that handle one request at a time use [`Requests`] too.
 
 use super::queue::Queue;
 use kernel::history::{Call, Key};
-use kernel::time::Duration;
-use pattern::{Cx, Pattern};
 
 /// The requests of a client: `R` is a queued request, `W` one that waits for its answer.
 #[derive(Clone, Debug, Hash)]
@@ -66,28 +62,6 @@ impl<R, W> Requests<R, W> {
     /// What waits in the queue, the next first.
     pub fn queue(&self) -> &[R] {
         &self.queue
-    }
-}
-
-/// The timer by which clients make requests by themselves, and its interval; zero switches it off.
-#[derive(Clone, Copy, Debug)]
-pub struct Workload<T> {
-    /// The timer.
-    pub timer: T,
-    /// The interval.
-    pub every: Duration,
-}
-
-impl<T> Workload<T> {
-    /// Starts the workload. The first request is made at a random time within the first interval,
-    /// so that several clients do not start at once.
-    pub fn start<P: Pattern<Timer = T>>(self, cx: &mut Cx<P>) {
-        cx.set_staggered(self.timer, self.every);
-    }
-
-    /// Restarts the expired timer. The client marks its request with [`Cx::workload`].
-    pub fn due<P: Pattern<Timer = T>>(self, cx: &mut Cx<P>) {
-        cx.set_timer(self.timer, self.every);
     }
 }
 

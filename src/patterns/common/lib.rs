@@ -2,7 +2,7 @@
 //!
 //! | Part | What it is for |
 //! |---|---|
-//! | [`client`] | requests of a client, one at a time, and the workload that makes them |
+//! | [`client`] | requests of a client, one at a time |
 //! | [`spans`] | the trace of a call: attempts and waits, and the server's work below them |
 //! | [`queue`] | a queue |
 //! | [`pool`] | workers with a queue |

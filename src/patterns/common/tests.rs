@@ -1,7 +1,7 @@
 //! Tests the parts that need a world with a small pattern: a client sends requests at intervals,
 //! waits for one answer at a time, and traces its work. The server has a lease that nobody renews.
 
-use super::client::{Requests, Workload};
+use super::client::Requests;
 use super::context::Context;
 use super::lease::{Lease, watch};
 use super::spans::{SpanContext, Spans};
@@ -70,12 +70,6 @@ pub struct Client {
     lease: Option<Lease<()>>,
 }
 
-impl Small {
-    fn workload(&self) -> Workload<Timer> {
-        Workload { timer: Timer::Workload, every: self.every }
-    }
-}
-
 impl Client {
     fn start_next(&mut self, ctx: &mut Context<Small>) {
         let Some(number) = self.requests.start_next() else { return };
@@ -107,7 +101,7 @@ impl Pattern for Small {
     fn boot(&self, (): &mut (), cx: &mut Cx<Small>) -> Client {
         let mut node = Client::default();
         if cx.role() == CLIENT {
-            self.workload().start(cx);
+            cx.set_staggered(Timer::Workload, self.every);
         } else {
             SpanContext::begin(cx, 9, "boot").close(cx, Tone::Good);
             node.lease = Some(Lease::new((), cx.now(), Some(ms(300))));
@@ -146,7 +140,7 @@ impl Pattern for Small {
             }
             return;
         }
-        self.workload().due(cx);
+        cx.set_timer(Timer::Workload, self.every);
         cx.workload("ask");
         // Two at a time, so that the second queues.
         for _ in 0..2 {

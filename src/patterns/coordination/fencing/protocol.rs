@@ -22,7 +22,6 @@
 
 use super::{Context, Input, Metric, SERVICE, STORAGE, THE_SERVICE, THE_STORAGE};
 use crate::shared::lock::{Attempt, Fence as Token, Fenced};
-use common::client::Workload;
 use common::lease::{self, Lease};
 use common::queue::Queue;
 use common::unhashed::Unhashed;
@@ -152,7 +151,7 @@ impl Node {
             _ => {
                 // The ledger, which records the outcomes of updates, allows for a wait behind all other workers.
                 ledger::allow(cx, params.work * u64::from(params.writes * (params.workers + 1)));
-                workload(cx).start(cx);
+                cx.set_staggered(Timer::Update, cx.params().every);
                 Node::Worker(Stage::Idle)
             }
         }
@@ -182,7 +181,7 @@ impl Node {
         match (self, timer) {
             (Node::Service(queue, state), Timer::Lease) => *state = serve(queue, cx),
             (Node::Worker(stage), Timer::Update) => {
-                workload(cx).due(cx);
+                cx.set_timer(Timer::Update, cx.params().every);
                 // A worker that is still busy skips this update.
                 if let Stage::Idle = stage {
                     stage.acquire(cx);
@@ -328,9 +327,4 @@ impl Stage {
         cx.cancel_timer(Timer::Request);
         cx.measure(Metric::Holders, 0);
     }
-}
-
-/// The timer that gives a worker an update to make at regular intervals.
-fn workload(cx: &Context) -> Workload<Timer> {
-    Workload { timer: Timer::Update, every: cx.params().every }
 }

@@ -19,7 +19,6 @@
 
 use super::{CLIENT, Clock, Context, Input, MASTER, Metric, Redlock};
 use crate::shared::lock::Attempt;
-use common::client::Workload;
 use common::lease::{self, Lease};
 use common::quorum::{NodeSet, majority};
 use pattern::ledger::{self, Class, Outcome};
@@ -128,7 +127,7 @@ impl Node {
         if cx.role() == CLIENT {
             // Its work may have to wait for the turns of all other clients.
             ledger::allow(cx, (params.work + params.retry.1) * params.clients.into());
-            workload(cx).start(cx);
+            cx.set_staggered(Timer::Want, cx.params().every);
             return Node::Client(Stage::Idle);
         }
 
@@ -154,7 +153,7 @@ impl Node {
         match (self, timer) {
             (Node::Master(key), _) => check_expiry(key, cx),
             (Node::Client(stage), Timer::Want) => {
-                workload(cx).due(cx);
+                cx.set_timer(Timer::Want, cx.params().every);
                 // A client that is still busy skips this work.
                 if let Stage::Idle = stage {
                     cx.workload("lock");
@@ -297,11 +296,6 @@ fn current_token(cx: &Context) -> Attempt {
 
 fn broadcast(message: Message, cx: &mut Context) {
     cx.nodes(MASTER).for_each(|master| cx.send(master, message));
-}
-
-/// The timer that gives a client work at regular intervals.
-fn workload(cx: &Context) -> Workload<Timer> {
-    Workload { timer: Timer::Want, every: cx.params().every }
 }
 
 impl Redlock {

@@ -5,7 +5,7 @@
 use super::machine::{Command, Op, Session};
 use super::message::{Message, Reply};
 use crate::raft::{Context, Input, Timer};
-use common::client::{Requests, Workload};
+use common::client::Requests;
 use common::quorum::NodeSet;
 use kernel::history::{Key, Outcome};
 use kernel::ids::OpId;
@@ -45,7 +45,7 @@ pub struct Waiting {
 
 impl Client {
     pub(super) fn boot(cx: &mut Context) -> Client {
-        workload(cx).start(cx);
+        cx.set_staggered(Timer::Workload, cx.params().request_every);
         let target = NodeId(cx.index() % cx.params().nodes);
         Client { requests: Requests::default(), target }
     }
@@ -76,7 +76,7 @@ impl Client {
     pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context) {
         match timer {
             Timer::Workload => {
-                workload(cx).due(cx);
+                cx.set_timer(Timer::Workload, cx.params().request_every);
                 // The workload is a closed loop: a client that is waiting skips its turn.
                 if self.requests.is_idle() {
                     let op = generate_op(cx);
@@ -144,10 +144,6 @@ impl Client {
         let mut in_turn = (1..=servers).map(|step| NodeId((self.target.0 + step) % servers));
         self.target = in_turn.find(|server| !tried.contains(*server)).unwrap_or(self.target);
     }
-}
-
-fn workload(cx: &Context) -> Workload<Timer> {
-    Workload { timer: Timer::Workload, every: cx.params().request_every }
 }
 
 /// The workload takes the keys x, y and z in turn. Every fourth operation is a read, and the others write values

@@ -5,7 +5,7 @@ use std::fmt::{self, Display, Formatter};
 
 use super::*;
 use crate::quorum::Mix;
-use common::client::{Requests, Workload};
+use common::client::Requests;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
 use pattern::ledger::{self, Class};
@@ -55,7 +55,7 @@ pub struct Answered {
 
 impl Client {
     pub(super) fn boot(cx: &mut Context) -> Client {
-        workload(cx.params()).start(cx);
+        cx.set_staggered(Timer::Workload, cx.params().request_every);
         let coordinator = NodeId(cx.index() % cx.params().nodes);
         Client { requests: Requests::default(), coordinator, last: None }
     }
@@ -129,13 +129,13 @@ impl Client {
     pub(super) fn on_workload(&mut self, cx: &mut Context) {
         let mix = cx.params().workload;
         let is_first = cx.index() == 0;
-        let mut workload = workload(cx.params());
+        let mut every = cx.params().request_every;
         // Probing readers come at random times, on average ten times as often as the writer.
         if mix == Mix::Probe && !is_first {
-            let shortest = Duration(workload.every.0.div_ceil(20));
-            workload.every = cx.rng().between(shortest, shortest * 3);
+            let shortest = Duration(every.0.div_ceil(20));
+            every = cx.rng().between(shortest, shortest * 3);
         }
-        workload.due(cx);
+        cx.set_timer(Timer::Workload, every);
         if !self.requests.is_idle() {
             return;
         }
@@ -161,10 +161,6 @@ fn new_version(key: Key, value: Option<u32>, cx: &mut Context) -> Version {
     seen.increment(me);
     let vector = seen.clone();
     Version { vector, at: cx.now(), value: value.unwrap_or(0), is_tombstone: value.is_none() }
-}
-
-fn workload(params: &Quorum) -> Workload<Timer> {
-    Workload { timer: Timer::Workload, every: params.request_every }
 }
 
 impl Op {

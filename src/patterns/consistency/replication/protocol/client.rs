@@ -3,7 +3,7 @@
 
 use super::*;
 use crate::shared::reads::is_read;
-use common::client::{Requests, Workload};
+use common::client::Requests;
 use common::unhashed::Unhashed;
 use kernel::history::Call;
 use kernel::ids::OpId;
@@ -48,7 +48,7 @@ pub(crate) struct KnownPrimary {
 impl Client {
     pub(super) fn boot(cx: &mut Context) -> Client {
         cx.disk.primary.get_or_insert(KnownPrimary { epoch: 1, id: FIRST_PRIMARY });
-        workload(cx).start(cx);
+        cx.set_staggered(Timer::Workload, cx.params().every);
         Client::default()
     }
 
@@ -146,7 +146,7 @@ impl Client {
 
         // The next automatic request is due. A busy client skips it.
         let params = cx.params();
-        workload(cx).due(cx);
+        cx.set_timer(Timer::Workload, cx.params().every);
         if !self.requests.is_idle() {
             return;
         }
@@ -163,8 +163,4 @@ impl Client {
 
 fn primary(cx: &Context) -> Option<NodeId> {
     cx.disk.primary.map(|primary| primary.id)
-}
-
-fn workload(cx: &Context) -> Workload<Timer> {
-    Workload { timer: Timer::Workload, every: cx.params().every }
 }

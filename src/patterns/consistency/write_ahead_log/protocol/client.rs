@@ -2,14 +2,13 @@
 
 use super::*;
 use crate::shared::reads::is_read;
-use common::client::Workload;
 use pattern::ledger::{self, Class};
 
 /// How many keys the workload uses.
 const KEYS: u64 = 6;
 
 pub(super) fn boot(cx: &mut Context) -> Client {
-    workload(cx).start(cx);
+    cx.set_staggered(Timer::Workload, cx.params().every);
     Client::default()
 }
 
@@ -58,7 +57,7 @@ pub(super) fn on_response(client: &mut Client, serial: u32, outcome: Outcome, cx
 /// The next automatic request is due. A busy client skips it.
 pub(super) fn on_workload(client: &mut Client, cx: &mut Context) {
     let params = cx.params();
-    workload(cx).due(cx);
+    cx.set_timer(Timer::Workload, cx.params().every);
     if !client.is_idle() {
         return;
     }
@@ -70,8 +69,4 @@ pub(super) fn on_workload(client: &mut Client, cx: &mut Context) {
     let call = if is_read { Call::Read(key) } else { Call::Write(key, value) };
     cx.workload(call.to_string());
     enqueue(client, call, cx);
-}
-
-fn workload(cx: &Context) -> Workload<Timer> {
-    Workload { timer: Timer::Workload, every: cx.params().every }
 }

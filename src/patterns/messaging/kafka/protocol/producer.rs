@@ -1,7 +1,6 @@
 //! The producer of the input topic. It calls its records m1, m2 and so on, and leaves retries to its client library.
 
 use super::*;
-use common::client::Workload;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
 
@@ -27,7 +26,7 @@ pub struct Producer {
 
 impl Producer {
     pub(super) fn boot(cx: &mut Context) -> Producer {
-        workload(cx).start(cx);
+        cx.set_staggered(Timer::Workload, cx.params().every);
         // Sequence numbers start again, so they need a new producer epoch.
         cx.disk.boots += 1;
         Producer {
@@ -72,14 +71,10 @@ impl Producer {
         if timer != Timer::Workload {
             return self.client.retry(cx);
         }
-        workload(cx).due(cx);
+        cx.set_timer(Timer::Workload, cx.params().every);
         if self.client.unacknowledged().len() < cx.params().in_flight.into() {
             cx.workload("send");
             self.send(cx);
         }
     }
-}
-
-fn workload(cx: &Context) -> Workload<Timer> {
-    Workload { timer: Timer::Workload, every: cx.params().every }
 }

@@ -7,7 +7,7 @@ use super::sets::Rows;
 use super::{Decision, Timer};
 use crate::two_phase_commit::Context;
 use crate::two_phase_commit::properties::Step;
-use common::client::{Requests, Workload};
+use common::client::Requests;
 use common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
@@ -56,7 +56,7 @@ pub(crate) struct Ended {
 
 impl Client {
     pub(super) fn boot(cx: &mut Context) -> Client {
-        workload(cx).start(cx);
+        cx.set_staggered(Timer::Workload, cx.params().request_every);
         Client::default()
     }
 
@@ -69,7 +69,7 @@ impl Client {
     /// An automatic transaction is due. It writes one random row at every participant.
     pub(super) fn on_workload(&mut self, cx: &mut Context) {
         let params = cx.params();
-        workload(cx).due(cx);
+        cx.set_timer(Timer::Workload, cx.params().request_every);
         let mut rows = Rows::default();
         for index in 0..params.participants as u8 {
             let slot = cx.rng().below(params.rows.into()) as u16;
@@ -135,8 +135,4 @@ impl Client {
         }
         self.begin_next(cx);
     }
-}
-
-fn workload(cx: &Context) -> Workload<Timer> {
-    Workload { timer: Timer::Workload, every: cx.params().request_every }
 }

@@ -3,6 +3,8 @@
 use std::io::Write;
 use std::process::{Child, Command, Output, Stdio};
 
+use serde_json::Value;
+
 /// Two leaders in one term, because a server forgets its vote in a crash.
 pub const BROKEN: &str = "\
 faultline 1
@@ -19,32 +21,30 @@ at 0.6s input n2 timeout
 until 0.7s
 ";
 
-/// Starts the program with pipes for input and output.
-pub fn start(args: &[&str]) -> Child {
-    Command::new(env!("CARGO_BIN_EXE_faultline"))
-        .args(args)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("the program is built")
+pub const PROGRAM: &str = env!("CARGO_BIN_EXE_faultline");
+
+/// The exit status, the output, and the error output.
+pub type Printed = (Option<i32>, String, String);
+
+/// Starts a command with pipes for input and output.
+pub fn start(command: &mut Command) -> Child {
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    command.spawn().expect("the program starts")
+}
+
+pub fn decoded(output: Output) -> Printed {
+    let text = |bytes| String::from_utf8(bytes).expect("text");
+    (output.status.code(), text(output.stdout), text(output.stderr))
 }
 
 /// Runs the program to its end.
-pub fn faultline(args: &[&str], input: &str) -> Output {
-    let mut child = start(args);
+pub fn printed(args: &[&str], input: &str) -> Printed {
+    let mut child = start(Command::new(PROGRAM).args(args));
     let mut stdin = child.stdin.take().expect("a pipe");
     // A command that does not read its input may end before the input is written.
     let _ = stdin.write_all(input.as_bytes());
     drop(stdin);
-    child.wait_with_output().expect("the program ends")
-}
-
-/// The exit status, the output, and the error output.
-pub fn printed(args: &[&str], input: &str) -> (Option<i32>, String, String) {
-    let output = faultline(args, input);
-    let text = |bytes| String::from_utf8(bytes).expect("text");
-    (output.status.code(), text(output.stdout), text(output.stderr))
+    decoded(child.wait_with_output().expect("the program ends"))
 }
 
 /// The output of a command that has to succeed.
@@ -55,6 +55,14 @@ pub fn out(args: &[&str], input: &str) -> String {
     out
 }
 
+/// The output of a command that has to find something wrong.
+#[track_caller]
+pub fn finding(args: &[&str], input: &str) -> String {
+    let (status, out, err) = printed(args, input);
+    assert_eq!((status, err.as_str()), (Some(1), ""), "{args:?}: {out}");
+    out
+}
+
 /// The error message of a command that has to fail.
 #[track_caller]
 pub fn refusal(args: &[&str], input: &str) -> String {
@@ -62,4 +70,14 @@ pub fn refusal(args: &[&str], input: &str) -> String {
     assert_eq!(status, Some(2), "{args:?}: {err}");
     assert_eq!(err.lines().count(), 1, "{err}");
     err.trim_end().to_string()
+}
+
+/// The objects of an output, one a line.
+pub fn json_rows(text: &str) -> Vec<Value> {
+    text.lines().map(|line| serde_json::from_str(line).expect(line)).collect()
+}
+
+/// A scenario as a fence of a Markdown document.
+pub fn fenced(attributes: &str, scenario: &str) -> String {
+    format!("```faultline {attributes}\n{scenario}```\n")
 }

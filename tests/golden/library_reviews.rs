@@ -1,6 +1,6 @@
 //! Review, why and fix in the library give the results of their commands, and each kind of mistake has its error.
 
-use crate::common::program::printed;
+use crate::common::program::{json_rows, printed};
 use faultline::{Duration, Error, Fix, Review, Scenario, Why};
 use serde_json::{Value, json};
 
@@ -33,7 +33,7 @@ fn charged_twice() -> Scenario {
 fn rows(command: &str, scenario: &Scenario) -> Vec<Value> {
     let args: Vec<&str> = command.split(' ').chain(["--json", "-"]).collect();
     let (_, out, _) = printed(&args, &scenario.to_string());
-    out.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+    json_rows(&out)
 }
 
 #[test]

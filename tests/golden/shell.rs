@@ -6,11 +6,11 @@
 use std::fs;
 use std::io::Write;
 use std::path::Path;
-use std::process::Stdio;
 
 use tempfile::TempDir;
 
-use crate::command_line::repository::{Printed, command, decoded};
+use crate::command_line::repository::command;
+use crate::common::program::{PROGRAM, Printed, decoded, start};
 
 /// What a shell would interpret outside quotes.
 const SPECIAL: [char; 12] = ['$', '*', '?', '<', '>', '|', '&', ';', '(', ')', '`', '~'];
@@ -80,7 +80,7 @@ impl Shell {
             ["echo", "$?"] => format!("{}\n", self.status),
             _ if has_unquoted_special(text) => panic!("this needs a real shell: {text}"),
             ["faultline", ref args @ ..] => {
-                return self.spawn(env!("CARGO_BIN_EXE_faultline"), args, input);
+                return self.spawn(PROGRAM, args, input);
             }
             ["git", ref args @ ..] => return self.spawn("git", args, input),
             ["grep", part] => return grep(part, input),
@@ -94,10 +94,8 @@ impl Shell {
     }
 
     fn spawn(&self, program: &str, args: &[&str], input: &str) -> Printed {
-        let mut command = command(program, self.folder());
-        command.args(args).envs(self.variables.clone());
-        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        let mut child = command.spawn().expect("the program starts");
+        let mut child =
+            start(command(program, self.folder()).args(args).envs(self.variables.clone()));
 
         // The program may fill its output before it reads its input, or never read it.
         let mut stdin = child.stdin.take().expect("a pipe");

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::common::program::{out, printed, refusal};
+use crate::common::program::{json_rows, out, printed, refusal};
 
 /// Takes half a request a second, so that even runs of an hour are cheap.
 pub const SLOW: &str = "\
@@ -32,7 +32,7 @@ fn the_report_does_not_depend_on_threads() {
 #[test]
 fn a_load_beyond_the_limit_fails_the_command() {
     let (status, lines, _) = printed(&["capacity", "-", "--json"], &SLOW.replace("0.2/s", "1/s"));
-    let rows: Vec<Value> = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let rows = json_rows(&lines);
     let types: Vec<&Value> = rows.iter().map(|row| &row["type"]).collect();
     assert_eq!(status, Some(1));
     assert_eq!(types, ["capacity", "outage", "burst"]);

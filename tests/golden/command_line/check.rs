@@ -1,8 +1,7 @@
 //! `faultline check` as build servers use it, and the output of other commands for programs.
 
-use std::fs;
-
-use crate::common::program::{BROKEN, out, printed, refusal};
+use super::repository::Folder;
+use crate::common::program::{BROKEN, json_rows, out, printed, refusal};
 use serde_json::Value;
 
 /// A network that loses all messages: all nodes run, but no leader is elected.
@@ -16,22 +15,12 @@ until 60s
 
 const SOUND: &str = "faultline 1\npattern raft\nseed 1\nuntil 2s\n";
 
-fn rows(text: &str) -> Vec<Value> {
-    text.lines().map(|line| serde_json::from_str(line).expect("an object a line")).collect()
-}
-
 #[test]
 fn all_scenarios_are_checked_also_after_one_that_fails() {
-    let folder = std::env::temp_dir().join(format!("faultline-check-{}", std::process::id()));
-    fs::create_dir_all(&folder).expect("a folder");
-    let file = |name: &str, text: &str| {
-        let path = folder.join(name);
-        fs::write(&path, text).expect("a file");
-        path.to_string_lossy().into_owned()
-    };
-    let broken = file("broken.faultline", BROKEN);
-    let mistaken = file("mistaken.faultline", "faultline 1\npattern rift\n");
-    let sound = file("sound.faultline", SOUND);
+    let folder = Folder::with(&[]);
+    let broken = folder.save("broken.faultline", BROKEN);
+    let mistaken = folder.save("mistaken.faultline", "faultline 1\npattern rift\n");
+    let sound = folder.save("sound.faultline", SOUND);
     let (status, out, err) = printed(&["check", &broken, &sound], "");
     assert_eq!((status, err.as_str()), (Some(1), ""));
     assert!(out.contains(&format!("\n{broken}: violated at 0.6")), "{out}");
@@ -41,7 +30,6 @@ fn all_scenarios_are_checked_also_after_one_that_fails() {
     assert_eq!(err.lines().count(), 2, "{err}");
     assert!(err.starts_with(&format!("{mistaken}:2:9: There is no pattern “rift”")), "{err}");
     assert!(out.contains("violated at") && out.contains(": no violation of "), "{out}");
-    fs::remove_dir_all(&folder).expect("it can be removed");
 }
 
 #[test]
@@ -66,7 +54,7 @@ fn json_of_check_has_a_line_for_each_branch() {
     let branched = format!("{BROKEN}branch With a disk from 0s\npattern raft nodes=3 clients=0\n");
     let (status, printed, _) = printed(&["check", "-", "--json"], &branched);
     assert_eq!(status, Some(1));
-    let rows = rows(&printed);
+    let rows = json_rows(&printed);
     let short = |row: &Value| (row["branch"].clone(), row["passed"].clone());
     assert_eq!(short(&rows[0]), (Value::Null, false.into()));
     assert_eq!(short(&rows[1]).0, "With a disk");
@@ -80,9 +68,9 @@ fn json_of_check_has_a_line_for_each_branch() {
 
 #[test]
 fn patterns_and_digests_have_json_output() {
-    let listed = rows(&out(&["list", "--json"], ""));
+    let listed = json_rows(&out(&["list", "--json"], ""));
     let raft = listed.iter().find(|row| row["id"] == "raft").expect("Raft is listed");
-    let shown = &rows(&out(&["show", "raft", "--json"], ""))[0];
+    let shown = &json_rows(&out(&["show", "raft", "--json"], ""))[0];
     for field in ["id", "name", "family", "summary"] {
         assert_eq!(raft[field], shown[field]);
     }
@@ -95,7 +83,7 @@ fn patterns_and_digests_have_json_output() {
     assert_eq!(first("messages", "name"), "RequestVote");
     let states = serde_json::json!(["Follower", "Candidate", "Leader", "PreCandidate"]);
     assert_eq!(shown["roles"][0]["states"], states);
-    let digest = &rows(&out(&["digest", "-", "--json"], SOUND))[0];
+    let digest = &json_rows(&out(&["digest", "-", "--json"], SOUND))[0];
     assert_eq!(digest["digest"], out(&["digest", "-"], SOUND).trim_end());
     assert_eq!((&digest["at"], &digest["file"]), (&2_000_000.into(), &"-".into()));
 }

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::common::program::printed;
+use crate::common::program::{Printed, printed};
 
 /// Two transactions, neither of which has seen the other.
 const SKEW: &str = "\
@@ -12,7 +12,7 @@ const SKEW: &str = "\
 {:process 1 :type :ok :f :txn :value [[:r :y []] [:append :x 1]]}
 ";
 
-fn judged(args: &[&str], input: &str) -> (Option<i32>, String, String) {
+fn judged(args: &[&str], input: &str) -> Printed {
     printed(&[&["check-history", "-"], args].concat(), input)
 }
 

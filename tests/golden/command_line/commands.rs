@@ -2,8 +2,9 @@
 //! status.
 
 use std::io::{BufRead, BufReader, Read, Write};
+use std::process::Command;
 
-use crate::common::program::{BROKEN, faultline, out, printed, refusal, start};
+use crate::common::program::{BROKEN, PROGRAM, json_rows, out, printed, refusal, start};
 
 fn fixed() -> String {
     BROKEN.replace("without durable-vote\n", "")
@@ -23,11 +24,8 @@ fn tables_are_measured_and_each_value_has_its_run() {
     let table = out(&["measure", "elections", "--runs", "3"], "");
     let raft = table.lines().find(|line| line.starts_with("Raft ")).expect("a row").to_string();
     let cells = out(&["measure", "elections", "--runs", "3", "--json"], "");
-    let cells = cells
-        .lines()
-        .map(|line| serde_json::from_str::<serde_json::Value>(line).expect("an object"));
     let timed = |it: &serde_json::Value| it["pattern"] == "raft" && it["unit"] == "us";
-    let cell = cells.into_iter().find(timed).expect("a cell");
+    let cell = json_rows(&cells).into_iter().find(timed).expect("a cell");
     let (value, scenario) =
         (cell["value"].as_u64().expect("a time"), cell["scenario"].as_str().expect("a text"));
     let text = format!("{}s", ((value + 500) / 1_000) as f64 / 1_000.0);
@@ -61,9 +59,7 @@ fn run_prints_all_records_and_the_status_of_properties() {
 
 #[test]
 fn lines_of_json_say_the_same_with_causes() {
-    let printed = out(&["run", "--json", "-"], BROKEN);
-    let rows: Vec<serde_json::Value> =
-        printed.lines().map(|line| serde_json::from_str(line).expect("an object a line")).collect();
+    let rows = json_rows(&out(&["run", "--json", "-"], BROKEN));
     let of = |kind: &str| rows.iter().filter(|row| row["type"] == kind).collect::<Vec<_>>();
     let (scenario, records, end) = (of("scenario"), of("record"), of("end"));
     assert_eq!(scenario[0]["text"], BROKEN);
@@ -86,9 +82,8 @@ fn lines_of_json_say_the_same_with_causes() {
 
 #[test]
 fn a_check_fails_with_the_reason_when_a_property_is_violated() {
-    let output = faultline(&["check", "-"], BROKEN);
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!(output.status.code(), Some(1));
+    let (status, printed, _) = printed(&["check", "-"], BROKEN);
+    assert_eq!(status, Some(1), "{printed}");
     assert!(printed.contains("\n-: violated at 0.6"), "{printed}");
     assert!(
         printed
@@ -166,7 +161,7 @@ fn a_link_can_have_a_second_scenario_with_its_digest() {
     assert!(opened.ends_with(BROKEN), "{opened}");
     assert!(opened.contains(&format!("with prints; its digest is {digest}\n")), "{opened}");
     assert_eq!(out(&["unlink", link.trim_end(), "--with"], ""), fixed());
-    assert!(!faultline(&["unlink", alone.trim_end(), "--with"], "").status.success());
+    assert_ne!(printed(&["unlink", alone.trim_end(), "--with"], "").0, Some(0));
 }
 
 /// All properties hold in the trunk; one branch violates one, and another never loses its links.
@@ -187,9 +182,8 @@ fn branches_are_run_by_name_or_number_and_all_are_checked() {
     }
     let printed = out(&["run", "-", "--branch=No memory"], &text);
     assert_eq!(printed, out(&["run", "-"], BROKEN));
-    let output = faultline(&["check", "-"], &text);
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!(output.status.code(), Some(1), "{printed}");
+    let (status, printed, _) = self::printed(&["check", "-"], &text);
+    assert_eq!(status, Some(1), "{printed}");
     for line in [
         "-: no violation of ",
         "- (No memory): violated at 0.6",
@@ -260,11 +254,10 @@ fn a_link_opens_with_a_branch_and_the_trunk_where_there_is_no_such() {
     assert!(out(&["unlink", link.trim_end()], "").starts_with("# Opens at 0.7s of branch 1; "));
     let bare = out(&["link", "-", "--branch", "2"], &text);
     assert!(bare.contains("&b=2&t=0s&e="), "{bare}");
-    let output = faultline(&["digest", link.trim_end().replace("&b=1", "&b=Gone").as_str()], "");
-    let err = String::from_utf8(output.stderr).expect("text");
+    let (status, digest, err) =
+        printed(&["digest", &link.trim_end().replace("&b=1", "&b=Gone")], "");
     assert_eq!(err, "link: There is no branch “Gone”; there are “No memory”, “Quiet”\n");
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!((output.status.code(), printed), (Some(0), out(&["digest", "-"], &fixed())));
+    assert_eq!((status, digest), (Some(0), out(&["digest", "-"], &fixed())));
 }
 
 #[test]
@@ -275,11 +268,10 @@ fn a_run_ends_with_what_is_awaited_and_fails_where_it_does_not_come() {
     assert!(standings.starts_with("ended: n2 is Leader at 0.6"), "{printed}");
     let scenario = BROKEN.replace("until 0.7s", "until n2 is Leader or 0.7s");
     assert_eq!(out(&["run", "-"], &scenario), printed);
-    let output = faultline(&["run", "-", "--until", "n1 is Leader or 0.5s", "--json"], BROKEN);
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!(output.status.code(), Some(1));
-    let end = serde_json::from_str::<serde_json::Value>(printed.lines().last().expect("lines"));
-    let end = end.expect("an object");
+    let (status, printed, _) =
+        self::printed(&["run", "-", "--until", "n1 is Leader or 0.5s", "--json"], BROKEN);
+    assert_eq!(status, Some(1), "{printed}");
+    let end = json_rows(&printed).pop().expect("lines");
     assert_eq!((&end["awaited"], &end["reached"]), (&"n1 is Leader".into(), &().into()));
     assert_eq!(end["at"], 500_000);
 }
@@ -288,9 +280,9 @@ fn a_run_ends_with_what_is_awaited_and_fails_where_it_does_not_come() {
 fn a_check_tells_what_did_not_come_and_judges_properties_only() {
     let printed = out(&["check", "-", "--until", "anything is broken"], &fixed());
     assert!(printed.contains("\n-: ended before: anything is broken at 0.7s\n"), "{printed}");
-    let output = faultline(&["check", "-", "--until", "election-safety is broken"], BROKEN);
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!(output.status.code(), Some(1));
+    let (status, printed, _) =
+        self::printed(&["check", "-", "--until", "election-safety is broken"], BROKEN);
+    assert_eq!(status, Some(1), "{printed}");
     assert!(printed.contains("\n-: ended: election-safety is broken at 0.6"), "{printed}");
 }
 
@@ -372,7 +364,7 @@ fn mistakes_are_one_sentence_with_their_place() {
 
 #[test]
 fn a_closed_output_is_no_error() {
-    let mut child = start(&["run", "-", "--until", "60s"]);
+    let mut child = start(Command::new(PROGRAM).args(["run", "-", "--until", "60s"]));
     let mut stdin = child.stdin.take().expect("a pipe");
     stdin.write_all(BROKEN.as_bytes()).expect("it reads");
     drop(stdin);

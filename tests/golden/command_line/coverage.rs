@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::common::program::{out, printed};
+use crate::common::program::{json_rows, out, printed};
 
 const LOSSY: &str = "faultline 1\npattern replication mode=async\n";
 const SLOW: &str = "faultline 1\npattern replication heartbeat=10s\nwithout wait-for-replica\n";
@@ -11,7 +11,7 @@ const SLOW: &str = "faultline 1\npattern replication heartbeat=10s\nwithout wait
 fn rows(flags: &[&str], scenario: &str) -> Vec<Value> {
     let search = ["search", "-", "--seeds", "40", "--all", "--json", "--coverage"];
     let (_, lines, _) = printed(&[&search, flags].concat(), scenario);
-    lines.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
+    json_rows(&lines)
 }
 
 fn durability(rows: &[Value], column: &str) -> u64 {

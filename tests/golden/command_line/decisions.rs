@@ -1,9 +1,7 @@
 //! The ids of findings, and what accepting them does to `review` and to `review --base`.
 
-use serde_json::Value;
-
 use super::repository::Repository;
-use crate::common::program::{printed, refusal};
+use crate::common::program::{json_rows, printed, refusal};
 
 const DESIGN: &str = "\
 faultline 4
@@ -39,7 +37,7 @@ fn ids_outlast_other_seeds_and_unrelated_edits() {
     let grown = design.replace("load users", "store logs\ncron job every 1s\n  do write logs\nedge job -> logs timeout=1s\npromise logs >= 0\nload users");
     for (design, seeds) in [(&design, "1"), (&design, "7..8"), (&grown, "3..4")] {
         let (_, out) = review(design, seeds, &["--json", "--findings"]);
-        let rows = out.lines().map(|line| serde_json::from_str::<Value>(line).expect(line));
+        let rows = json_rows(&out).into_iter();
         let ids = Vec::from_iter(rows.filter_map(|row| row["ids"].as_array().cloned()).flatten());
         assert_eq!(ids, ["duplicate/api/bank:charged", "single-node/api/users"]);
     }
@@ -99,8 +97,7 @@ fn an_accepted_finding_fails_a_change_only_if_it_gets_worse() {
         (&hasty, safe.clone() + TWICE, 0, "**Resolved:**"),
         (&safe, safe.clone() + TWICE, 0, "matches no finding"),
     ] {
-        let repository = Repository::with(&[("shop.faultline", before)]);
-        repository.write("shop.faultline", &after);
+        let repository = Repository::changed("shop.faultline", before, &after);
         let (found, comment, _) = repository.review(&["--seeds", "2"]);
         assert!(found == Some(status) && comment.contains(words), "{words}: {comment}");
         assert!(!comment.contains(" <b>"), "{comment}");

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::common::program::{BROKEN, out, printed, refusal};
+use crate::common::program::{BROKEN, json_rows, out, printed, refusal};
 
 /// The bank is slower than the timeout, so each request is charged twice.
 const SHOP: &str = "\
@@ -22,7 +22,7 @@ until 2s
 ";
 
 fn rows(args: &[&str], input: &str) -> Vec<Value> {
-    out(args, input).lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
+    json_rows(&out(args, input))
 }
 
 #[test]

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use crate::common::program::{BROKEN, out, printed, refusal};
+use super::repository::Folder;
+use crate::common::program::{BROKEN, fenced, finding, json_rows, out, printed, refusal};
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
 const SOUND: &str = "faultline 1\ntitle Who's leading?\npattern raft nodes=3\nseed 1\nuntil 1s\n";
 
@@ -26,37 +26,18 @@ promise p99 of users < 1ms
 until 12s
 ";
 
-fn fenced(attributes: &str, scenario: &str) -> String {
-    format!("```faultline {attributes}\n{scenario}```\n")
-}
-
 /// A document with `SOUND` on line 3 and `BROKEN` on line 15. A line `---` ends a scenario file, but no document.
 fn review() -> String {
     format!("# Review\n\n{}\n---\n\nOr:\n\n{}", fenced("", SOUND), fenced("id=vote", BROKEN))
 }
 
-fn save(folder: &TempDir, name: &str, content: impl AsRef<[u8]>) -> String {
-    let path = folder.path().join(name);
-    fs::write(&path, content).expect("a file");
-    path.to_string_lossy().into_owned()
-}
-
-fn folder() -> TempDir {
-    tempfile::tempdir().expect("a directory")
-}
-
-fn rows(text: &str) -> Vec<Value> {
-    text.lines().map(|line| serde_json::from_str(line).expect("an object a line")).collect()
-}
-
 #[test]
 fn check_and_digest_run_all_blocks_and_report_their_lines() {
-    let (status, text, err) = printed(&["check", "-"], &review());
-    assert_eq!((status, err.as_str()), (Some(1), ""));
+    let text = finding(&["check", "-"], &review());
     assert!(text.contains("-:3: no violation of ") && text.contains("\n-:15: violated at 0.6"));
     let place = |row: &Value| json!([row["file"], row["block"], row["line"]]);
     for command in ["check", "digest"] {
-        let rows = rows(&printed(&[command, "-", "--json"], &review()).1);
+        let rows = json_rows(&printed(&[command, "-", "--json"], &review()).1);
         let places: Vec<_> = rows.iter().map(place).collect();
         assert_eq!(places, [json!(["-", "whos-leading", 3]), json!(["-", "vote", 15])]);
     }
@@ -71,7 +52,7 @@ fn a_block_is_the_same_in_every_container_and_encoding() {
         format!("Text\n\n{first}{}", block.trim_end().replace('\n', &format!("\n{others}")))
     };
     let (good, bad) = (fenced("", SOUND), fenced("", "faultline 1\n\npattern rift\n"));
-    let (folder, digest) = (folder(), out(&["digest", "-"], SOUND));
+    let (folder, digest) = (Folder::with(&[]), out(&["digest", "-"], SOUND));
     let containers =
         [("", ""), ("  ", "  "), ("> ", "> "), ("10. ", "    "), ("> - ", ">   "), ("-\t", "\t")];
     for (first, others) in containers {
@@ -82,7 +63,7 @@ fn a_block_is_the_same_in_every_container_and_encoding() {
                 mark.to_string()
                     + &nested(first, others, block).replace('\n', end).replace("```", fence)
             };
-            assert_eq!(out(&["digest", &save(&folder, "a.md", saved(&good))], ""), digest);
+            assert_eq!(out(&["digest", &folder.save("a.md", saved(&good))], ""), digest);
             let error = refusal(&["run", "-"], &saved(&bad));
             assert!(
                 error.starts_with(&format!("-:6:{}: There is no", 9 + others.len())),
@@ -92,7 +73,7 @@ fn a_block_is_the_same_in_every_container_and_encoding() {
     }
     let utf_16: Vec<u8> =
         format!("\u{feff}{good}").encode_utf16().flat_map(u16::to_le_bytes).collect();
-    assert_eq!(out(&["digest", &save(&folder, "README", utf_16)], ""), digest);
+    assert_eq!(out(&["digest", &folder.save("README", utf_16)], ""), digest);
 }
 
 #[test]
@@ -107,22 +88,22 @@ fn examples_of_blocks_are_not_blocks() {
 
 #[test]
 fn a_scenario_file_is_never_a_document() {
-    let (folder, digest) = (folder(), out(&["digest", "-"], SOUND));
+    let (folder, digest) = (Folder::with(&[]), out(&["digest", "-"], SOUND));
     let text = format!("# A comment\n{SOUND}---\n{}", fenced("", BROKEN));
     for name in ["a.faultline", "a.md", "a.md#1"] {
-        assert_eq!(out(&["digest", &save(&folder, name, &text)], ""), digest);
+        assert_eq!(out(&["digest", &folder.save(name, &text)], ""), digest);
     }
-    assert!(rows(&out(&["check", "-", "--json"], SOUND))[0].get("line").is_none());
+    assert!(json_rows(&out(&["check", "-", "--json"], SOUND))[0].get("line").is_none());
     assert!(refusal(&["run", "-"], "pattern raft\n").starts_with("-:1:1: A scenario begins"));
-    let file = save(&folder, "b.faultline", SOUND);
+    let file = folder.save("b.faultline", SOUND);
     let error = refusal(&["run", &format!("{file}#1")], "");
     assert_eq!(error, format!("{file} is not a Markdown document: remove #1"));
 }
 
 #[test]
 fn a_command_for_one_scenario_takes_the_only_block_or_a_named_one() {
-    let folder = folder();
-    let file = &save(&folder, "review.md", review());
+    let folder = Folder::with(&[]);
+    let file = &folder.save("review.md", review());
     let vote = &format!("{file}#vote");
     let several = format!("{file} has 2 fences, so name one as {file}#NAME: whos-leading, vote");
     for command in ["run", "link", "why", "fix", "shrink", "search", "explore", "map"] {
@@ -139,7 +120,7 @@ fn a_command_for_one_scenario_takes_the_only_block_or_a_named_one() {
 #[test]
 fn compare_takes_the_two_blocks_of_a_document() {
     let (status, text, _) = printed(&["compare", "-", "--json"], &review());
-    let rows = rows(&text);
+    let rows = json_rows(&text);
     assert_eq!(
         (status, json!([rows[0]["name"], rows[1]["name"]])),
         (Some(1), json!(["-:3", "-:15"]))
@@ -160,8 +141,8 @@ fn map_takes_a_template_that_check_ignores() {
 
 #[test]
 fn an_output_never_replaces_the_document() {
-    let (folder, text) = (folder(), fenced("id=slow", SLOW));
-    let file = &save(&folder, "review.md", &text);
+    let (folder, text) = (Folder::with(&[]), fenced("id=slow", SLOW));
+    let file = &folder.save("review.md", &text);
     let block = &format!("{file}#slow");
     for command in [&["fix"][..], &["export", "--as", "svg"]] {
         let error = |output| refusal(&[command, &[block, "--output", output]].concat(), "");
@@ -194,7 +175,7 @@ fn an_expected_violation_must_occur_and_no_other() {
 
     let relaxed = SLOW.replace("< 1ms", "< 1s");
     let document = fenced("expect=promise-1,promise-2", &relaxed);
-    let row = &rows(&printed(&["check", "-", "--json"], &document).1)[0];
+    let row = &json_rows(&printed(&["check", "-", "--json"], &document).1)[0];
     assert_eq!(json!([row["passed"], row["expected"]]), json!([false, ["promise-1", "promise-2"]]));
     let unmet = row["unmet"].as_array().expect("a list");
     assert!(
@@ -277,8 +258,8 @@ fn the_other_blocks_are_checked_after_an_error() {
 
 #[test]
 fn a_document_without_blocks_is_an_error_only_if_nothing_else_is_checked() {
-    let folder = folder();
-    let prose = &save(&folder, "prose.md", "# Notes\n\nfaultline is a simulator.\n");
+    let folder = Folder::with(&[]);
+    let prose = &folder.save("prose.md", "# Notes\n\nfaultline is a simulator.\n");
     let sentence = format!("{prose}:1: This document has no faultline fence");
     for command in ["check", "digest", "run", "compare"] {
         assert_eq!(refusal(&[command, prose], ""), sentence);
@@ -289,10 +270,10 @@ fn a_document_without_blocks_is_an_error_only_if_nothing_else_is_checked() {
 
 #[test]
 fn a_document_has_its_own_limits() {
-    let folder = folder();
+    let folder = Folder::with(&[]);
     let long = |bytes| fenced("", SOUND) + &" ".repeat(bytes);
     assert_eq!(out(&["digest", "-"], &long(300_000)), out(&["digest", "-"], SOUND));
-    let file = save(&folder, "long.md", long(8 << 20));
+    let file = folder.save("long.md", long(8 << 20));
     let error = refusal(&["check", &file], "");
     assert_eq!(error, format!("{file} is longer than 8 MiB, the limit for documents"));
     let error = refusal(&["check", "-"], &fenced("ignore", "").repeat(1_100));

@@ -22,8 +22,8 @@ fn the_example_passes_its_checks_and_its_pictures_are_current() {
 fn the_review_finds_the_double_charge_without_the_idempotency_key() {
     let document = std::fs::read_to_string(format!("{FOLDER}/README.md")).expect("it is there");
     let edge = "edge billing -> payments timeout=500ms retries=2";
-    let repository = Repository::with(&[("README.md", &document)]);
-    repository.write("README.md", &document.replace(&format!("{edge} idempotent"), edge));
+    let unkeyed = document.replace(&format!("{edge} idempotent"), edge);
+    let repository = Repository::changed("README.md", &document, &unkeyed);
     let (status, comment, err) = repository.review(&[]);
     assert_eq!(status, Some(1), "{comment}{err}");
     assert!(comment.contains("paid at most once") && comment.contains("idempotent"), "{comment}");

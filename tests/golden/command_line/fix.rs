@@ -1,9 +1,7 @@
 //! The command `fix`.
 
-use std::fs;
-
 use super::repository::{self, Repository, command};
-use crate::common::program::{out, printed, refusal};
+use crate::common::program::{json_rows, out, printed, refusal};
 
 /// Two requests read the same balance.
 const RACE: &str = "\
@@ -124,11 +122,9 @@ const SHOP: &str = "faultline 3\r\ntitle Checkout\r\npattern design\r\nload buye
 #[test]
 fn the_commands_of_a_review_change_the_users_file_by_the_repairs_alone() {
     let folder = Repository::with(&[("shop.faultline", SHOP)]);
-    let run = |line: &str| {
-        let mut program = command(env!("CARGO_BIN_EXE_faultline"), folder.path());
-        repository::printed(program.args(line.split_whitespace().skip(1)))
-    };
-    let read = |name: &str| fs::read_to_string(folder.path().join(name)).expect(name);
+    let run =
+        |line: &str| repository::printed(folder.program().args(line.split_whitespace().skip(1)));
+    let read = |name: &str| folder.read(name);
     let review = "faultline review shop.faultline --no-capacity --seeds 2";
     let (_, findings, _) = run(review);
     let commands: Vec<&str> =
@@ -150,8 +146,7 @@ fn the_commands_of_a_review_change_the_users_file_by_the_repairs_alone() {
 
 #[test]
 fn json_and_markdown_have_the_same_repairs() {
-    let rows: Vec<serde_json::Value> =
-        fix(&["--json"]).lines().map(|it| serde_json::from_str(it).expect("JSON")).collect();
+    let rows = json_rows(&fix(&["--json"]));
     let repairs = rows.iter().filter(|it| it["type"] == "repair").count();
     assert!(repairs > 1 && rows[0]["type"] == "violation" && rows[1]["runs"] == 5);
     assert!(rows[1]["range"].is_string() && rows[1]["assumptions"][0].is_string(), "{}", rows[1]);

@@ -1,11 +1,9 @@
 //! The command `review` on a design with guesses: what each format says, and what becomes of answers.
 
-use std::fs;
+use serde_json::json;
 
-use serde_json::{Value, json};
-
-use super::repository::{self, Repository, command};
-use crate::common::program::printed;
+use super::repository::{self, Repository};
+use crate::common::program::{json_rows, printed};
 
 const DESIGN: &str = "\
 faultline 3
@@ -45,8 +43,7 @@ fn all_formats_name_the_guess_and_ask_about_it() {
     assert!(review(&["--table"]).contains("\nSingle points of failure: api.\n"));
 
     let lines = review(&["--json", "--findings"]);
-    let rows: Vec<Value> =
-        lines.lines().map(|line| serde_json::from_str(line).expect(line)).collect();
+    let rows = json_rows(&lines);
     let [baseline, .., certain, doubtful, summary] = &rows[..] else { panic!("{lines}") };
     assert_eq!(baseline["assumed"], json!(["rate", "call"]));
     assert_eq!([&certain["basis"], &doubtful["basis"]], ["follows", "depends"]);
@@ -59,15 +56,15 @@ fn an_answer_is_recorded_unless_the_file_would_lose_something() {
     let folder = Repository::with(&[(FILE, DESIGN)]);
     let review = |text: &str, answers: &[&str]| {
         folder.write(FILE, text);
-        let mut program = command(env!("CARGO_BIN_EXE_faultline"), folder.path());
+        let mut program = folder.program();
         program.args(QUICK).arg(FILE).args(answers.iter().flat_map(|answer| ["--answer", answer]));
         let printed = repository::printed(&mut program);
-        (printed, fs::read_to_string(folder.path().join(FILE)).expect("the file stays"))
+        (printed, folder.read(FILE))
     };
 
     let ((_, out, err), saved) = review(DESIGN, &[ANSWER]);
     assert_eq!(err, "Recorded in links.faultline. Its old text is in links.faultline.bak.\n");
-    assert_eq!(fs::read_to_string(folder.path().join("links.faultline.bak")).unwrap(), DESIGN);
+    assert_eq!(folder.read("links.faultline.bak"), DESIGN);
     assert!(!out.contains(TITLE) && !out.contains("--answer"), "{out}");
     assert_eq!(saved, DESIGN.replace("assumed=call", "fallback confirmed=call"));
 
@@ -100,8 +97,7 @@ fn a_review_in_which_nothing_ran_does_not_pass() {
         assert!((err + &out).starts_with("Nothing ran"), "{out}");
     }
 
-    let repository = Repository::with(&[(FILE, DESIGN)]);
-    repository.write(FILE, &idle);
+    let repository = Repository::changed(FILE, DESIGN, &idle);
     let (status, comment, _) = repository.review(&["--seeds", "1"]);
     assert!(status == Some(2) && comment.contains("Nothing ran"), "{comment}");
 }

@@ -8,8 +8,8 @@ use std::process::{Command, Stdio};
 use kernel::REVISION;
 use scenario::checkpoints::Fingerprint;
 
-use super::repository::{Printed, Repository, SHOP, command, printed};
-use crate::common::program::BROKEN;
+use super::repository::{Repository, SHOP, command, printed};
+use crate::common::program::{BROKEN, PROGRAM, Printed};
 
 const PAGE: &str = "https://example.org/sim/";
 
@@ -27,7 +27,7 @@ fn project() -> Repository {
 
 /// The program in the project's folder `docs`.
 fn program(project: &Repository, line: &str) -> Command {
-    let mut program = command(env!("CARGO_BIN_EXE_faultline"), &project.path().join("docs"));
+    let mut program = command(PROGRAM, &project.path().join("docs"));
     program.args(line.split(' ')).env("FAULTLINE_PAGE", project.path().join("page"));
     program
 }

@@ -1,9 +1,9 @@
 //! Designs of diagrams, Compose files and traces.
 
 use std::fs;
-use std::path::Path;
 
-use crate::common::program::{out, printed, refusal};
+use super::repository::{self, Folder};
+use crate::common::program::{PROGRAM, out, printed, refusal};
 
 const COMPOSE: &str = include_str!("../../../src/designs/import/tests/examples/shop.yml");
 
@@ -76,14 +76,14 @@ fn a_diagram_is_chosen_and_a_kind_corrected() {
 
 #[test]
 fn a_folder_stands_for_its_compose_file_in_any_encoding() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = Folder::with(&[]);
     let name = folder.path().to_str().expect("a path");
-    let write = |file, bytes: &[u8]| fs::write(folder.path().join(file), bytes).expect("a file");
-    write("trace.json.gz", b"\x1f\x8b\x08\0");
+    folder.save("trace.json.gz", b"\x1f\x8b\x08\0");
     assert!(refusal(&["import", name], "").contains("has no Compose file"));
     assert!(refusal(&["import", &format!("{name}/trace.json.gz")], "").contains("a gzip archive"));
     let saved = format!("\u{feff}{}", COMPOSE.replace('\n', "\r\n"));
-    write("compose.yaml", &saved.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>());
+    folder
+        .save("compose.yaml", saved.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>());
     let (status, table, remarks) = printed(&["import", name, "--parts"], "");
     assert_eq!(status, Some(0), "{remarks}");
     assert_eq!(table, printed(&["import", "-", "--parts"], COMPOSE).1);
@@ -107,9 +107,8 @@ fn arrows_are_listed_and_corrected() {
 fn a_folder_of_traces_is_read_as_if_its_files_were_named() {
     let (_, trace, _) = printed(&["export", "-", "--as", "otlp"], &SHOP.replace("240s", "1s"));
     let other = include_str!("../../../src/designs/import/tests/examples/trace.jaeger.json");
-    let folder = tempfile::tempdir().expect("a folder");
     let files = [("a.json", &*trace), ("monday/b.JSONL", other), ("package.json", "{\"a\": 1}")];
-    write_all(folder.path(), &files);
+    let folder = Folder::with(&files);
 
     let name = folder.path().to_str().expect("a path");
     let (status, design, remarks) = printed(&["import", name], "");
@@ -120,8 +119,8 @@ fn a_folder_of_traces_is_read_as_if_its_files_were_named() {
 
 #[test]
 fn an_update_keeps_corrections_and_loses_no_file() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let name = &format!("{}/shop.faultline", folder.path().display());
+    let folder = Folder::with(&[]);
+    let name = &folder.file("shop.faultline");
     let read = |name: &str| fs::read_to_string(name).expect("a file");
     let update = ["import", "-", "--update", name];
     printed(&[&update[..], &["--kind", "ledger=store"]].concat(), "graph LR\n web --> ledger");
@@ -149,13 +148,13 @@ fn any_import_that_went_to_a_file_can_be_updated() {
     let compose = |replicas: u8| {
         format!("services:\n  api: {{build: ., ports: ['80'], deploy: {{replicas: {replicas}}}}}")
     };
-    let folder = tempfile::tempdir().expect("a folder");
-    let [input, named, redirected] = ["compose.yaml", "named", "redirected"]
-        .map(|name| folder.path().join(name).display().to_string());
+    let folder = Folder::with(&[]);
+    let [input, named, redirected] =
+        ["compose.yaml", "named", "redirected"].map(|name| folder.file(name));
     fs::write(&input, compose(2)).expect("a file");
     assert!(!printed(&["import", &input], "").1.contains("import base"));
     printed(&["import", &input, "-o", &named], "");
-    let mut import = std::process::Command::new(env!("CARGO_BIN_EXE_faultline"));
+    let mut import = std::process::Command::new(PROGRAM);
     import.args(["import", &input]).stdout(fs::File::create(&redirected).expect("a file"));
     import.output().expect("the program runs");
 
@@ -176,8 +175,8 @@ fn updates_keep_edits_backups_and_line_ends() {
     };
     for (mark, ending, version) in [("", "\n", "faultline 4"), ("\u{feff}", "\r\n", "faultline 5")]
     {
-        let folder = tempfile::tempdir().expect("a folder");
-        let name = &format!("{}/shop.faultline", folder.path().display());
+        let folder = Folder::with(&[]);
+        let name = &folder.file("shop.faultline");
         let read = |suffix: &str| fs::read_to_string(format!("{name}{suffix}")).expect("a file");
         let edit =
             |old: &str, new: &str| fs::write(name, read("").replace(old, new)).expect("a file");
@@ -213,8 +212,8 @@ fn updates_keep_edits_backups_and_line_ends() {
 
 #[test]
 fn an_update_fails_until_its_conflict_is_resolved() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let name = &format!("{}/shop.faultline", folder.path().display());
+    let folder = Folder::with(&[]);
+    let name = &folder.file("shop.faultline");
     let update = |fields: &str| {
         let compose = format!("services:\n  shop: {{build: ., {fields}}}");
         printed(&["import", "-", "--update", name], &compose).0
@@ -234,14 +233,6 @@ fn an_update_fails_until_its_conflict_is_resolved() {
     assert_eq!(update("scale: 1, restart: always"), Some(0));
 }
 
-fn write_all(folder: &Path, files: &[(&str, &str)]) {
-    for (name, text) in files {
-        let path = folder.join(name);
-        fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
-        fs::write(path, text).expect("a file");
-    }
-}
-
 /// `--render`, with scripts that stand in for the programs.
 #[cfg(unix)]
 mod rendering {
@@ -251,12 +242,11 @@ mod rendering {
     use super::*;
 
     /// A project with the files, and with these programs on a search path that has nothing else.
-    struct Project(tempfile::TempDir);
+    struct Project(Folder);
 
     impl Project {
         fn new(files: &[(&str, &str)], programs: &[&str]) -> Project {
-            let folder = tempfile::tempdir().expect("a folder");
-            write_all(folder.path(), files);
+            let folder = Folder::with(files);
             fs::create_dir(folder.path().join("bin")).expect("a folder");
 
             // Each program is the shell, whose first argument names its script. A script that was itself executed
@@ -264,7 +254,8 @@ mod rendering {
             let script = "printf '%s\\n' \"$0\" \"$@\" > arguments
                 if [ -f broken ]; then printf '# Warning: old\\nError: a dependency\\n  is missing\\n' >&2; exit 1; fi
                 printf 'apiVersion: v1\\nkind: Pod\\nmetadata: {name: shop}\\nspec: {containers: [{image: a}]}\\n'";
-            write_all(folder.path(), &[("template", script), ("kustomize", script)]);
+            folder.write("template", script);
+            folder.write("kustomize", script);
             for program in programs {
                 symlink("/bin/sh", folder.path().join("bin").join(program)).expect("a link");
             }
@@ -273,16 +264,10 @@ mod rendering {
 
         /// The design, or else the error.
         fn import(&self, args: &[&str]) -> Result<String, String> {
-            let mut command = Command::new(env!("CARGO_BIN_EXE_faultline"));
-            command
-                .arg("import")
-                .args(args)
-                .current_dir(self.0.path())
-                .env("PATH", self.0.path().join("bin"));
-            let output = command.output().expect("the program is built");
-
-            let text = |bytes| String::from_utf8(bytes).expect("text");
-            if output.status.success() { Ok(text(output.stdout)) } else { Err(text(output.stderr)) }
+            let mut command = Command::new(PROGRAM);
+            command.current_dir(self.0.path()).env("PATH", self.0.file("bin"));
+            let (status, out, err) = repository::printed(command.arg("import").args(args));
+            if status == Some(0) { Ok(out) } else { Err(err) }
         }
 
         #[track_caller]
@@ -313,7 +298,7 @@ mod rendering {
         let expected = "template|shop|./my charts; $x/helm|--skip-tests|--values|\"./live.yaml\"";
         assert_eq!(project.arguments().as_deref(), Some(expected));
 
-        write_all(project.0.path(), &[("broken", "")]);
+        project.0.write("broken", "");
         project.refuses(&[files[0].0, "--render"], "helm: Error: a dependency is missing");
         Project::new(&files, &[]).refuses(&[".", "--render"], "helm is not installed");
         project.refuses(&["bin", "--render"], "--render needs a folder with");

@@ -1,11 +1,8 @@
 //! The base of an import stays in the design's file, and out of everything that is made for others.
 
-use std::fs;
-
 use scenario::link::Link;
-use tempfile::TempDir;
 
-use super::repository::{command, printed};
+use super::repository::Folder;
 
 const COMPOSE: &str = "services:
   shop:
@@ -24,16 +21,11 @@ fn linked_texts(output: &str) -> Vec<String> {
 
 #[test]
 fn no_link_document_or_export_has_the_base() {
-    let folder = TempDir::new().expect("a folder");
-    let run = |line: &str| {
-        printed(command(env!("CARGO_BIN_EXE_faultline"), folder.path()).args(line.split(' ')))
-    };
-    fs::write(folder.path().join("compose.yaml"), COMPOSE).expect("a file");
-    run("import compose.yaml -o shop.faultline");
-    let file = folder.path().join("shop.faultline");
-    let design = fs::read_to_string(&file).expect("a design").replace("until 20s", "until 2s");
+    let folder = Folder::with(&[("compose.yaml", COMPOSE)]);
+    folder.run("import compose.yaml -o shop.faultline");
+    let design = folder.read("shop.faultline").replace("until 20s", "until 2s");
     assert!(design.contains("\n# import base 1: "), "{design}");
-    fs::write(&file, design).expect("a file");
+    folder.write("shop.faultline", &design);
 
     for (line, has_links) in [
         ("link shop.faultline --with shop.faultline --at 1s", true),
@@ -42,7 +34,7 @@ fn no_link_document_or_export_has_the_base() {
         ("review shop.faultline --json", false),
         ("review shop.faultline --markdown --page https://example.org/", true),
     ] {
-        let (_, output, errors) = run(line);
+        let (_, output, errors) = folder.run(line);
         let linked = linked_texts(&output);
         assert!(!output.is_empty() && linked.is_empty() != has_links, "{line}: {errors}");
         for text in linked.iter().chain([&output]) {

@@ -1,10 +1,9 @@
 //! Replays commands whose results the manual documents: `json_shapes.cases` has their exit statuses and the shapes of their JSON.
 
-use std::fs;
-
 use serde_json::Value;
 
-use super::repository::{Repository, command, printed};
+use super::repository::Repository;
+use crate::common::program::json_rows;
 
 const CASES: &str = include_str!("json_shapes.cases");
 
@@ -43,23 +42,19 @@ fn lost_in_all<'a>(documented: &Value, today: impl Iterator<Item = &'a Value>) -
 fn commands_keep_their_exit_statuses_and_the_shapes_of_their_json() {
     let repository = Repository::with(&Vec::from_iter(paragraphs("file ")));
     for (name, text) in paragraphs("changed ") {
-        fs::write(repository.path().join(name), text).expect("it can be written");
+        repository.write(name, text);
     }
 
-    let parse = |line| serde_json::from_str::<Value>(line).expect(line);
     let mut broken = Vec::new();
     for (line, results) in paragraphs("$ ") {
-        let mut program = command(env!("CARGO_BIN_EXE_faultline"), repository.path());
-        let (status, output, err) = printed(program.args(line.split(' ')));
+        let (status, output, err) = repository.run(line);
         let (documented_status, documented_rows) = results.split_once('\n').expect(line);
         if status.map(|status| format!("exit {status}")).as_deref() != Some(documented_status) {
             broken.push(format!("{line}: {status:?} instead of {documented_status}. {err}"));
         }
 
-        let rows = Vec::from_iter(
-            output.lines().map(|row| serde_json::from_str::<Value>(row).expect(row)),
-        );
-        for documented in documented_rows.lines().map(parse) {
+        let rows = json_rows(&output);
+        for documented in json_rows(documented_rows) {
             let kind = &documented["type"];
             let loss = lost_in_all(&documented, rows.iter().filter(|row| row["type"] == *kind));
             broken.extend(loss.map(|path| format!("{line}: {kind}{path}")));

@@ -4,11 +4,11 @@ use std::process::Command;
 
 use catalogue::{ALL, FAMILIES};
 
-use crate::common::program::{BROKEN, out, printed, refusal};
+use crate::common::program::{BROKEN, PROGRAM, out, printed, refusal};
 
 /// The output as in a terminal of 100 columns, which it has to fit.
 fn in_terminal(args: &[&str]) -> String {
-    let mut program = Command::new(env!("CARGO_BIN_EXE_faultline"));
+    let mut program = Command::new(PROGRAM);
     program.args(args).env("FAULTLINE_LAYOUT", "terminal").env_remove("CLICOLOR_FORCE");
     let text = String::from_utf8(program.output().unwrap().stdout).unwrap();
     let is_url = |line: &str| line.split_whitespace().all(|word| word.starts_with("https://"));

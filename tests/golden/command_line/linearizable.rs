@@ -1,6 +1,6 @@
 //! `faultline linearizable` as users and build servers use it.
 
-use crate::common::program::printed;
+use crate::common::program::{Printed, printed};
 
 /// A write, and a later read that does not see it.
 const STALE: &str = "\
@@ -10,8 +10,7 @@ const STALE: &str = "\
 {:process 1, :type :ok, :f :read, :value 0}
 ";
 
-/// The exit status, the output, and the error output.
-fn judged(args: &[&str], input: &str) -> (Option<i32>, String, String) {
+fn judged(args: &[&str], input: &str) -> Printed {
     printed(&[&["linearizable"], args].concat(), input)
 }
 
@@ -266,12 +265,10 @@ fn mistakes_are_one_sentence() {
 
 #[test]
 fn a_history_may_be_long_but_not_endless() {
-    let file = std::env::temp_dir().join(format!("faultline-{}.edn", std::process::id()));
-    let written = std::fs::File::create(&file).and_then(|it| it.set_len((256 << 20) + 1));
-    written.expect("a file");
-    let name = file.to_str().expect("text");
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    file.as_file().set_len((256 << 20) + 1).expect("it grows");
+    let name = file.path().to_str().expect("text");
     let told = judged(&[&[name], &REGISTER[1..]].concat(), "");
-    std::fs::remove_file(&file).expect("it was there");
     let sentence = format!("{name} is longer than 256 MiB, the limit for histories\n");
     assert_eq!(told, (Some(2), String::new(), sentence));
 }

@@ -3,12 +3,11 @@
 
 use serde_json::Value;
 
-use crate::common::program::{BROKEN, out, printed, refusal};
+use crate::common::program::{BROKEN, json_rows, out, printed, refusal};
 
 /// The output as objects, one a line.
 fn rows(args: &[&str], input: &str) -> Vec<Value> {
-    let text = out(args, input);
-    text.lines().map(|line| serde_json::from_str(line).expect("an object a line")).collect()
+    json_rows(&out(args, input))
 }
 
 const CRASH: &str =

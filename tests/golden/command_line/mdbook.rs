@@ -7,8 +7,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 
-use super::render::{Document, QUIET, block, files, to_html};
-use crate::common::program::{BROKEN, out, printed, refusal};
+use super::render::{Document, QUIET, files, to_html};
+use crate::common::program::{BROKEN, PROGRAM, fenced, out, printed, refusal};
 
 /// What mdBook sends for a book with one chapter inside another. `key` differs between its versions.
 fn input(key: &str, content: &str) -> Value {
@@ -40,7 +40,7 @@ fn only_html_is_supported() {
 
 #[test]
 fn a_block_is_shown_once_and_the_rest_of_the_book_passes_through() {
-    let plain = block("", BROKEN);
+    let plain = fenced("", BROKEN);
     let rendered = Document::new(&plain).render();
     for (key, content) in [("items", &plain), ("sections", &plain), ("items", &rendered)] {
         let input = input(key, content);
@@ -59,7 +59,7 @@ fn a_block_is_shown_once_and_the_rest_of_the_book_passes_through() {
 
 #[test]
 fn errors_have_chapter_and_line() {
-    let input = input("items", &format!("# B\n\n{}", block("", "faultline 1\npattern rafd\n")));
+    let input = input("items", &format!("# B\n\n{}", fenced("", "faultline 1\npattern rafd\n")));
     let sentence = refusal(&["mdbook"], &input.to_string()).replace('\\', "/");
     assert!(sentence.starts_with("text/b.md:5:9: "), "{sentence}");
 }
@@ -68,7 +68,7 @@ fn errors_have_chapter_and_line() {
 #[ignore = "needs mdBook"]
 fn real_mdbook_builds_a_book_and_its_sources_stay_untouched() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (root, program) = (folder.path(), env!("CARGO_BIN_EXE_faultline"));
+    let (root, program) = (folder.path(), PROGRAM);
     let write = |file: &str, text: &str| fs::write(root.join(file), text).expect("a file");
     let build = || {
         let mdbook = std::env::var_os("MDBOOK").unwrap_or("mdbook".into());
@@ -80,9 +80,9 @@ fn real_mdbook_builds_a_book_and_its_sources_stay_untouched() {
     let command = json!(format!("'{program}' mdbook"));
     write("book.toml", &format!("[preprocessor.faultline]\ncommand = {command}\n"));
     write("src/SUMMARY.md", "- [A](a.md)\n  - [B](part/b.md)\n- [Draft]()\n");
-    write("src/a.md", &Document::new(block("", BROKEN)).render());
+    write("src/a.md", &Document::new(fenced("", BROKEN)).render());
     write("src/part/quiet.faultline", QUIET);
-    write("src/part/b.md", &block("animated", "{{#include quiet.faultline}}\n"));
+    write("src/part/b.md", &fenced("animated", "{{#include quiet.faultline}}\n"));
     let sources = files(&root.join("src"));
     let (is_built, log) = build();
     assert!(is_built && !log.contains("WARN"), "{log}");
@@ -94,7 +94,7 @@ fn real_mdbook_builds_a_book_and_its_sources_stay_untouched() {
         assert_eq!((pictures(&html).len(), html.matches(verdict).count()), (2, 1), "{page}");
         assert!(html.contains(".faultline-dark{") && !html.contains("<picture>"), "{page}");
     }
-    write("src/part/b.md", &block("", "faultline 1\npattern rafd\n"));
+    write("src/part/b.md", &fenced("", "faultline 1\npattern rafd\n"));
     let (is_built, log) = build();
     assert!(!is_built && log.contains("src/part/b.md:3:9: "), "{log}");
 }

@@ -3,24 +3,17 @@
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
-use crate::common::program::{BROKEN, out, refusal};
+use super::repository::Folder;
+use crate::common::program::{BROKEN, PROGRAM, out, refusal, start};
 
 /// Starts the server, and returns the address that it prints and its first message.
 fn serve(args: &[&str], input: &str) -> (String, String) {
-    let page = tempfile::tempdir().expect("a directory");
-    fs::write(page.path().join("index.html"), "<head></head>").expect("a page");
-    fs::write(page.path().join("_headers"), "").expect("its headers");
-    let mut server = Command::new(env!("CARGO_BIN_EXE_faultline"))
-        .args(["open", "--no-browser", "--port", "0"])
-        .args(args)
-        .env("FAULTLINE_PAGE", page.path())
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("the program is built");
+    let page = Folder::with(&[("index.html", "<head></head>"), ("_headers", "")]);
+    let mut open = Command::new(PROGRAM);
+    open.args(["open", "--no-browser", "--port", "0"]).args(args);
+    let mut server = start(open.env("FAULTLINE_PAGE", page.path()));
     server.stdin.take().expect("a pipe").write_all(input.as_bytes()).expect("it reads");
     let address = BufReader::new(server.stdout.take().expect("a pipe")).lines().next();
     let message = BufReader::new(server.stderr.take().expect("a pipe")).lines().next();

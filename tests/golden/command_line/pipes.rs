@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::process::{Command, Stdio};
 
-use crate::common::program::{BROKEN, out, printed};
+use crate::common::program::{BROKEN, PROGRAM, out, printed};
 
 const STALE_READ: &str = "\
 {:process 0, :type :invoke, :f :write, :value 1}
@@ -16,7 +16,7 @@ const STALE_READ: &str = "\
 fn status_unread(args: &[&str], input: &str) -> Option<i32> {
     let (reader, writer) = io::pipe().expect("a pipe");
     drop(reader);
-    let mut child = Command::new(env!("CARGO_BIN_EXE_faultline"))
+    let mut child = Command::new(PROGRAM)
         .args(args)
         .stdin(Stdio::piped())
         .stderr(writer.try_clone().expect("a second end"))

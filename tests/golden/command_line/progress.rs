@@ -1,17 +1,17 @@
 //! A long command reports its progress without a terminal. Each test waits for the first report, and then stops it.
 
 use std::io::{BufRead, BufReader, Read, Write};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command};
 
 use serde_json::{Value, json};
+
+use crate::common::program::{self, PROGRAM};
 
 const LONG: &str = "faultline 3\npattern design\nload users open 5000/s\n  do api.get\n\
                     service api\n  on get: work 1ms\nuntil 3000s\n";
 
 fn start(args: &[&str]) -> Child {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faultline"));
-    command.args(args).env("FAULTLINE_PROGRESS", "1");
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
+    program::start(Command::new(PROGRAM).args(args).env("FAULTLINE_PROGRESS", "1"))
 }
 
 fn nth_line(stream: impl Read, index: usize, mut program: Child) -> String {

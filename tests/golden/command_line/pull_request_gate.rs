@@ -128,8 +128,7 @@ fn promises_keep_their_results_when_they_are_added_removed_reordered_or_reworded
         (shop(ONCE), without_key(&extended), "unchanged"),
         (extended.clone(), without_key(&shop(ONCE)), "unchanged"),
     ] {
-        let repository = Repository::with(&[("shop.faultline", &before)]);
-        repository.write("shop.faultline", &after);
+        let repository = Repository::changed("shop.faultline", &before, &after);
         let (status, out, errors) = repository.review(&["--seeds", "1", "--json"]);
         assert_eq!(status, Some(1), "{after}{errors}");
 

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::repository::{Repository, SHOP, document, review_in};
-use crate::common::program::{BROKEN, out, printed};
+use crate::common::program::{BROKEN, json_rows, out, printed};
 
 /// The proxy retries at the other replica soon enough for the promise.
 const WEB: &str = "\
@@ -40,14 +40,12 @@ fn unsafe_shop() -> String {
 /// The exit status, and the row of each design.
 fn designs(repository: &Repository, args: &[&str]) -> (Option<i32>, Vec<Value>) {
     let (status, out, _) = repository.review(&[&["--json"], args].concat());
-    let rows = out.lines().map(|it| serde_json::from_str::<Value>(it).expect("JSON"));
+    let rows = json_rows(&out).into_iter();
     (status, rows.filter(|it| it["type"] == "design").collect())
 }
 
 fn changed(before: &str, after: &str) -> Repository {
-    let repository = Repository::with(&[("shop.faultline", before)]);
-    repository.write("shop.faultline", after);
-    repository
+    Repository::changed("shop.faultline", before, after)
 }
 
 #[test]

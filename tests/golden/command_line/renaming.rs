@@ -11,8 +11,8 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 use scenario::Scenario;
 
-use super::repository::{Printed, Repository};
-use crate::common::program::printed;
+use super::repository::Repository;
+use crate::common::program::{Printed, printed};
 use crate::common::{scenario, seeds, stories};
 
 /// A design takes its names from one of these groups first, so that related ones meet.
@@ -287,8 +287,7 @@ until 3s",
         let changes = [(" retries=2", ""), ("within 3s", "within 2s"), ("< 40", "< 50")];
         let before =
             changes.iter().fold(design.to_string(), |text, (new, old)| text.replace(new, old));
-        let repository = Repository::with(&[("design.faultline", &before)]);
-        repository.write("design.faultline", design);
+        let repository = Repository::changed("design.faultline", &before, design);
         repository.review(&[&["--seeds", "1", "--for", "1s"], format].concat())
     });
 }

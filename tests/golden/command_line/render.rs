@@ -7,13 +7,9 @@ use std::path::{Path, PathBuf};
 use pulldown_cmark::{Options, Parser, html};
 use tempfile::TempDir;
 
-use crate::common::program::{BROKEN, out, printed, refusal};
+use crate::common::program::{BROKEN, fenced, out, printed, refusal};
 
 pub const QUIET: &str = "faultline 1\ntitle Quiet\npattern raft nodes=3 clients=0\nuntil 0.5s\n";
-
-pub fn block(attributes: &str, scenario: &str) -> String {
-    format!("```faultline {attributes}\n{scenario}```\n")
-}
 
 /// A document in a folder of its own.
 pub struct Document {
@@ -97,7 +93,7 @@ fn link(text: &str) -> &str {
 
 #[test]
 fn a_block_gets_two_pictures_its_verdict_and_a_link_to_itself() {
-    let document = Document::new(format!("# Votes\n\n{}Text.\n", block("", BROKEN)));
+    let document = Document::new(format!("# Votes\n\n{}Text.\n", fenced("", BROKEN)));
     let text = document.render();
     let html = to_html(&text);
     assert!(html.contains(r#"srcset="doc-pictures/a-forgotten-vote-dark.svg""#), "{html}");
@@ -120,7 +116,7 @@ fn a_block_gets_two_pictures_its_verdict_and_a_link_to_itself() {
 
 #[test]
 fn no_other_byte_changes_however_the_document_is_saved() {
-    let text = format!("Café  \n\n{}", block("", &QUIET.replace("Quiet", "Zoë")));
+    let text = format!("Café  \n\n{}", fenced("", &QUIET.replace("Quiet", "Zoë")));
     type Encode = fn(&str) -> Vec<u8>;
     let encodings: [Encode; 5] = [
         |it| it.into(),
@@ -169,7 +165,7 @@ fn lists_and_quotations_keep_their_structure() {
         ("  ", "  ", "- next\n"),
         ("", "", "- next\n"),
     ] {
-        let fence = block("", BROKEN).trim_end().replace('\n', &format!("\n{prefix}"));
+        let fence = fenced("", BROKEN).trim_end().replace('\n', &format!("\n{prefix}"));
         let text = format!("{first}{fence}\n{after}");
         let document = Document::new(&text);
         let html = to_html(&document.render());
@@ -184,7 +180,7 @@ fn lists_and_quotations_keep_their_structure() {
 
 #[test]
 fn check_names_each_place_that_is_out_of_date() {
-    let document = Document::new([block("id=a", QUIET), block("id=b", QUIET)].concat());
+    let document = Document::new([fenced("id=a", QUIET), fenced("id=b", QUIET)].concat());
     assert!(document.check().1.starts_with("doc.md:1: the output of this fence is missing\n"));
     document.render();
     fs::write(document.picture("a-dark.svg"), "<svg").expect("a picture");
@@ -205,7 +201,7 @@ doc.md: run `faultline render` to update it
 
 #[test]
 fn formatters_and_git_outdate_nothing() {
-    let document = Document::new(block("", QUIET));
+    let document = Document::new(fenced("", QUIET));
     document.render();
     document.replace("```\n<!--", "```\n\n<!--");
     document.replace("\n\n<!-- faultline:end", "\n<!-- faultline:end");
@@ -217,9 +213,9 @@ fn formatters_and_git_outdate_nothing() {
 
 #[test]
 fn links_keep_the_address_of_the_page() {
-    let document = Document::new(block("", QUIET));
+    let document = Document::new(fenced("", QUIET));
     out(&["render", &document.path, "--base", "https://example.org/a b/(c)/"], "");
-    document.replace("```faultline", &format!("{}```faultline", block("", BROKEN)));
+    document.replace("```faultline", &format!("{}```faultline", fenced("", BROKEN)));
     assert_eq!(document.render().matches("(https://example.org/a%20b/%28c%29/#").count(), 2);
     assert!(
         refusal(&["render", &document.path, "--base", "localhost:80"], "").contains("https://")
@@ -228,7 +224,7 @@ fn links_keep_the_address_of_the_page() {
 
 #[test]
 fn other_files_in_the_folder_stay() {
-    let document = Document::new(block("id=a", QUIET));
+    let document = Document::new(fenced("id=a", QUIET));
     document.render();
     fs::copy(document.picture("a-light.svg"), document.picture("kept-light.svg")).expect("a copy");
     fs::write(document.picture("c-dark.svg"), "<svg/>").expect("a drawing");
@@ -243,9 +239,9 @@ fn other_files_in_the_folder_stay() {
 #[test]
 fn an_error_in_any_block_writes_nothing() {
     let wrong =
-        Document::new([block("", QUIET), block("", "faultline 1\npattern rafd\n")].concat());
+        Document::new([fenced("", QUIET), fenced("", "faultline 1\npattern rafd\n")].concat());
     assert!(wrong.refusal().starts_with("doc.md:9:9: "), "{}", wrong.refusal());
-    let right = Document::new(block("", QUIET));
+    let right = Document::new(fenced("", QUIET));
     refusal(&["render", &right.path, &wrong.path], "");
     assert_eq!(files(right.folder.path()).len(), 1);
     let open = Document::new(format!("\n```faultline\n{QUIET}"));
@@ -257,7 +253,7 @@ fn an_error_in_any_block_writes_nothing() {
 
 #[test]
 fn a_damaged_marker_is_left_alone() {
-    let text = Document::new([block("id=a", QUIET), block("id=b", QUIET)].concat()).render();
+    let text = Document::new([fenced("id=a", QUIET), fenced("id=b", QUIET)].concat()).render();
     let lines: Vec<&str> = text.lines().collect();
     let (begin, end) = (lines[6], lines[12]);
     for (damaged, sentence) in [
@@ -283,7 +279,7 @@ fn names_stay_text() {
     let named =
         format!("{BROKEN}name n0 *a*<i>\nname n2 [b](c)\n").replace("A forgotten vote", odd);
     let blocks = [&named, &named.replace("<b>", "<B>x"), &QUIET.replace("Quiet", "日本")];
-    let document = Document::named("a b#(1).md", blocks.map(|it| block("", it)).concat());
+    let document = Document::named("a b#(1).md", blocks.map(|it| fenced("", it)).concat());
     let html = to_html(&document.render());
     assert!(html.contains("“&lt;b&gt;&quot;A&quot; &amp; [b](c) *d* --&gt; ../e”"), "{html}");
     assert!(["<b>", "<i>", "<em>", "href=\"c\""].iter().all(|it| !html.contains(it)), "{html}");
@@ -296,9 +292,9 @@ fn attributes_choose_the_picture_and_state_the_expectation() {
     let busy = "faultline 1\npattern raft\nuntil 20s\n";
     let document = Document::new(
         [
-            block("id=early at=0.2s expect=violation", BROKEN),
-            block("id=busy animated", busy),
-            block("id=fine expect=violation", QUIET),
+            fenced("id=early at=0.2s expect=violation", BROKEN),
+            fenced("id=busy animated", busy),
+            fenced("id=fine expect=violation", QUIET),
         ]
         .concat(),
     );
@@ -318,7 +314,8 @@ fn attributes_choose_the_picture_and_state_the_expectation() {
 fn a_design_is_drawn_as_export_draws_it() {
     let design = "faultline 3\npattern design\nload users every 100ms\n  do api.get\nservice api\n  on get: work 1ms\n\
         promise 99% of users succeed\nat 1s crash api\nuntil 5s\n";
-    let document = Document::new([block("id=a", design), block("id=b animated", design)].concat());
+    let document =
+        Document::new([fenced("id=a", design), fenced("id=b animated", design)].concat());
     document.render();
     for (file, format) in [("a-light.svg", "svg"), ("b-light.svg", "animated-svg")] {
         let picture = fs::read_to_string(document.picture(file)).expect("a picture");

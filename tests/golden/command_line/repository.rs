@@ -1,10 +1,13 @@
-//! A temporary git repository with a design, for the tests of pull requests.
+//! Temporary folders in which the program runs, and git repositories for the tests of pull requests.
 
 use std::fs;
+use std::ops::Deref;
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Command;
 
 use tempfile::TempDir;
+
+use crate::common::program::{PROGRAM, Printed, decoded};
 
 /// Retries are safe because the charge is idempotent. The scenario has no fault of its own.
 pub const SHOP: &str = "\
@@ -30,43 +33,82 @@ pub fn document(attributes: &str, scenario: &str) -> String {
     format!("# Shop\n\n```faultline {attributes}\n{scenario}```\n")
 }
 
-/// The exit status, the output, and the error output.
-pub type Printed = (Option<i32>, String, String);
+/// A temporary folder.
+pub struct Folder(TempDir);
 
-pub struct Repository(pub TempDir);
-
-impl Repository {
-    /// A repository with these files on `main`, in which the branch `topic` is checked out.
-    pub fn with(files: &[(&str, &str)]) -> Repository {
-        let repository = Repository(tempfile::tempdir().expect("a folder"));
-        repository.git(&["init", "--initial-branch=main"]);
-        files.iter().for_each(|(path, text)| repository.write(path, text));
-        repository.commit();
-        repository.git(&["checkout", "-b", "topic"]);
-        repository
+impl Folder {
+    pub fn with(files: &[(&str, &str)]) -> Folder {
+        let folder = Folder(tempfile::tempdir().expect("a folder"));
+        files.iter().for_each(|(name, text)| folder.write(name, text));
+        folder
     }
 
     pub fn path(&self) -> &Path {
         self.0.path()
     }
 
-    pub fn write(&self, path: &str, text: &str) {
-        let path = self.path().join(path);
+    /// The path of a file, as an argument for the program.
+    pub fn file(&self, name: &str) -> String {
+        self.path().join(name).display().to_string()
+    }
+
+    pub fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.file(name)).expect(name)
+    }
+
+    pub fn write(&self, name: &str, text: &str) {
+        self.save(name, text);
+    }
+
+    /// Writes a file and returns its path.
+    pub fn save(&self, name: &str, content: impl AsRef<[u8]>) -> String {
+        let path = self.path().join(name);
         fs::create_dir_all(path.parent().expect("a folder")).expect("it can be made");
-        fs::write(path, text).expect("it can be written");
+        fs::write(path, content).expect("it can be written");
+        self.file(name)
+    }
+
+    /// The program in this folder.
+    pub fn program(&self) -> Command {
+        command(PROGRAM, self.path())
+    }
+
+    /// Runs the program with the words of a line.
+    pub fn run(&self, line: &str) -> Printed {
+        printed(self.program().args(line.split(' ')))
+    }
+}
+
+pub struct Repository(Folder);
+
+impl Deref for Repository {
+    type Target = Folder;
+
+    fn deref(&self) -> &Folder {
+        &self.0
+    }
+}
+
+impl Repository {
+    /// A repository with these files on `main`, in which the branch `topic` is checked out.
+    pub fn with(files: &[(&str, &str)]) -> Repository {
+        let repository = Repository(Folder::with(files));
+        repository.git(&["init", "--initial-branch=main"]);
+        repository.commit();
+        repository.git(&["checkout", "-b", "topic"]);
+        repository
+    }
+
+    /// A repository in which the text of a file has changed since `main`.
+    pub fn changed(name: &str, before: &str, after: &str) -> Repository {
+        let repository = Repository::with(&[(name, before)]);
+        repository.write(name, after);
+        repository
     }
 
     pub fn commit(&self) {
         self.git(&["add", "--all"]);
-        self.git(&[
-            "-c",
-            "user.name=A",
-            "-c",
-            "user.email=a@example.org",
-            "commit",
-            "-m",
-            "Change",
-        ]);
+        self.git(&["-c", "user.name=A", "-c", "user.email=a@example.org", "commit", "-mChange"]);
     }
 
     #[track_caller]
@@ -82,7 +124,7 @@ impl Repository {
 }
 
 pub fn review_in(folder: &Path, args: &[&str]) -> Printed {
-    printed(command(env!("CARGO_BIN_EXE_faultline"), folder).arg("review").args(args))
+    printed(command(PROGRAM, folder).arg("review").args(args))
 }
 
 /// The variables that programs need in order to start, and to find a temporary folder, on Linux, macOS and Windows.
@@ -100,9 +142,4 @@ pub fn command(program: &str, folder: &Path) -> Command {
 
 pub fn printed(command: &mut Command) -> Printed {
     decoded(command.output().expect("the program starts"))
-}
-
-pub fn decoded(output: Output) -> Printed {
-    let text = |bytes| String::from_utf8(bytes).expect("text");
-    (output.status.code(), text(output.stdout), text(output.stderr))
 }

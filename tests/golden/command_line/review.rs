@@ -6,7 +6,7 @@ use std::process::Stdio;
 use serde_json::Value;
 
 use super::repository::{Repository, command};
-use crate::common::program::{BROKEN, printed, refusal};
+use crate::common::program::{BROKEN, finding, json_rows, printed, refusal};
 use crate::shell::Shell;
 
 /// Either provider is enough, but there is only one gateway.
@@ -27,10 +27,7 @@ at 1s crash a
 ";
 
 fn review(flags: &[&str]) -> String {
-    let (status, out, err) =
-        printed(&[&["review", "-", "--seeds", "2", "--no-capacity"], flags].concat(), DESIGN);
-    assert_eq!((status, err.as_str()), (Some(1), ""), "{out}");
-    out
+    finding(&[&["review", "-", "--seeds", "2", "--no-capacity"], flags].concat(), DESIGN)
 }
 
 #[test]
@@ -94,8 +91,7 @@ promise users answered within 40s for 30%\npromise shown at most once\npromise p
 #[test]
 fn findings_in_json_follow_the_lines_of_the_faults() {
     let (faults, all) = (review(&["--json"]), review(&["--json", "--findings"]));
-    let rows = all.strip_prefix(&faults).expect("the same lines").lines();
-    let rows: Vec<Value> = rows.map(|line| serde_json::from_str(line).expect("JSON")).collect();
+    let rows = json_rows(all.strip_prefix(&faults).expect("the same lines"));
     let [finding, summary] = &rows[..] else { panic!("{rows:?}") };
 
     assert_eq!([&finding["harm"], &finding["name"]], ["single-point", "my_api down"]);
@@ -135,8 +131,7 @@ service worker replicas=2 workers=1\n  on jobs.new: work 150ms\nedge users -> jo
     assert_eq!(status, Some(0));
 
     let (_, lines, _) = review(&["--json", "--findings"]);
-    let rows: Vec<Value> =
-        lines.lines().map(|line| serde_json::from_str(line).expect(line)).collect();
+    let rows = json_rows(&lines);
     let row = |kind: &str| rows.iter().find(|row| row["type"] == kind).expect(kind);
     assert_eq!(row("weakness")["title"], title);
     assert_eq!([&row("summary")["findings"], &row("summary")["weaknesses"]], [0, 1]);
@@ -175,8 +170,7 @@ fn threads_and_shards_change_no_result() {
 
 #[test]
 fn the_scenario_of_a_cell_breaks_its_promise() {
-    let rows = review(&["--json"]);
-    let mut rows = rows.lines().map(|it| serde_json::from_str::<Value>(it).expect("JSON"));
+    let mut rows = json_rows(&review(&["--json"])).into_iter();
     let row = rows.find(|it| it["name"] == "my_api down").expect("the fault");
     let in_json = row["promises"][1]["scenario"].as_str().expect("a scenario").to_string();
     for scenario in [in_json, review(&["--show", "a down and b slow"])] {
@@ -203,7 +197,7 @@ fn a_long_review_begins_with_the_work_ahead() {
         ("calm.faultline --seeds 5000", ["5,000 seeds", "--seeds 1", "a lower rate"], "think="),
         ("--base main --annotations", ["::notice", "busy.faultline", "--for"], "--shard"),
     ] {
-        let mut review = command(env!("CARGO_BIN_EXE_faultline"), repository.path());
+        let mut review = repository.program();
         review.arg("review").args(args.split(' ')).stdout(Stdio::null()).stderr(Stdio::piped());
         let mut child = review.spawn().expect("it starts");
         let first = BufReader::new(child.stderr.take().expect("a pipe")).lines().next();

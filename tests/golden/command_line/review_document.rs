@@ -1,6 +1,6 @@
 //! The review as one document: `--html` without the engine, and `--markdown`. Browser tests play its runs.
 
-use crate::common::program::{out, printed};
+use crate::common::program::{finding, out, printed};
 
 const MARKUP: &str = "</main><img src=x> [a](b) | ``` @all";
 
@@ -28,10 +28,7 @@ accept single-node/pay/users \"Stale {MARKUP}\"
 }
 
 fn review(input: &str, flags: &[&str]) -> String {
-    let (status, out, err) =
-        printed(&[&["review", "-", "--seeds=1", "--no-capacity"], flags].concat(), input);
-    assert_eq!((status, err.as_str()), (Some(1), ""), "{out}");
-    out
+    finding(&[&["review", "-", "--seeds=1", "--no-capacity"], flags].concat(), input)
 }
 
 #[test]

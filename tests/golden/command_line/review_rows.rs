@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::common::program::printed;
+use crate::common::program::{json_rows, printed};
 
 fn designs() -> impl Iterator<Item = &'static str> {
     include_str!("review_rows.cases").split("\n\n").skip(1)
@@ -11,7 +11,7 @@ fn designs() -> impl Iterator<Item = &'static str> {
 fn json_lines(args: &[&str], scenario: &str) -> Vec<Value> {
     let (status, out, err) = printed(&[args, &["--json", "-"]].concat(), scenario);
     assert!(matches!(status, Some(0 | 1)), "{err}{scenario}");
-    out.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+    json_rows(&out)
 }
 
 /// Compares a broken promise of a row, and the row's other promises, with `check` of its run.

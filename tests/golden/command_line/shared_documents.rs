@@ -2,16 +2,16 @@
 
 use std::fs;
 
-use super::render::{Document, QUIET, block, to_html};
+use super::render::{Document, QUIET, to_html};
 use super::repository::{self, Repository, SHOP};
-use crate::common::program::{BROKEN, out, printed, refusal};
+use crate::common::program::{BROKEN, fenced, out, printed, refusal};
 
 const END: &str = "<!-- faultline:end -->";
 const PAGE: &str = "https://example.org/sim/";
 
 /// A rendered document with a violation, whose links lead to `PAGE`.
 fn hosted() -> Document {
-    let document = Document::new(block("id=a", BROKEN));
+    let document = Document::new(fenced("id=a", BROKEN));
     out(&["render", &document.path, "--page", PAGE], "");
     document
 }
@@ -60,7 +60,7 @@ fn a_remark_moves_below_the_output() {
 fn a_remark_outlives_its_block() {
     let document = hosted();
     document.replace(END, &format!("Mine.\n{END}"));
-    document.replace(&block("id=a", BROKEN), "# Title\n");
+    document.replace(&fenced("id=a", BROKEN), "# Title\n");
     printed(&["render", &document.path], "");
     assert_eq!(document.text(), "# Title\n\nMine.\n");
 }
@@ -98,7 +98,7 @@ fn wrapped_lines_are_up_to_date_and_keep_their_address() {
 #[test]
 fn a_conflict_in_an_output_is_repaired_and_the_hosted_link_wins() {
     for (first, prefix) in [("", ""), ("10. ", "    "), ("> ", "> ")] {
-        let fence = block("", QUIET).trim_end().replace('\n', &format!("\n{prefix}"));
+        let fence = fenced("", QUIET).trim_end().replace('\n', &format!("\n{prefix}"));
         let local = Document::new(format!("{first}{fence}\n")).render();
         let text = local.replace("http://127.0.0.1:8357/", PAGE);
         let (ours, theirs) = (line_with(&local, "[Open"), line_with(&text, "[Open"));
@@ -135,7 +135,7 @@ fn the_flag_precedes_the_project_file_and_is_never_a_branch() {
 #[cfg(unix)]
 #[test]
 fn pictures_lie_beside_the_target_of_a_symbolic_link() {
-    let document = Document::new(block("", QUIET));
+    let document = Document::new(fenced("", QUIET));
     let elsewhere = tempfile::tempdir().expect("a folder");
     let link = elsewhere.path().join("README.md");
     std::os::unix::fs::symlink(&document.path, &link).expect("a link");
@@ -146,7 +146,7 @@ fn pictures_lie_beside_the_target_of_a_symbolic_link() {
 
 #[test]
 fn mkdocs_gets_a_markdown_image_and_advice_on_attributes() {
-    let document = Document::new(block("id=a", &QUIET.replace("Quiet", "<b> & ]")));
+    let document = Document::new(fenced("id=a", &QUIET.replace("Quiet", "<b> & ]")));
     let config = document.folder.path().join("mkdocs.yml");
     fs::write(&config, "site_name: A\n").expect("a file");
     assert!(document.render().contains("<picture>"));
@@ -165,7 +165,7 @@ fn the_fences_of_other_dialects_are_read() {
     let digest = out(&["digest", "-"], QUIET);
     let inside =
         |title: &str, text: &str| format!("{title}\n\n    {}", text.replace('\n', "\n    "));
-    let plain = block("id=a", QUIET);
+    let plain = fenced("id=a", QUIET);
     for text in [
         plain.replace("faultline id=a", "{faultline} id=a"),
         plain.replace("faultline id=a", "{ .faultline #a }"),
@@ -181,7 +181,7 @@ fn the_fences_of_other_dialects_are_read() {
 
 #[test]
 fn a_fence_that_is_nearly_ours_is_reported_unless_it_is_ignored() {
-    let plain = block("id=a", QUIET);
+    let plain = fenced("id=a", QUIET);
     for (text, advice) in [
         (format!("<details><summary>B</summary>\n{plain}</details>"), "put a blank line above it"),
         (format!("<details>{plain}</details>"), "on a line of its own"),
@@ -191,7 +191,7 @@ fn a_fence_that_is_nearly_ours_is_reported_unless_it_is_ignored() {
         (plain.replace("`faultline", "`fualtline"), "did you mean “faultline”?"),
         (plain.replace("`faultline", "`{code-block} faultline"), "did you mean “faultline”?"),
     ] {
-        let text = format!("{}\n{text}", block("", QUIET));
+        let text = format!("{}\n{text}", fenced("", QUIET));
         let (status, _, error) = printed(&["check", "-"], &text);
         assert!(status == Some(2) && error.contains(advice), "{text}\n{error}");
         assert!(Document::new(&text).refusal().contains(advice));
@@ -202,7 +202,7 @@ fn a_fence_that_is_nearly_ours_is_reported_unless_it_is_ignored() {
 #[test]
 fn includes_are_followed_as_in_mdbook() {
     let including = |target: &str| {
-        let document = Document::new(block("", &format!("{{{{#include {target}}}}}\n")));
+        let document = Document::new(fenced("", &format!("{{{{#include {target}}}}}\n")));
         for (file, text) in [
             ("parts", &*format!("x\n# ANCHOR: a\n{QUIET}# ANCHOR_END: a\nx\n")),
             ("outer", "{{#include parts:a}}"),

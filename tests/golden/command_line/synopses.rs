@@ -2,11 +2,10 @@
 
 use std::fs;
 use std::io::{BufRead, BufReader};
-use std::path::Path;
 use std::process::Stdio;
 
 use super::help::commands;
-use super::repository::{command, printed};
+use super::repository::{Folder, printed};
 use crate::common::program::out;
 
 const SHOP: &str = "\
@@ -22,10 +21,9 @@ until 5s
 ";
 
 /// The files that the examples of a command read. Those of earlier commands make the others.
-fn provide_files(folder: &Path) {
+fn provide_files(folder: &Folder) {
     let operation =
         |fields| format!("{{:process 0 :type :invoke {fields}}} {{:process 0 :type :ok {fields}}}");
-    fs::create_dir(folder.join("page")).unwrap();
     for (name, text) in [
         ("shop.faultline", SHOP.into()),
         ("design.md", format!("```faultline\n{SHOP}```\n")),
@@ -42,11 +40,11 @@ fn provide_files(folder: &Path) {
         ("page/index.html", "<head></head>".into()),
         ("page/_headers", String::new()),
     ] {
-        fs::write(folder.join(name), text).unwrap();
+        folder.write(name, &text);
     }
 }
 
-fn check_help(help: &str, folder: &Path) {
+fn check_help(help: &str, folder: &Folder) {
     // The last line of the screen has the next prompt.
     assert!(help.lines().count() < 24, "{help}");
     assert!(help.lines().all(|line| line.chars().count() <= 80), "{help}");
@@ -57,9 +55,9 @@ fn check_help(help: &str, folder: &Path) {
     examples.iter().for_each(|example| run_example(example, folder));
 }
 
-fn run_example(example: &str, folder: &Path) {
+fn run_example(example: &str, folder: &Folder) {
     let words = shlex::split(example).unwrap();
-    let mut program = command(env!("CARGO_BIN_EXE_faultline"), folder);
+    let mut program = folder.program();
     program.args(&words);
     if ["open", "site"].contains(&words[0].as_str()) {
         program.env("FAULTLINE_PAGE", "page");
@@ -77,19 +75,19 @@ fn run_example(example: &str, folder: &Path) {
     let (status, _, err) = printed(&mut program);
     assert!(matches!(status, Some(0 | 1)), "{example}: {err}");
     if let Some(file) = words.iter().skip_while(|word| *word != "-o").nth(1) {
-        assert!(!fs::read(folder.join(file)).expect(example).is_empty(), "{example}");
+        assert!(!fs::read(folder.file(file)).expect(example).is_empty(), "{example}");
     }
 }
 
 #[test]
 #[ignore = "a sweep, so `cargo xtask test` runs it"]
 fn each_short_help_fits_a_screen_and_its_examples_run() {
-    let folder = tempfile::tempdir().unwrap();
-    check_help(&out(&[], ""), folder.path());
+    let folder = Folder::with(&[]);
+    check_help(&out(&[], ""), &folder);
 
-    provide_files(folder.path());
+    provide_files(&folder);
     for (name, _) in commands() {
-        check_help(&out(&[&name, "-h"], ""), folder.path());
+        check_help(&out(&[&name, "-h"], ""), &folder);
     }
-    assert!(fs::read_to_string(folder.path().join("review.html")).unwrap().contains("<html"));
+    assert!(folder.read("review.html").contains("<html"));
 }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::common::program::printed;
+use crate::common::program::{finding, printed};
 
 /// While `my_pay` is slow, requests fail, and their retries charge again.
 const DESIGN: &str = "\
@@ -21,9 +21,7 @@ until 5s
 ";
 
 fn why(flags: &[&str]) -> String {
-    let (status, out, err) = printed(&[&["why", "-"], flags].concat(), DESIGN);
-    assert_eq!((status, err.as_str()), (Some(1), ""), "{out}");
-    out
+    finding(&[&["why", "-"], flags].concat(), DESIGN)
 }
 
 #[test]

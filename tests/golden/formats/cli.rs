@@ -4,7 +4,8 @@ use std::fs;
 
 use export::{FORMATS, Format};
 
-use crate::common::program::{self, printed};
+use crate::command_line::repository::Folder;
+use crate::common::program::{self, Printed, printed};
 use crate::common::story;
 
 const SHORT: &str = "\
@@ -15,7 +16,7 @@ seed 1
 until 0.6s
 ";
 
-fn export(args: &[&str], input: &str) -> (Option<i32>, String, String) {
+fn export(args: &[&str], input: &str) -> Printed {
     printed(&[&["export"], args].concat(), input)
 }
 
@@ -73,12 +74,9 @@ fn a_picture_of_a_changed_story_names_it_as_its_origin() {
 
 #[test]
 fn an_export_is_written_to_a_file() {
-    let path = std::env::temp_dir().join(format!("faultline-{}.json", std::process::id()));
-    let name = path.to_string_lossy().into_owned();
-    assert_eq!(out(&["-", "--as", "perfetto", "--output", &name]), "");
-    let written = fs::read_to_string(&path).expect("it was written");
-    fs::remove_file(&path).expect("it can be removed");
-    assert_eq!(written, out(&["-", "--as", "perfetto"]));
+    let folder = Folder::with(&[]);
+    assert_eq!(out(&["-", "--as", "perfetto", "--output", &folder.file("run.json")]), "");
+    assert_eq!(folder.read("run.json"), out(&["-", "--as", "perfetto"]));
 }
 
 #[test]
@@ -134,11 +132,10 @@ fn mistakes_are_one_sentence() {
 
 #[test]
 fn a_file_that_contains_its_scenario_is_read_as_that_scenario() {
-    let folder = tempfile::TempDir::new().unwrap();
+    let folder = Folder::with(&[]);
     let digest = program::out(&["digest", "-"], SHORT);
     for format in ["svg", "slide-svg", "animated-svg", "jsonl"] {
-        let file = folder.path().join(format);
-        let file = file.to_str().unwrap();
+        let file = &folder.file(format);
         out(&["-", "--as", format, "-o", file]);
         assert_eq!(
             printed(&["digest", file], ""),

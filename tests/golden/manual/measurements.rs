@@ -3,10 +3,9 @@
 use catalogue::ALL;
 use common::placement::{hash, jump, modulo, position, ring, successor};
 use compare::measured::{ComparisonTable, TABLES};
-use serde_json::Value;
 
 use super::pages::{assert_current, document_link, path};
-use crate::common::program::out;
+use crate::common::program::{json_rows, out};
 
 const SHOWN: [&str; 9] = [
     "consensus",
@@ -42,8 +41,7 @@ fn the_measured_comparisons_are_current() {
 
 fn section(table: &ComparisonTable) -> String {
     let lines = out(&["measure", table.id, "--seeds", RUNS, "--json"], "");
-    let cells: Vec<Value> =
-        lines.lines().map(|line| serde_json::from_str(line).expect("an object")).collect();
+    let cells = json_rows(&lines);
     let patterns: Vec<_> = ALL.iter().copied().filter(|pattern| (table.has)(pattern)).collect();
 
     let mut text = format!("\n## {}\n\n{}\n\n", table.name, table.summary);

@@ -16,9 +16,9 @@ use std::{env, fs};
 
 use super::pages::{self, Fence, assert_current, fences, path, read};
 use crate::command_line::repository::{command, printed};
+use crate::common::program::PROGRAM;
 use crate::shell::Shell;
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_faultline");
 const OMISSION: &str = "…\n";
 
 #[test]

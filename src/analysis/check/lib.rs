@@ -6,8 +6,8 @@
 //! * [`model`] has the sequential specifications of registers, locks, queues and sets.
 //! * [`linearizability`] checks that a complete history is linearizable. [`online`] checks a run
 //!   incrementally.
-//! * [`session`], [`causal`] and [`convergence`] check weaker guarantees, in histories in which
-//!   each value identifies its write ([`unique_writes`]).
+//! * [`session`] checks weaker guarantees, in histories in which each value identifies its write
+//!   ([`unique_writes`]).
 //! * [`workloads`] checks transactions and the other workloads of Jepsen. [`versioned`] looks for the
 //!   same cycles during a run, where the version that each read saw is known.
 //!
@@ -15,9 +15,7 @@
 //! histories of other systems. The page contains neither [`import`] nor [`workloads`].
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
-pub mod causal;
 mod collections;
-pub mod convergence;
 #[cfg_attr(target_arch = "wasm32", allow(dead_code, reason = "the workloads use the rest"))]
 mod graph;
 pub mod history;

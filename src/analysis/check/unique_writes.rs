@@ -4,7 +4,7 @@
 //!
 //! A read of a register observes one write, which stands for all that it overwrote. A read of a
 //! list or a set observes every write that has reached it. The guarantees themselves are in
-//! [`super::session`], [`super::causal`] and [`super::convergence`].
+//! [`super::session`].
 
 use std::collections::BTreeMap;
 
@@ -21,8 +21,6 @@ pub struct UniqueWrites<'a> {
     pub shown: Vec<Vec<Observation<'a>>>,
     /// The writes of each operation.
     pub written: Vec<Vec<WriteId>>,
-    /// The operations that read a value that was never written.
-    pub from_nowhere: Vec<usize>,
 }
 
 /// The index of a write in a history.
@@ -57,7 +55,6 @@ impl<'a> UniqueWrites<'a> {
             writes: Vec::new(),
             shown: vec![Vec::new(); operations.len()],
             written: vec![Vec::new(); operations.len()],
-            from_nowhere: Vec::new(),
         };
         for (index, operation) in operations.iter().enumerate() {
             for (key, value) in values_written(operation) {
@@ -78,9 +75,6 @@ impl<'a> UniqueWrites<'a> {
                 };
                 let known = values.iter().filter_map(|it| ids.get(&(key, it)).copied());
                 let writes: Vec<WriteId> = known.collect();
-                if writes.len() < values.len() {
-                    history.from_nowhere.push(index);
-                }
                 history.shown[index].push(Observation { key, writes, whole });
             }
         }
@@ -167,7 +161,7 @@ pub struct Anomaly {
     /// The indexes of the operations involved, in the order in which the template refers to them.
     pub blame: Vec<usize>,
     /// The template of the message. `{0}` stands for the first operation, `{1}` for the second, and
-    /// so on; `{*}` stands for all of them.
+    /// so on.
     pub template: &'static str,
 }
 
@@ -183,7 +177,7 @@ impl Anomaly {
             format!("{operation}{key} by {}", called(operation.process))
         };
         let words: Vec<String> = self.blame.iter().map(describe).collect();
-        let mut sentence = self.template.replace("{*}", &words.join(", "));
+        let mut sentence = self.template.to_string();
         for (position, words) in words.iter().enumerate() {
             sentence = sentence.replace(&format!("{{{position}}}"), words);
         }

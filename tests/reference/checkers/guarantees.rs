@@ -1,12 +1,9 @@
-//! The checks of sessions, of causality and of convergence: they accept the answers of replicas
-//! that keep the guarantee, and name the right anomaly after one answer was changed to violate it.
+//! The checks of sessions: they accept the answers of replicas that keep the guarantee, and name the
+//! right anomaly after one answer was changed to violate it.
 
 use std::collections::BTreeSet;
 
 use crate::common::seeds;
-use check::causal;
-use check::causal::CausalModel;
-use check::convergence;
 use check::history::{Access, Call, NEVER, Operation, Outcome, Value};
 use check::session;
 use check::session::{GUARANTEES, Guarantee};
@@ -114,11 +111,6 @@ fn judge(guarantee: Guarantee, operations: &[Operation]) -> Result<(), Anomaly> 
     session::check_history(guarantee, &history, |a, b| history.answered_before(a, b))
 }
 
-fn judge_causal(notion: CausalModel, operations: &[Operation]) -> Result<(), Anomaly> {
-    let history = UniqueWrites::of(operations).expect("every value is written once");
-    causal::check_history(notion, &history)
-}
-
 /// The reads that return values: number and values.
 fn reads_with_values(operations: &[Operation]) -> Vec<(usize, Vec<Value>)> {
     let shown = |it: &Operation| match &it.outcome {
@@ -186,12 +178,10 @@ proptest! {
         for guarantee in GUARANTEES {
             prop_assert_eq!(judge(guarantee, &lists), Ok(()));
         }
-        prop_assert_eq!(judge_causal(CausalModel::Convergence, &lists), Ok(()));
         let registers = Replicas::run(&moves, Shows::Registers);
         for guarantee in GUARANTEES {
             prop_assert_eq!(judge(guarantee, &registers), Ok(()));
         }
-        prop_assert_eq!(judge_causal(CausalModel::Convergence, &registers), Ok(()));
     }
 
     #[test]
@@ -210,9 +200,6 @@ proptest! {
             prop_assert_eq!(anomaly.blame.last(), Some(read));
             let missing = anomaly.blame[0];
             prop_assert_eq!(missing, writer(&wrong, value));
-            // A read's past by a session guarantee is part of its causal past.
-            let anomaly = judge_causal(CausalModel::Consistency, &wrong).expect_err("it misses a write");
-            prop_assert_eq!((anomaly.name, &anomaly.blame), ("WriteCOInitRead", &vec![missing, *read]));
         }
     }
 
@@ -231,22 +218,6 @@ proptest! {
         wrong.push(again);
         let anomaly = judge(Guarantee::MonotonicReads, &wrong).expect_err("it went back");
         prop_assert_eq!(anomaly.blame.last(), Some(&right.len()));
-        let anomaly = judge_causal(CausalModel::Consistency, &wrong).expect_err("it went back");
-        prop_assert_eq!(anomaly.name, "WriteCOInitRead");
-    }
-
-    #[test]
-    fn replicas_that_have_heard_everything_agree(moves in moves(), which in any::<Index>()) {
-        let deliveries = (0..9 * 60).map(|it| Move::Deliver(it % 3, it / 3 % 3));
-        let reads = (0..6).map(|it| Move::Read(it % 3, it as u32 / 3));
-        let quiet = 2 * (moves.len() + 9 * 60) as u32;
-        let all: Vec<Move> = moves.into_iter().chain(deliveries).chain(reads).collect();
-        let mut history = Replicas::run(&all, Shows::Registers);
-        prop_assert_eq!(convergence::check_history(&history, quiet), Ok(()));
-        let wrong = history.len() - 6 + which.index(6);
-        history[wrong].outcome = Outcome::Done(9_999u32.into());
-        let anomaly = convergence::check_history(&history, quiet).expect_err("one differs");
-        prop_assert!(anomaly.name == "divergence" && anomaly.blame.contains(&wrong));
     }
 }
 
@@ -310,36 +281,6 @@ fn lists_keep_the_order_in_which_a_session_wrote() {
 }
 
 #[test]
-fn the_patterns_of_causal_consistency_have_their_names() {
-    let consistency =
-        |history: &[Operation]| anomaly(history, judge_causal(CausalModel::Consistency, history));
-    // A reply is read, and then the message that it answers is the latest one again.
-    let history = in_order([write(0, 1), read(1, 1), write(1, 2), read(2, 2), read(2, 1)]);
-    assert_eq!(
-        consistency(&history),
-        (
-            "WriteCORead",
-            "read 1 of x by c2 shows write 1 of x by c0, though write 2 of x by c1, which came \
-             after it, is in its causal past"
-                .into()
-        )
-    );
-    assert_eq!(consistency(&in_order([read(0, 7)])).0, "ThinAirRead");
-    let history = in_order([read(0, 2), write(0, 1), read(1, 1), write(1, 2)]);
-    let (name, sentence) = consistency(&history);
-    assert_eq!(name, "CyclicCO");
-    assert!(sentence.ends_with(" form a cycle in the causal order"));
-    assert_eq!(sentence.matches(" of x by ").count(), 4, "{sentence}");
-    // Each of two clients sees its own write replace the other's. This is allowed unless replicas
-    // have to converge.
-    let history =
-        in_order([write(0, 1), write(1, 2), read(2, 1), read(2, 2), read(3, 2), read(3, 1)]);
-    assert_eq!(judge_causal(CausalModel::Consistency, &history), Ok(()));
-    let winners = anomaly(&history, judge_causal(CausalModel::Convergence, &history));
-    assert_eq!(winners.0, "CyclicCF");
-}
-
-#[test]
 fn operations_with_unknown_outcome_are_optional() {
     let lost = Operation { outcome: Outcome::Unknown, ..write(0, 1) };
     let mut history = in_order([lost, read(0, 0)]);
@@ -348,24 +289,10 @@ fn operations_with_unknown_outcome_are_optional() {
     for guarantee in GUARANTEES {
         assert_eq!(judge(guarantee, &history), Ok(()));
     }
-    assert_eq!(judge_causal(CausalModel::Consistency, &history), Ok(()));
-    history[1].outcome = Outcome::Done(1u32.into());
-    assert_eq!(
-        judge_causal(CausalModel::Consistency, &history),
-        Ok(()),
-        "it took effect after all"
-    );
 }
 
 #[test]
 fn equal_values_of_two_writes_are_indistinguishable() {
     let history = in_order([write(0, 1), write(1, 1)]);
     assert_eq!(UniqueWrites::of(&history).expect_err("twice"), "1 is written twice to x");
-}
-
-#[test]
-fn replicas_are_compared_with_the_first() {
-    assert_eq!(convergence::differing([("n0", 1), ("n1", 1)]), None);
-    assert_eq!(convergence::differing([("n0", 1), ("n1", 1), ("n2", 2)]), Some(("n0", "n2")));
-    assert_eq!(convergence::differing::<&str, u32>([]), None);
 }

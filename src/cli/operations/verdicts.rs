@@ -5,7 +5,6 @@ use kernel::time::Time;
 use pattern::labels::Labels;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult, count};
-use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
 
 pub use export::verdict::{ending, named_result, result};
@@ -114,9 +113,4 @@ pub(crate) fn caveats(sim: &dyn Sim, scenario: &Scenario) -> Vec<String> {
 pub fn idle(sim: &dyn Sim, scenario: &Scenario) -> Vec<String> {
     let idle = run::idle::idle(sim, scenario.until);
     idle.iter().map(|it| format!("no effect: {}", it.sentence(sim))).collect()
-}
-
-/// Whether a property is violated.
-pub fn is_violated(property: &PropertyFrame) -> bool {
-    matches!(property.status, PropertyStatus::Violated(_)) && property.excuse().is_none()
 }

@@ -9,7 +9,7 @@ use kernel::time::Time;
 use operations::contents::{self, Contents};
 use operations::document;
 use operations::error::UnknownName;
-use operations::review::{find_faults, find_property, plan, reproduce_for};
+use operations::review::{find_faults, find_property, plan, reproduce};
 use operations::source::Source;
 use pattern::diagnostic::Hint;
 use review::faults::{Mode, Options, Plan};
@@ -52,7 +52,7 @@ impl Subject {
         let faults = find_faults(&plan, fault).map_err(|unknown| unknown_fault(&unknown, &plan))?;
         // The first seed that breaks anything may keep this property. The tool itself reports an unknown one.
         let property = call.arguments.text("property").and_then(|id| find_property(&plan, id).ok());
-        Ok(Subject { scenario: reproduce_for(&plan, &faults, property)?.scenario, at: None })
+        Ok(Subject { scenario: reproduce(&plan, &faults, property)?.scenario, at: None })
     }
 }
 

@@ -157,7 +157,7 @@ fn show(
     let property = args.property.as_deref().map(|id| review::find_property(&plan, id)).transpose();
     let property = property.map_err(|unknown| format!("--property: {}", unknown.message()))?;
     let reproduction =
-        crash::guard(|| words.into(), || review::reproduce_for(&plan, &faults, property))?;
+        crash::guard(|| words.into(), || review::reproduce(&plan, &faults, property))?;
 
     shrink::print(&reproduction.scenario, args.address()?.as_deref(), cx)?;
     Ok(Exit::failed_if(reproduction.breaks_a_promise))

@@ -175,13 +175,8 @@ pub fn find_property(plan: &Plan, id: &str) -> Result<usize, UnknownName> {
     index.ok_or_else(|| UnknownName { kind: "property", name: id.into(), known: known() })
 }
 
-/// Runs one experiment of a plan.
-pub fn reproduce(plan: &Plan, faults: &[Fault]) -> Result<Reproduction, String> {
-    reproduce_for(plan, faults, None)
-}
-
-/// The same, for the run that breaks a certain property.
-pub fn reproduce_for(
+/// Runs one experiment of a plan. With a property, it returns the run that breaks that one.
+pub fn reproduce(
     plan: &Plan,
     faults: &[Fault],
     property: Option<usize>,

@@ -67,6 +67,12 @@ impl From<String> for Failure {
     }
 }
 
+impl From<&str> for Failure {
+    fn from(sentence: &str) -> Failure {
+        sentence.to_string().into()
+    }
+}
+
 impl From<Problems> for Failure {
     fn from(errors: Problems) -> Failure {
         Failure::Messages(errors)

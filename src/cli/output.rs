@@ -49,9 +49,9 @@ impl OutputFile<'_> {
 
         // A mistyped path is reported before the work, which can take minutes.
         if path.is_empty() {
-            return Err("The name of the output file is empty".to_string().into());
+            return Err("The name of the output file is empty".into());
         } else if path == "-" {
-            return Err("The standard output has the report: name a file".to_string().into());
+            return Err("The standard output has the report: name a file".into());
         } else if target.is_dir() {
             return Err(format!("{path} cannot be written: it is a folder").into());
         } else if !target.with_file_name(".").is_dir() {

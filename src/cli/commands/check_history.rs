@@ -9,7 +9,7 @@ use kernel::prose;
 use serde::Serialize;
 
 use crate::context::{Context, Exit, Failure};
-use crate::{flags, source};
+use crate::{flags, json, source};
 use ::run::syntax::unknown_name_error;
 use check::history::Value;
 use check::import::edn;
@@ -114,13 +114,11 @@ pub fn check_history(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let Args { ref file, model: (model, checker), total, overdraft, .. } = *args;
     let bank = Bank { total, overdraft };
     if *model != "bank" && (bank.total.is_some() || bank.overdraft) {
-        return Err("--total and --overdraft are for the model bank".to_string().into());
+        return Err("--total and --overdraft are for the model bank".into());
     }
     let requested = args.consistency_models.clone();
     if requested.is_some() && matches!(checker, Checker::Other(_)) {
-        return Err("--consistency-models is for the models list-append and rw-register"
-            .to_string()
-            .into());
+        return Err("--consistency-models is for the models list-append and rw-register".into());
     }
     let in_file = |reason| format!("{file}: {reason}");
     let text = source::read_history(file, cx)?;
@@ -142,12 +140,11 @@ pub fn check_history(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         }
     };
     if args.json {
-        serde_json::to_writer(&mut *cx.out, &summary).map_err(std::io::Error::from)?;
-        writeln!(cx.out)?;
+        json::line(cx.out, &summary)?;
     } else {
         write!(cx.out, "{summary}")?;
     }
-    Ok(if summary.verdict == "valid" { Exit::Passed } else { Exit::Failed })
+    Ok(Exit::failed_if(summary.verdict != "valid"))
 }
 
 fn total(text: &str) -> Result<i64, String> {

@@ -72,7 +72,7 @@ pub fn digest(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
 
 fn batch(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let [file] = args.scenarios.as_slice() else {
-        return Err("--batch reads only one file".to_string().into());
+        return Err("--batch reads only one file".into());
     };
     let sections = Contents::read_batch(file, cx.input)?;
     let patterns = cx.catalogue.entries();

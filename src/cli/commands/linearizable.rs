@@ -8,7 +8,7 @@ use kernel::prose::noun;
 use serde::Serialize;
 
 use crate::context::{Context, Exit, Failure};
-use crate::{flags, source};
+use crate::{flags, json, source};
 use check::history::{self, Call, NEVER, Operation, Value};
 use check::import;
 use check::import::History;
@@ -195,9 +195,7 @@ pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let verdict = verdict.as_ref();
     let notes = notes(verdict, &history.operations);
     if args.json {
-        let row = Row::of(verdict, &history.operations, notes);
-        serde_json::to_writer(&mut *cx.out, &row).map_err(std::io::Error::from)?;
-        writeln!(cx.out)?;
+        json::line(cx.out, &Row::of(verdict, &history.operations, notes))?;
     } else {
         write!(cx.out, "{}", to_text(verdict, &history.operations))?;
         notes.iter().try_for_each(|note| writeln!(cx.out, "note: {note}"))?;
@@ -413,16 +411,13 @@ impl Row {
             after: it.last_change(history).map(row),
             prefix: it.prefix.iter().copied().map(row).collect(),
         };
-        let reached = match verdict {
-            Some(CheckResult::GaveUp(SearchProgress { steps, returned, ordered, .. })) => {
-                Some(ReachedRow { steps: *steps, answers: *returned, explained: *ordered })
+        let (verdict, reached, found) = match verdict {
+            Some(CheckResult::Linearizable) => ("linearizable", None, None),
+            Some(CheckResult::NotLinearizable(it)) => ("not linearizable", None, Some(found(it))),
+            Some(&CheckResult::GaveUp(SearchProgress { steps, returned, ordered, .. })) => {
+                ("unknown", Some(ReachedRow { steps, answers: returned, explained: ordered }), None)
             }
-            _ => None,
-        };
-        let (verdict, found) = match verdict {
-            Some(CheckResult::Linearizable) => ("linearizable", None),
-            Some(CheckResult::NotLinearizable(it)) => ("not linearizable", Some(found(it))),
-            Some(CheckResult::GaveUp(_)) | None => ("unknown", None),
+            None => ("unknown", None, None),
         };
         Row {
             verdict,

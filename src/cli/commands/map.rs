@@ -152,8 +152,8 @@ fn check_axes(axes: &[Axis], text: &str) -> Result<(), Failure> {
     }
     match axes.len() {
         1 | 2 => Ok(()),
-        0 => Err("The scenario has no variable like $load in place of a value".to_string().into()),
-        _ => Err("A table has at most two variables".to_string().into()),
+        0 => Err("The scenario has no variable like $load in place of a value".into()),
+        _ => Err("A table has at most two variables".into()),
     }
 }
 

@@ -59,7 +59,7 @@ const WIDTH: usize = 100;
 pub fn measure(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let Args { table, runs, .. } = *args;
     if runs == 0 {
-        return Err("A cell needs at least one run".to_string().into());
+        return Err("A cell needs at least one run".into());
     }
     let rows: Vec<&Entry> =
         cx.catalogue.entries().iter().copied().filter(|it| (table.has)(it)).collect();

@@ -50,7 +50,7 @@ pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         Err(error.to_string().into())
     };
     match args.scenario.as_deref() {
-        None if !args.set.is_empty() => Err("--set needs a scenario".to_string().into()),
+        None if !args.set.is_empty() => Err("--set needs a scenario".into()),
         None => serve(Content::Start, cx),
         Some(argument) if !args.set.is_empty() && !is_watched(argument)? => {
             serve(Content::Link(&changed_link(argument, &args.set, cx)?), cx)

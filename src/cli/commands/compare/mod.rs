@@ -124,7 +124,7 @@ pub fn compare(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     } else {
         text::write([&a, &b], &diff, cx.out)?;
     }
-    Ok(if diff.runs.first.is_none() { Exit::Passed } else { Exit::Failed })
+    Ok(Exit::failed_if(diff.runs.first.is_some()))
 }
 
 /// The statistics of both runs at their cursors.
@@ -142,7 +142,7 @@ fn read_scenarios(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 
     match args.scenarios.as_slice() {
         [a, b] if args.branch.is_none() && args.against.is_none() => {
             if a == "-" && b == "-" {
-                return Err("The standard input is one scenario, not two".to_string().into());
+                return Err("The standard input is one scenario, not two".into());
             }
             let mut read = |argument: &str| -> Result<(String, Scenario), Failure> {
                 source::selected(&args.set.read(argument, cx)?, None, cx)
@@ -184,7 +184,7 @@ fn read_scenarios(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 
                 (name, scenario.clone())
             }))
         }
-        _ => Err("Expected two scenarios, or one with --branch or --set".to_string().into()),
+        _ => Err("Expected two scenarios, or one with --branch or --set".into()),
     }
 }
 

@@ -5,8 +5,8 @@ use catalogue::Catalogue;
 use clap::Arg;
 use clap_complete::Shell;
 use run::entry::Entry;
-use scenario::{address, stories};
 
+use super::show::declared::{self, Story};
 use crate::context::{Context, Exit, Failure};
 
 /// Prints a script that completes commands, flags and stories in a shell
@@ -134,14 +134,9 @@ fn argument_after<'a>(word: &str, command: &'a clap::Command) -> Option<&'a Arg>
 }
 
 fn stories_of(entry: &Entry) -> Vec<Candidate> {
-    let pieces = stories::pieces(entry.info.doc);
-    let told = pieces.iter().filter(|piece| piece.is_story()).zip(address::ids(entry.info.doc));
-    told.map(|(story, id)| {
-        let title = story.text.lines().find_map(|line| line.strip_prefix("title "));
-        Candidate {
-            word: format!("{}/{id}", entry.info.id),
-            description: title.unwrap_or_default().into(),
-        }
-    })
-    .collect()
+    let candidate = |story: Story| Candidate {
+        word: format!("{}/{}", entry.info.id, story.id),
+        description: story.title().into(),
+    };
+    declared::stories(entry).into_iter().map(candidate).collect()
 }

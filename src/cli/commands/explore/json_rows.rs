@@ -1,9 +1,8 @@
 //! The result of an exploration as a line of JSON; the help of `explore` documents it.
 
-use std::io::Write;
+use std::io::{self, Write};
 
 use super::omissions::{Explored, Omission};
-use crate::context::Failure;
 use crate::json;
 use run::exploration::{ExplorationEnd, Progress};
 use serde::Serialize;
@@ -39,7 +38,7 @@ pub fn explored(
     out: &mut dyn Write,
     explored: &Explored,
     scenario: Option<String>,
-) -> Result<(), Failure> {
+) -> io::Result<()> {
     let Explored { exploration, coverage, omitted } = explored;
     let (verdict, violation) = match &exploration.verdict {
         ExplorationEnd::Exhausted => ("exhausted", None),
@@ -48,18 +47,15 @@ pub fn explored(
         ExplorationEnd::Violated(violation) => ("violated", Some(violation)),
     };
     let Progress { distinct, generated, depth, .. } = exploration.progress;
-    let property = violation.map(|it| it.property);
-    let why = violation.map(|it| it.why.as_str());
-    let steps = violation.map(|it| it.setup.actions.len());
     let unchecked = coverage.unchecked.iter().map(|(id, it)| Unchecked { id, reason: it.id() });
     let explored = Row {
         verdict,
         distinct,
         generated,
         depth,
-        property,
-        why,
-        steps,
+        property: violation.map(|it| it.property),
+        why: violation.map(|it| it.why.as_str()),
+        steps: violation.map(|it| it.setup.actions.len()),
         scenario,
         confirmed: violation.map(|it| it.confirmed),
         inconclusive: explored.inconclusive().is_some(),
@@ -68,5 +64,5 @@ pub fn explored(
         unchecked: unchecked.collect(),
         omitted,
     };
-    Ok(json::line(out, &explored)?)
+    json::line(out, &explored)
 }

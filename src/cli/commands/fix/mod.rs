@@ -124,7 +124,7 @@ pub const MILLION: u64 = 1_000_000;
 pub fn fix(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let is_redirected = args.print || args.output.is_some();
     if args.repair.is_some() && !is_redirected && args.finding.is_none() {
-        return Err("--repair has no effect without --print or --output".to_string().into());
+        return Err("--repair has no effect without --print or --output".into());
     }
     let is_text = !args.json && !args.markdown;
     let is_dash = args.output.as_deref() == Some("-") && is_text;

@@ -31,13 +31,11 @@ pub fn read(
         templates.push(if may_render { Template::find(argument, DEPTH)? } else { None });
     }
     if render && templates.iter().all(Option::is_none) {
-        return Err("--render needs a folder with a Chart.yaml or a kustomization.yaml"
-            .to_string()
-            .into());
+        return Err("--render needs a folder with a Chart.yaml or a kustomization.yaml".into());
     }
     let is_chart = |template: &Template| matches!(template, Template::Chart(_));
     if !values.is_empty() && !templates.iter().flatten().any(is_chart) {
-        return Err("--values needs a Helm chart".to_string().into());
+        return Err("--values needs a Helm chart".into());
     }
 
     let mut files: Vec<File> = Vec::new();

@@ -159,9 +159,13 @@ pub fn import(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     if args.compare {
         return compare(&name, &report.scenario, cx);
     } else if args.parts {
-        print_parts(&report, cx)?;
+        let rows =
+            report.parts.iter().map(|part| (part.name.clone(), part.kind.word(), &*part.why));
+        print_kinds("name", rows, cx)?;
     } else if args.arrows {
-        print_arrows(&report, cx)?;
+        let name = |arrow: &Connection| format!("{}:{}", arrow.from, arrow.to);
+        let rows = report.arrows.iter().map(|arrow| (name(arrow), arrow.kind.word(), &*arrow.why));
+        print_kinds("arrow", rows, cx)?;
     } else if let Some(design) = design {
         return design.update(&report.scenario, &options, &import, cx);
     } else if cx.is_out_file {
@@ -191,28 +195,15 @@ fn hints(report: &Report, args: &Args) -> Vec<String> {
     hints
 }
 
-fn print_parts(report: &Report, cx: &mut Context) -> Result<(), Failure> {
-    let width = report.parts.iter().map(|it| it.name.len()).fold(4, usize::max);
-    let rows = report.parts.iter().map(|it| (&*it.name, it.kind.word(), &*it.why));
-    for (name, kind, why) in [("name", "kind", "why")].into_iter().chain(rows) {
+/// Prints what each part or arrow is taken for, and the reason.
+fn print_kinds<'a>(
+    heading: &str,
+    rows: impl Iterator<Item = (String, &'a str, &'a str)> + Clone,
+    cx: &mut Context,
+) -> Result<(), Failure> {
+    let width = rows.clone().map(|(name, ..)| name.len()).fold(heading.len(), usize::max);
+    for (name, kind, why) in [(heading.into(), "kind", "why")].into_iter().chain(rows) {
         writeln!(cx.out, "{name:<width$}  {kind:<8}  {}", shown(why))?;
-    }
-    Ok(())
-}
-
-fn print_arrows(report: &Report, cx: &mut Context) -> Result<(), Failure> {
-    let name = |arrow: &Connection| format!("{}:{}", arrow.from, arrow.to);
-    let width = report.arrows.iter().map(|arrow| name(arrow).len()).fold(5, usize::max);
-
-    writeln!(cx.out, "{:<width$}  {:<8}  why", "arrow", "kind")?;
-    for arrow in &report.arrows {
-        writeln!(
-            cx.out,
-            "{:<width$}  {:<8}  {}",
-            name(arrow),
-            arrow.kind.word(),
-            shown(&arrow.why)
-        )?;
     }
     Ok(())
 }

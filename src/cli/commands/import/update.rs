@@ -94,7 +94,7 @@ impl<'a> Design<'a> {
             options.arrows.iter().any(|arrow| merge::is_contradicted(arrow, &statements));
 
         sentences.iter().try_for_each(|sentence| writeln!(cx.err, "{}", shown(sentence)))?;
-        Ok(if conflicts > 0 || is_contradicted { Exit::Failed } else { Exit::Passed })
+        Ok(Exit::failed_if(conflicts > 0 || is_contradicted))
     }
 }
 

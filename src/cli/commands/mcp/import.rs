@@ -29,7 +29,7 @@ pub fn import(call: Call, _: &mut Context) -> Result<Answer, Failure> {
     // A file that another one refers to is among the given ones, or it is missing.
     let report = import_files(&files, &options, &|_| None)?;
     if options.diagram > Some(0) && report.diagrams.is_empty() {
-        return Err("diagram: there is no document with several diagrams".to_string().into());
+        return Err("diagram: there is no document with several diagrams".into());
     }
     let parts = report.parts.iter().map(|it| format!("{} ({})", it.name, it.kind.word()));
     let mut lines = vec![format!("Imported {}.", some(parts.collect()))];

@@ -62,7 +62,7 @@ The configuration for most clients:
 pub fn mcp(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     // Any other program would be started again without knowing what `--child` asks of it.
     if !cx.is_process {
-        return Err("mcp needs its own process: call cli::run from main".to_string().into());
+        return Err("mcp needs its own process: call cli::run from main".into());
     }
     let base = page_address(flags::page(args.base.as_deref(), ".")?.as_deref())?;
     if args.child {

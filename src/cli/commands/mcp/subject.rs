@@ -81,9 +81,7 @@ pub fn sources(call: Call, cx: &mut Context) -> Result<Vec<Source>, Failure> {
     let text = encoding::normalise(call.arguments.text("scenario").unwrap_or_default());
     let (word, block) = (text.trim(), call.arguments.text("block"));
     if block.is_some() && !document::is_document(NAME, &text) {
-        return Err("block: the scenario is not a Markdown document with fences"
-            .to_string()
-            .into());
+        return Err("block: the scenario is not a Markdown document with fences".into());
     } else if !word.contains('\n')
         && let Some(entry) = names::named(word, cx.catalogue.entries())
     {

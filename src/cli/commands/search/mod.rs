@@ -161,11 +161,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
             task.advance();
             if !args.all {
                 first = trial.found.into_iter().next();
-                return Ok(if first.is_some() {
-                    ControlFlow::Break(())
-                } else {
-                    ControlFlow::Continue(())
-                });
+                return Ok(stop_if(first.is_some()));
             }
             task.detail(|| format!("{} found", totals.findings));
             for finding in trial.found {
@@ -177,11 +173,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
                 }
             }
             let is_decided = totals.findings > 0;
-            Ok(if is_decided && pipe::is_closed(cx.out)? {
-                ControlFlow::Break(())
-            } else {
-                ControlFlow::Continue(())
-            })
+            Ok(stop_if(is_decided && pipe::is_closed(cx.out)?))
         },
     )?;
     drop(task);
@@ -207,6 +199,10 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         0 if totals.coverage.is_inconclusive(&scenario) => Exit::Inconclusive,
         findings => Exit::failed_if(findings > 0),
     })
+}
+
+fn stop_if(is_done: bool) -> ControlFlow<()> {
+    if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
 }
 
 /// Prints the one finding of a search: what is violated at once, and its scenario when it is shrunk.

@@ -286,19 +286,16 @@ impl Lab<'_> {
         matches: &[Match],
         examples: &mut Vec<Example>,
     ) {
-        let accepted = difference.trend == Trend::Broke
-            && decisions.zip(matches[difference.promise].after.as_ref()).is_some_and(
-                |(decisions, written)| decisions.allows(&difference, written.index, design),
-            );
-        let is_price = difference.trend == Trend::Broke
-            && decisions
-                .zip(matches[difference.promise].after.as_ref())
-                .is_some_and(|(decisions, written)| decisions.is_price(&difference, written.index));
+        let decided = decisions.zip(matches[difference.promise].after.as_ref());
+        let broken = if difference.trend == Trend::Broke { decided } else { None };
+        let accepted =
+            broken.is_some_and(|(decisions, own)| decisions.allows(&difference, own.index, design));
+        let is_price =
+            broken.is_some_and(|(decisions, own)| decisions.is_price(&difference, own.index));
         // Most designs have single faults that cost them requests, so a new promise may admit to those. A new branch
         // shows an option, or has the weaknesses of its trunk.
         let damages_data = || {
-            let written = decisions.zip(matches[difference.promise].after.as_ref());
-            written.is_some_and(|(decisions, own)| decisions.damages_data(&difference, own.index))
+            decided.is_some_and(|(decisions, own)| decisions.damages_data(&difference, own.index))
         };
         let is_binding = match design.promises[difference.promise] {
             PromiseChange { expected: true, .. } => false,

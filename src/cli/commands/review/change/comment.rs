@@ -79,23 +79,19 @@ fn verdict(designs: &[&Design]) -> String {
     let promises = || designs.iter().flat_map(|it| &it.promises);
     let (added, regressions): (Vec<_>, Vec<_>) =
         promises().filter(|promise| promise.regression).partition(|promise| promise.is_new_claim);
-    let failed = designs.iter().filter(|it| !it.errors.is_empty()).count();
     let relaxed =
         promises().filter(|it| matches!(it.edit, Edit::Weakened | Edit::Changed | Edit::Removed));
     let fixed = promises().filter(|it| {
         it.trend == Trend::Fixed && !matches!(it.edit, Edit::Weakened | Edit::Changed)
     });
     let with_status = |status| designs.iter().filter(|it| it.status == status).count();
+    let having = |has: fn(&Design) -> bool| designs.iter().filter(|design| has(design)).count();
     // These count the lines below the verdict, so that it cannot contradict them.
     let findings: Vec<_> = designs.iter().flat_map(|it| it.findings()).collect();
     let labelled = |label| findings.iter().filter(|it| it.label == label).count();
     let bad_news = [
-        (failed, "design", "could not be reviewed"),
-        (
-            designs.iter().filter(|design| !design.objections.is_empty()).count(),
-            "design",
-            "unproven",
-        ),
+        (having(|design| !design.errors.is_empty()), "design", "could not be reviewed"),
+        (having(|design| !design.objections.is_empty()), "design", "unproven"),
         (labelled(Label::Broken), "implied promise", "broken"),
         (labelled(Label::BreaksMoreOften), "promise", "broken more often"),
         (labelled(Label::NewFailureMode), "promise", "with a new failure mode"),
@@ -126,19 +122,11 @@ fn verdict(designs: &[&Design]) -> String {
         (labelled(Label::Undecided), "promise", "undecided"),
         (labelled(Label::NoLongerExercised), "promise", "no longer exercised"),
         (labelled(Label::NotExercised), "new promise", "not exercised"),
-        (
-            designs.iter().filter(|design| design.has_unusable_base).count(),
-            "design",
-            "without a base that runs",
-        ),
+        (having(|design| design.has_unusable_base), "design", "without a base that runs"),
         (with_status(Status::Deleted), "design", "deleted"),
         (with_status(Status::Ignored), "design", "now ignored"),
         (fixed.count(), "promise", "fixed"),
-        (
-            designs.iter().filter(|design| design.caveat.is_some()).count(),
-            "design",
-            "based on guesses",
-        ),
+        (having(|design| design.caveat.is_some()), "design", "based on guesses"),
     ]);
     let others = others.filter(|it| it.0 > 0).map(|it| format!("{} {}", count(it.0, it.1), it.2));
     first.into_iter().chain(others).collect::<Vec<_>>().join("; ")

@@ -22,7 +22,7 @@ pub fn review(revision: &str, args: &Args, cx: &mut Context) -> Result<Exit, Fai
     if args.paths.iter().any(|path| path == "-" || source::is_link(path)) {
         let sentence = "--base compares files with a revision, so it takes no link and no -; \
                         the address of the page goes after --page";
-        return Err(sentence.to_string().into());
+        return Err(sentence.into());
     }
 
     let environment = cx.environment(args.threads.count());

@@ -28,9 +28,7 @@ pub fn is_built() -> bool {
 pub fn build(program: Option<&Path>) -> Result<()> {
     let mut mdbook = sh::command(tools::MDBOOK.ensure()?);
     let program = match program {
-        Some(path) => {
-            fs::canonicalize(path).map_err(|error| format!("{}: {error}.", path.display()))
-        }
+        Some(path) => fs::canonicalize(path).map_err(sh::error_at(path)),
         None => compile_program(),
     }?;
 
@@ -102,7 +100,7 @@ fn apply_policy(files: &mut Files) -> Result<()> {
 }
 
 fn read(folder: &Path) -> Result<Files> {
-    site::read(folder).map_err(|error| format!("{}: {error}.", folder.display()))
+    site::read(folder).map_err(sh::error_at(folder))
 }
 
 /// Makes a folder hold exactly these files. It is never there with only some of them.
@@ -119,5 +117,5 @@ fn replace(folder: &Path, files: &Files) -> Result<()> {
         let _ = fs::remove_dir_all(folder);
         fs::rename(&staged, folder)
     };
-    write().map_err(|error| format!("{}: {error}.", folder.display()))
+    write().map_err(sh::error_at(folder))
 }

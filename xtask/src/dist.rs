@@ -148,10 +148,9 @@ fn pack(out: &Path, name: &str) -> Result<PathBuf> {
     let file = format!("{name}.{}", if cfg!(windows) { "zip" } else { "tar.gz" });
     sh::run(sh::tar().current_dir(out).args(["-a", "-cf", &file, name]))?;
     let archive = out.join(&file);
-    let bytes = fs::read(&archive).map_err(|error| format!("{}: {error}.", archive.display()))?;
+    let bytes = sh::bytes(&archive)?;
     let checksum = out.join(format!("{file}.sha256"));
-    fs::write(&checksum, format!("{}  {file}\n", hashed::sha256(&bytes)))
-        .map_err(|error| format!("{}: {error}.", checksum.display()))?;
+    sh::write(&checksum, format!("{}  {file}\n", hashed::sha256(&bytes)))?;
     Ok(archive)
 }
 

@@ -36,7 +36,7 @@ pub fn check() -> Result<()> {
 
     let test = ["test", "--lib", "--", "fidelity::", "--nocapture"];
     let compared = sh::run(sh::cargo().args(test).env("FAULTLINE_MEASURED", &runs));
-    fs::remove_dir_all(&runs).map_err(|error| format!("{}: {error}.", runs.display()))?;
+    fs::remove_dir_all(&runs).map_err(sh::error_at(&runs))?;
     compared
 }
 

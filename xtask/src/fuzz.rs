@@ -20,18 +20,17 @@ pub fn run(target: &str) -> Result<()> {
     let home = sh::target().join("fuzz");
     let (learned, stories) = (home.join("corpus").join(target), home.join("stories"));
     for folder in [&learned, &stories] {
-        fs::create_dir_all(folder).map_err(|error| format!("{}: {error}.", folder.display()))?;
+        fs::create_dir_all(folder).map_err(sh::error_at(folder))?;
     }
     // The same dependencies as in the project. A lock file of its own would soon be out of date.
     let lock = sh::root().join("fuzz/Cargo.lock");
-    fs::copy(sh::root().join("Cargo.lock"), &lock)
-        .map_err(|error| format!("{}: {error}.", lock.display()))?;
+    fs::copy(sh::root().join("Cargo.lock"), &lock).map_err(sh::error_at(&lock))?;
     let mut fuzz = sh::command(tools::CARGO_FUZZ.ensure()?);
     // With a sanitizer it would need a nightly Rust; without unsafe code there is little to find.
     fuzz.args(["run", "--sanitizer", "none", "--target-dir"]).arg(&home).arg(target);
     fuzz.arg(learned).arg(sh::root().join("fuzz/corpus").join(target));
     if ["text", "run"].contains(&target) {
-        write_stories(&stories).map_err(|error| format!("{}: {error}.", stories.display()))?;
+        write_stories(&stories).map_err(sh::error_at(&stories))?;
         fuzz.arg(stories);
     }
     fuzz.args(["--", "-timeout=20", "-max_len=8192", "-print_final_stats=1"]);

@@ -4,18 +4,15 @@
 
 use std::path::Path;
 
-use crate::sh::Result;
+use crate::sh::{self, Result};
 
 /// Files that keep their names when their content changes.
 const UNHASHED: [&str; 3] = ["", "index.html", "sw.js"];
 
 /// Writes `_headers` for Netlify and Cloudflare Pages, and `.htaccess` for Apache.
 pub fn write(page: &Path, policy: &str) -> Result<()> {
-    for (name, text) in [("_headers", lines(policy)), (".htaccess", apache(policy))] {
-        let file = page.join(name);
-        std::fs::write(&file, text).map_err(|error| format!("{}: {error}.", file.display()))?;
-    }
-    Ok(())
+    sh::write(&page.join("_headers"), lines(policy))?;
+    sh::write(&page.join(".htaccess"), apache(policy))
 }
 
 /// The headers of all files.

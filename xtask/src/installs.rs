@@ -43,7 +43,7 @@ fn first_use(program: &Path, home: &Path) -> Result<()> {
     // The cache is a new one, but the tools need not be fetched again.
     open.env(tools::HOME_VARIABLE, tools::home()?);
     let child = isolated(&mut open, home).spawn();
-    let mut child = child.map_err(|error| format!("{}: {error}.", program.display()))?;
+    let mut child = child.map_err(sh::error_at(program))?;
     let address = child.stdout.take().and_then(|out| BufReader::new(out).lines().next()?.ok());
     let _ = child.kill().and_then(|()| child.wait());
     match address {

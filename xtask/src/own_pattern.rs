@@ -13,8 +13,7 @@ const EXAMPLE: &str = "examples/own-pattern";
 
 /// Runs a command of this tool that builds the page, with the pattern in a file.
 pub fn build_with(file: &Path, args: &[&str]) -> Result<()> {
-    let file =
-        std::path::absolute(file).map_err(|error| format!("{}: {error}.", file.display()))?;
+    let file = std::path::absolute(file).map_err(sh::error_at(file))?;
     // A mistake is reported now, and not after minutes of compiling.
     document_of(&file)?;
     sh::run(sh::command(sh::xtask()?).args(args).env(VARIABLE, file))

@@ -130,7 +130,7 @@ pub fn serve(args: &[&str]) -> Result<()> {
 
     let port = free_port(8080)?;
     let dist = served();
-    std::fs::create_dir_all(&dist).map_err(|error| format!("{}: {error}.", dist.display()))?;
+    std::fs::create_dir_all(&dist).map_err(sh::error_at(&dist))?;
     trunk.arg("--port").arg(port.to_string()).arg("--dist").arg(dist);
 
     manual_request::listen(&mut trunk, || {

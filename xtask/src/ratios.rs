@@ -65,7 +65,7 @@ impl Measured {
         let path = file();
         let old = if path.exists() { read(&sh::read(&path)?)? } else { BTreeMap::new() };
         let text = written(&self.0, &old);
-        std::fs::write(&path, text).map_err(|error| format!("{}: {error}.", path.display()))
+        sh::write(&path, text)
     }
 }
 

@@ -4,7 +4,6 @@
 //! new version, and records a link that later versions must open.
 //! It never pushes.
 
-use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
@@ -57,10 +56,7 @@ fn release(
     );
     let recorded = format!("{LINKS}/{tag}.txt");
     let files = [(MANIFEST, manifest), (CHANGELOG, changelog), (&recorded, link)];
-    let committed = files.iter().try_for_each(|(file, text)| {
-        let file = root.join(file);
-        fs::write(&file, text).map_err(|error| format!("{}: {error}.", file.display()))
-    });
+    let committed = files.iter().try_for_each(|(file, text)| sh::write(&root.join(file), text));
     let committed = committed.and_then(|()| {
         sh::run(sh::cargo().current_dir(root).args(["update", "--quiet", "--workspace"]))?;
         same_version(&read(LOCK)?, version)?;
@@ -170,19 +166,17 @@ fn same_version(lock: &str, version: &str) -> Result<()> {
 
 /// The scenario with every action, from the description of the language.
 fn scenario(document: &str) -> Result<String> {
-    let blocks = stories(document);
     let title = format!("title {TITLE}");
-    blocks
-        .filter(|block| block.lines().any(|line| line == title))
+    stories(document)
+        .find(|block| block.lines().any(|line| line == title))
         .map(str::to_string)
-        .next()
         .ok_or_else(|| format!("{LANGUAGE} has no scenario with the line “{title}”."))
 }
 
 /// A link to the end of a scenario, made by the command line of this checkout.
 fn link(scenario: &str) -> Result<String> {
     let file = sh::target().join("release.faultline");
-    fs::write(&file, scenario).map_err(|error| format!("{}: {error}.", file.display()))?;
+    sh::write(&file, scenario)?;
     let end = scenario.lines().find_map(|line| line.strip_prefix("until "));
     let end = end.ok_or_else(|| format!("The scenario in {LANGUAGE} has no end."))?;
     let mut program = sh::cargo();
@@ -199,7 +193,8 @@ pub fn stories(document: &str) -> impl Iterator<Item = &str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::path::PathBuf;
+    use std::fs;
+    use tempfile::TempDir;
 
     const WORKSPACE: &str = "[package]\nname = \"top\"\nversion.workspace = true\n\n\
         [workspace]\nmembers = [\"part\"]\n\n[workspace.package]\nedition = \"2024\"\n\
@@ -258,11 +253,11 @@ mod tests {
     }
 
     /// A repository with a workspace of two packages.
-    struct Repository(PathBuf);
+    struct Repository(TempDir);
 
     impl Repository {
-        fn new(name: &str) -> Repository {
-            let root = std::env::temp_dir().join(format!("release-{name}-{}", std::process::id()));
+        fn new() -> Repository {
+            let root = TempDir::new().unwrap();
             let part = "[package]\nname = \"part\"\nversion.workspace = true\nedition = \"2024\"\n";
             let language = format!("```faultline\nfaultline 1\ntitle {TITLE}\nuntil 1s\n```\n");
             for (file, text) in [
@@ -274,13 +269,17 @@ mod tests {
                 (LANGUAGE, &language),
                 ("tests/links/v1/first.txt", ""),
             ] {
-                let file = root.join(file);
+                let file = root.path().join(file);
                 fs::create_dir_all(file.parent().unwrap()).unwrap();
                 fs::write(file, text).unwrap();
             }
             let repository = Repository(root);
             let mut cargo = sh::cargo();
-            cargo.current_dir(&repository.0).args(["generate-lockfile", "--quiet", "--offline"]);
+            cargo.current_dir(repository.0.path()).args([
+                "generate-lockfile",
+                "--quiet",
+                "--offline",
+            ]);
             sh::run(&mut cargo).unwrap();
             repository.git(&["init", "--quiet", "--initial-branch", "main"]);
             for (key, value) in [
@@ -297,26 +296,20 @@ mod tests {
         }
 
         fn git(&self, args: &[&str]) -> String {
-            git(&self.0, args).unwrap()
+            git(self.0.path(), args).unwrap()
         }
 
         fn release(&self, version: &str) -> Result<()> {
-            release(&self.0, version, "2026-12-01", |scenario| {
+            release(self.0.path(), version, "2026-12-01", |scenario| {
                 assert!(scenario.contains(TITLE), "{scenario}");
                 Ok("#1abcz&t=1s&e=1&d=0\n".into())
             })
         }
     }
 
-    impl Drop for Repository {
-        fn drop(&mut self) {
-            let _ = fs::remove_dir_all(&self.0);
-        }
-    }
-
     #[test]
     fn a_release_is_one_commit_and_one_annotated_tag() {
-        let repository = Repository::new("made");
+        let repository = Repository::new();
         repository.release("0.2.0").unwrap();
         assert_eq!(repository.git(&["status", "--porcelain"]), "");
         assert_eq!(repository.git(&["log", "--format=%s"]), "Release 0.2.0\nBegin");
@@ -339,9 +332,9 @@ mod tests {
 
     #[test]
     fn the_current_version_is_released_unless_the_changelog_has_it() {
-        let repository = Repository::new("current");
+        let repository = Repository::new();
         assert!(repository.release("0.1.0").is_err_and(|it| it.contains("released already")));
-        fs::write(repository.0.join(MANIFEST), WORKSPACE.replace("0.1.0", "0.2.0")).unwrap();
+        fs::write(repository.0.path().join(MANIFEST), WORKSPACE.replace("0.1.0", "0.2.0")).unwrap();
         repository.git(&["commit", "--quiet", "--all", "--message", "Another engine"]);
         repository.release("0.2.0").unwrap();
         assert_eq!(repository.git(&["describe"]), "v0.2.0");
@@ -349,15 +342,15 @@ mod tests {
 
     #[test]
     fn nothing_is_released_from_a_changed_tree_another_branch_or_under_a_tag_that_exists() {
-        let repository = Repository::new("refused");
+        let repository = Repository::new();
         let refused = |expected: &str| {
             let error = repository.release("0.2.0").unwrap_err();
             assert!(error.contains(expected), "{error}");
             assert_eq!(repository.git(&["log", "--format=%s"]), "Begin");
         };
-        fs::write(repository.0.join("new.txt"), "").unwrap();
+        fs::write(repository.0.path().join("new.txt"), "").unwrap();
         refused("new.txt");
-        fs::remove_file(repository.0.join("new.txt")).unwrap();
+        fs::remove_file(repository.0.path().join("new.txt")).unwrap();
         repository.git(&["switch", "--quiet", "--create", "topic"]);
         refused("topic");
         repository.git(&["switch", "--quiet", "main"]);

@@ -152,25 +152,29 @@ pub fn temporary_folder() -> Result<TempDir> {
         .map_err(|error| format!("No temporary folder could be created: {error}."))
 }
 
+/// Puts a path before an error that is about it.
+pub fn error_at<E: fmt::Display>(path: &Path) -> impl Fn(E) -> String {
+    move |error| format!("{}: {error}.", path.display())
+}
+
 /// Reads a file as bytes.
 pub fn bytes(path: &Path) -> Result<Vec<u8>> {
-    std::fs::read(path).map_err(|error| format!("{}: {error}.", path.display()))
+    std::fs::read(path).map_err(error_at(path))
 }
 
 /// Reads a text file.
 pub fn read(path: &Path) -> Result<String> {
-    std::fs::read_to_string(path).map_err(|error| format!("{}: {error}.", path.display()))
+    std::fs::read_to_string(path).map_err(error_at(path))
 }
 
 /// Writes a file.
 pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<()> {
-    std::fs::write(path, contents).map_err(|error| format!("{}: {error}.", path.display()))
+    std::fs::write(path, contents).map_err(error_at(path))
 }
 
 /// The folders in a folder, sorted by name.
 pub fn subfolders(folder: &Path) -> Result<Vec<PathBuf>> {
-    let entries =
-        std::fs::read_dir(folder).map_err(|error| format!("{}: {error}.", folder.display()))?;
+    let entries = std::fs::read_dir(folder).map_err(error_at(folder))?;
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     paths.retain(|path| path.is_dir());
     paths.sort();

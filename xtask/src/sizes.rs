@@ -26,7 +26,7 @@ pub fn print() -> Result<()> {
     let files = fs::read_dir(&folder).map_err(unreadable)?.flatten().map(|entry| entry.path());
     let binary = files.into_iter().find(|path| path.extension().is_some_and(|it| it == "wasm"));
     let binary = binary.ok_or_else(|| format!("{} has no binary.", folder.display()))?;
-    let bytes = fs::read(&binary).map_err(|error| format!("{}: {error}.", binary.display()))?;
+    let bytes = sh::bytes(&binary)?;
     let functions = functions(&bytes).ok_or("The binary cannot be read, or has no names.")?;
     print!("{}", table(&functions, &own_crates()?));
     Ok(())

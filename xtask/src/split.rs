@@ -57,7 +57,7 @@ pub fn install_shim(bindgen: PathBuf) -> Result<Shim> {
     fs::create_dir_all(&folder)
         .and_then(|()| fs::copy(own, &copy))
         .and_then(|_| fs::rename(&copy, &program))
-        .map_err(|error| format!("{}: {error}.", program.display()))?;
+        .map_err(sh::error_at(&program))?;
     let variables = [(BINDGEN_VARIABLE, bindgen), (SPLITTER_VARIABLE, splitter()?)];
     Ok(Shim { folder, variables })
 }
@@ -96,7 +96,7 @@ pub fn split(args: &[&str]) -> Result<()> {
     if !keeps_names {
         for file in chunks.iter().map(|chunk| folder.join(&chunk.file)) {
             let module = reencode(&sh::bytes(&file)?);
-            sh::write(&file, module.map_err(|error| format!("{}: {error}.", file.display()))?)?;
+            sh::write(&file, module.map_err(sh::error_at(file))?)?;
         }
     }
     let script = out.join(format!("{name}.js"));
@@ -117,9 +117,9 @@ pub fn collect(page: &Path) -> Result<()> {
     }
 
     let to = page.join("parts");
-    sh::copy(&chunks_folder(), &to).map_err(|error| format!("{}: {error}.", to.display()))?;
+    sh::copy(&chunks_folder(), &to).map_err(sh::error_at(&to))?;
     let mut urls: Vec<String> = fs::read_dir(&to)
-        .map_err(|error| format!("{}: {error}.", to.display()))?
+        .map_err(sh::error_at(&to))?
         .filter_map(|entry| Some(format!("./parts/{}", entry.ok()?.file_name().display())))
         .collect();
     urls.sort();

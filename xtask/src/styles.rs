@@ -44,7 +44,7 @@ pub fn bundle(dist: &Path, html: &str) -> Result<String> {
     let (first, later) = (concatenate(&first, "styles")?, concatenate(&later, "later")?);
     for name in names.iter().filter(|it| ![&first, &later].contains(&&it.to_string())) {
         let file = dist.join(name);
-        fs::remove_file(&file).map_err(|error| format!("{}: {error}.", file.display()))?;
+        fs::remove_file(&file).map_err(sh::error_at(&file))?;
     }
     let link = format!("<link rel=\"stylesheet\" href=\"./{first}\"/>");
     let script = format!(" data-styles=\"./{later}\" data-wasm=");

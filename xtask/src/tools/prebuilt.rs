@@ -51,7 +51,7 @@ impl Release<'_> {
 
         fs::create_dir_all(program.with_file_name(""))
             .and_then(|()| fs::copy(unpacked, program).map(drop))
-            .map_err(|error| format!("{}: {error}.", program.display()))
+            .map_err(sh::error_at(program))
     }
 }
 

@@ -26,7 +26,7 @@ use kernel::history as simulated;
 use kernel::history::{HistoryChecker, Key};
 use kernel::ids::{NodeId, OpId, RecordId, Seed};
 use kernel::rng::{Purpose, Rng};
-use stopwatch::{Stopwatch, peak_kibibytes, ratio};
+use stopwatch::{Stopwatch, median, peak_kibibytes, ratio};
 
 fn main() {
     if let Ok(model) = std::env::var(MODEL) {
@@ -85,9 +85,8 @@ fn growth() {
     for model in ["queue", "queue-with-repeats", "set", "list-append", "rw-register"] {
         // The machine's speed drifts, so the two are measured in turns, and the median pair counts.
         let texts = [10_000, 100_000].map(|count| text(model, count));
-        let mut pairs = [(); 11].map(|()| texts.each_ref().map(|text| in_a_process(model, text)));
-        pairs.sort_by(|a, b| (a[1].0 / a[0].0).total_cmp(&(b[1].0 / b[0].0)));
-        let [short, long] = pairs[pairs.len() / 2];
+        let pairs = [(); 11].map(|()| texts.each_ref().map(|text| in_a_process(model, text)));
+        let [short, long] = median(pairs, |[short, long]| long.0 / short.0);
         let cell = |(milliseconds, kibibytes): (f64, f64)| {
             format!("{milliseconds:>7.0} ms {:>6.1} MiB", kibibytes / 1024.0)
         };

@@ -30,7 +30,7 @@ use pattern::{Cx, HasKind, Pattern};
 use run::Run;
 use run::Sim;
 use run::entry::Setup;
-use stopwatch::{Stopwatch, ratio};
+use stopwatch::{Stopwatch, median, ratio};
 
 const INTERVAL: Duration = Duration::millis(50);
 
@@ -38,18 +38,15 @@ fn main() {
     println!("events/s of the kernel and of the loop, records kept; the ratio is what holds");
     for nodes in [5, 100, 1_000, 10_000] {
         let events = 2_000_000;
-        let (share, ours, bare) = median((0..5).map(|_| {
-            let ours = kernel(nodes, events);
-            let bare = by_hand(nodes, events);
-            (ours / bare, ours, bare)
-        }));
+        let pairs = (0..5).map(|_| (kernel(nodes, events), by_hand(nodes, events)));
+        let (ours, bare) = median(pairs, |(ours, bare)| ours / bare);
         println!("{nodes:>6} nodes: kernel {:>6.2} M/s, loop {:>6.2} M/s", ours / 1e6, bare / 1e6);
-        ratio(&format!("kernel/event-to-loop/{nodes}-nodes"), 1.0 / share);
+        ratio(&format!("kernel/event-to-loop/{nodes}-nodes"), bare / ours);
     }
     frames();
     println!("growth with records, 5 nodes: CPU per event stays the same");
     let speeds = [1_000, 10_000, 100_000, 1_000_000, 10_000_000].map(|records| {
-        let speed = median((0..3).map(|_| (kernel(5, records), 0.0, 0.0))).0;
+        let speed = median((0..3).map(|_| kernel(5, records)), |speed| *speed);
         println!("{records:>9} records: {:>6.2} M/s", speed / 1e6);
         speed
     });
@@ -95,12 +92,6 @@ fn seeks() {
         times[times.len() - 1],
         size_of::<Record>()
     );
-}
-
-fn median(runs: impl Iterator<Item = (f64, f64, f64)>) -> (f64, f64, f64) {
-    let mut runs: Vec<_> = runs.collect();
-    runs.sort_by(|a, b| a.0.total_cmp(&b.0));
-    runs[runs.len() / 2]
 }
 
 fn start(nodes: u16) -> Run {

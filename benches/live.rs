@@ -20,7 +20,7 @@ use operations::source::Source;
 use run::entry::Entry;
 use scenario::Scenario;
 use scenario::sandbox::Mode;
-use stopwatch::{Stopwatch, peak_kibibytes, ratio};
+use stopwatch::{Stopwatch, median, peak_kibibytes, ratio};
 
 /// The lengths of the two runs.
 const SECONDS: [u64; 2] = [30, 300];
@@ -161,8 +161,7 @@ fn time(case: &Case, run: fn(&Scenario)) -> Costs {
         });
         pairs.push(Costs { short, long });
     }
-    pairs.sort_by(|a, b| a.growth().total_cmp(&b.growth()));
-    pairs[pairs.len() / 2]
+    median(pairs, |costs| costs.growth())
 }
 
 /// In mebibytes, as the page runs the case. Each run has a process of its own, because freed memory stays with a process.

@@ -12,7 +12,7 @@ use pattern::value::Value;
 use run::entry::Setup;
 use scenario::Scenario;
 use search::random::{Options, RandomSearch};
-use stopwatch::{Stopwatch, ratio};
+use stopwatch::{best_of, ratio};
 
 fn main() {
     println!("Raft, five servers, one client, records kept, every property checked\n");
@@ -31,7 +31,7 @@ fn waiting(every: &str) -> f64 {
          until 120s"
     );
     let scenario = Scenario::parse(&text, &[RAFT]).expect("the scenario is in order");
-    let (took, _) = best_of_three(|| run(&scenario.setup, scenario.until));
+    let (took, _) = best_of(3, || run(&scenario.setup, scenario.until));
     println!("{:>12.0} ms with a user every {every}", took * 1e3);
     took
 }
@@ -43,7 +43,7 @@ fn faults() -> f64 {
     let search = search.expect("the options are valid");
     let end = Time::ZERO + Duration::secs(10);
     let runs: Vec<Setup> = (0..2_000).map(|seed| search.scenario(seed).setup).collect();
-    let (took, records) = best_of_three(|| runs.iter().map(|setup| run(setup, end)).sum());
+    let (took, records) = best_of(3, || runs.iter().map(|setup| run(setup, end)).sum::<u64>());
     let (per_second, events) = (runs.len() as f64 / took, records as f64);
     println!("{per_second:>12.0} schedules/s of ten simulated seconds, five of them with faults");
     report(took, events, 10.0 * runs.len() as f64)
@@ -53,7 +53,7 @@ fn faults() -> f64 {
 fn calm() -> f64 {
     let end = Time::ZERO + Duration::secs(600);
     let setup = Setup::default();
-    let (took, records) = best_of_three(|| run(&setup, end));
+    let (took, records) = best_of(3, || run(&setup, end));
     println!("without faults, a command every 400 ms");
     report(took, records as f64, 600.0)
 }
@@ -64,7 +64,7 @@ fn load() -> f64 {
     let every = Value::Span(Duration::millis(1));
     let params = vec![("clients", Value::Count(4)), ("request_every", every)];
     let setup = Setup { params, ..Setup::default() };
-    let (took, records) = best_of_three(|| run(&setup, end));
+    let (took, records) = best_of(3, || run(&setup, end));
     println!("without faults, four clients that never rest");
     report(took, records as f64, 100.0)
 }
@@ -81,14 +81,4 @@ fn run(setup: &Setup, end: Time) -> u64 {
     let mut sim = (RAFT.start)(setup).expect("the setup is in order");
     sim.seek(end).expect("the run does not run away");
     u64::from(sim.position())
-}
-
-/// The shortest of three times in seconds, and the result.
-fn best_of_three(mut body: impl FnMut() -> u64) -> (f64, u64) {
-    let timed = (0..3).map(|_| {
-        let start = Stopwatch::start();
-        let result = body();
-        (start.seconds(), result)
-    });
-    timed.min_by(|a, b| a.0.total_cmp(&b.0)).expect("three times")
 }

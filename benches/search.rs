@@ -18,7 +18,7 @@ use search::random::{Options, RandomSearch};
 use search::shard::Shard;
 use search::shrink::Shrink;
 use search::trial;
-use stopwatch::{Stopwatch, ratio};
+use stopwatch::{best_of, ratio};
 
 fn main() {
     println!("Raft's trial: five servers, two clients, faults for half of ten seconds\n");
@@ -95,12 +95,8 @@ fn seconds(start: Instant) -> f64 {
 
 /// Schedules per second on one thread.
 fn rate(search: &RandomSearch, seeds: u64) -> f64 {
-    let times = (0..3).map(|_| {
-        let start = Stopwatch::start();
-        (0..seeds).for_each(|seed| drop(search.trial(seed)));
-        start.seconds()
-    });
-    seeds as f64 / times.fold(f64::INFINITY, f64::min)
+    let (took, ()) = best_of(3, || (0..seeds).for_each(|seed| drop(search.trial(seed))));
+    seeds as f64 / took
 }
 
 fn best_of_three(mut body: impl FnMut()) -> Duration {

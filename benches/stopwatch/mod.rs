@@ -36,6 +36,23 @@ impl Stopwatch {
     }
 }
 
+/// The shortest time of several runs in seconds, and the result of that run.
+pub fn best_of<T>(runs: usize, mut body: impl FnMut() -> T) -> (f64, T) {
+    let timed = (0..runs).map(|_| {
+        let start = Stopwatch::start();
+        let result = body();
+        (start.seconds(), result)
+    });
+    timed.min_by(|a, b| a.0.total_cmp(&b.0)).expect("there is a run")
+}
+
+/// The measurement whose value is in the middle.
+pub fn median<T>(measurements: impl IntoIterator<Item = T>, value: impl Fn(&T) -> f64) -> T {
+    let mut sorted = Vec::from_iter(measurements);
+    sorted.sort_by(|a, b| value(a).total_cmp(&value(b)));
+    sorted.swap_remove(sorted.len() / 2)
+}
+
 /// Prints how many times as long something takes as something else. Lower is better; `ratios.toml`
 /// has the recorded values.
 pub fn ratio(name: &str, times: f64) {

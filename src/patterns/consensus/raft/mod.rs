@@ -26,6 +26,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Raft>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Raft>;
 
 /// The most servers there can be.
 pub const MAX_SERVERS: usize = 9;

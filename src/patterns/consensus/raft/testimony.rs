@@ -5,7 +5,7 @@
 use super::log::Index;
 use super::machine::Machine;
 use super::properties::{last_kept, server};
-use super::{Disk, Raft};
+use super::{Cluster, Disk, Raft};
 use common::quorum::{first, is_connected, testify_majority};
 use kernel::history::Key;
 use pattern::clients::{Evidence, Rule, Testimony};
@@ -37,7 +37,7 @@ pub(super) fn give(params: &Raft, evidence: &Evidence<Raft>, testimony: &mut Tes
 }
 
 /// The store of a leader that has applied an entry of the latest term, and so all committed entries.
-fn leaders_store<'a>(cluster: &'a Cluster<Raft>) -> Option<&'a Machine> {
+fn leaders_store<'a>(cluster: &'a Cluster) -> Option<&'a Machine> {
     let latest_term = cluster.ids().map(|id| cluster.disk(id).term).max();
     cluster.ids().find_map(|id| {
         let server = server(cluster, id)?;
@@ -47,7 +47,7 @@ fn leaders_store<'a>(cluster: &'a Cluster<Raft>) -> Option<&'a Machine> {
 }
 
 /// Whether a server would get enough votes if all were running and connected.
-fn is_electable(params: &Raft, cluster: &Cluster<Raft>, candidate: NodeId) -> bool {
+fn is_electable(params: &Raft, cluster: &Cluster, candidate: NodeId) -> bool {
     let log_end = |id| {
         let index = last_kept(cluster, id);
         (cluster.disk(id).log.term(index), index)
@@ -65,7 +65,7 @@ fn is_electable(params: &Raft, cluster: &Cluster<Raft>, candidate: NodeId) -> bo
 }
 
 /// The store of a server once it has applied what it has of the entries up to index `last`.
-fn store_at(cluster: &Cluster<Raft>, id: NodeId, last: Index) -> Machine {
+fn store_at(cluster: &Cluster, id: NodeId, last: Index) -> Machine {
     let Disk { log, snapshot, .. } = cluster.disk(id);
     let (mut store, applied) = match (server(cluster, id), snapshot) {
         (Some(server), _) => (server.machine.clone(), server.applied),
@@ -80,7 +80,7 @@ fn store_at(cluster: &Cluster<Raft>, id: NodeId, last: Index) -> Machine {
 }
 
 /// Explains an outage if no connected servers can elect or commit, by the configuration of any running server.
-fn testify_quorum(params: &Raft, cluster: &Cluster<Raft>, testimony: &mut Testimony) {
+fn testify_quorum(params: &Raft, cluster: &Cluster, testimony: &mut Testimony) {
     let running = || cluster.ids().filter_map(|id| server(cluster, id));
     let is_quorum = |group| {
         running().any(|server| match server.as_leader() {

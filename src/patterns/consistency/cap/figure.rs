@@ -2,7 +2,7 @@
 //! last write and the last read have reached.
 
 use super::properties::CONVERGES;
-use super::{Cap, Message, Mode, Node, REGISTER, Replica, Timer};
+use super::{Cap, Cluster, Message, Mode, Node, REGISTER, Replica, Timer};
 use crate::shared::accesses::{Accesses, RequestId};
 use common::quorum::majority;
 use common::steps::obstacle;
@@ -12,8 +12,6 @@ use pattern::figure::ledger::marked;
 use pattern::figure::quorums::{Member, Quorums};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Cap>;
 
 /// The most writes that are remembered.
 const WRITES_MAX: usize = 32;

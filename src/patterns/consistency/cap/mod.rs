@@ -18,6 +18,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Cap>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Cap>;
 
 params! {
     /// The parameters.

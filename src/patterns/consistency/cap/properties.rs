@@ -2,12 +2,10 @@
 
 use super::protocol::Serial;
 use super::protocol::client::{Client, NO_MAJORITY};
-use super::{Cap, Kind, Mode, Node, Version};
+use super::{Cap, Cluster, Kind, Mode, Node, Version};
 use check::online::registers;
 use common::quorum::majority;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Cap>;
 
 const ONLY_CP: &str = "only with mode=cp";
 const ONLY_AP: &str = "only with mode=ap";

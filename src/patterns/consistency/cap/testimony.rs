@@ -2,7 +2,7 @@
 //! to which, so that it can find lost writes and stale reads. Each `count` names a harm, the rule that finds it, and
 //! the properties that deny it. `allowed_by` names a setting that accepts the harm.
 
-use super::{Cap, Context, Message, Mode, Node, REGISTER, Version};
+use super::{Cap, Cluster, Context, Message, Mode, Node, REGISTER, Version};
 use common::quorum::majority;
 use common::steps::obstacle;
 use pattern::clients::{Evidence, Rule, Sighting, Testimony, witness};
@@ -38,7 +38,7 @@ pub(super) fn give(params: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testi
 }
 
 /// Whether some client reaches its node while that node reaches no majority, and every waiting client is such a one.
-fn waits_for_majority(params: &Cap, cluster: &Cluster<Cap>, testimony: &Testimony) -> bool {
+fn waits_for_majority(params: &Cap, cluster: &Cluster, testimony: &Testimony) -> bool {
     let lacks_majority = |client| {
         let node = params.node_of(client);
         let reached = params.replicas().filter(|other| obstacle(cluster, node, *other).is_none());

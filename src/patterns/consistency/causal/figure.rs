@@ -1,9 +1,9 @@
 //! The figure of causal consistency: a lane for each replica, with the comments that it has shown or buffered, and its
 //! vector clock after each. In a text, `|` separates ever shorter forms for narrow places.
 
-use super::Causal;
 use super::protocol::Comment;
 use super::view::title;
+use super::{Causal, Cluster};
 use crate::shared::exchange::{broadcast, interruption};
 use crate::shared::gossip::OperationId;
 use crate::shared::versions::VersionVector;
@@ -12,8 +12,6 @@ use pattern::figure::causality::{Causality, Lane};
 use pattern::figure::ledger::marked;
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Causal>;
 
 /// This many of a replica's latest comments are searched for one that lacks its cause.
 const RECENT: usize = 8;

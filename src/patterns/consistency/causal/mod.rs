@@ -15,6 +15,7 @@ use pattern::prelude::*;
 use protocol::Disk;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Causal>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Causal>;
 
 params! {
     /// The parameters.

@@ -1,14 +1,12 @@
 //! The properties. What an author had read is taken from what its replica showed, not from vector clocks.
 
 use super::view::title;
-use super::{Causal, Kind};
+use super::{Causal, Cluster, Kind};
 use crate::shared::gossip::OperationId;
 use crate::shared::spread::{Spread, WriteId};
 use common::checked::{Agreed, Difference};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Causal>;
 
 properties! {
     pub const ALL: [Property<Causal>];

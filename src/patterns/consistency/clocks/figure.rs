@@ -4,7 +4,7 @@
 use super::properties::{Fresh, Order};
 use super::protocol::{Snowflake, Write};
 use super::view::register_text;
-use super::{Clock, Clocks, Message, Stamped, Timer};
+use super::{Clock, Clocks, Cluster, Message, Stamped, Timer};
 use crate::shared::exchange::{broadcast, first_cut};
 use common::steps::stopped;
 use common::truetime::{Interval, in_millis, interval_lane};
@@ -14,8 +14,6 @@ use pattern::figure::timeline::{Lane, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::handler::Event;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Clocks>;
 
 /// The clocks that stamp every write, and their columns with widths. `|` separates ever shorter forms of a text.
 const CLOCKS: [Clock; 5] =

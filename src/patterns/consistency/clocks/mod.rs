@@ -17,6 +17,7 @@ use properties::Audit;
 use protocol::Node;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Clocks>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Clocks>;
 
 params! {
     /// The parameters.

@@ -3,11 +3,9 @@
 use std::cmp::Ordering;
 
 use super::protocol::{RESEND, Snowflake, Write};
-use super::{Clock, Clocks, Kind, Message, Stamped};
+use super::{Clock, Clocks, Cluster, Kind, Message, Stamped};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Clocks>;
 
 properties! {
     pub const PROPERTIES: [Property<Clocks>];

@@ -1,15 +1,13 @@
 //! The figure of CRDTs: the changes of each replica, the merges that spread them, and the value of each replica.
 //! In a text, `|` separates ever shorter forms for narrow places.
 
-use super::{Contents, Crdt, Input, Type};
+use super::{Cluster, Contents, Crdt, Input, Type};
 use crate::shared::exchange::{broadcast, interruption};
 use kernel::vec_map::VecMap;
 use pattern::figure::causality::{Causality, Lane};
 use pattern::figure::ledger::marked;
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Crdt>;
 
 /// An event shows only the end of a longer text.
 const LETTERS_MAX: usize = 24;

@@ -14,6 +14,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Crdt>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Crdt>;
 
 choices! {
     /// The data types.

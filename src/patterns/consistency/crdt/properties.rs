@@ -1,15 +1,13 @@
 //! The properties. Both are judged change by change, so users may go on changing the data.
 
 use super::protocol::sorted_set;
-use super::{Contents, Crdt, Disk, Input, Type};
+use super::{Cluster, Contents, Crdt, Disk, Input, Type};
 use crate::shared::gossip::OperationId;
 use crate::shared::spread::{Spread, WriteId};
 use crate::shared::versions::VersionVector;
 use common::unhashed::Unhashed;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Crdt>;
 
 properties! {
     pub const ALL: [Property<Crdt>];

@@ -3,7 +3,7 @@
 
 use super::properties::{CONVERGES, is_publishing};
 use super::protocol::Title;
-use super::{Change, Disk, Eventual, Message};
+use super::{Change, Cluster, Disk, Eventual, Message};
 use crate::shared::exchange::{broadcast, interruption};
 use crate::shared::gossip::OperationId;
 use crate::shared::versions::VersionVector;
@@ -13,8 +13,6 @@ use pattern::figure::causality::{Causality, Lane};
 use pattern::figure::ledger::marked;
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Eventual>;
 
 /// The most titles whose predecessors are remembered.
 const TITLES_MAX: usize = 32;

@@ -14,6 +14,7 @@ pub use protocol::{Change, Disk, Kind, Message, Node, State, Timer};
 use pattern::prelude::*;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Eventual>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Eventual>;
 
 params! {
     /// The parameters.

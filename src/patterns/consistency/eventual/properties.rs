@@ -3,14 +3,12 @@
 use std::iter::successors;
 
 use super::protocol::Title;
-use super::{Disk, Eventual, Kind};
+use super::{Cluster, Disk, Eventual, Kind};
 use crate::shared::spread::{Spread, WriteId};
 use kernel::vec_map::VecMap;
 use pattern::loss::under_way;
 use pattern::prelude::*;
 use pattern::scope::is_too_lossy;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Eventual>;
 
 /// The index of "converges" in the list below.
 pub(super) const CONVERGES: usize = 0;

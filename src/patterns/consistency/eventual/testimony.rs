@@ -1,7 +1,7 @@
 //! Tells the observer, which counts the harm to clients, which writes a replica will never get, and how many writes still
 //! exist on a disk or in a message. The others are lost.
 
-use super::{Eventual, Message};
+use super::{Cluster, Eventual, Message};
 use crate::shared::gossip::OperationId;
 use crate::shared::lag;
 use pattern::clients::{Evidence, Testimony};
@@ -34,7 +34,7 @@ pub(super) fn give(params: &Eventual, evidence: &Evidence<Eventual>, testimony: 
 }
 
 /// Whether a write still waits for `publish_delay`. Those that do are the latest of their replica.
-fn is_unpublished(cluster: &Cluster<Eventual>, write: OperationId) -> bool {
+fn is_unpublished(cluster: &Cluster, write: OperationId) -> bool {
     let waiting = cluster.node(write.node).map_or(0, |node| node.unpublished.0);
     let latest = cluster.disk(write.node).operations.vector().get(write.node);
     write.number <= latest && latest - write.number < waiting

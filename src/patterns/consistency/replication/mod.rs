@@ -17,6 +17,7 @@ use properties::Audit;
 use protocol::log::Write;
 
 type Context<'a, 'w, D = Disk> = pattern::context::Context<'a, 'w, Replication, D>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Replication>;
 
 choices! {
     /// When a write is acknowledged.
@@ -210,7 +211,7 @@ impl Pattern for Replication {
         })
     }
 
-    fn memory(&self, audit: &Audit, cluster: &Cluster<Self>) -> u64 {
+    fn memory(&self, audit: &Audit, cluster: &Cluster) -> u64 {
         audit.memory(self, cluster)
     }
 }

@@ -3,7 +3,7 @@
 
 use super::protocol::client::Pending;
 use super::protocol::log::{Logged, Write};
-use super::{FIRST_PRIMARY, Mode, Node, Replication, THE_MANAGER};
+use super::{Cluster, FIRST_PRIMARY, Mode, Node, Replication, THE_MANAGER};
 use common::allowance::{fails_over, is_stopped};
 use common::unhashed::Unhashed;
 use kernel::history::Key;
@@ -97,7 +97,7 @@ impl Default for Primary {
 
 impl Primary {
     /// Looks at a node. Returns whether writes may be gone: it is a new primary, or the primary's log has shrunk.
-    pub(super) fn observe(&mut self, cluster: &Cluster<Replication>, id: NodeId) -> bool {
+    pub(super) fn observe(&mut self, cluster: &Cluster, id: NodeId) -> bool {
         let disk = &cluster.disk(id).server;
         let length = disk.length();
         if disk.config.primary() == Some(id) && disk.config.epoch > self.epoch {
@@ -112,7 +112,7 @@ impl Primary {
         has_shrunk
     }
 
-    pub(super) fn lacks(self, cluster: &Cluster<Replication>, write: Logged) -> bool {
+    pub(super) fn lacks(self, cluster: &Cluster, write: Logged) -> bool {
         !write.is_in(&cluster.disk(self.id).server.log)
     }
 }
@@ -125,12 +125,7 @@ impl Acknowledged {
 }
 
 impl Audit {
-    pub(super) fn observe(
-        &mut self,
-        params: &Replication,
-        cluster: &Cluster<Replication>,
-        id: NodeId,
-    ) {
+    pub(super) fn observe(&mut self, params: &Replication, cluster: &Cluster, id: NodeId) {
         // Earlier writes are checked again only if they may be gone.
         let checked = if self.primary.observe(cluster, id) { 0 } else { self.acknowledged.len() };
         self.observe_write(params, cluster, id);
@@ -143,7 +138,7 @@ impl Audit {
     }
 
     /// Remembers a write whose acknowledgement a client has just received.
-    fn observe_write(&mut self, params: &Replication, cluster: &Cluster<Replication>, id: NodeId) {
+    fn observe_write(&mut self, params: &Replication, cluster: &Cluster, id: NodeId) {
         let Some(Node::Client(_)) = cluster.node(id) else { return };
         let client = usize::from(params.write(id, 0).client);
         let acknowledged = cluster.disk(id).client.acknowledged;
@@ -161,7 +156,7 @@ impl Audit {
         self.acknowledged.push(Acknowledged { logged, record: cluster.record, is_reused });
     }
 
-    fn observe_read(&mut self, cluster: &Cluster<Replication>, id: NodeId) {
+    fn observe_read(&mut self, cluster: &Cluster, id: NodeId) {
         let disk = &cluster.disk(id).client;
         let earlier = self.reads.remove(&id);
 
@@ -184,7 +179,7 @@ impl Audit {
     }
 
     /// About how many bytes it takes, together with the logs.
-    pub(super) fn memory(&self, params: &Replication, cluster: &Cluster<Replication>) -> u64 {
+    pub(super) fn memory(&self, params: &Replication, cluster: &Cluster) -> u64 {
         let logs = params.servers().map(|id| size_of_val(&cluster.disk(id).server.log[..]));
         (logs.sum::<usize>() + size_of_val(&self.acknowledged[..])) as u64
     }
@@ -199,16 +194,11 @@ fn waits_for_all(params: &Replication) -> bool {
         || params.mode == Mode::SemiSync && params.acks == params.replicas && !may_not_wait(params)
 }
 
-fn has_failed_over(_: &Replication, audit: &Audit, _: &Cluster<Replication>, _: NodeId) -> bool {
+fn has_failed_over(_: &Replication, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
     audit.primary.epoch > 1 && !audit.acknowledged.is_empty()
 }
 
-fn none_lost(
-    params: &Replication,
-    audit: &mut Audit,
-    cluster: &Cluster<Replication>,
-    _: NodeId,
-) -> Verdict {
+fn none_lost(params: &Replication, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     let Some(lost) = audit.lost else { return Ok(()) };
     let client = cluster.name(params.writer(lost.logged.write));
     let primary = cluster.name(audit.primary.id);
@@ -220,12 +210,7 @@ fn none_lost(
     cluster.violation_since(reason, Some(lost.record))
 }
 
-fn is_fresh(
-    _: &Replication,
-    audit: &mut Audit,
-    cluster: &Cluster<Replication>,
-    _: NodeId,
-) -> Verdict {
+fn is_fresh(_: &Replication, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     let Some((reader, missed)) = audit.stale else { return Ok(()) };
     blame_sender(cluster);
     let reason = format!(
@@ -237,13 +222,13 @@ fn is_fresh(
 }
 
 /// The request that a client waits for.
-pub(super) fn request(cluster: &Cluster<Replication>, id: NodeId) -> Option<Pending> {
+pub(super) fn request(cluster: &Cluster, id: NodeId) -> Option<Pending> {
     let Node::Client(client) = cluster.node(id)? else { return None };
     client.requests.waiting().copied()
 }
 
 /// The writes that clients wait for.
-pub(super) fn pending(params: &Replication, cluster: &Cluster<Replication>) -> Vec<Write> {
+pub(super) fn pending(params: &Replication, cluster: &Cluster) -> Vec<Write> {
     let writes = |id: &NodeId| request(cluster, *id).is_some_and(|pending| pending.read.is_none());
     collect(cluster.ids().filter(writes).map(|id| params.write(id, cluster.disk(id).client.writes)))
 }
@@ -255,16 +240,12 @@ enum Awaited {
     Read(NodeId, u32),
 }
 
-fn waiting(params: &Replication, audit: &Audit, cluster: &Cluster<Replication>) -> Vec<Awaited> {
+fn waiting(params: &Replication, audit: &Audit, cluster: &Cluster) -> Vec<Awaited> {
     let writes = pending(params, cluster).into_iter().map(Awaited::Write);
     collect(writes.chain(audit.reads.iter().map(|(id, read)| Awaited::Read(*id, read.serial))))
 }
 
-fn not_acknowledged(
-    params: &Replication,
-    cluster: &Cluster<Replication>,
-    awaited: Awaited,
-) -> String {
+fn not_acknowledged(params: &Replication, cluster: &Cluster, awaited: Awaited) -> String {
     match awaited {
         Awaited::Write(write) => {
             let client = cluster.name(params.writer(write));
@@ -293,7 +274,7 @@ fn detects_only_failures(params: &Replication, network: Network) -> Result<(), S
 }
 
 /// Whether the only faults are crashed or paused servers.
-fn has_only_stopped_servers(params: &Replication, cluster: &Cluster<Replication>) -> bool {
+fn has_only_stopped_servers(params: &Replication, cluster: &Cluster) -> bool {
     let others =
         collect(cluster.ids().filter(|&id| !(params.is_server(id) && is_stopped(cluster, id))));
     fails_over(cluster, params.servers(), &others)
@@ -301,7 +282,7 @@ fn has_only_stopped_servers(params: &Replication, cluster: &Cluster<Replication>
 }
 
 /// Whether the clients and the manager reach the primary, but its link with a replica is cut.
-fn has_lost_a_replica(params: &Replication, cluster: &Cluster<Replication>) -> bool {
+fn has_lost_a_replica(params: &Replication, cluster: &Cluster) -> bool {
     let members = &cluster.disk(THE_MANAGER).manager.config.members;
     let Some((&primary, replicas)) = members.split_first() else { return false };
     let mut callers = cluster.ids().filter(|id| !params.is_server(*id));
@@ -310,7 +291,7 @@ fn has_lost_a_replica(params: &Replication, cluster: &Cluster<Replication>) -> b
 }
 
 /// Whether the running servers suffice for a failover, and for writes after it.
-fn has_enough_servers(params: &Replication, cluster: &Cluster<Replication>) -> bool {
+fn has_enough_servers(params: &Replication, cluster: &Cluster) -> bool {
     let manager = &cluster.disk(THE_MANAGER).manager;
     let runs = |id: &NodeId| !is_stopped(cluster, *id);
     let is_complete = |id| manager.is_complete(id, cluster.disk(id).server.position());

@@ -2,7 +2,9 @@
 //! written and last read. In a text, `|` separates ever shorter forms for narrow places.
 
 use super::log::{Entry, Lsn, Post};
-use super::{Mechanism, Message, Node, Request, SessionGuarantees as Params, THE_PRIMARY, replica};
+use super::{
+    Cluster, Mechanism, Message, Node, Request, SessionGuarantees as Params, THE_PRIMARY, replica,
+};
 use common::logs::talk;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
@@ -10,7 +12,6 @@ use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 type Positions = std::ops::RangeInclusive<Lsn>;
 
 /// How many of the latest positions are shown. Twice as many values are remembered of a session.

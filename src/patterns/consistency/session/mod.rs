@@ -17,6 +17,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, SessionGuarantees>;
+type Cluster<'a> = pattern::declare::Cluster<'a, SessionGuarantees>;
 
 choices! {
     /// How a session gets its guarantees.

@@ -4,14 +4,12 @@
 use super::client::Client;
 use super::log::Lsn;
 use super::primary::BATCH;
-use super::{Mechanism, Node, Request, SessionGuarantees, THE_PRIMARY};
+use super::{Cluster, Mechanism, Node, Request, SessionGuarantees, THE_PRIMARY};
 use check::session::{Guarantee, SessionChecker};
 use common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, SessionGuarantees>;
 
 properties! {
     pub const ALL: [Property<SessionGuarantees>];

@@ -4,7 +4,7 @@
 use super::properties::{files, is_missing, lacks, left_on_disk, store};
 use super::protocol::files::{Files, Table};
 use super::protocol::store::{Store, records};
-use super::{Message, State, THE_STORE, Timer, Write, WriteAheadLog};
+use super::{Cluster, Message, State, THE_STORE, Timer, Write, WriteAheadLog};
 use common::disk::{Damage, Durability};
 use common::steps::stalled;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
@@ -59,12 +59,7 @@ struct History {
 }
 
 impl Illustrator<WriteAheadLog> for Layers {
-    fn observe(
-        &mut self,
-        params: &WriteAheadLog,
-        cluster: &Cluster<WriteAheadLog>,
-        step: &Step<WriteAheadLog>,
-    ) {
+    fn observe(&mut self, params: &WriteAheadLog, cluster: &Cluster, step: &Step<WriteAheadLog>) {
         if step.node != THE_STORE {
             return;
         }
@@ -98,7 +93,7 @@ impl Illustrator<WriteAheadLog> for Layers {
         }
     }
 
-    fn figure(&self, params: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>) -> Figure {
+    fn figure(&self, params: &WriteAheadLog, cluster: &Cluster) -> Figure {
         let mut grid = self.grid(files(cluster), store(cluster));
         let mut caption = self.caption(params, cluster);
         // After a wipe, the harmed write has no column.
@@ -149,11 +144,7 @@ impl Layers {
         });
     }
 
-    fn find_harm(
-        &self,
-        params: &WriteAheadLog,
-        cluster: &Cluster<WriteAheadLog>,
-    ) -> Option<(Write, Harm)> {
+    fn find_harm(&self, params: &WriteAheadLog, cluster: &Cluster) -> Option<(Write, Harm)> {
         let recoverable = left_on_disk(params, cluster);
         let is_lost = |write| {
             lacks(cluster, write)
@@ -198,7 +189,7 @@ impl Layers {
         }
     }
 
-    fn caption(&self, params: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>) -> String {
+    fn caption(&self, params: &WriteAheadLog, cluster: &Cluster) -> String {
         if self.is_wiped {
             return "The disk was wiped, so the writes that were acknowledged before are lost"
                 .into();

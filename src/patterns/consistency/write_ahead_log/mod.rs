@@ -18,6 +18,7 @@ use properties::Audit;
 use protocol::Calling;
 
 type Context<'a, 'w, D = Disk> = pattern::context::Context<'a, 'w, WriteAheadLog, D>;
+type Cluster<'a> = pattern::declare::Cluster<'a, WriteAheadLog>;
 
 params! {
     /// The parameters.

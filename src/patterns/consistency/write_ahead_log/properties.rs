@@ -3,7 +3,7 @@
 
 use super::protocol::files::{Files, Table};
 use super::protocol::store::Store;
-use super::{Kind, Message, Node, Pending, State, THE_STORE, Write, WriteAheadLog};
+use super::{Cluster, Kind, Message, Node, Pending, State, THE_STORE, Write, WriteAheadLog};
 use common::disk::Damage;
 use common::unhashed::Unhashed;
 use kernel::blocks::Blocks;
@@ -79,12 +79,7 @@ struct Begun {
 }
 
 impl Audit {
-    pub(super) fn observe(
-        &mut self,
-        _: &WriteAheadLog,
-        cluster: &Cluster<WriteAheadLog>,
-        id: NodeId,
-    ) {
+    pub(super) fn observe(&mut self, _: &WriteAheadLog, cluster: &Cluster, id: NodeId) {
         let files = files(cluster);
         match cluster.message() {
             Some((_, Message::Put(.., value))) if files.writes > 0 => {
@@ -115,7 +110,7 @@ impl Audit {
     }
 
     /// Tracks which request a client waits for, and returns the one that this event has ended.
-    fn ended_request(&mut self, cluster: &Cluster<WriteAheadLog>, id: NodeId) -> Option<Begun> {
+    fn ended_request(&mut self, cluster: &Cluster, id: NodeId) -> Option<Begun> {
         let waiting = &mut self.waiting.0;
         let writes = files(cluster).writes;
         // A store that has lost its disk numbers its writes from 1 again.
@@ -144,7 +139,7 @@ impl Audit {
     /// Fails if an acknowledged write is lost. `place` says where it is missing.
     fn none_lost(
         &self,
-        cluster: &Cluster<WriteAheadLog>,
+        cluster: &Cluster,
         place: &str,
         is_lost: impl Fn(Write) -> bool,
     ) -> Verdict {
@@ -157,12 +152,7 @@ impl Audit {
 }
 
 /// Losses to bit flips have their own property.
-fn durable(
-    _: &WriteAheadLog,
-    audit: &mut Audit,
-    cluster: &Cluster<WriteAheadLog>,
-    id: NodeId,
-) -> Verdict {
+fn durable(_: &WriteAheadLog, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     // A client that has lost its disk reuses serial numbers, so the store may take its write for a retry.
     if let Some(Begun { request, after }) = audit.ended_request(cluster, id)
         && let Pending { key, value: Some(value), .. } = request
@@ -182,7 +172,7 @@ fn durable(
 fn is_unrecoverable(
     params: &WriteAheadLog,
     audit: &mut Audit,
-    cluster: &Cluster<WriteAheadLog>,
+    cluster: &Cluster,
     _: NodeId,
 ) -> Verdict {
     match left_on_disk(params, cluster) {
@@ -196,7 +186,7 @@ fn is_unrecoverable(
 fn survives_bit_flip(
     _: &WriteAheadLog,
     audit: &mut Audit,
-    cluster: &Cluster<WriteAheadLog>,
+    cluster: &Cluster,
     _: NodeId,
 ) -> Verdict {
     if is_stopped_by_flip(cluster) {
@@ -207,12 +197,7 @@ fn survives_bit_flip(
     audit.none_lost(cluster, "after its recovery", is_lost)
 }
 
-fn no_garbage(
-    _: &WriteAheadLog,
-    audit: &mut Audit,
-    cluster: &Cluster<WriteAheadLog>,
-    _: NodeId,
-) -> Verdict {
+fn no_garbage(_: &WriteAheadLog, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     let Some(store) = store(cluster) else { return Ok(()) };
     let garbage = store.table.iter().find_map(|(_, write)| {
         let sent = audit.sent.get(write.number as usize - 1)?;
@@ -225,11 +210,7 @@ fn no_garbage(
 }
 
 /// The clients that wait, each with the number of its request.
-fn unacknowledged(
-    _: &WriteAheadLog,
-    _: &Audit,
-    cluster: &Cluster<WriteAheadLog>,
-) -> Vec<(NodeId, u32)> {
+fn unacknowledged(_: &WriteAheadLog, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
     if is_stopped_by_flip(cluster) {
         return Vec::new();
     }
@@ -237,7 +218,7 @@ fn unacknowledged(
     collect(clients.map(|id| (id, cluster.disk(id).serial)))
 }
 
-fn awaited(_: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>, (id, _): (NodeId, u32)) -> String {
+fn awaited(_: &WriteAheadLog, cluster: &Cluster, (id, _): (NodeId, u32)) -> String {
     let client = cluster.name(id);
     if request(cluster, id).is_some_and(|pending| pending.value.is_none()) {
         return format!("the read of {client} has no response");
@@ -264,7 +245,7 @@ fn within(params: &WriteAheadLog) -> Duration {
 }
 
 /// Time for a stall, a recovery, further recoveries after failed fsyncs, a long queue, and lost messages.
-fn backlog(params: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>) -> Duration {
+fn backlog(params: &WriteAheadLog, cluster: &Cluster) -> Duration {
     let files = files(cluster);
     let queued = store(cluster).map_or(0, |store| store.waiting.len());
     let restarts = if params.fsync_errors.0 > 0 { 4 + 2 * u64::from(params.clients) } else { 0 };
@@ -275,30 +256,30 @@ fn backlog(params: &WriteAheadLog, cluster: &Cluster<WriteAheadLog>) -> Duration
         + params.request_timeout * cluster.network().retries(2)
 }
 
-pub(super) fn store<'a>(cluster: &'a Cluster<WriteAheadLog>) -> Option<&'a Store> {
+pub(super) fn store<'a>(cluster: &'a Cluster) -> Option<&'a Store> {
     let Node::Store(store) = cluster.node(THE_STORE)? else { return None };
     Some(store)
 }
 
-pub(super) fn files<'a>(cluster: &'a Cluster<WriteAheadLog>) -> &'a Files {
+pub(super) fn files<'a>(cluster: &'a Cluster) -> &'a Files {
     &cluster.disk(THE_STORE).files
 }
 
-fn request<'a>(cluster: &'a Cluster<WriteAheadLog>, id: NodeId) -> Option<&'a Pending> {
+fn request<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Pending> {
     let Node::Client(client) = cluster.node(id)? else { return None };
     client.waiting()
 }
 
 /// The store, if it has loaded all that it could.
-fn recovered<'a>(cluster: &'a Cluster<WriteAheadLog>) -> Option<&'a Store> {
+fn recovered<'a>(cluster: &'a Cluster) -> Option<&'a Store> {
     store(cluster).filter(|store| store.state != State::Recovering)
 }
 
-fn has_recovered(audit: &Audit, cluster: &Cluster<WriteAheadLog>) -> bool {
+fn has_recovered(audit: &Audit, cluster: &Cluster) -> bool {
     audit.has_restarted && recovered(cluster).is_some()
 }
 
-pub(super) fn lacks(cluster: &Cluster<WriteAheadLog>, write: Write) -> bool {
+pub(super) fn lacks(cluster: &Cluster, write: Write) -> bool {
     recovered(cluster).is_some_and(|store| is_missing(&store.table, write))
 }
 
@@ -308,10 +289,7 @@ pub(super) fn is_missing(table: &Table, write: Write) -> bool {
 }
 
 /// What a recovery will restore, if the store is down and no bit has flipped.
-pub(super) fn left_on_disk(
-    params: &WriteAheadLog,
-    cluster: &Cluster<WriteAheadLog>,
-) -> Option<Table> {
+pub(super) fn left_on_disk(params: &WriteAheadLog, cluster: &Cluster) -> Option<Table> {
     let files = files(cluster);
     if store(cluster).is_some() || files.log.first(Damage::Flipped).is_some() {
         return None;
@@ -319,7 +297,7 @@ pub(super) fn left_on_disk(
     files.after_power_failure().recoverable(params.checksums)
 }
 
-fn is_stopped_by_flip(cluster: &Cluster<WriteAheadLog>) -> bool {
+fn is_stopped_by_flip(cluster: &Cluster) -> bool {
     store(cluster).is_some_and(|store| store.state == State::Corrupt)
         && files(cluster).log.first(Damage::Flipped).is_some()
 }

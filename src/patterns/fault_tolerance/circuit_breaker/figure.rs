@@ -4,13 +4,13 @@
 //! `observe` records each step of the run in `Circuit`, and `figure` draws that record. The file has the recording,
 //! then the drawing, and last the caption. In a label, `|` separates shorter versions for narrow spaces.
 
-use super::Fallback;
 use super::caller::{Caller, Ending, Job};
 use super::dependency::{Dependency, Finished, Health, IdSet};
 use super::message::{Answer, Message};
 use super::properties::{caller, health, in_words};
 use super::protocol::{THE_CALLER, THE_DEPENDENCY};
 use super::{CircuitBreaker as Params, Node, Policy, Timer};
+use super::{Cluster, Fallback};
 use common::breaker::State;
 use common::pool_figure::{AXIS_MAX, BIN, RECENT, axis, idle, outage, row, silence, solid};
 use pattern::figure::chart::{Arrivals, Chart, Curve};
@@ -19,7 +19,6 @@ use pattern::figure::timeline::{Lane, LaneId, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator};
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 type Step<'a> = pattern::figure::Step<'a, Params>;
 
 // The classes of calls. An unprotected call is one that a sound breaker would have stopped.

@@ -17,6 +17,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, CircuitBreaker>;
+type Cluster<'a> = pattern::declare::Cluster<'a, CircuitBreaker>;
 
 params! {
     /// The parameters.

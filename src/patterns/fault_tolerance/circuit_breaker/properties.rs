@@ -5,20 +5,18 @@
 //! each event, `Audit::observe` notes what the caller has done, and the safety checks judge that. They come first, then
 //! what the liveness properties wait for, and last the assumptions and time bounds of those.
 
-use super::Fallback;
 use super::caller::Caller;
 use super::dependency::{Finished, Health, IdSet};
 use super::message::Kind;
 use super::protocol::fallback::REPLAY_PAUSE;
 use super::protocol::{THE_CALLER, THE_DEPENDENCY};
 use super::{CircuitBreaker as Params, Node, Timer};
+use super::{Cluster, Fallback};
 use common::breaker::{OpenPeriod, State};
 use common::goodput::{Capacity, Load, idle};
 use common::unhashed::Unhashed;
 use pattern::odds::{self, both, not};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 
 properties! {
     pub const ALL: [Property<Params>];

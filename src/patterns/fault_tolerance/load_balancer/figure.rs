@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 
 use super::properties::{balancer, server};
 use super::protocol::{Backend, THE_BALANCER, server_id};
-use super::{Balancing, LoadBalancer as Params, Message, Timer};
+use super::{Balancing, Cluster, LoadBalancer as Params, Message, Timer};
 use common::pool_figure::{RECENT, idle, outage, row, silence, solid};
 use kernel::prose;
 use kernel::vec_map::VecMap;
@@ -16,8 +16,6 @@ use pattern::figure::histogram::Histogram;
 use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 
 /// The most events that shares and errors are counted from.
 const EVENTS: usize = 400;

@@ -16,6 +16,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, LoadBalancer>;
+type Cluster<'a> = pattern::declare::Cluster<'a, LoadBalancer>;
 
 const WEIGHT_MAX: u16 = 100;
 

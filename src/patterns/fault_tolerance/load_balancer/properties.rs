@@ -5,11 +5,9 @@
 //! The safety checks follow it, and last come the waits, assumptions and time bounds of the liveness properties.
 
 use super::protocol::{Balancer, THE_BALANCER, server_id};
-use super::{Balancing, LoadBalancer as Params, Node, Server};
+use super::{Balancing, Cluster, LoadBalancer as Params, Node, Server};
 use common::goodput::{Capacity, Load, idle};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 
 properties! {
     pub const PROPERTIES: [Property<Params>];

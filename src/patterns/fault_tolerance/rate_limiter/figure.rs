@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 use super::gateway::Admission;
 use super::limiter::Algorithm;
 use super::message::Message;
-use super::{FIXED_WINDOW, GATEWAY, GCRA, LEAKY_BUCKET, SLIDING_COUNTER, SLIDING_LOG};
+use super::{Cluster, FIXED_WINDOW, GATEWAY, GCRA, LEAKY_BUCKET, SLIDING_COUNTER, SLIDING_LOG};
 use super::{Node, ROLES, RateLimiter as Params, TOKEN_BUCKET};
 use common::pool_figure::{idle, outage, silence, solid};
 use pattern::figure::chart::{Arrivals, Chart, Curve};
@@ -18,8 +18,6 @@ use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::timeline::{Entry, Lane, LaneId, Shape, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 
 /// The number of decisions that are shown of each limiter, in lines of `LINE`.
 const DECISIONS: usize = 40;

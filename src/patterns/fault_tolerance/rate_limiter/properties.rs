@@ -7,7 +7,7 @@
 
 use super::gateway::Admission;
 use super::limiter::Limiter;
-use super::{FIXED_WINDOW, GATEWAY, GCRA, LEAKY_BUCKET, SLIDING_COUNTER, SLIDING_LOG};
+use super::{Cluster, FIXED_WINDOW, GATEWAY, GCRA, LEAKY_BUCKET, SLIDING_COUNTER, SLIDING_LOG};
 use super::{Node, RateLimiter as Params, TOKEN_BUCKET};
 use common::goodput::idle;
 use common::queue::Queue;
@@ -15,8 +15,6 @@ use common::unhashed::Unhashed;
 use kernel::prose::exact_duration;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Params>;
 
 properties! {
     pub const ALL: [Property<Params>];

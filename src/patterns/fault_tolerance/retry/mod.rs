@@ -16,6 +16,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Retry>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Retry>;
 
 params! {
     /// The parameters.

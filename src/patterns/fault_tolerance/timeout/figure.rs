@@ -5,9 +5,9 @@
 //! one request, and has a `Stay` for each node that it has reached. `Deadlines` updates the traces at each step and
 //! chooses one, and `waterfall` draws it.
 
-use super::Input;
 use super::Timeout;
 use super::properties::begun;
+use super::{Cluster, Input};
 use crate::shared::blocking::figure::{self, Shown, ThreadPools};
 use crate::shared::blocking::{Message, Node, Request, Timer};
 use common::pool_figure::solid;
@@ -16,8 +16,6 @@ use pattern::figure::waterfall::{Part, Span, Waterfall};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::handler::Event;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Timeout>;
 
 /// The most requests that are followed at a time.
 const FOLLOWED: usize = 32;

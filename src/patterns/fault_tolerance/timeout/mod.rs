@@ -12,6 +12,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Timeout>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Timeout>;
 
 params! {
     /// The parameters.

@@ -1,13 +1,11 @@
 //! What timeouts and deadlines guarantee, and that a service may still begin a request a little too late.
 
-use super::Timeout;
+use super::{Cluster, Timeout};
 use crate::shared::blocking::liveness::*;
 use crate::shared::blocking::{Origin, Service, Timer};
 use common::goodput::idle;
 use kernel::prose::{duration, exact_duration};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Timeout>;
 
 /// The checks remember nothing.
 pub(super) type Audit = ();

@@ -4,15 +4,13 @@
 use std::cmp::Ordering;
 
 use super::properties::{is_settled, is_with_consumer};
-use super::{Delivery, Item, Message, Node, THE_BROKER, THE_PRODUCER};
+use super::{Cluster, Delivery, Item, Message, Node, THE_BROKER, THE_PRODUCER};
 use common::broker::{Progress, Subscription};
 use common::steps::obstacle;
 use kernel::vec_map::VecMap;
 use pattern::figure::offsets::{Cell, Offsets, Row};
 use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Delivery>;
 
 /// How many redelivered messages are remembered.
 const REMEMBERED: usize = 32;

@@ -14,6 +14,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Delivery>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Delivery>;
 
 choices! {
     /// What is promised of a message.

@@ -5,7 +5,7 @@
 //! the `backlog` extends. `exercised_when` says when a check was put to the test. The table comes first, then the
 //! [`Audit`] that the checks keep, the safety checks, the liveness checks, and their deadlines.
 
-use super::{Delivery, Item, Kind, Mode, Node, THE_BROKER, THE_PRODUCER};
+use super::{Cluster, Delivery, Item, Kind, Mode, Node, THE_BROKER, THE_PRODUCER};
 use common::allowance::{fails_over, is_stopped, milestones};
 use common::broker::Subscription;
 use common::checked::Checked;
@@ -15,8 +15,6 @@ use kernel::prose;
 use kernel::vec_map::VecMap;
 use pattern::loss::under_way;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Delivery>;
 
 const NO_EFFECT: &str = "no message has taken effect";
 const NOT_AT_MOST_ONCE: &str = "only with mode=at-least-once or effectively-once";

@@ -7,14 +7,12 @@ use super::message::*;
 use super::properties::{PAYMENTS_ANSWERED, client};
 use super::server::{Server, Work};
 use super::store::{Books, Progress, Settled};
-use super::{Idempotency, Method, Node, Strategy, Timer};
+use super::{Cluster, Idempotency, Method, Node, Strategy, Timer};
 use common::steps::obstacle;
 use kernel::vec_map::VecMap;
 use pattern::figure::ledger::{Ledger, ROWS_MAX, Row, marked, plain};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Idempotency>;
 
 const COLUMNS: &[(&str, u8)] =
     &[("request", 4), ("effect in the store|effect", 5), ("response", 4)];

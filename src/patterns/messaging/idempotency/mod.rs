@@ -15,6 +15,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Idempotency>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Idempotency>;
 
 params! {
     /// The parameters.

@@ -8,14 +8,12 @@ use super::client::{Client, Receipt};
 use super::message::{Amount, ChargeNumber, Kind, Payment, UNNUMBERED};
 use super::server::Server;
 use super::store::Charge;
-use super::{Idempotency, Method, Node, Strategy};
+use super::{Cluster, Idempotency, Method, Node, Strategy};
 use common::allowance::{fails_over, is_stopped};
 use common::checked::Checked;
 use kernel::ids::{OpId, RecordId};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Idempotency>;
 
 const NO_CHARGE: &str = "nothing has been charged";
 const NO_RECEIPT: &str = "no client has a receipt";

@@ -17,6 +17,7 @@ use protocol::message::{Kind, Message};
 use protocol::{broker, consumer, controller, group, producer, reader};
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Kafka>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Kafka>;
 
 choices! {
     /// Whom the producer waits for.

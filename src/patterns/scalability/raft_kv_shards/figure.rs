@@ -6,14 +6,12 @@ use std::collections::VecDeque;
 
 use super::protocol::{Command, Entry, Reply, group::Holding};
 use super::testimony::has_quorum;
-use super::{Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, group_name, key};
+use super::{Cluster, Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, group_name, key};
 use common::logs::talk;
 use kernel::vec_map::VecMap;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, RaftKvShards>;
 
 /// How many entries of each log, and how many appends, are remembered.
 const WINDOW: usize = 12;

@@ -19,6 +19,7 @@ use properties::Audit;
 use protocol::{client, controller, key};
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, RaftKvShards>;
+type Cluster<'a> = pattern::declare::Cluster<'a, RaftKvShards>;
 
 params! {
     /// The parameters.

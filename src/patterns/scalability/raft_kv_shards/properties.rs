@@ -4,15 +4,13 @@
 //! the `backlog` extends. `exercised_when` says when a check was put to the test. A group's *witness* is the
 //! server that was first to serve the group's current shards.
 
-use super::{Disk, Group, Kind, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
+use super::{Cluster, Disk, Group, Kind, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
 use check::online::registers;
 use common::checked::Committed;
 use common::replicated::{can_elect, failover, limitation};
 use kernel::history::Call;
 use kernel::ids::OpId;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, RaftKvShards>;
 
 properties! {
     pub const PROPERTIES: [Property<RaftKvShards>];

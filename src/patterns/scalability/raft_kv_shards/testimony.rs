@@ -4,12 +4,10 @@
 use super::protocol::controller::{Move, Step};
 use super::protocol::group::{Holding, execute, first_holdings};
 use super::protocol::{Command, Contents, Reply};
-use super::{Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
+use super::{Cluster, Group, Message, Node, RaftKvShards, Shard, THE_CONTROLLER, key};
 use common::quorum::{is_connected, majority};
 use pattern::clients::{Evidence, Item, Rule, Testimony};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, RaftKvShards>;
 
 pub(super) fn give(
     params: &RaftKvShards,

@@ -3,14 +3,12 @@
 //! A *keeper* is a node with a list: the registry, or a proxy or client with a copy.
 
 use super::properties::{Imbalance, phase};
-use super::{Message, Node, Phase, ServiceDiscovery, THE_REGISTRY};
+use super::{Cluster, Message, Node, Phase, ServiceDiscovery, THE_REGISTRY};
 use common::quorum::NodeSet;
 use common::steps::{obstacle, stopped};
 use pattern::figure::timeline::{Lane, Timeline};
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, ServiceDiscovery>;
 
 /// The index of the property `all-listed`.
 const ALL_LISTED: usize = 3;

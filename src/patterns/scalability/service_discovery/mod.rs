@@ -16,6 +16,7 @@ use protocol::instance::Phase;
 use view::{Proxying, Registering};
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, ServiceDiscovery>;
+type Cluster<'a> = pattern::declare::Cluster<'a, ServiceDiscovery>;
 
 params! {
     /// The parameters.

@@ -5,15 +5,13 @@
 //! [`Audit`] that the checks keep, the safety checks, and the liveness checks.
 
 use super::protocol::directory::Directory;
-use super::{MAX_DRIFT, Mode, Node, Phase, ServiceDiscovery, THE_REGISTRY};
+use super::{Cluster, MAX_DRIFT, Mode, Node, Phase, ServiceDiscovery, THE_REGISTRY};
 use common::goodput::idle;
 use common::quorum::NodeSet;
 use kernel::prose::exact_duration;
 use kernel::vec_map::VecMap;
 use pattern::odds::not;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, ServiceDiscovery>;
 
 properties! {
     pub const PROPERTIES: [Property<ServiceDiscovery>];

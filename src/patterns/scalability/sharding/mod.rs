@@ -18,6 +18,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Sharding>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Sharding>;
 
 params! {
     /// The parameters.

@@ -6,13 +6,11 @@
 
 use super::map::{Epoch, KeyId, KeySet, MAX_SHARDS, Map, Owned, ShardId, each, letter, moved, set};
 use super::message::Request;
-use super::{Node, Sharding, THE_CONTROLLER};
+use super::{Cluster, Node, Sharding, THE_CONTROLLER};
 use check::online::registers;
 use kernel::vec_map::VecMap;
 use kernel::verdicts::CheckFailure;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Sharding>;
 
 properties! {
     pub const ALL: [Property<Sharding>];

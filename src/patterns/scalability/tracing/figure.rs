@@ -3,15 +3,15 @@
 //! [`Traces`] follows the calls of the latest requests. The drawing comes after it, and then the flaws and captions.
 
 use super::service::{self, Attributes};
-use super::{CLIENT, GATEWAY, Message, Node, Request, TraceContext, Tracing, Work, properties};
+use super::{
+    CLIENT, Cluster, GATEWAY, Message, Node, Request, TraceContext, Tracing, Work, properties,
+};
 use common::pool_figure::{outage, silence, solid};
 use common::steps::stopped;
 use common::truetime::in_millis;
 use pattern::figure::waterfall::{Part, Span, Waterfall};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Tracing>;
 
 /// The most requests that are remembered.
 const FOLLOWED: usize = 12;

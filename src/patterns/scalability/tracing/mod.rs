@@ -14,6 +14,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Tracing>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Tracing>;
 
 params! {
     /// The parameters. With links of half a millisecond, a request that the cache cannot answer takes

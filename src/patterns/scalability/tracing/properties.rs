@@ -8,13 +8,11 @@
 use super::client::{Client, REQUEST_TIMEOUT};
 use super::service::{Job, Service, Step, steps};
 use super::view::span_number;
-use super::{AUTH, GATEWAY, Kind, Node, Request, Tracing, USER};
+use super::{AUTH, Cluster, GATEWAY, Kind, Node, Request, Tracing, USER};
 use common::goodput::idle;
 use kernel::ids::SpanId;
 use kernel::prose::exact_duration;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Tracing>;
 
 properties! {
     pub const ALL: [Property<Tracing>];

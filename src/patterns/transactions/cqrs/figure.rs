@@ -3,7 +3,7 @@
 
 use super::properties::queue;
 use super::protocol::shop::{Event, Rows};
-use super::{Cqrs, Message, Node};
+use super::{Cluster, Cqrs, Message, Node};
 use common::allowance::is_stopped;
 use common::steps::obstacle;
 use kernel::history::Key;
@@ -11,8 +11,6 @@ use kernel::vec_map::VecMap;
 use pattern::figure::offsets::{Cell, Offsets, Row};
 use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Cqrs>;
 
 /// With more clients than this, the last row shows the longest request queue in place of single queries.
 const FEW_CLIENTS: u16 = 4;

@@ -18,6 +18,7 @@ use protocol::server::{Reading, Writing};
 use protocol::shop::Event;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Cqrs>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Cqrs>;
 
 params! {
     /// The parameters.

@@ -7,15 +7,13 @@
 use super::protocol::client::Client;
 use super::protocol::server::BATCH;
 use super::protocol::shop::{Entry, Event, Product, Rows};
-use super::{Cqrs, Kind, Node, Request};
+use super::{Cluster, Cqrs, Kind, Node, Request};
 use crate::shared::event_store::Recorded;
 use common::allowance::{fails_over, is_stopped, milestones};
 use kernel::history::Key;
 use kernel::ids::{OpId, RecordId};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Cqrs>;
 
 const READ_MODELS: &str = "only with read models";
 const NO_EVENT: &str = "no read model has an event";

@@ -2,7 +2,7 @@
 //! The simulator's observer compares the clients' history with the data given here. Each `count` names what is counted,
 //! the rule with its data, and the properties that forbid the harm.
 
-use super::{Cqrs, Event, Node};
+use super::{Cluster, Cqrs, Event, Node};
 use pattern::clients::{Evidence, Rule, Testimony};
 use pattern::prelude::*;
 
@@ -24,7 +24,7 @@ pub(super) fn give(params: &Cqrs, evidence: &Evidence<Cqrs>, testimony: &mut Tes
 }
 
 /// Whether the write model is down, and every running client is stuck on a command.
-fn are_queries_held_up(params: &Cqrs, cluster: &Cluster<Cqrs>) -> bool {
+fn are_queries_held_up(params: &Cqrs, cluster: &Cluster) -> bool {
     let requests = collect(cluster.ids().filter_map(|id| match cluster.node(id) {
         Some(Node::Client(client)) => Some(client.in_flight()),
         _ => None,

@@ -5,15 +5,13 @@
 use super::properties::{Balances, RunningSums};
 use super::protocol::account::{Account, Event};
 use super::protocol::store::{BALANCE_SIZE, EVENT_SIZE};
-use super::{Change, Entry, EventSourcing, Message, Snapshot};
+use super::{Change, Cluster, Entry, EventSourcing, Message, Snapshot};
 use common::allowance::is_stopped;
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::figure::ledger::{Ledger, ROWS_MAX, Row, marked, plain};
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, EventSourcing>;
 
 /// The title and relative width of each column.
 const STREAM_COLUMNS: &[(&str, u8)] = &[("event", 7), ("decided on|based on", 4), ("balance", 3)];

@@ -17,6 +17,7 @@ use protocol::account::Command;
 use protocol::service::State;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, EventSourcing>;
+type Cluster<'a> = pattern::declare::Cluster<'a, EventSourcing>;
 
 params! {
     /// The parameters.

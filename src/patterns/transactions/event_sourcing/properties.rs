@@ -6,7 +6,7 @@
 
 use super::protocol::account::{Account, Command, Event, LATEST_RELEASE};
 use super::protocol::service::{Ended, Service};
-use super::{Entry, EventSourcing, Kind, Node};
+use super::{Cluster, Entry, EventSourcing, Kind, Node};
 use common::allowance::fails_over;
 use common::unhashed::Unhashed;
 use kernel::blocks::Blocks;
@@ -14,8 +14,6 @@ use kernel::history::Key;
 use kernel::ids::{OpId, RecordId};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, EventSourcing>;
 
 const NO_STATE: &str = "no service has computed a state from events";
 

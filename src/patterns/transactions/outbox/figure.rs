@@ -11,14 +11,12 @@ use super::database::Tables;
 use super::event::{Change, Event};
 use super::properties::{Location, locate};
 use super::service::State;
-use super::{Message, Mode, Node, Outbox, Path, Timer};
+use super::{Cluster, Message, Mode, Node, Outbox, Path, Timer};
 use common::steps::{obstacle, stalled};
 use kernel::vec_map::VecMap;
 use pattern::figure::offsets::{Cell, Offsets, Row};
 use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Outbox>;
 
 /// The number of published events whose publishers are remembered.
 const REMEMBERED: usize = 64;

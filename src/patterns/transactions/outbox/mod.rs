@@ -19,6 +19,7 @@ use properties::Audit;
 use protocol::Path;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Outbox>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Outbox>;
 
 const MAX_CONSUMERS: u64 = 3;
 

@@ -8,14 +8,12 @@ use super::client::Client;
 use super::database::{Database, Tables};
 use super::event::{Change, Command, Event, Step};
 use super::protocol::BATCH;
-use super::{Kind, MAX_CONSUMERS, Node, Outbox, Path, Timer};
+use super::{Cluster, Kind, MAX_CONSUMERS, Node, Outbox, Path, Timer};
 use common::allowance::{fails_over, is_stopped, milestones};
 use common::checked::Checked;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Outbox>;
 
 const ONE_EVENT: &str = "no order has more than one event in the topic";
 

@@ -42,7 +42,7 @@ fn item(change: &Change) -> Item {
 }
 
 /// The events that can still take effect, or already have at all consumers.
-fn surviving_events(params: &Outbox, cluster: &Cluster<Outbox>) -> Vec<Item> {
+fn surviving_events(params: &Outbox, cluster: &Cluster) -> Vec<Item> {
     let topic = &cluster.disk(params.broker()).topic;
     let mut surviving = collect(topic.events.iter().map(|event| item(&event.change)));
 
@@ -63,7 +63,7 @@ fn surviving_events(params: &Outbox, cluster: &Cluster<Outbox>) -> Vec<Item> {
 }
 
 /// A list for each order, with its events as they follow each other in the topic.
-fn published_by_order(params: &Outbox, cluster: &Cluster<Outbox>) -> Vec<Vec<Item>> {
+fn published_by_order(params: &Outbox, cluster: &Cluster) -> Vec<Vec<Item>> {
     let topic = &cluster.disk(params.broker()).topic;
     let mut events = collect(topic.events.iter().map(|event| item(&event.change)));
     // The sort is stable, so the events of an order keep their sequence.

@@ -4,13 +4,11 @@
 //! The boxes and the caption are drawn by `shared::saga`. This file collects the facts for them.
 
 use super::service::{Effect, Job, Task};
-use super::{Event, Id, Message, Node, SagaChoreography, Timer, What};
+use super::{Cluster, Event, Id, Message, Node, SagaChoreography, Timer, What};
 use crate::shared::saga::{Action, Driver, Leg, Outcome, Past, obstacle};
 use common::steps::{Picture, Recent, broken, idle, settled, stalled};
 use pattern::figure::{Chip, Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, SagaChoreography>;
 
 #[derive(Clone, Default)]
 pub(super) struct Sagas {

@@ -15,6 +15,7 @@ use properties::Audit;
 use protocol::{bus, client, service};
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, SagaChoreography>;
+type Cluster<'a> = pattern::declare::Cluster<'a, SagaChoreography>;
 
 params! {
     /// The parameters.

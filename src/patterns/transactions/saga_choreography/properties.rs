@@ -4,11 +4,9 @@
 //! liveness property (`each`, `eventually`) must be met by a deadline, which is `within` plus `backlog`.
 //! A cancelled saga may be retried, and an [`Id`] names one *attempt* at it.
 
-use super::{Id, Kind, Node, SagaChoreography};
+use super::{Cluster, Id, Kind, Node, SagaChoreography};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, SagaChoreography>;
 
 /// The allowance for the messages between one step and the next.
 const HANDOVER: Duration = ms(50);

@@ -4,14 +4,13 @@
 
 use super::properties::{Step as Report, was_rejected};
 use super::protocol::RoleState;
-use super::{Message, Saga, SagaOrchestration, THE_ORCHESTRATOR};
+use super::{Cluster, Message, Saga, SagaOrchestration, THE_ORCHESTRATOR};
 use crate::shared::saga::{Action, Driver, Leg, Outcome, Past, obstacle};
 use common::steps::{Picture, Recent, broken, idle, pending, settled, stalled};
 use pattern::figure::ledger::{Ledger, Row, marked, plain};
 use pattern::figure::{Chip, Content, Figure, Hue, Illustrator};
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, SagaOrchestration>;
 /// One event of the simulation, not to be confused with a step of a saga.
 type Event<'a> = pattern::figure::Step<'a, SagaOrchestration>;
 

@@ -15,6 +15,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, SagaOrchestration>;
+type Cluster<'a> = pattern::declare::Cluster<'a, SagaOrchestration>;
 
 params! {
     /// The parameters of a saga.

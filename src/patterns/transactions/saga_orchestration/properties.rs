@@ -5,14 +5,12 @@
 //! from what nodes report about an event. A set of steps is a `u8` with one bit for each.
 
 use super::protocol::RoleState;
-use super::{Kind, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, in_words};
+use super::{Cluster, Kind, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, in_words};
 use common::checked::Checked;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::odds::{self, not};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, SagaOrchestration>;
 
 /// What a node reports about its latest event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

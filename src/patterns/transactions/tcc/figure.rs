@@ -4,15 +4,13 @@
 //! [`Reservations`] remembers the messages of recent trips, and [`Drawing`] turns one trip into boxes and a caption.
 //! In a label, shorter forms follow after `|`.
 
-use super::{Booking, Message, Node, Phase, Tcc, Tid};
+use super::{Booking, Cluster, Message, Node, Phase, Tcc, Tid};
 use common::quorum::NodeSet;
 use common::steps::{Picture, Recent, broken, idle, named, obstacle, pending, settled};
 use pattern::figure::steps::{Place, Steps};
 use pattern::figure::timeline::{Lane, Timeline};
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Tcc>;
 
 const TRY_ROW: u16 = 0;
 const DECISION: Place = (1, None);

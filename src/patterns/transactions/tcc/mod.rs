@@ -16,6 +16,7 @@ use properties::Audit;
 use protocol::Booking;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Tcc>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Tcc>;
 
 params! {
     /// The parameters.

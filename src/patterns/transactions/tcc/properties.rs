@@ -6,12 +6,10 @@
 //! A *trip* is a transaction that books one unit at each service.
 
 use super::protocol::TripResult;
-use super::{Booking, Kind, Node, Tcc, Tid};
+use super::{Booking, Cluster, Kind, Node, Tcc, Tid};
 use common::unhashed::Unhashed;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Tcc>;
 
 const NOT_ENDED: &str = "no transaction has ended";
 const NOT_CONFIRMED: &str = "no service has received Confirm";

@@ -4,15 +4,13 @@
 //! [`Phases`] keeps a [`Past`] for each recent transaction, and [`Drawing`] turns one into boxes and a caption.
 //! In a label, shorter forms follow after `|`.
 
-use super::{Message, State, THE_COORDINATOR, ThreePhaseCommit, Timer};
+use super::{Cluster, Message, State, THE_COORDINATOR, ThreePhaseCommit, Timer};
 use common::quorum::NodeSet;
 use common::steps::{Picture, Recent, broken, idle, named, obstacle, pending, settled, subject};
 use common::transaction::Tid;
 use pattern::figure::steps::Steps;
 use pattern::figure::{Chip, Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, ThreePhaseCommit>;
 
 const ROWS: &[&str] = &["Phase 1\nvote", "Phase 2\nPreCommit", "Phase 3\ndecision"];
 

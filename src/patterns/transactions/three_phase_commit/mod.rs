@@ -15,6 +15,7 @@ use properties::Audit;
 use protocol::Process as Node;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, ThreePhaseCommit>;
+type Cluster<'a> = pattern::declare::Cluster<'a, ThreePhaseCommit>;
 
 params! {
     /// The parameters.

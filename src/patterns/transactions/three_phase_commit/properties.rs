@@ -5,14 +5,12 @@
 //! liveness property (`each`, `eventually`) must be met by a deadline, which is `within` plus `backlog`.
 
 use super::protocol::Transaction;
-use super::{THE_COORDINATOR, ThreePhaseCommit, Timer};
+use super::{Cluster, THE_COORDINATOR, ThreePhaseCommit, Timer};
 use common::allowance::fails_over;
 use common::quorum::NodeSet;
 use common::transaction::Tid;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, ThreePhaseCommit>;
 
 const ONE_DECISION: &str = "no two processes have decided on a transaction";
 

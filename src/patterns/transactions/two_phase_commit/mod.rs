@@ -19,6 +19,7 @@ use properties::Audit;
 use sets::Rows;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, TwoPhaseCommit>;
+type Cluster<'a> = pattern::declare::Cluster<'a, TwoPhaseCommit>;
 
 params! {
     /// The parameters of two-phase commit.

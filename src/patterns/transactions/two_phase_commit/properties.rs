@@ -12,13 +12,11 @@ use super::participant::{Job, Participant, Stage};
 use super::protocol::RoleState;
 use super::sets::{Members, Rows};
 use super::wal::Record;
-use super::{Decision, Node, Timer, TwoPhaseCommit};
+use super::{Cluster, Decision, Node, Timer, TwoPhaseCommit};
 use common::row_locks::Rows as _;
 use common::transaction::Tid;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, TwoPhaseCommit>;
 
 const NO_DECISION: &str = "no participant has decided";
 const NO_COMMIT: &str = "no participant has committed";

@@ -13,7 +13,7 @@ use super::machine::{Command, Op};
 use super::message::Message;
 use super::properties::server;
 use super::server::Role;
-use super::{Disk, Input, Raft};
+use super::{Cluster, Disk, Input, Raft};
 use crate::leaderships::Leaderships;
 use causes::Causes;
 use common::logs::{Logs, Part, Replica, Replicated, Words, leadership, talk};
@@ -25,7 +25,6 @@ use pattern::figure::{Content, Figure, Hue, Illustrator};
 use pattern::handler::Event;
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, Raft>;
 type Step<'a> = pattern::figure::Step<'a, Raft>;
 
 /// If the logs conflict at more indexes than this, there is no room for commands, and cells only show terms.

@@ -20,13 +20,12 @@ use super::machine::Op;
 use super::message::Kind;
 use super::quorum::Config;
 use super::server::{Role, Server};
-use super::{Disk, MAX_SERVERS, Node, Raft, Switch, view};
+use super::{Cluster, Disk, MAX_SERVERS, Node, Raft, Switch, view};
 use check::online::registers;
 use common::unhashed::Unhashed;
 use kernel::digest::Digest;
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, Raft>;
 type PerServer<T> = [T; MAX_SERVERS];
 
 // `always` is a safety property; `eventually` and `each` are liveness properties. `Scope` explains the clauses after a dot.

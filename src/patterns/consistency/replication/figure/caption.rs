@@ -4,14 +4,14 @@ use super::*;
 use common::tenure::silence;
 
 impl Logs {
-    pub(super) fn caption(&self, params: &Replication, cluster: &Cluster<Replication>) -> String {
+    pub(super) fn caption(&self, params: &Replication, cluster: &Cluster) -> String {
         self.harm(cluster)
             .or_else(|| self.failover(params, cluster))
             .or_else(|| self.fault(params, cluster))
             .unwrap_or_else(|| self.normal_case(params, cluster))
     }
 
-    fn harm(&self, cluster: &Cluster<Replication>) -> Option<String> {
+    fn harm(&self, cluster: &Cluster) -> Option<String> {
         if let Some(Logged { write, .. }) = self.lost.first() {
             return Some(format!(
                 "Write {write} was acknowledged, but a later primary did not have it: it is lost"
@@ -28,7 +28,7 @@ impl Logs {
         })
     }
 
-    fn failover(&self, params: &Replication, cluster: &Cluster<Replication>) -> Option<String> {
+    fn failover(&self, params: &Replication, cluster: &Cluster) -> Option<String> {
         let primary = cluster.name(self.primary.id);
         if let Some(Node::Manager(manager)) = cluster.node(THE_MANAGER)
             && manager.state == Managing::Reconfiguring
@@ -61,7 +61,7 @@ impl Logs {
         Some(format!("{old} was fenced: its log was rejected, so it has stepped down"))
     }
 
-    fn fault(&self, params: &Replication, cluster: &Cluster<Replication>) -> Option<String> {
+    fn fault(&self, params: &Replication, cluster: &Cluster) -> Option<String> {
         let primary = cluster.name(self.primary.id);
         if is_stopped(cluster, THE_MANAGER) {
             return Some(format!(
@@ -92,7 +92,7 @@ impl Logs {
         })
     }
 
-    fn normal_case(&self, params: &Replication, cluster: &Cluster<Replication>) -> String {
+    fn normal_case(&self, params: &Replication, cluster: &Cluster) -> String {
         let Primary { id, epoch, .. } = self.primary;
         let when = if params.mode == Mode::Async
             || !params.wait_for_replica

@@ -50,7 +50,7 @@ impl Causes {
     pub(super) fn on_acknowledged(
         &mut self,
         params: &Replication,
-        cluster: &Cluster<Replication>,
+        cluster: &Cluster,
         logged: Logged,
         by: NodeId,
         primary: Primary,
@@ -65,7 +65,7 @@ impl Causes {
     pub(super) fn on_lost(
         &mut self,
         params: &Replication,
-        cluster: &Cluster<Replication>,
+        cluster: &Cluster,
         write: Write,
         primary: Primary,
     ) {
@@ -94,11 +94,7 @@ impl Causes {
     }
 
     /// After an event at a node: finds the first stale read, and remembers what a new read has to see.
-    pub(super) fn observe_reads(
-        &mut self,
-        cluster: &Cluster<Replication>,
-        step: &Step<Replication>,
-    ) {
+    pub(super) fn observe_reads(&mut self, cluster: &Cluster, step: &Step<Replication>) {
         let client = step.node;
         let disk = &cluster.disk(client).client;
         // A read has just finished, and the numbers that it returned (`seen`, sorted) lack the write that was due.
@@ -123,7 +119,7 @@ impl Causes {
 }
 
 impl StaleRead {
-    pub(super) fn cause(&self, cluster: &Cluster<Replication>) -> String {
+    pub(super) fn cause(&self, cluster: &Cluster) -> String {
         let [client, server] = [self.client, self.server].map(|id| cluster.name(id));
         let write = self.missed.logged.write;
         if self.missed.holders.contains(self.server) {

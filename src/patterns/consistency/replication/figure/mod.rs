@@ -7,7 +7,7 @@ mod causes;
 use super::properties::{Primary, pending, request};
 use super::protocol::log::{Logged, Write, at};
 use super::protocol::server::Server;
-use super::{Managing, Message, Mode, Node, Replication, Serving, THE_MANAGER};
+use super::{Cluster, Managing, Message, Mode, Node, Replication, Serving, THE_MANAGER};
 use causes::{Causes, StaleRead};
 use common::allowance::is_stopped;
 use common::logs::talk;
@@ -41,12 +41,7 @@ pub(super) struct Logs {
 }
 
 impl Illustrator<Replication> for Logs {
-    fn observe(
-        &mut self,
-        params: &Replication,
-        cluster: &Cluster<Replication>,
-        step: &Step<Replication>,
-    ) {
+    fn observe(&mut self, params: &Replication, cluster: &Cluster, step: &Step<Replication>) {
         let epoch = self.primary.epoch;
         let may_have_lost = self.primary.observe(cluster, step.node);
         let checked = if may_have_lost { 0 } else { self.acknowledged.len() };
@@ -78,7 +73,7 @@ impl Illustrator<Replication> for Logs {
         self.acknowledged.drain(..self.acknowledged.len().saturating_sub(REMEMBERED));
     }
 
-    fn figure(&self, params: &Replication, cluster: &Cluster<Replication>) -> Figure {
+    fn figure(&self, params: &Replication, cluster: &Cluster) -> Figure {
         let indexes = self.shown_indexes(params, cluster);
         let mut columns = vec![Column::new(EPOCH, "epoch")];
         columns.extend(indexes.iter().map(|index| Column::new((*index).into(), index)));
@@ -108,7 +103,7 @@ impl Illustrator<Replication> for Logs {
 
 impl Logs {
     /// The latest indexes and some empty ones. That of a lost or missed write stays in view.
-    fn shown_indexes(&self, params: &Replication, cluster: &Cluster<Replication>) -> Vec<u32> {
+    fn shown_indexes(&self, params: &Replication, cluster: &Cluster) -> Vec<u32> {
         let last = params.servers().map(|id| cluster.disk(id).server.length()).max().unwrap_or(0);
         let first = last.saturating_sub(WINDOW) + 1;
         let lost = self.lost.first().map(|lost| lost.index);
@@ -123,7 +118,7 @@ impl Logs {
     fn server_row(
         &self,
         params: &Replication,
-        cluster: &Cluster<Replication>,
+        cluster: &Cluster,
         id: NodeId,
         indexes: &[u32],
     ) -> Row {
@@ -160,7 +155,7 @@ impl Logs {
     fn client_row(
         &self,
         params: &Replication,
-        cluster: &Cluster<Replication>,
+        cluster: &Cluster,
         id: NodeId,
         indexes: &[u32],
     ) -> Row {
@@ -183,12 +178,7 @@ impl Logs {
     }
 
     /// Outlines what matters most, and returns its cause if it is harmful.
-    fn mark(
-        &self,
-        grid: &mut Grid,
-        params: &Replication,
-        cluster: &Cluster<Replication>,
-    ) -> Option<String> {
+    fn mark(&self, grid: &mut Grid, params: &Replication, cluster: &Cluster) -> Option<String> {
         let primary_and_writer = |write| vec![row(self.primary.id), row(params.writer(write))];
         if let Some(&Logged { write, index }) = self.lost.first() {
             let text = match self.lost_count {
@@ -229,11 +219,7 @@ impl Logs {
     }
 
     /// If the primary reaches too few replicas: the first index that waits, and the replicas that it cannot reach.
-    fn blocked(
-        &self,
-        params: &Replication,
-        cluster: &Cluster<Replication>,
-    ) -> Option<(u32, Vec<NodeId>)> {
+    fn blocked(&self, params: &Replication, cluster: &Cluster) -> Option<(u32, Vec<NodeId>)> {
         let primary = self.primary.id;
         let index = running(cluster, primary)?.waiting.iter().map(|logged| logged.index).min()?;
 
@@ -251,7 +237,7 @@ impl Logs {
     }
 
     /// The server that was fenced in this epoch, until it has the new primary's log.
-    fn fenced(&self, cluster: &Cluster<Replication>) -> Option<NodeId> {
+    fn fenced(&self, cluster: &Cluster) -> Option<NodeId> {
         let (id, epoch) = self.fenced?;
         (epoch >= self.primary.epoch && cluster.disk(id).server.position().epoch < epoch)
             .then_some(id)
@@ -263,14 +249,14 @@ fn row(id: NodeId) -> usize {
     id.index() - 1
 }
 
-fn running<'a>(cluster: &'a Cluster<Replication>, id: NodeId) -> Option<&'a Server> {
+fn running<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Server> {
     match cluster.node(id)? {
         Node::Server(server) => Some(server),
         Node::Manager(_) | Node::Client(_) => None,
     }
 }
 
-fn is_degraded(cluster: &Cluster<Replication>, id: NodeId) -> bool {
+fn is_degraded(cluster: &Cluster, id: NodeId) -> bool {
     running(cluster, id).is_some_and(|server| server.state == Serving::Degraded)
 }
 

@@ -10,15 +10,13 @@ use super::client::{Call, Stage};
 use super::protocol::THE_SERVER;
 use super::protocol::policy::ClientCall;
 use super::server::State;
-use super::{Node, Retry};
+use super::{Cluster, Node, Retry};
 use common::pool_figure::{AXIS_MAX, BIN, axis, solid};
 use kernel::prose::noun;
 use pattern::figure::chart::{Arrivals, Chart, Curve};
 use pattern::figure::timeline::{Entry, Lane, LaneId, Shape, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Retry>;
 
 /// The number of clients that have a lane. With more clients, the load on the server comes first.
 const LANES: u16 = 4;

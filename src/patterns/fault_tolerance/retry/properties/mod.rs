@@ -10,11 +10,11 @@
 mod herd;
 mod liveness;
 
-use super::FirstWait;
 use super::client::{Call, Client, Decision, Stage};
 use super::message::Kind;
 use super::protocol::THE_SERVER;
 use super::protocol::policy::ClientCall;
+use super::{Cluster, FirstWait};
 use super::{Node, Retry};
 use common::backoff::Strategy;
 use common::goodput::idle;
@@ -25,8 +25,6 @@ use kernel::prose::exact_duration;
 use kernel::vec_map::VecMap;
 use liveness::*;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Retry>;
 
 properties! {
     pub const ALL: [Property<Retry>];

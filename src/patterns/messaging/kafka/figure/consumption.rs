@@ -28,7 +28,7 @@ pub(super) struct Consumption {
 }
 
 impl Consumption {
-    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, step: &Step<Kafka>) {
+    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster, step: &Step<Kafka>) {
         let Batch { end, leader_epoch, .. } = cluster.disk(step.node).group.committed;
         let has_advanced = (leader_epoch, end) > (self.leader_epoch, self.highest);
         if step.node == params.coordinator() && has_advanced {
@@ -64,7 +64,7 @@ impl Consumption {
         }
     }
 
-    pub(super) fn draw(&self, params: &Kafka, cluster: &Cluster<Kafka>) -> (Panel, News) {
+    pub(super) fn draw(&self, params: &Kafka, cluster: &Cluster) -> (Panel, News) {
         let mut rows = vec![self.input_row(params, cluster)];
         let mut repeated = None;
         let (title, sample) = if params.pipeline == Pipeline::Off {
@@ -110,7 +110,7 @@ impl Consumption {
         self.overruns > 1 && self.rejected.is_some() && params.batch_time() >= params.max_poll
     }
 
-    fn input_row(&self, params: &Kafka, cluster: &Cluster<Kafka>) -> Row {
+    fn input_row(&self, params: &Kafka, cluster: &Cluster) -> Row {
         let (broker, replica) = newest_replica(params, cluster, Topic::Input);
         let &Group { generation, joined, owner, .. } = group(params, cluster);
         let committed = group(params, cluster).committed.end;
@@ -152,7 +152,7 @@ impl Consumption {
         row
     }
 
-    fn members_row(&self, params: &Kafka, cluster: &Cluster<Kafka>) -> Row {
+    fn members_row(&self, params: &Kafka, cluster: &Cluster) -> Row {
         let group = group(params, cluster);
         let mut row = Row::new("members", params.coordinator());
         for id in params.consumer_ids() {
@@ -171,7 +171,7 @@ impl Consumption {
         row
     }
 
-    fn output_row(&self, params: &Kafka, cluster: &Cluster<Kafka>) -> Row {
+    fn output_row(&self, params: &Kafka, cluster: &Cluster) -> Row {
         let (broker, replica) = newest_replica(params, cluster, Topic::Output);
         let cell = |offset: u32| {
             let record = replica.log[offset as usize].record;
@@ -197,7 +197,7 @@ impl Consumption {
     }
 
     /// What holds the group or the reader up, or else where the group stands.
-    fn situation(&self, params: &Kafka, cluster: &Cluster<Kafka>) -> News {
+    fn situation(&self, params: &Kafka, cluster: &Cluster) -> News {
         let &Group { generation, joined, owner, committed, .. } = group(params, cluster);
         let leader = |topic| cluster.disk(THE_CONTROLLER).metadata.of(topic).leader;
         let to_leader = |id, topic| obstacle(cluster, id, leader(topic)?);
@@ -262,7 +262,7 @@ fn results_row(params: &Kafka, results: &[Value]) -> Row {
 }
 
 /// Why the reader has got a second result of a record.
-fn why_repeated(params: &Kafka, cluster: &Cluster<Kafka>, result: Value) -> Option<String> {
+fn why_repeated(params: &Kafka, cluster: &Cluster, result: Value) -> Option<String> {
     let (_, output) = newest_replica(params, cluster, Topic::Output);
     let records = (0..).zip(output.log.iter().map(|entry| entry.record));
     let mut copies = records.filter(|(_, record)| record.value.number() == result.number());
@@ -286,16 +286,12 @@ fn why_repeated(params: &Kafka, cluster: &Cluster<Kafka>, result: Value) -> Opti
     })
 }
 
-fn group<'a>(params: &Kafka, cluster: &'a Cluster<Kafka>) -> &'a Group {
+fn group<'a>(params: &Kafka, cluster: &'a Cluster) -> &'a Group {
     &cluster.disk(params.coordinator()).group
 }
 
 /// The broker with the highest high-water mark, preferably the leader, and its replica.
-fn newest_replica<'a>(
-    params: &Kafka,
-    cluster: &'a Cluster<Kafka>,
-    topic: Topic,
-) -> (NodeId, &'a Replica) {
+fn newest_replica<'a>(params: &Kafka, cluster: &'a Cluster, topic: Topic) -> (NodeId, &'a Replica) {
     let leader = cluster.disk(THE_CONTROLLER).metadata.of(topic).leader;
     let rank =
         |id: &NodeId| (cluster.disk(*id).replica(topic).high_water_mark, Some(*id) == leader);
@@ -304,7 +300,7 @@ fn newest_replica<'a>(
 }
 
 /// The offset and the producer of the open transaction that the reader waits for.
-fn blocking_transaction(params: &Kafka, cluster: &Cluster<Kafka>) -> Option<(u32, NodeId)> {
+fn blocking_transaction(params: &Kafka, cluster: &Cluster) -> Option<(u32, NodeId)> {
     let offset = params.is_exactly_once().then(|| cluster.disk(params.reader()).read.offset)?;
     let (_, output) = newest_replica(params, cluster, Topic::Output);
     let producer = output.log.get(offset as usize)?.record.producer;

@@ -38,7 +38,7 @@ enum Loss {
 
 impl Losses {
     /// If a broker's log has shrunk in this step, notes which offsets it has dropped, and why.
-    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, step: &Step<Kafka>) {
+    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster, step: &Step<Kafka>) {
         // Only the logs of brokers have records, so only they can shrink.
         let replica = replica(cluster, step.node);
         let end = replica.end();

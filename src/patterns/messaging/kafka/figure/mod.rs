@@ -8,7 +8,7 @@ mod replicas;
 use super::controller::Partition;
 use super::properties::{consumer, holders, partition, replica};
 use super::protocol::log::{Replica, Topic, Value};
-use super::{Acks, Kafka, Message, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer};
+use super::{Acks, Cluster, Kafka, Message, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer};
 use common::quorum::NodeSet;
 use common::steps::{obstacle, stopped};
 use kernel::vec_map::VecMap;
@@ -33,12 +33,12 @@ enum News {
 }
 
 impl Illustrator<Kafka> for Topics {
-    fn observe(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, step: &Step<Kafka>) {
+    fn observe(&mut self, params: &Kafka, cluster: &Cluster, step: &Step<Kafka>) {
         self.replicas.observe(params, cluster, step);
         self.consumption.observe(params, cluster, step);
     }
 
-    fn figure(&self, params: &Kafka, cluster: &Cluster<Kafka>) -> Figure {
+    fn figure(&self, params: &Kafka, cluster: &Cluster) -> Figure {
         let (logs, logs_news) = self.replicas.draw(params, cluster);
         if params.consumers == 0 {
             return logs_news.caption(vec![logs]);

@@ -31,7 +31,7 @@ pub(super) struct Replicas {
 }
 
 impl Replicas {
-    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, step: &Step<Kafka>) {
+    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster, step: &Step<Kafka>) {
         self.losses.observe(params, cluster, step);
         if partition(cluster, step.node).leader == Some(step.node) {
             self.newest = self.newest.max(leadership(cluster, step.node));
@@ -67,18 +67,18 @@ impl Replicas {
     }
 
     /// The newest leader, unless it has lost its disk and leads no more.
-    fn leader(&self, cluster: &Cluster<Kafka>) -> Option<NodeId> {
+    fn leader(&self, cluster: &Cluster) -> Option<NodeId> {
         let id = self.newest?.leader;
         (leadership(cluster, id) == self.newest).then_some(id)
     }
 
     /// The acknowledged records that the leader lacks.
-    fn lost(&self, cluster: &Cluster<Kafka>) -> Vec<Acknowledged> {
+    fn lost(&self, cluster: &Cluster) -> Vec<Acknowledged> {
         let leader = self.leader(cluster);
         collect(self.acknowledged.iter().copied().filter(|old| lacks(cluster, leader, old.record)))
     }
 
-    pub(super) fn draw(&self, params: &Kafka, cluster: &Cluster<Kafka>) -> (Panel, News) {
+    pub(super) fn draw(&self, params: &Kafka, cluster: &Cluster) -> (Panel, News) {
         let leader = self.leader(cluster);
         let last_committed =
             leader.and_then(|id| replica(cluster, id).high_water_mark.checked_sub(1));
@@ -117,7 +117,7 @@ impl Replicas {
         (Panel { title: "Replicas of the partition".into(), content: Content::Grid(grid) }, news)
     }
 
-    fn producer_row(&self, cluster: &Cluster<Kafka>, offsets: &[u32]) -> Row {
+    fn producer_row(&self, cluster: &Cluster, offsets: &[u32]) -> Row {
         let lost = self.lost(cluster);
         let cell = |offset: &u32| {
             let is_here = |acknowledged: &&Acknowledged| acknowledged.offset == *offset;
@@ -138,7 +138,7 @@ impl Replicas {
     }
 
     /// Marks the records that the producer is done with, and that the leader lacks.
-    fn mark_lost(&self, grid: &mut Grid, params: &Kafka, cluster: &Cluster<Kafka>) -> Option<News> {
+    fn mark_lost(&self, grid: &mut Grid, params: &Kafka, cluster: &Cluster) -> Option<News> {
         let leader = self.leader(cluster)?;
         let lost = self.lost(cluster);
         if let Some(records) = abbreviate(lost.iter().map(|lost| lost.record)) {
@@ -166,12 +166,7 @@ impl Replicas {
     }
 
     /// Marks the latest committed records that are duplicates or out of order. The news is about the last of them.
-    fn mark_misplaced(
-        &self,
-        grid: &mut Grid,
-        params: &Kafka,
-        cluster: &Cluster<Kafka>,
-    ) -> Option<News> {
+    fn mark_misplaced(&self, grid: &mut Grid, params: &Kafka, cluster: &Cluster) -> Option<News> {
         let leader = self.leader(cluster)?;
         let log = replica(cluster, leader);
         let mut earlier: Vec<Value> = Vec::new();
@@ -230,7 +225,7 @@ fn abbreviate(records: impl Iterator<Item = Value>) -> Option<String> {
     })
 }
 
-fn lacks(cluster: &Cluster<Kafka>, leader: Option<NodeId>, record: Value) -> bool {
+fn lacks(cluster: &Cluster, leader: Option<NodeId>, record: Value) -> bool {
     leader.is_some_and(|id| replica(cluster, id).find(record).is_none())
 }
 
@@ -239,7 +234,7 @@ fn row_index(broker: NodeId) -> usize {
     1 + usize::from(broker.0 - crate::kafka::FIRST_BROKER)
 }
 
-fn broker_row(params: &Kafka, cluster: &Cluster<Kafka>, id: NodeId, offsets: &[u32]) -> Row {
+fn broker_row(params: &Kafka, cluster: &Cluster, id: NodeId, offsets: &[u32]) -> Row {
     // The first cell has the leader epoch that the broker knows.
     let (leader, epoch) = partition(cluster, id).leadership();
     let fill = if leader == Some(id) { Fill::Solid } else { Fill::Light };
@@ -273,7 +268,7 @@ fn broker_row(params: &Kafka, cluster: &Cluster<Kafka>, id: NodeId, offsets: &[u
 }
 
 /// What keeps records from being committed, or else where the partition stands.
-fn situation(params: &Kafka, cluster: &Cluster<Kafka>) -> News {
+fn situation(params: &Kafka, cluster: &Cluster) -> News {
     let Partition { leader, epoch, isr, .. } = partition(cluster, THE_CONTROLLER);
     let is_deposed = |id: &NodeId| Some(*id) != leader && believes_it_leads(cluster, *id);
     let deposed = params.broker_ids().find(is_deposed).map(|id| cluster.name(id));

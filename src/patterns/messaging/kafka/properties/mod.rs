@@ -10,7 +10,9 @@ mod results;
 use super::consumer::Consumer;
 use super::controller::Partition;
 use super::protocol::log::{Record, Replica, Topic, Value};
-use super::{Acks, Kafka, Kind, Message, Node, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer};
+use super::{
+    Acks, Cluster, Kafka, Kind, Message, Node, Pipeline, THE_CONTROLLER, THE_PRODUCER, Timer,
+};
 use common::quorum::NodeSet;
 use common::unhashed::Unhashed;
 use kernel::vec_map::VecMap;
@@ -151,7 +153,7 @@ pub struct Audit {
 }
 
 impl Audit {
-    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, id: NodeId) {
+    pub(super) fn observe(&mut self, params: &Kafka, cluster: &Cluster, id: NodeId) {
         self.observe_records(params, cluster, id);
         self.observe_results(params, cluster, id);
     }
@@ -165,37 +167,37 @@ pub(super) struct Leadership {
 }
 
 /// Who leads, as far as this broker or controller knows.
-pub(super) fn leadership(cluster: &Cluster<Kafka>, id: NodeId) -> Option<Leadership> {
+pub(super) fn leadership(cluster: &Cluster, id: NodeId) -> Option<Leadership> {
     let Partition { leader, epoch, .. } = partition(cluster, id);
     Some(Leadership { epoch, leader: leader? })
 }
 
 /// The state of the input partition, as far as this broker or controller knows.
-pub(super) fn partition(cluster: &Cluster<Kafka>, id: NodeId) -> Partition {
+pub(super) fn partition(cluster: &Cluster, id: NodeId) -> Partition {
     cluster.disk(id).metadata.of(Topic::Input)
 }
 
-pub(super) fn believes_it_leads(cluster: &Cluster<Kafka>, id: NodeId) -> bool {
+pub(super) fn believes_it_leads(cluster: &Cluster, id: NodeId) -> bool {
     cluster.node(id).is_some() && partition(cluster, id).leader == Some(id)
 }
 
 /// A broker's replica of the input partition.
-pub(super) fn replica<'a>(cluster: &'a Cluster<Kafka>, id: NodeId) -> &'a Replica {
+pub(super) fn replica<'a>(cluster: &'a Cluster, id: NodeId) -> &'a Replica {
     cluster.disk(id).replica(Topic::Input)
 }
 
 /// The brokers that have a record.
-pub(super) fn holders(params: &Kafka, cluster: &Cluster<Kafka>, record: Value) -> NodeSet {
+pub(super) fn holders(params: &Kafka, cluster: &Cluster, record: Value) -> NodeSet {
     params.broker_ids().filter(|id| replica(cluster, *id).find(record).is_some()).collect()
 }
 
 /// The oldest record that the producer waits for.
-pub(super) fn oldest_unacknowledged(cluster: &Cluster<Kafka>) -> Option<Value> {
+pub(super) fn oldest_unacknowledged(cluster: &Cluster) -> Option<Value> {
     let Node::Producer(producer) = cluster.node(THE_PRODUCER)? else { return None };
     producer.client.unacknowledged().next()
 }
 
-pub(super) fn consumer<'a>(cluster: &'a Cluster<Kafka>, id: NodeId) -> Option<&'a Consumer> {
+pub(super) fn consumer<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Consumer> {
     let Node::Consumer(consumer) = cluster.node(id)? else { return None };
     Some(consumer)
 }

@@ -6,11 +6,11 @@ use super::*;
 use crate::kafka::protocol::leader::FETCH_MAX;
 use common::allowance::{fails_over, is_stopped};
 
-pub(super) fn unacknowledged(_: &Kafka, _: &Audit, cluster: &Cluster<Kafka>) -> Option<u32> {
+pub(super) fn unacknowledged(_: &Kafka, _: &Audit, cluster: &Cluster) -> Option<u32> {
     oldest_unacknowledged(cluster).map(Value::number)
 }
 
-pub(super) fn awaited_ack(_: &Kafka, cluster: &Cluster<Kafka>, number: u32) -> String {
+pub(super) fn awaited_ack(_: &Kafka, cluster: &Cluster, number: u32) -> String {
     format!("{} has no acknowledgement for m{number}", cluster.name(THE_PRODUCER))
 }
 
@@ -28,11 +28,7 @@ pub(super) enum Stage {
 }
 
 /// The stages that are behind, each with the offset that it has reached.
-pub(super) fn unconsumed(
-    params: &Kafka,
-    audit: &Audit,
-    cluster: &Cluster<Kafka>,
-) -> Vec<(Stage, u32)> {
+pub(super) fn unconsumed(params: &Kafka, audit: &Audit, cluster: &Cluster) -> Vec<(Stage, u32)> {
     let offset = cluster.disk(params.coordinator()).group.committed.end;
     let LeaderLog { committed: mark, end, processed, .. } = audit.leader;
     let mut behind = Vec::new();
@@ -51,11 +47,7 @@ pub(super) fn unconsumed(
     behind
 }
 
-pub(super) fn awaited_consumer(
-    params: &Kafka,
-    cluster: &Cluster<Kafka>,
-    behind: (Stage, u32),
-) -> String {
+pub(super) fn awaited_consumer(params: &Kafka, cluster: &Cluster, behind: (Stage, u32)) -> String {
     let (stage, offset) = behind;
     let coordinator = || cluster.name(params.coordinator());
     let reader = || cluster.name(params.reader());
@@ -77,7 +69,7 @@ pub(super) fn awaited_consumer(
 pub(super) fn skipped_or_lagging(
     params: &Kafka,
     audit: &Audit,
-    cluster: &Cluster<Kafka>,
+    cluster: &Cluster,
 ) -> Option<String> {
     if let Some(&skipped @ (Stage::Skipped, _)) = unconsumed(params, audit, cluster).first() {
         return Some(awaited_consumer(params, cluster, skipped));
@@ -94,7 +86,7 @@ pub(super) fn failover(params: &Kafka) -> Duration {
 }
 
 /// Followers may have a whole log to fetch, and each lost message costs a retry.
-pub(super) fn catching_up(params: &Kafka, cluster: &Cluster<Kafka>) -> Duration {
+pub(super) fn catching_up(params: &Kafka, cluster: &Cluster) -> Duration {
     let replicas = params.broker_ids().flat_map(|id| &cluster.disk(id).replicas);
     let fetches = replicas.map(Replica::end).max().unwrap_or_default() / u32::from(FETCH_MAX);
     let retries = (params.timeout + params.heartbeat) * cluster.network().retries(4);
@@ -108,7 +100,7 @@ pub(super) fn rebalance(params: &Kafka) -> Duration {
 }
 
 /// Time for the messages of the two batches in [`rebalance`], and for their retries.
-pub(super) fn batch_messages(params: &Kafka, cluster: &Cluster<Kafka>) -> Duration {
+pub(super) fn batch_messages(params: &Kafka, cluster: &Cluster) -> Duration {
     let messages = cluster.network().round_trip() * round_trips(params);
     let retries = (messages + params.batch_time()) * cluster.network().retries(4);
     catching_up(params, cluster) + retries + messages * 2
@@ -140,12 +132,12 @@ pub(super) fn batches_fit(params: &Kafka, network: Network) -> Result<(), String
     Ok(())
 }
 
-fn running_brokers(params: &Kafka, cluster: &Cluster<Kafka>) -> Vec<NodeId> {
+fn running_brokers(params: &Kafka, cluster: &Cluster) -> Vec<NodeId> {
     collect(params.broker_ids().filter(|id| !is_stopped(cluster, *id)))
 }
 
 /// Enough brokers work, an in-sync replica of each partition among them, and the others are crashed or paused.
-pub(super) fn brokers_fail_over(params: &Kafka, _: &Audit, cluster: &Cluster<Kafka>) -> bool {
+pub(super) fn brokers_fail_over(params: &Kafka, _: &Audit, cluster: &Cluster) -> bool {
     let running = running_brokers(params, cluster);
     let isr = |topic| cluster.disk(THE_CONTROLLER).metadata.of(topic).isr;
     running.len() >= params.min_isr.into()
@@ -155,7 +147,7 @@ pub(super) fn brokers_fail_over(params: &Kafka, _: &Audit, cluster: &Cluster<Kaf
 }
 
 /// Beyond [`brokers_fail_over`], some consumer works, and the others are crashed or paused.
-pub(super) fn consumers_fail_over(params: &Kafka, audit: &Audit, cluster: &Cluster<Kafka>) -> bool {
+pub(super) fn consumers_fail_over(params: &Kafka, audit: &Audit, cluster: &Cluster) -> bool {
     let clients = [params.coordinator(), params.reader()];
     let clients = if params.pipeline == Pipeline::Off { &[] } else { &clients[..] };
     brokers_fail_over(params, audit, cluster)

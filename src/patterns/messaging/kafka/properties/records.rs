@@ -58,7 +58,7 @@ impl Sent {
 
 impl LeaderLog {
     /// Reads what a leader has appended and committed since its last event. Returns whether this is another log.
-    fn observe(&mut self, cluster: &Cluster<Kafka>, id: NodeId) -> bool {
+    fn observe(&mut self, cluster: &Cluster, id: NodeId) -> bool {
         let claim = leadership(cluster, id);
         // A controller that has lost its disk counts epochs from the start again.
         let is_deposed = claim < self.leadership && claim != leadership(cluster, THE_CONTROLLER);
@@ -97,7 +97,7 @@ impl LeaderLog {
 }
 
 impl Audit {
-    pub(super) fn observe_records(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, id: NodeId) {
+    pub(super) fn observe_records(&mut self, params: &Kafka, cluster: &Cluster, id: NodeId) {
         let is_new_log = self.leader.observe(cluster, id);
         let record = acknowledgement(cluster, id);
         if let Some(Record { value, epoch, .. }) = record {
@@ -158,37 +158,27 @@ impl Audit {
 }
 
 /// The record whose acknowledgement the producer has just received.
-fn acknowledgement(cluster: &Cluster<Kafka>, id: NodeId) -> Option<Record> {
+fn acknowledgement(cluster: &Cluster, id: NodeId) -> Option<Record> {
     let (_, Message::Produced(record, _)) = cluster.message()? else { return None };
     (id == THE_PRODUCER).then_some(*record)
 }
 
-pub(super) fn acknowledges(_: &Kafka, _: &Audit, cluster: &Cluster<Kafka>, id: NodeId) -> bool {
+pub(super) fn acknowledges(_: &Kafka, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
     id == THE_PRODUCER && cluster.received(Kind::Produced)
 }
 
-pub(super) fn durable(
-    _: &Kafka,
-    audit: &mut Audit,
-    cluster: &Cluster<Kafka>,
-    _: NodeId,
-) -> Verdict {
+pub(super) fn durable(_: &Kafka, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
     let Some((number, leader)) = audit.lost else { return Ok(()) };
     let since = audit.acknowledged.get(&number).copied().filter(|ack| *ack != cluster.record);
     cluster.violation_since(led_without(cluster, number, leader), since)
 }
 
-fn led_without(cluster: &Cluster<Kafka>, number: u32, leader: NodeId) -> String {
+fn led_without(cluster: &Cluster, number: u32, leader: NodeId) -> String {
     format!("acknowledged record m{number} is lost: {} leads without it", cluster.name(leader))
 }
 
 /// The record that was just acknowledged is on at least this many disks.
-pub(super) fn has_copies(
-    params: &Kafka,
-    cluster: &Cluster<Kafka>,
-    id: NodeId,
-    least: u16,
-) -> Verdict {
+pub(super) fn has_copies(params: &Kafka, cluster: &Cluster, id: NodeId, least: u16) -> Verdict {
     let Some(Record { value, .. }) = acknowledgement(cluster, id) else { return Ok(()) };
     let holders = holders(params, cluster, value);
     let place = match holders.len() {
@@ -199,23 +189,13 @@ pub(super) fn has_copies(
     cluster.violation(format!("{value} is acknowledged to {}, but is {place}", cluster.name(id)))
 }
 
-pub(super) fn unique(
-    _: &Kafka,
-    audit: &mut Audit,
-    cluster: &Cluster<Kafka>,
-    id: NodeId,
-) -> Verdict {
+pub(super) fn unique(_: &Kafka, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     cluster.violation_if(audit.leader.duplicate, |(number, offset)| {
         format!("{} has committed m{number} a second time, at offset {offset}", cluster.name(id))
     })
 }
 
-pub(super) fn ordered(
-    _: &Kafka,
-    audit: &mut Audit,
-    cluster: &Cluster<Kafka>,
-    id: NodeId,
-) -> Verdict {
+pub(super) fn ordered(_: &Kafka, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     cluster.violation_if(audit.leader.overtaken, |(earlier, later)| {
         let name = cluster.name(id);
         format!("records are reordered: {name} has committed m{earlier} after m{later}")
@@ -223,16 +203,16 @@ pub(super) fn ordered(
 }
 
 /// With acks=0 or 1, a record may still be on its way, so the check waits for it.
-pub(super) fn missing(params: &Kafka, audit: &Audit, _: &Cluster<Kafka>) -> Option<u32> {
+pub(super) fn missing(params: &Kafka, audit: &Audit, _: &Cluster) -> Option<u32> {
     audit.first_missing(params.acks)
 }
 
-pub(super) fn awaited_record(_: &Kafka, cluster: &Cluster<Kafka>, number: u32) -> String {
+pub(super) fn awaited_record(_: &Kafka, cluster: &Cluster, number: u32) -> String {
     format!("{} has sent m{number}, but the leader does not have it", cluster.name(THE_PRODUCER))
 }
 
 /// The property is undecided while a missing record has had the time to arrive, however long the timeouts are.
-pub(super) fn overdue(params: &Kafka, audit: &Audit, cluster: &Cluster<Kafka>) -> Option<String> {
+pub(super) fn overdue(params: &Kafka, audit: &Audit, cluster: &Cluster) -> Option<String> {
     let number = missing(params, audit, cluster)?;
     let is_late = |(_, since)| cluster.now.since(since) > cluster.network().delay();
     let is_overdue = audit.lost.is_some() || audit.lacking.0.is_some_and(is_late);
@@ -243,7 +223,7 @@ pub(super) fn overdue(params: &Kafka, audit: &Audit, cluster: &Cluster<Kafka>) -
 pub(super) fn lost_for_good(
     params: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<Kafka>,
+    cluster: &Cluster,
     _: NodeId,
 ) -> Verdict {
     let acks = params.acks;
@@ -290,7 +270,7 @@ pub(super) fn lost_for_good(
 
 /// A record that the producer is done with, and whose last copy was on the leader's lost disk. There may never be
 /// another leader that lacks it.
-fn wiped(params: &Kafka, audit: &Audit, cluster: &Cluster<Kafka>) -> Option<u32> {
+fn wiped(params: &Kafka, audit: &Audit, cluster: &Cluster) -> Option<u32> {
     if replica(cluster, audit.leader.leadership?.leader).end() >= audit.leader.end {
         return None;
     }

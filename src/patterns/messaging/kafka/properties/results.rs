@@ -43,7 +43,7 @@ impl Results {
 }
 
 impl Audit {
-    pub(super) fn observe_results(&mut self, params: &Kafka, cluster: &Cluster<Kafka>, id: NodeId) {
+    pub(super) fn observe_results(&mut self, params: &Kafka, cluster: &Cluster, id: NodeId) {
         let Audit { results, leader: log, .. } = self;
         if id == params.reader() {
             for &result in results.read.new_items(&cluster.disk(id).read.results) {
@@ -81,7 +81,7 @@ impl Audit {
 pub(super) fn offset_advances(
     params: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<Kafka>,
+    cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
     let highest = audit.offset;
@@ -101,7 +101,7 @@ pub(super) fn offset_advances(
 pub(super) fn exactly_once(
     params: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<Kafka>,
+    cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
     no_repetition(params, cluster, audit.results.reread)?;
@@ -114,17 +114,13 @@ pub(super) fn exactly_once(
 pub(super) fn never_repeated(
     params: &Kafka,
     audit: &mut Audit,
-    cluster: &Cluster<Kafka>,
+    cluster: &Cluster,
     _: NodeId,
 ) -> Verdict {
     no_repetition(params, cluster, audit.results.repeated)
 }
 
-fn no_repetition(
-    params: &Kafka,
-    cluster: &Cluster<Kafka>,
-    found: Option<(Value, NodeId)>,
-) -> Verdict {
+fn no_repetition(params: &Kafka, cluster: &Cluster, found: Option<(Value, NodeId)>) -> Verdict {
     let Some((value, id)) = found else { return Ok(()) };
     let name = cluster.name(id);
     cluster.violation(match params.pipeline {

@@ -12,7 +12,7 @@ use super::map::{self, Change, KeyId, KeySet, Map, Owned, ShardId};
 use super::map::{contains, each, letter, moved, name, names, owner};
 use super::message::{Message, Op, Request};
 use super::properties::Layout;
-use super::{Node, Sharding, Strategy, THE_CONTROLLER};
+use super::{Cluster, Node, Sharding, Strategy, THE_CONTROLLER};
 use common::placement::{position, successor};
 use common::steps::{named, obstacle};
 use kernel::order::by_key;
@@ -21,8 +21,6 @@ use pattern::figure::ledger::marked;
 use pattern::figure::ring::{Bar, Key, Owner, Ring, VirtualNode};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Sharding>;
 
 /// The load is measured over this many of the latest requests, once there are half as many.
 const LOAD_WINDOW: usize = 32;

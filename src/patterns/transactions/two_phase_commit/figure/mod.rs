@@ -16,13 +16,12 @@ use super::message::Message;
 use super::participant::Job;
 use super::properties::{Step, lock_holder, participant, undecided_at_coordinator};
 use super::sets::Members;
-use super::{Decision, TwoPhaseCommit};
+use super::{Cluster, Decision, TwoPhaseCommit};
 use common::steps::{Recent, stalled};
 use common::transaction::Tid;
 use pattern::figure::{self, Figure, Illustrator};
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, TwoPhaseCommit>;
 /// An event that a node has just handled. A [`Step`] is something that it did in response.
 type Handled<'a> = figure::Step<'a, TwoPhaseCommit>;
 
